@@ -19,7 +19,7 @@ class EngineFullDiskIT {
   @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(2).on(DISKS).inRocksDb();
 
   @Test
-  void nearlyFullDisksRefuseNewDataAndGoOnWithReadsAndDeletes() throws Exception {
+  void nearlyFullDisksRefuseNewDataAndContinueWithReadsAndDeletes() throws Exception {
     Node first = CLUSTER.nodes().getFirst();
     ColdKeys kept = ColdKeys.write(first, "kept", 100);
     ColdKeys deleted = ColdKeys.write(first, "deleted", 50);
@@ -39,7 +39,7 @@ class EngineFullDiskIT {
       RocksStores.awaitFlushes(clients, CLUSTER.nodes(), CLUSTER.shards());
 
       for (Node node : CLUSTER.nodes()) {
-        DISKS.makeRoom(node);
+        DISKS.makeSpace(node);
       }
       awaitStatusOfNewKey(first, 201);
       clients.awaitProgress();
@@ -75,7 +75,7 @@ class EngineFullDiskIT {
       RocksStores.awaitFlushes(clients, others, CLUSTER.shards());
       cold.check(others.getFirst());
 
-      DISKS.makeRoom(node);
+      DISKS.makeSpace(node);
       CLUSTER.awaitWhole();
       RocksStores.awaitFlushes(clients, List.of(node), CLUSTER.shards());
       clients.judge();

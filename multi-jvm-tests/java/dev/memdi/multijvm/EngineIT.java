@@ -26,9 +26,9 @@ class EngineIT {
     List<String> members = CLUSTER.members(leader);
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
       RocksStores.awaitFlushes(clients, CLUSTER.nodes(), CLUSTER.shards());
-      clients.goOnWithout(leader);
+      clients.continueWithout(leader);
       RocksStores.awaitFlushes(clients, CLUSTER.without(leader), CLUSTER.shards());
-      clients.goOnWith(leader);
+      clients.continueWith(leader);
 
       RocksStores.awaitFlushes(clients, CLUSTER.nodes(), CLUSTER.shards());
       CLUSTER.killAndStart(CLUSTER.nodes());

@@ -16,13 +16,13 @@ class FullDiskIT {
   @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(2).on(DISKS);
 
   @Test
-  void aFollowersDiskIsFullAndHasRoomAgain() throws Exception {
+  void aFollowersDiskIsFullAndHasSpaceAgain() throws Exception {
     Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
     fillUnderLoad(CLUSTER.without(leader).getFirst());
   }
 
   @Test
-  void theLeadersDiskIsFullAndHasRoomAgain() throws Exception {
+  void theLeadersDiskIsFullAndHasSpaceAgain() throws Exception {
     fillUnderLoad(CLUSTER.awaitLeader(0, CLUSTER.nodes()));
   }
 
@@ -56,7 +56,7 @@ class FullDiskIT {
           });
       HealthInvariant.checkWhatIsServed(others.getFirst());
 
-      DISKS.makeRoom(node);
+      DISKS.makeSpace(node);
       CLUSTER.awaitWhole();
       clients.awaitProgressAt(CLUSTER.nodes());
       clients.judge();

@@ -298,9 +298,9 @@ class HaProxyIT {
         });
   }
 
-  private String callOnce(String... words) {
+  private String callOnce(String... arguments) {
     try (RawRespClient client = new RawRespClient(port)) {
-      return client.call(words);
+      return client.call(arguments);
     }
   }
 

@@ -83,13 +83,13 @@ final class HeavyCommands {
         continue;
       }
       int bytes = (int) (threshold - threshold / 100);
-      String[] words = request.apply(bytes).toArray(String[]::new);
+      String[] arguments = request.apply(bytes).toArray(String[]::new);
       String what =
           "%s (%s, %d bytes, MULTI: %s)".formatted(name(example), how, bytes, inTransaction);
       long begun = System.nanoTime();
       List<String> replies =
           SmallHeaps.atOnce(
-              cluster.nodes.size(), node -> send(cluster, node, words, inTransaction));
+              cluster.nodes.size(), node -> send(cluster, node, arguments, inTransaction));
       System.out.printf(
           "%s: %s in %d ms%n", what, replies, (System.nanoTime() - begun) / 1_000_000);
       if (cluster.restartEnded()) { // so that one run finds all such commands
@@ -114,10 +114,10 @@ final class HeavyCommands {
   }
 
   /** Returns the beginning of the last reply, or of the first error. */
-  static String send(SmallHeaps cluster, int node, String[] words, boolean inTransaction) {
+  static String send(SmallHeaps cluster, int node, String[] arguments, boolean inTransaction) {
     try (RawRespClient client = cluster.client(node).withoutTimeout()) {
       String reply = inTransaction ? client.call("MULTI") : "";
-      reply = reply.startsWith("-") ? reply : client.call(words);
+      reply = reply.startsWith("-") ? reply : client.call(arguments);
       reply = reply.equals("+QUEUED") ? client.call("EXEC") : reply;
       return reply.substring(0, Math.min(reply.length(), 120));
     } catch (UncheckedIOException e) {

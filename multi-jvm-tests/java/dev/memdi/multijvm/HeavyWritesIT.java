@@ -49,12 +49,12 @@ class HeavyWritesIT {
   /** Its attempts have no timeout, like the writes that return popped elements. */
   @Test
   void blockingCommandWithMostArgumentsIsRefused() throws Exception {
-    List<String> words = new ArrayList<>(List.of("BZMPOP", "1", "1", "k", "MIN"));
-    words.addAll(Collections.nCopies(580_000, "x"));
+    List<String> arguments = new ArrayList<>(List.of("BZMPOP", "1", "1", "k", "MIN"));
+    arguments.addAll(Collections.nCopies(580_000, "x"));
     try (SmallHeaps cluster = new SmallHeaps(3, Map.of(), folder)) {
       cluster.fill(SmallHeaps.Fill.FULL);
 
-      assertThat(write(cluster, 3, _ -> words.toArray(String[]::new)))
+      assertThat(write(cluster, 3, _ -> arguments.toArray(String[]::new)))
           .allMatch(reply -> reply.contains("over the limit"));
     }
   }

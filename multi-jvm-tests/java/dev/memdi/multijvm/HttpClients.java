@@ -134,7 +134,7 @@ final class HttpClients implements AutoCloseable {
   }
 
   /** Kills a node, and returns when the others have a leader for each shard and serve. */
-  void goOnWithout(Node node) {
+  void continueWithout(Node node) {
     node.kill();
     List<Node> others = cluster.without(node);
     for (int shard = 0; shard < cluster.shards(); shard++) {
@@ -144,7 +144,7 @@ final class HttpClients implements AutoCloseable {
   }
 
   /** Starts a killed node, and returns when the cluster is whole and serves. */
-  void goOnWith(Node node) throws IOException {
+  void continueWith(Node node) throws IOException {
     node.start();
     cluster.awaitWhole();
     awaitProgress();

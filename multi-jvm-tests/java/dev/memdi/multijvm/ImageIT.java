@@ -134,8 +134,9 @@ class ImageIT {
   }
 
   private String redis(ComposeService node, String command) throws Exception {
-    String signIn = secret == null ? "" : "env REDISCLI_AUTH=" + secret + " ";
-    return buildah.run((signIn + "redis-cli -h " + node.address() + " " + command).split(" "));
+    String authentication = secret == null ? "" : "env REDISCLI_AUTH=" + secret + " ";
+    return buildah.run(
+        (authentication + "redis-cli -h " + node.address() + " " + command).split(" "));
   }
 
   private String http(ComposeService node, String path, String... options) throws Exception {

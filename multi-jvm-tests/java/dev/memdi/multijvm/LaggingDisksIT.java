@@ -53,7 +53,7 @@ class LaggingDisksIT {
     Node first = CLUSTER.nodes().getFirst();
     assertThat(first.send("PUT", "/kv/kept?timeout=20s").statusCode()).isBetween(200, 299);
     stopAllGracefully();
-    killAllAndLetThemGoOn(first);
+    killAllAndLetThemContinue(first);
   }
 
   private static void stopAllGracefully() throws Exception {
@@ -69,7 +69,7 @@ class LaggingDisksIT {
     }
   }
 
-  private static void killAllAndLetThemGoOn(Node first) throws Exception {
+  private static void killAllAndLetThemContinue(Node first) throws Exception {
     Node.killAtOnce(CLUSTER.nodes());
     Node.startAtOnce(CLUSTER.nodes());
     awaitLostMajority();
@@ -79,7 +79,7 @@ class LaggingDisksIT {
     Node.terminateAtOnce(CLUSTER.nodes());
     Node.startAtOnce(CLUSTER.nodes());
     awaitLostMajority();
-    goOnWithALoss(first);
+    continueWithALoss(first);
     awaitWholeAndComplete();
     assertThat(first.send("GET", "/kv/kept?timeout=20s").statusCode()).isEqualTo(200);
     long lossy = 0;
@@ -89,7 +89,7 @@ class LaggingDisksIT {
     assertThat(lossy).isPositive();
   }
 
-  private static void goOnWithALoss(Node node) {
+  private static void continueWithALoss(Node node) {
     Await.until(
         "the setting that lets the shards go on",
         () -> {

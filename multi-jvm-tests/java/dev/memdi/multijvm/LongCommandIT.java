@@ -79,7 +79,7 @@ class LongCommandIT {
   }
 
   @Test
-  void unionHoldsUpOnlyItsShardAndSurvivesItsLeaderAsAWhole() throws Exception {
+  void unionBlocksOnlyItsShardAndSurvivesItsLeaderAsAWhole() throws Exception {
     fill();
     Node leader = leader(BUSY);
     Node asked = nodes.stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
@@ -126,7 +126,7 @@ class LongCommandIT {
   }
 
   @Test
-  void unionAndRenameOverShardsHoldUpOnlyTheirKeysAndSurviveTheirCoordinator() throws Exception {
+  void unionAndRenameOverShardsBlockOnlyTheirKeysAndSurviveTheirCoordinator() throws Exception {
     fill();
     String far = tagIn(1 - BUSY) + "far";
     Node coordinator = leader(0);
@@ -163,11 +163,12 @@ class LongCommandIT {
   private void fill() {
     try (RawRespClient client = new RawRespClient(nodes.getFirst().respPort())) {
       for (int first = 0; first < MEMBERS; first += 5000) {
-        List<String> words = new ArrayList<>(List.of("ZADD", TAG + (first < MEMBERS / 2 ? 0 : 1)));
+        List<String> arguments =
+            new ArrayList<>(List.of("ZADD", TAG + (first < MEMBERS / 2 ? 0 : 1)));
         for (int i = first; i < Math.min(first + 5000, MEMBERS); i++) {
-          words.addAll(List.of("" + i, "m" + i));
+          arguments.addAll(List.of("" + i, "m" + i));
         }
-        assertThat(client.call(words.toArray(String[]::new))).startsWith(":");
+        assertThat(client.call(arguments.toArray(String[]::new))).startsWith(":");
       }
     }
   }
@@ -176,19 +177,19 @@ class LongCommandIT {
     return later(node, "ZUNIONSTORE", TAG + target, "2", TAG + 0, TAG + 1);
   }
 
-  private static CompletableFuture<String> later(Node node, String... words) {
+  private static CompletableFuture<String> later(Node node, String... arguments) {
     return CompletableFuture.supplyAsync(
         () -> {
           try (RawRespClient client = new RawRespClient(node.respPort()).withoutTimeout()) {
-            return client.call(words);
+            return client.call(arguments);
           }
         },
         Thread::startVirtualThread);
   }
 
-  private static String call(Node node, String... words) {
+  private static String call(Node node, String... arguments) {
     try (RawRespClient client = new RawRespClient(node.respPort())) {
-      return client.call(words);
+      return client.call(arguments);
     }
   }
 

@@ -35,7 +35,7 @@ class LongLogIT {
   }
 
   @Test
-  void clientsGoOnWhileALeaderStopsAndReplays() throws Exception {
+  void clientsContinueWhileALeaderStopsAndReplays() throws Exception {
     fill("one");
     Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
     try (HttpClients clients = HttpClients.start(CLUSTER)) {

@@ -54,7 +54,7 @@ class MonitoringIT {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String SECRET = "secret-of-the-admin";
-  private static final String SIGNED_IN =
+  private static final String AUTHENTICATED =
       "Basic " + Base64.getEncoder().encodeToString(("admin:" + SECRET).getBytes(UTF_8));
   private static final Pattern SELECTOR =
       Pattern.compile("\\b(?:up\\b|(?:memdi|jvm|process|system)_\\w+)(?:\\{[^}]*})?");
@@ -133,7 +133,7 @@ class MonitoringIT {
       throws IOException, InterruptedException {
     return HTTP.send(
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-            .header("Authorization", SIGNED_IN)
+            .header("Authorization", AUTHENTICATED)
             .method(method, HttpRequest.BodyPublishers.noBody())
             .build(),
         HttpResponse.BodyHandlers.ofString());
@@ -169,7 +169,8 @@ class MonitoringIT {
             .build();
     try {
       Metadata headers = new Metadata();
-      headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), SIGNED_IN);
+      headers.put(
+          Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), AUTHENTICATED);
       var stub =
           KeyValueGrpc.newBlockingStub(channel)
               .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));

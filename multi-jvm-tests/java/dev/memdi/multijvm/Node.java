@@ -85,7 +85,7 @@ final class Node {
   }
 
   /** Makes the test's HTTP requests to this node as that user. */
-  void signIn(String user, String secret) {
+  void authenticate(String user, String secret) {
     byte[] both = (user + ":" + secret).getBytes(StandardCharsets.UTF_8);
     authorization = Optional.of("Basic " + Base64.getEncoder().encodeToString(both));
   }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Clients that connect and do nothing leave a node the files that its log needs. */
 @Tag("long")
 class OpenFilesIT {
-  private static final int MOST_FILES = 300;
+  private static final int MAX_FILES = 300;
   private static final String LARGE = "v".repeat(50_000);
 
   private static Process start(Path folder, int resp) throws IOException {
@@ -39,7 +39,7 @@ class OpenFilesIT {
     }
     ProcessBuilder node = MemdiProcess.of(List.of(), arguments);
     List<String> command = new ArrayList<>(List.of("sh", "-c"));
-    command.add("ulimit -n " + MOST_FILES + " && exec \"$0\" \"$@\"");
+    command.add("ulimit -n " + MAX_FILES + " && exec \"$0\" \"$@\"");
     command.addAll(node.command());
     return node.command(command).redirectOutput(folder.resolve("log").toFile()).start();
   }
@@ -75,7 +75,7 @@ class OpenFilesIT {
             return Await.unless(set(first[0], 0).equals("+OK"), "it is not done");
           });
       String told = "";
-      while (told.isEmpty() && clients.size() < MOST_FILES) {
+      while (told.isEmpty() && clients.size() < MAX_FILES) {
         Socket idle = new Socket(InetAddress.getLoopbackAddress(), resp);
         clients.add(idle);
         idle.setSoTimeout(20);

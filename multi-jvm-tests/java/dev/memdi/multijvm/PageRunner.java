@@ -112,13 +112,13 @@ final class PageRunner implements ShellPage.Shell, AutoCloseable {
     }
     read(terminals);
     Terminal terminal = command.startsWith(LOCAL) ? local(command) : type(command);
-    boolean goesOn = GOES_ON.matcher(command).matches();
-    ExpectedOutput expected = new ExpectedOutput(goesOn ? shown + "…" : shown);
+    boolean continues = GOES_ON.matcher(command).matches();
+    ExpectedOutput expected = new ExpectedOutput(continues ? shown + "…" : shown);
     Await.until(
         command,
         () ->
             Await.unless(
-                goesOn
+                continues
                     ? expected.match(printed(terminal)).isPresent()
                     : !terminal.process.isAlive(),
                 "it says: " + printed(terminal)));

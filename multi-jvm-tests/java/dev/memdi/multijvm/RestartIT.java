@@ -39,8 +39,8 @@ class RestartIT {
 
   private static void killUnderLoad(Node node) throws Exception {
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
-      clients.goOnWithout(node);
-      clients.goOnWith(node);
+      clients.continueWithout(node);
+      clients.continueWith(node);
       clients.judge();
     }
   }

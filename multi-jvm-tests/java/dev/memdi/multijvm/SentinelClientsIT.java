@@ -95,12 +95,12 @@ class SentinelClientsIT {
   }
 
   @Test
-  void clientsGoOnWhenTheirOwnNodeFails() throws Exception {
+  void clientsContinueWhenTheirOwnNodeFails() throws Exception {
     Node first = primary();
     try (Jedis redis = new Jedis(HOST, first.respPort(), 30_000)) {
       redis.configSet("requirepass", SECRET);
     }
-    CLUSTER.nodes().forEach(node -> node.signIn("default", SECRET));
+    CLUSTER.nodes().forEach(node -> node.authenticate("default", SECRET));
     // The worst order: the Sentinel that clients ask first fails together with their node.
     startWriters(
         Stream.concat(Stream.of(first), CLUSTER.without(first).stream())

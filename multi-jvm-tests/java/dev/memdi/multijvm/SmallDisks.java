@@ -83,7 +83,7 @@ final class SmallDisks implements Disks {
   }
 
   /** There is free space again. */
-  void makeRoom(Node node) throws IOException {
+  void makeSpace(Node node) throws IOException {
     Files.delete(filler(node));
   }
 

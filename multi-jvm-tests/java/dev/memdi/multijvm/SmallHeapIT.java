@@ -87,11 +87,12 @@ class SmallHeapIT {
           HSET  | 2 | HGETALL k; HKEYS k; HRANDFIELD k -600000 WITHVALUES; HSCAN k 0 COUNT 5000000
           ZADD  | 2 | ZRANGE k 0 -1 WITHSCORES; ZUNIONSTORE {k}2 1 k; ZUNIONSTORE far 1 k; ZDIFF 1 k; ZPOPMIN k 300000; ZREMRANGEBYRANK k 1 -2
           """)
-  void aCollectionGrowsUntilMemoryIsFull(String add, int wordsEach, String commands) {
+  void aCollectionGrowsUntilMemoryIsFull(String add, int argumentsEach, String commands) {
     String reply = "";
     for (int size = 0; !reply.startsWith("-") && size < 20_000_000; size += BATCH) {
       int from = size;
-      reply = call(add + " k", BATCH * wordsEach, i -> Integer.toString(from + i / wordsEach));
+      reply =
+          call(add + " k", BATCH * argumentsEach, i -> Integer.toString(from + i / argumentsEach));
     }
     assertThat(reply).startsWith("-OOM");
 
@@ -110,10 +111,10 @@ class SmallHeapIT {
         assertThat(call("SADD s" + key, BATCH, i -> Integer.toString(from + i)))
             .isEqualTo(":" + BATCH);
       }
-      String[] words = {key % 2 == 0 ? "SMEMBERS" : "SUNION", "s" + key};
+      String[] arguments = {key % 2 == 0 ? "SMEMBERS" : "SUNION", "s" + key};
       reads.add(() -> {
         try (RawRespClient other = new RawRespClient(node.respPort())) {
-          return other.call(words);
+          return other.call(arguments);
         }
       });
     }
@@ -176,7 +177,7 @@ class SmallHeapIT {
   }
 
   @Test
-  void manyKeysAndWords() {
+  void manyKeysAndArguments() {
     assertThat(call("WATCH", 100_000, i -> "w" + i)).isEqualTo("+OK");
     client.pipeline(List.of(List.of("MULTI"), List.of("SET", "k", "1")));
     assertThat(client.call("EXEC")).isEqualTo("[+OK]");
@@ -184,9 +185,9 @@ class SmallHeapIT {
     client.pipeline(List.of(List.of("MULTI"), List.of("SET", "k", "2")));
     assertThat(client.call("EXEC")).isEqualTo("[+OK]");
 
-    for (int words : new int[] {200_000, 500_000, 1_000_000}) {
+    for (int arguments : new int[] {200_000, 500_000, 1_000_000}) {
       for (String start : List.of("MSET", "MGET", "DEL", "SADD s", "RPUSH l", "WATCH")) {
-        worksOrNamesItsLimit(start + " " + words, call(start, words, i -> "w" + i));
+        worksOrNamesItsLimit(start + " " + arguments, call(start, arguments, i -> "w" + i));
       }
       assertThat(client.call("UNWATCH")).isEqualTo("+OK");
       assertThat(client.call("FLUSHALL")).isEqualTo("+OK");
@@ -202,10 +203,10 @@ class SmallHeapIT {
     }
   }
 
-  private String call(String start, int further, IntFunction<String> word) {
-    List<String> words = new ArrayList<>(List.of(start.split(" ")));
-    IntStream.range(0, further).mapToObj(word).forEach(words::add);
-    return client.call(words.toArray(String[]::new));
+  private String call(String start, int further, IntFunction<String> argument) {
+    List<String> arguments = new ArrayList<>(List.of(start.split(" ")));
+    IntStream.range(0, further).mapToObj(argument).forEach(arguments::add);
+    return client.call(arguments.toArray(String[]::new));
   }
 
   private static void worksOrNamesItsLimit(String what, String reply) {

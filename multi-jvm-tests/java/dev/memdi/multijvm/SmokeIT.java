@@ -23,15 +23,15 @@ class SmokeIT {
     assertStartedCalmly(CLUSTER.nodes());
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
       Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
-      clients.goOnWithout(leader);
+      clients.continueWithout(leader);
       awaitLine(CLUSTER.without(leader).getFirst(), "has crashed or was killed");
-      clients.goOnWith(leader);
+      clients.continueWith(leader);
       assertStartedCalmly(List.of(leader));
       assertThat(CLUSTER.members(leader)).as("after the leader's return").isEqualTo(members);
 
       // The follower returns with the others, which saves the start of a JVM.
       Node follower = CLUSTER.without(CLUSTER.awaitLeader(0, CLUSTER.nodes())).getFirst();
-      clients.goOnWithout(follower);
+      clients.continueWithout(follower);
       CLUSTER.killAndStart(CLUSTER.nodes());
       assertStartedCalmly(CLUSTER.nodes());
       clients.awaitProgress();

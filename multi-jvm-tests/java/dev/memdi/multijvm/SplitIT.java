@@ -38,7 +38,8 @@ class SplitIT {
   static final RealCluster CLUSTER = RealCluster.through(WIRING, SHARDS).noticingSplits();
 
   @Test
-  void theMajorityGoesOnWithoutALeaderThatIsCutOffAndHasItBackWhenTheSplitHeals() throws Exception {
+  void theMajorityContinuesWithoutALeaderThatIsCutOffAndHasItBackWhenTheSplitHeals()
+      throws Exception {
     Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
     List<Node> others = CLUSTER.without(leader);
     try (HttpClients clients = HttpClients.start(CLUSTER)) {

@@ -39,7 +39,7 @@ class SplitOutageIT {
     nodes.forEach(SplitOutageIT::awaitCopy);
     nodes.forEach(Node::terminate);
 
-    List<Node> most = nodes.subList(0, 2);
+    List<Node> max = nodes.subList(0, 2);
     Node alone = nodes.getLast();
     nodes.forEach(node -> node.set("memdi.cluster.expect", 1));
     start(List.of(alone));
@@ -51,8 +51,8 @@ class SplitOutageIT {
                 alone.said()));
 
     Node.killAtOnce(List.of(alone));
-    start(most);
-    awaitMembers(most);
+    start(max);
+    awaitMembers(max);
     start(List.of(alone)); // its registry lacks the others, but its directory has their addresses
     awaitMembers(nodes);
 

@@ -15,31 +15,31 @@ record CommandAccess(KeyValues store) {
   /** Longer timeouts are cut to this, since commands refuse an end that overflows. */
   private static final Duration LONGEST = Duration.ofDays(365_000);
 
-  <T> CompletionStage<T> read(Function<ReplyValue, T> reader, Object... words) {
-    return begin(true, reader, words).result();
+  <T> CompletionStage<T> read(Function<ReplyValue, T> reader, Object... arguments) {
+    return begin(true, reader, arguments).result();
   }
 
-  <T> CompletionStage<T> write(Function<ReplyValue, T> reader, Object... words) {
-    return begin(false, reader, words).result();
+  <T> CompletionStage<T> write(Function<ReplyValue, T> reader, Object... arguments) {
+    return begin(false, reader, arguments).result();
   }
 
-  CompletionStage<Void> run(Object... words) {
-    return write(reply -> reply, words).thenAccept(reply -> {});
+  CompletionStage<Void> run(Object... arguments) {
+    return write(reply -> reply, arguments).thenAccept(reply -> {});
   }
 
   /** Each argument is bytes, a key, text or a number, or several of these. */
-  <T> Wait<T> begin(boolean reads, Function<ReplyValue, T> reader, Object... words) {
+  <T> Wait<T> begin(boolean reads, Function<ReplyValue, T> reader, Object... arguments) {
     List<Bytes> all = new ArrayList<>();
-    add(List.of(words), all);
+    add(List.of(arguments), all);
     return store.begin(all, reads, reader);
   }
 
-  private static void add(Object word, List<Bytes> all) {
-    switch (word) {
+  private static void add(Object argument, List<Bytes> all) {
+    switch (argument) {
       case Bytes bytes -> all.add(bytes);
       case Key key -> all.add(key.bytes());
       case Iterable<?> several -> several.forEach(each -> add(each, all));
-      default -> all.add(Bytes.utf8(word.toString()));
+      default -> all.add(Bytes.utf8(argument.toString()));
     }
   }
 

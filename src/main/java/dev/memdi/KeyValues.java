@@ -77,9 +77,9 @@ public final class KeyValues {
   }
 
   /** Like {@link #within}, unless operations time out earlier at the moment. */
-  KeyValues withinAtMost(Duration most) {
+  KeyValues withinAtMost(Duration max) {
     Duration present = effectiveTimeout();
-    return present.compareTo(most) < 0 ? within(present) : within(most);
+    return present.compareTo(max) < 0 ? within(present) : within(max);
   }
 
   /** How long an operation may take. */
@@ -151,8 +151,8 @@ public final class KeyValues {
   }
 
   /** Runs a Redis command whose arguments are text; see {@link #call(List)}. */
-  public CompletionStage<ReplyValue> call(String... words) {
-    return call(Stream.of(words).map(Bytes::utf8).toList());
+  public CompletionStage<ReplyValue> call(String... arguments) {
+    return call(Stream.of(arguments).map(Bytes::utf8).toList());
   }
 
   /**
@@ -166,28 +166,34 @@ public final class KeyValues {
    * timeout. A script that fails by itself keeps its earlier writes, so its error is no refusal but
    * a {@link ReplyValue.Failure}.
    */
-  public CompletionStage<ReplyValue> call(List<Bytes> words) {
-    return begin(words).result();
+  public CompletionStage<ReplyValue> call(List<Bytes> arguments) {
+    return begin(arguments).result();
   }
 
   /** Starts a command like {@link #call(List)}. If its wait is cancelled, the reply is a null. */
-  public Wait<ReplyValue> begin(List<Bytes> words) {
-    return begin(List.copyOf(words), false, reply -> reply);
+  public Wait<ReplyValue> begin(List<Bytes> arguments) {
+    return begin(List.copyOf(arguments), false, reply -> reply);
   }
 
-  <T> Wait<T> begin(List<Bytes> words, boolean reads, Function<ReplyValue, T> reader) {
+  <T> Wait<T> begin(List<Bytes> arguments, boolean reads, Function<ReplyValue, T> reader) {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     Runnable cancel = () -> {};
-    Optional<String> error = CommandTarget.error(words);
+    Optional<String> error = CommandTarget.error(arguments);
     if (error.isPresent()) {
       outcome.complete(new Outcome.Refused(Refusal.Invalid.ofCommand(error.get())));
     } else {
-      switch (CommandTarget.of(words)) {
-        case SHARDS -> cancel = backend.call(words, reads, this::request, outcome::complete);
-        case MESSAGES -> redis().call(words, effectiveTimeout(), outcome::complete);
+      switch (CommandTarget.of(arguments)) {
+        case SHARDS -> cancel = backend.call(arguments, reads, this::request, outcome::complete);
+        case MESSAGES -> redis().call(arguments, effectiveTimeout(), outcome::complete);
         case SERVER ->
             redis()
-                .call(backend.keyspace(), ack, read, words, effectiveTimeout(), outcome::complete);
+                .call(
+                    backend.keyspace(),
+                    ack,
+                    read,
+                    arguments,
+                    effectiveTimeout(),
+                    outcome::complete);
       }
     }
     return new Wait<>(outcome.thenCompose(KeyValues::reply), reader, cancel);

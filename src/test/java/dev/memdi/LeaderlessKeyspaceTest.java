@@ -90,7 +90,7 @@ class LeaderlessKeyspaceTest {
   }
 
   @Test
-  void lastNodeGoesOnAlone() {
+  void lastNodeContinuesAlone() {
     for (int i = 0; i < 100; i++) {
       join(carts(i % 3).set(key(i), Bytes.utf8("1")));
     }

@@ -139,9 +139,9 @@ final class RedisTypeSamples {
     return call(List.of(line.split(" ")));
   }
 
-  private WireReply call(List<String> words) {
-    WireReply reply = client.exactly(words);
-    assertThat(reply.kind()).as(() -> words + ": " + reply).isNotEqualTo('-');
+  private WireReply call(List<String> arguments) {
+    WireReply reply = client.exactly(arguments);
+    assertThat(reply.kind()).as(() -> arguments + ": " + reply).isNotEqualTo('-');
     return reply;
   }
 

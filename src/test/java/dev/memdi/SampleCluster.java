@@ -147,8 +147,8 @@ final class SampleCluster implements AutoCloseable {
     return bytes;
   }
 
-  private static String text(byte[] head, int from, int most) {
-    String field = new String(head, from, most, StandardCharsets.US_ASCII);
+  private static String text(byte[] head, int from, int max) {
+    String field = new String(head, from, max, StandardCharsets.US_ASCII);
     int end = field.indexOf('\0');
     return (end < 0 ? field : field.substring(0, end)).trim();
   }

@@ -14,10 +14,10 @@ public interface Access {
   /** A client that has not authenticated. */
   Caller anonymous(Origin origin);
 
-  CompletionStage<SignIn> signIn(Origin origin, String user, Bytes secret);
+  CompletionStage<Authentication> authenticate(Origin origin, String user, Bytes secret);
 
   /** Authenticates the user with that secret, which must be a generated one. */
-  CompletionStage<SignIn> signIn(Origin origin, Bytes secret);
+  CompletionStage<Authentication> authenticate(Origin origin, Bytes secret);
 
   /**
    * The caller of a new connection: the user that its valid certificate names. The caller is
@@ -29,7 +29,7 @@ public interface Access {
    * As in Redis, a connection is authenticated as {@code default} while that user needs no
    * password. So it stays authenticated when {@code default} gets one.
    */
-  default Caller signInByDefault(Caller caller) {
+  default Caller authenticateByDefault(Caller caller) {
     return caller;
   }
 
@@ -42,7 +42,7 @@ public interface Access {
   AuditLog audit();
 
   /** Whether the node's file has users, or {@code default} has a password or is disabled. */
-  default boolean expectsSignIn() {
+  default boolean expectsAuthentication() {
     return !users().isEmpty();
   }
 

@@ -27,17 +27,19 @@ import java.util.function.Supplier;
  * </pre>
  */
 public final class AccessControl implements Access, AutoCloseable {
-  private static final SignIn NO_USERS =
-      new SignIn.Rejected("this node has no users (memdi.access.file)");
-  private static final SignIn WRONG = new SignIn.Rejected("the user or the secret is wrong");
-  private static final SignIn PAUSE =
-      new SignIn.Busy(
+  private static final Authentication NO_USERS =
+      new Authentication.Rejected("this node has no users (memdi.access.file)");
+  private static final Authentication WRONG =
+      new Authentication.Rejected("the user or the secret is wrong");
+  private static final Authentication PAUSE =
+      new Authentication.Busy(
           "this address has just tried a wrong secret, or other attempts of it are being checked:"
               + " try again in a second");
-  private static final SignIn FULL =
-      new SignIn.Busy("too many passwords are being checked: try again in some seconds");
+  private static final Authentication FULL =
+      new Authentication.Busy("too many passwords are being checked: try again in some seconds");
 
-  private static final SignIn NOT_YET = new SignIn.Busy(User.NOT_KNOWN_YET.message());
+  private static final Authentication NOT_YET =
+      new Authentication.Busy(User.NOT_KNOWN_YET.message());
   private static final int POLL_MILLIS = 20;
 
   /**
@@ -101,12 +103,12 @@ public final class AccessControl implements Access, AutoCloseable {
     this.limits = new AddressLimits(clock, timer);
     this.limitsOfOthers = new AddressLimits(clock, timer);
     this.audit = new AuditTrail(node, clock, settings.auditWrites(), meters);
-    this.accepted = signIns(meters, "accepted");
-    this.rejected = signIns(meters, "rejected");
-    this.busy = signIns(meters, "busy");
+    this.accepted = authentications(meters, "accepted");
+    this.rejected = authentications(meters, "rejected");
+    this.busy = authentications(meters, "busy");
   }
 
-  private static Counter signIns(MeterRegistry meters, String outcome) {
+  private static Counter authentications(MeterRegistry meters, String outcome) {
     return Counter.builder("memdi.access.sign.ins")
         .tag("outcome", outcome)
         .description("Authentication attempts of clients: accepted, rejected or busy")
@@ -130,10 +132,10 @@ public final class AccessControl implements Access, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<SignIn> signIn(Origin origin, String user, Bytes secret) {
+  public CompletionStage<Authentication> authenticate(Origin origin, String user, Bytes secret) {
     UserList list = users.current();
     if (isWaiting() && list.account(user).isEmpty()) {
-      return whenKnown(() -> signIn(origin, user, secret));
+      return whenKnown(() -> authenticate(origin, user, secret));
     }
     if (list.isEmpty()) {
       return CompletableFuture.completedFuture(NO_USERS);
@@ -159,10 +161,10 @@ public final class AccessControl implements Access, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<SignIn> signIn(Origin origin, Bytes secret) {
+  public CompletionStage<Authentication> authenticate(Origin origin, Bytes secret) {
     UserList list = users.current();
     if (isWaiting() && list.withGenerated(secret).isEmpty()) {
-      return whenKnown(() -> signIn(origin, secret));
+      return whenKnown(() -> authenticate(origin, secret));
     }
     return list.isEmpty()
         ? CompletableFuture.completedFuture(NO_USERS)
@@ -172,7 +174,8 @@ public final class AccessControl implements Access, AutoCloseable {
             Secrets.isGenerated(secret) ? list.withGenerated(secret) : Optional.empty());
   }
 
-  private CompletionStage<SignIn> whenKnown(Supplier<CompletionStage<SignIn>> attempt) {
+  private CompletionStage<Authentication> whenKnown(
+      Supplier<CompletionStage<Authentication>> attempt) {
     return afterWaiting()
         .thenCompose(_ -> isWaiting() ? CompletableFuture.completedFuture(NOT_YET) : attempt.get());
   }
@@ -181,7 +184,7 @@ public final class AccessControl implements Access, AutoCloseable {
    * Answers at once. A correct secret also counts while its address has to wait. Without a file,
    * each wrong one gets the same answer, as in Redis.
    */
-  private CompletionStage<SignIn> now(Origin origin, String user, Optional<Match> match) {
+  private CompletionStage<Authentication> now(Origin origin, String user, Optional<Match> match) {
     boolean mustWait =
         !file.current().isEmpty()
             && (limits.mustWait(origin.address()) || limitsOfOthers.mustWait(origin.address()));
@@ -193,7 +196,7 @@ public final class AccessControl implements Access, AutoCloseable {
    * Answers for a cached password. Under load it takes as long as a {@code busy} answer. Otherwise
    * a client could guess at full speed, and take each late answer for a wrong guess.
    */
-  private CompletionStage<SignIn> known(
+  private CompletionStage<Authentication> known(
       Origin origin, String user, CompletionStage<Optional<Match>> check) {
     boolean isCrowded = limits.isFull(origin.address()) || passwords.isFull();
     return (isCrowded ? limits.afterPause().thenCompose(_ -> check) : check)
@@ -201,7 +204,7 @@ public final class AccessControl implements Access, AutoCloseable {
   }
 
   /** Queues a password for its check. It may be right although its address has just failed. */
-  private CompletionStage<SignIn> slowly(
+  private CompletionStage<Authentication> slowly(
       Origin origin, String user, Bytes password, Bytes code, UserList list) {
     Optional<CompletionStage<Void>> turn = limits.begin(origin.address());
     if (turn.isEmpty()) {
@@ -219,25 +222,27 @@ public final class AccessControl implements Access, AutoCloseable {
         .whenComplete((_, _) -> limits.end(origin.address()));
   }
 
-  private SignIn refuse(SignIn answer) {
+  private Authentication refuse(Authentication answer) {
     busy.increment();
     return answer;
   }
 
-  private SignIn answer(Origin origin, String name, Optional<Match> match, AddressLimits ifWrong) {
+  private Authentication answer(
+      Origin origin, String name, Optional<Match> match, AddressLimits ifWrong) {
     Optional<Caller> caller =
         match
-            .map(found -> new SignedIn(users, found.account().user().name(), Optional.of(found)))
+            .map(found ->
+                new Authenticated(users, found.account().user().name(), Optional.of(found)))
             .map(user -> new Caller(origin, user))
             .filter(found -> !found.user().isAnonymous()); // the file may have changed meanwhile
     if (caller.isPresent()) {
       accepted.increment();
-      return new SignIn.Accepted(caller.get());
+      return new Authentication.Accepted(caller.get());
     }
     ifWrong.failed(origin.address());
     rejected.increment();
     // someone may have typed a password in place of the name
-    audit.signInFailed(origin, users.current().account(name).map(_ -> name).orElse(""));
+    audit.authenticationFailed(origin, users.current().account(name).map(_ -> name).orElse(""));
     return WRONG;
   }
 
@@ -245,20 +250,20 @@ public final class AccessControl implements Access, AutoCloseable {
   @Override
   public Caller callerOf(Origin origin, Optional<String> certifiedUser) {
     return certifiedUser
-        .map(name -> new Caller(origin, new SignedIn(users, name, Optional.empty())))
+        .map(name -> new Caller(origin, new Authenticated(users, name, Optional.empty())))
         .orElseGet(() -> anonymous(origin));
   }
 
   @Override
-  public Caller signInByDefault(Caller caller) {
-    return new Caller(caller.origin(), users.signInByDefault(caller.current()));
+  public Caller authenticateByDefault(Caller caller) {
+    return new Caller(caller.origin(), users.authenticateByDefault(caller.current()));
   }
 
   /**
    * The present state of a user that has authenticated. A user of the file loses its permissions
    * with its secret. As in Redis, one of the cluster stays authenticated when its password changes.
    */
-  private static final class SignedIn implements Supplier<User> {
+  private static final class Authenticated implements Supplier<User> {
     private final JoinedUsers users;
     private final String name;
     private final Optional<Match> match; // empty with a certificate
@@ -267,7 +272,7 @@ public final class AccessControl implements Access, AutoCloseable {
 
     private record Known(UserList list, User user) {}
 
-    SignedIn(JoinedUsers users, String name, Optional<Match> match) {
+    Authenticated(JoinedUsers users, String name, Optional<Match> match) {
       this.users = users;
       this.name = name;
       this.match = match;
@@ -323,7 +328,7 @@ public final class AccessControl implements Access, AutoCloseable {
   }
 
   @Override
-  public boolean expectsSignIn() {
+  public boolean expectsAuthentication() {
     return !file.current().isEmpty() || users.current().account(UserRules.DEFAULT).isPresent();
   }
 

@@ -19,15 +19,15 @@ import java.util.concurrent.TimeUnit;
  * use all addresses of that.
  */
 final class AddressLimits {
-  static final int MOST_ADDRESSES = 10_000;
+  static final int MAX_ADDRESSES = 10_000;
 
   /** Several people may share an address. */
-  static final int MOST_UNDERWAY = 4;
+  static final int MAX_IN_FLIGHT = 4;
 
   private static final long PAUSE = TimeUnit.SECONDS.toNanos(1);
 
   private final LinkedHashMap<String, Long> failures = new LinkedHashMap<>();
-  private final Map<String, Deque<CompletableFuture<Void>>> underway = new HashMap<>();
+  private final Map<String, Deque<CompletableFuture<Void>>> inFlight = new HashMap<>();
   private final Clock clock;
   private final Timer timer;
 
@@ -69,7 +69,7 @@ final class AddressLimits {
         return Optional.empty();
       }
       Deque<CompletableFuture<Void>> turns =
-          underway.computeIfAbsent(network(from), _ -> new ArrayDeque<>());
+          inFlight.computeIfAbsent(network(from), _ -> new ArrayDeque<>());
       isFirst = turns.isEmpty();
       turns.add(turn);
     }
@@ -83,11 +83,11 @@ final class AddressLimits {
   void end(String from) {
     CompletableFuture<Void> next;
     synchronized (this) {
-      Deque<CompletableFuture<Void>> turns = Objects.requireNonNull(underway.get(network(from)));
+      Deque<CompletableFuture<Void>> turns = Objects.requireNonNull(inFlight.get(network(from)));
       turns.removeFirst();
       next = turns.peekFirst();
       if (next == null) {
-        underway.remove(network(from));
+        inFlight.remove(network(from));
         return;
       }
     }
@@ -116,8 +116,8 @@ final class AddressLimits {
 
   /** Whether no further attempt of the address can wait for a turn. */
   synchronized boolean isFull(String from) {
-    Deque<CompletableFuture<Void>> turns = underway.get(network(from));
-    return turns != null && turns.size() >= MOST_UNDERWAY;
+    Deque<CompletableFuture<Void>> turns = inFlight.get(network(from));
+    return turns != null && turns.size() >= MAX_IN_FLIGHT;
   }
 
   /** The nanoseconds that are left of the pause after the last wrong secret. */
@@ -131,7 +131,7 @@ final class AddressLimits {
     String address = network(from);
     failures.remove(address); // so that it becomes the youngest
     failures.put(address, clock.nanos());
-    if (failures.size() > MOST_ADDRESSES) {
+    if (failures.size() > MAX_ADDRESSES) {
       var _ = failures.pollFirstEntry();
     }
   }

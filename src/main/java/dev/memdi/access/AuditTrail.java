@@ -19,11 +19,11 @@ import org.slf4j.LoggerFactory;
  * a client that tries without a pause gets one line for each flush.
  */
 final class AuditTrail implements AuditLog {
-  static final String SIGN_IN = "sign-in";
-  static final int MOST_DENIALS = 128;
+  static final String AUTHENTICATION = "sign-in";
+  static final int MAX_DENIALS = 128;
 
   /** Beyond this number of lines, further addresses and users share one. */
-  static final int MOST_LINES = 1_000;
+  static final int MAX_LINES = 1_000;
 
   /** Denials stay in memory, and a key may have 64 KiB. So their targets are cut. */
   static final int LONGEST_DENIED = 2_000;
@@ -51,7 +51,7 @@ final class AuditTrail implements AuditLog {
   }
 
   /** The key by which entries are merged into one line. */
-  private record Line(String address, String user, boolean isSignIn) {
+  private record Line(String address, String user, boolean isAuthentication) {
     /** The first entry of a line, and how many there are. */
     private static final class Count {
       private final Entry first;
@@ -78,13 +78,13 @@ final class AuditTrail implements AuditLog {
   }
 
   /** Records a wrong secret. The user is empty if there is none of that name. */
-  void signInFailed(Origin origin, String user) {
-    add(new Entry(clock.epochMillis(), user, origin, SIGN_IN, user, Outcome.FAILED));
+  void authenticationFailed(Origin origin, String user) {
+    add(new Entry(clock.epochMillis(), user, origin, AUTHENTICATION, user, Outcome.FAILED));
   }
 
   private void add(Entry entry) {
-    boolean isSignIn = entry.action().equals(SIGN_IN);
-    if (entry.outcome() != Outcome.DENIED && !isSignIn) {
+    boolean isAuthentication = entry.action().equals(AUTHENTICATION);
+    if (entry.outcome() != Outcome.DENIED && !isAuthentication) {
       LOG.info("{}", AuditLine.of(node, entry, 1));
       return;
     }
@@ -93,13 +93,13 @@ final class AuditTrail implements AuditLog {
     }
     synchronized (this) {
       denials.addFirst(entry);
-      if (denials.size() > MOST_DENIALS) {
+      if (denials.size() > MAX_DENIALS) {
         denials.removeLast();
       }
-      Line line = new Line(entry.origin().address(), entry.user(), isSignIn);
-      Line shared = new Line("", "", isSignIn);
-      boolean hasRoom = waiting.containsKey(line) || waiting.size() < MOST_LINES;
-      waiting.computeIfAbsent(hasRoom ? line : shared, _ -> new Line.Count(entry)).entries++;
+      Line line = new Line(entry.origin().address(), entry.user(), isAuthentication);
+      Line shared = new Line("", "", isAuthentication);
+      boolean hasCapacity = waiting.containsKey(line) || waiting.size() < MAX_LINES;
+      waiting.computeIfAbsent(hasCapacity ? line : shared, _ -> new Line.Count(entry)).entries++;
     }
   }
 

@@ -79,7 +79,7 @@ record CommandRules(List<String> rules, List<RuledCommand> table) {
         table.stream().anyMatch(it -> it.name().equals("info") && allows(it, ofStatus)));
     add(all, Verb.OPERATE, operates);
     add(all, Verb.MANAGE, allowed.contains("acl|setuser"));
-    return new Grants(all, CommandRights.of(allowed, denied));
+    return new Grants(all, CommandPermissions.of(allowed, denied));
   }
 
   private boolean allows(RuledCommand command, User byGrants) {

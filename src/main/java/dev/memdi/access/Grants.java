@@ -22,7 +22,7 @@ public final class Grants {
       new Grants(List.of(new Grant(EnumSet.allOf(Verb.class), Optional.empty(), Bytes.EMPTY)));
 
   private final List<Grant> all;
-  private final CommandRights commands;
+  private final CommandPermissions commands;
   private final boolean unlimited;
   private final boolean areRedisRules;
   private final Set<String> namedKeyspaces;
@@ -32,10 +32,10 @@ public final class Grants {
   private final Map<String, KeyPermissions> keyPermissions = new ConcurrentHashMap<>();
 
   public Grants(List<Grant> all) {
-    this(all, CommandRights.UNSTATED);
+    this(all, CommandPermissions.UNSTATED);
   }
 
-  public Grants(List<Grant> all, CommandRights commands) {
+  public Grants(List<Grant> all, CommandPermissions commands) {
     this.commands = commands;
     this.all = List.copyOf(all);
     this.unlimited =
@@ -49,7 +49,7 @@ public final class Grants {
     return all;
   }
 
-  public CommandRights commands() {
+  public CommandPermissions commands() {
     return commands;
   }
 

@@ -58,8 +58,8 @@ final class JoinedUsers {
     return isWaiting;
   }
 
-  /** See {@link Access#signInByDefault}. */
-  Supplier<User> signInByDefault(Supplier<User> user) {
+  /** See {@link Access#authenticateByDefault}. */
+  Supplier<User> authenticateByDefault(Supplier<User> user) {
     Default then = byDefault;
     if (!then.isOpen()) {
       return user;
@@ -92,12 +92,12 @@ final class JoinedUsers {
       throw new IllegalArgumentException(UserRules.NO_ROOM);
     }
     UserFeed.Stored before = ofNode.remove(name);
-    if (rules.isPresent() && ofNode.size() < UserRules.MOST_USERS) {
+    if (rules.isPresent() && ofNode.size() < UserRules.MAX_USERS) {
       String id = before == null ? "node " + ++lastId : before.id();
       ofNode.put(name, new UserFeed.Stored(id, rules.get().rules()));
     } else if (rules.isPresent()) {
       throw new IllegalArgumentException(
-          "this node has " + UserRules.MOST_USERS + " users: delete one first");
+          "this node has " + UserRules.MAX_USERS + " users: delete one first");
     }
     join();
     return before != null;

@@ -30,7 +30,7 @@ final class KnownPasswords {
   }
 
   /** The passwords that were right, by their codes. */
-  void forEachRight(BiConsumer<Bytes, Match> action) {
+  void forEachVerified(BiConsumer<Bytes, Match> action) {
     checks.forEach(
         (code, check) -> check.getNow(Optional.empty()).ifPresent(m -> action.accept(code, m)));
   }

@@ -67,7 +67,8 @@ public record OpenPorts(List<String> settings) {
    */
   public List<String> warnings(Access access) {
     boolean isOpen =
-        !access.expectsSignIn() && !access.anonymous(ANYWHERE).user().grants().list().isEmpty();
+        !access.expectsAuthentication()
+            && !access.anonymous(ANYWHERE).user().grants().list().isEmpty();
     return isOpen ? settings.stream().map(OpenPorts::warning).toList() : List.of();
   }
 

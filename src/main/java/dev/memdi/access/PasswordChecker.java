@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * own, so that no number of attempts blocks anything else.
  */
 final class PasswordChecker implements AutoCloseable {
-  static final int MOST_WAITING = 64;
+  static final int MAX_WAITING = 64;
 
   private final ThreadPoolExecutor thread =
       new ThreadPoolExecutor(
@@ -31,7 +31,7 @@ final class PasswordChecker implements AutoCloseable {
    * Taken before others can wait for a check, so that none mistakes a full queue for a wrong
    * password.
    */
-  private final Semaphore room = new Semaphore(MOST_WAITING + 1);
+  private final Semaphore permits = new Semaphore(MAX_WAITING + 1);
 
   private final Hashing hashing;
 
@@ -42,13 +42,13 @@ final class PasswordChecker implements AutoCloseable {
 
   /** Whether no further password can wait. */
   boolean isFull() {
-    return room.availablePermits() == 0;
+    return permits.availablePermits() == 0;
   }
 
   /** Checks a password when {@code turn} has completed. Empty if too many passwords are waiting. */
   Optional<CompletableFuture<Optional<Match>>> check(
       UserList users, String name, Bytes password, Bytes code, CompletionStage<Void> turn) {
-    if (thread.isShutdown() || !room.tryAcquire()) {
+    if (thread.isShutdown() || !permits.tryAcquire()) {
       return Optional.empty();
     }
     KnownPasswords known = users.passwords();
@@ -60,7 +60,7 @@ final class PasswordChecker implements AutoCloseable {
               if (match.isEmpty()) {
                 known.forget(code, check);
               }
-              room.release();
+              permits.release();
               check.complete(match);
             });
     return Optional.of(check);

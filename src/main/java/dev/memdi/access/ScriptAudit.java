@@ -37,12 +37,12 @@ public final class ScriptAudit {
   private final Scope scope;
   private final Set<Action> actions = new LinkedHashSet<>();
   private int denials;
-  private long room; // for the names of further written keys
+  private long remainingBytes; // for the names of further written keys
   private @Nullable Bytes unlisted; // the common prefix of the written keys beyond that
 
   public ScriptAudit(Scope scope, long answerBytes) {
     this.scope = scope;
-    this.room = answerBytes / PARTS;
+    this.remainingBytes = answerBytes / PARTS;
   }
 
   /** The target of {@code flushall} or {@code flushdb} in the audit log. */
@@ -59,8 +59,8 @@ public final class ScriptAudit {
       return;
     }
     Action write = new Action(Verb.WRITE.word(), key, false);
-    if (room > 0) {
-      room -= actions.add(write) ? BYTES_OF_ACTION + key.length() : 0;
+    if (remainingBytes > 0) {
+      remainingBytes -= actions.add(write) ? BYTES_OF_ACTION + key.length() : 0;
     } else if (!actions.contains(write)) {
       unlisted = unlisted == null ? key : commonPrefix(unlisted, key);
     }
@@ -77,7 +77,7 @@ public final class ScriptAudit {
 
   /** {@code word} is a verb, or a command with an empty target. */
   public void denied(String word, Bytes target) {
-    if (denials < AuditTrail.MOST_DENIALS) {
+    if (denials < AuditTrail.MAX_DENIALS) {
       int kept = Math.min(target.length(), AuditTrail.LONGEST_DENIED);
       Action denial = new Action(word, Bytes.copyOf(target.array(), 0, kept), true);
       denials += actions.add(denial) ? 1 : 0;

@@ -16,7 +16,10 @@ import java.util.stream.Stream;
  * @param areRedisRules see {@link Grants#areRedisRules}
  */
 public record ScriptTerms(
-    CommandRights commands, Prefixes subscribe, ScriptAudit.Scope audit, boolean areRedisRules) {
+    CommandPermissions commands,
+    Prefixes subscribe,
+    ScriptAudit.Scope audit,
+    boolean areRedisRules) {
   private static final String EVENTS = "@events ";
   private static final String WRITES = "@writes ";
   private static final String NOTHING = "@silent ";
@@ -28,7 +31,7 @@ public record ScriptTerms(
     int mark = text.indexOf('@');
     if (mark < 0) { // from an embedding application, or from release 0.2.0
       return new ScriptTerms(
-          new CommandRights(text),
+          new CommandPermissions(text),
           allowed.isAll() ? Prefixes.ALL : Prefixes.NONE,
           ScriptAudit.Scope.NOTHING,
           false);
@@ -39,9 +42,9 @@ public record ScriptTerms(
         at = end + END_OF_PREFIX.length()) {
       subscribe.add(Bytes.wrap(HexFormat.of().parseHex(text, at, end)));
     }
-    CommandRights commands = new CommandRights(text.substring(0, mark));
+    CommandPermissions commands = new CommandPermissions(text.substring(0, mark));
     return new ScriptTerms(
-        commands.allowAll() ? CommandRights.UNSTATED : commands,
+        commands.allowAll() ? CommandPermissions.UNSTATED : commands,
         names(allowed, Verb.SUBSCRIBE, subscribe),
         text.startsWith(EVENTS, mark)
             ? ScriptAudit.Scope.EVENTS

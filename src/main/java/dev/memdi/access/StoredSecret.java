@@ -14,9 +14,9 @@ sealed interface StoredSecret {
       Pattern.compile("pbkdf2-sha256:(\\d{1,8}):((?:\\p{XDigit}{2}){8,64}):(\\p{XDigit}{64})");
 
   /** Fewer rounds protect too little, and more would keep others waiting for too long. */
-  int LEAST_ROUNDS = 1_000;
+  int MIN_ROUNDS = 1_000;
 
-  int MOST_ROUNDS = 10_000_000;
+  int MAX_ROUNDS = 10_000_000;
 
   /** The text in the file. */
   String text();
@@ -60,7 +60,7 @@ sealed interface StoredSecret {
       return Optional.empty();
     }
     int rounds = Integer.parseInt(password.group(1));
-    return rounds < LEAST_ROUNDS || rounds > MOST_ROUNDS
+    return rounds < MIN_ROUNDS || rounds > MAX_ROUNDS
         ? Optional.empty()
         : Optional.of(new Password(rounds, hex(password.group(2)), hex(password.group(3))));
   }

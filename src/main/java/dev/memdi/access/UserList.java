@@ -51,7 +51,7 @@ final class UserList {
   private final TreeMap<String, Account> accounts = new TreeMap<>();
   private final Map<Bytes, Match> generated = new HashMap<>();
   private final User anonymous;
-  private final int mostRounds;
+  private final int maxRounds;
   private final KnownPasswords passwords = new KnownPasswords();
 
   /** If two users have the same secret, it alone authenticates the first. */
@@ -65,7 +65,7 @@ final class UserList {
       }
     }
     this.anonymous = anonymous;
-    this.mostRounds = all.stream().mapToInt(Account::rounds).max().orElse(0);
+    this.maxRounds = all.stream().mapToInt(Account::rounds).max().orElse(0);
   }
 
   boolean isEmpty() {
@@ -93,7 +93,7 @@ final class UserList {
    * clients would wait for each other after every change of the file.
    */
   void takeOver(UserList earlier) {
-    earlier.passwords.forEachRight((code, match) ->
+    earlier.passwords.forEachVerified((code, match) ->
         account(match.account().user().name())
             .filter(account -> account.secrets().contains(match.secret()))
             .ifPresent(account -> passwords.add(code, new Match(account, match.secret()))));
@@ -104,7 +104,7 @@ final class UserList {
   }
 
   boolean hasPasswords() {
-    return mostRounds > 0;
+    return maxRounds > 0;
   }
 
   /** The user with this generated secret. */
@@ -157,7 +157,7 @@ final class UserList {
         return Optional.of(new Match(account.orElseThrow(), secret));
       }
     }
-    int rest = mostRounds - account.map(Account::rounds).orElse(0);
+    int rest = maxRounds - account.map(Account::rounds).orElse(0);
     if (rest > 0) {
       var _ = hashing.hash(password, Bytes.utf8("no such user"), rest);
     }

@@ -25,7 +25,7 @@ public final class UserRules {
   /** The user whose rules apply to clients that have not authenticated. */
   public static final String DEFAULT = "default";
 
-  public static final int MOST_USERS = 1024;
+  public static final int MAX_USERS = 1024;
 
   /** The limit on the {@link #heapBytes} of all users: an eighth of the smallest usual heap. */
   public static final long MAX_HEAP_BYTES = 32 << 20;
@@ -36,7 +36,7 @@ public final class UserRules {
               .formatted(MAX_HEAP_BYTES >> 20)
           + " replace many patterns by one prefix";
 
-  private static final int MOST_RULES = 1024;
+  private static final int MAX_RULES = 1024;
   private static final int LONGEST_RULE = 1024;
   private static final int LONGEST_TEXT = 64 * 1024;
   private static final Set<Verb> KEYS = Set.of(Verb.READ, Verb.WRITE);
@@ -104,7 +104,7 @@ public final class UserRules {
    */
   public UserRules with(List<String> rules, Predicate<String> isCommand) {
     UserRules next = of(rules());
-    require(rules.size() <= MOST_RULES, "more than " + MOST_RULES + " rules");
+    require(rules.size() <= MAX_RULES, "more than " + MAX_RULES + " rules");
     for (int i = 0; i < rules.size(); i++) {
       try {
         String rule = withoutPassword(Bytes.utf8(rules.get(i)));
@@ -119,8 +119,8 @@ public final class UserRules {
       }
     }
     require(
-        next.secrets.size() + next.keys.size() + next.channels.size() <= MOST_RULES,
-        "more than " + MOST_RULES + " passwords and patterns");
+        next.secrets.size() + next.keys.size() + next.channels.size() <= MAX_RULES,
+        "more than " + MAX_RULES + " passwords and patterns");
     require(
         next.rules().stream().mapToInt(String::length).sum() <= LONGEST_TEXT,
         "the user's rules have more than " + LONGEST_TEXT + " characters");
@@ -224,12 +224,12 @@ public final class UserRules {
   public List<String> rules() {
     List<String> rules = new ArrayList<>(flags());
     hashes().forEach(hash -> rules.add("#" + hash));
-    rules.addAll(rights());
+    rules.addAll(permissions());
     return rules;
   }
 
   /** The rules for keys, channels and commands. */
-  public List<String> rights() {
+  public List<String> permissions() {
     return Stream.of(keyRules(), channelRules(), grantRules(), commands)
         .flatMap(Collection::stream)
         .toList();

@@ -124,7 +124,7 @@ public final class PackedList<T> extends AbstractList<T> implements RandomAccess
 
     byte[] data;
     int at;
-    private int room = 8 * BLOCK;
+    private int remaining = 8 * BLOCK;
 
     Packing(byte[] data, int at) {
       this.data = data;
@@ -176,7 +176,7 @@ public final class PackedList<T> extends AbstractList<T> implements RandomAccess
     }
 
     private boolean string(Bytes bytes) {
-      room = Math.min(room + AVERAGE_STRING, Character.MAX_VALUE);
+      remaining = Math.min(remaining + AVERAGE_STRING, Character.MAX_VALUE);
       if (!number(bytes.length()) || !reserve(bytes.length())) {
         return false;
       }
@@ -215,7 +215,7 @@ public final class PackedList<T> extends AbstractList<T> implements RandomAccess
     }
 
     private boolean reserve(int more) {
-      if (more > room - at) {
+      if (more > remaining - at) {
         return false;
       }
       if (at + more > data.length) {

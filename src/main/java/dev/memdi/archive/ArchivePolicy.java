@@ -8,9 +8,9 @@ import java.time.Duration;
  * @param every the time between two points, while there are writes
  * @param keep for how long points can be restored
  * @param objectBytes an object ends with the block that reaches this size
- * @param leastLogBytes fewer entries are quick to replay, so they are no reason for a new base
+ * @param minLogBytes fewer entries are quick to replay, so they are no reason for a new base
  */
-public record ArchivePolicy(Duration every, Duration keep, int objectBytes, long leastLogBytes) {
+public record ArchivePolicy(Duration every, Duration keep, int objectBytes, long minLogBytes) {
   private static final Duration DAY = Duration.ofDays(1);
 
   public static ArchivePolicy of(Duration every, Duration keep) {

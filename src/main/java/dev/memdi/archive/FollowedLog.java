@@ -17,7 +17,7 @@ import java.util.TreeMap;
 /** What an archiver remembers of the entries that it has received from one shard. */
 final class FollowedLog {
   /** A point is checked soon after it was taken, so older terms are of no use. */
-  private static final int MOST_TERMS = 16;
+  private static final int MAX_TERMS = 16;
 
   private final NavigableMap<Long, Long> terms = new TreeMap<>(); // by their first known index
   private LogPosition end;
@@ -46,7 +46,7 @@ final class FollowedLog {
       }
       end = end.after(entry);
     }
-    while (terms.size() > MOST_TERMS) {
+    while (terms.size() > MAX_TERMS) {
       terms.pollFirstEntry();
     }
     entries.reversed().stream()

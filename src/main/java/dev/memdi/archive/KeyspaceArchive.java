@@ -25,7 +25,7 @@ import java.util.stream.LongStream;
  * thread-safe.
  */
 public final class KeyspaceArchive {
-  private static final int MOST_HEADS = 1_000; // in the cache
+  private static final int MAX_HEADS = 1_000; // in the cache
 
   /** Consecutive points that can be restored. */
   public record Span(SegmentHead.Point first, SegmentHead.Point last) {
@@ -156,9 +156,9 @@ public final class KeyspaceArchive {
   /**
    * The first fault after a segment, if it may have cost a point at or before that time.
    *
-   * @param mayBeUnderWay whether a base without its last part is no fault
+   * @param mayBeInFlight whether a base without its last part is no fault
    */
-  public Optional<String> faultAfter(long segment, long millis, boolean mayBeUnderWay)
+  public Optional<String> faultAfter(long segment, long millis, boolean mayBeInFlight)
       throws IOException {
     long first = segments.isEmpty() ? 0 : Math.max(segment + 1, segments.firstKey());
     for (long number = first; segments.ceilingKey(number) != null; number++) {
@@ -174,7 +174,7 @@ public final class KeyspaceArchive {
               .flatMap(base -> base.lostPart().map(this::missing).or(() -> damagedPart(base)));
       if (fault.isPresent()) {
         return fault;
-      } else if (head.get().base().isPresent() && !mayBeUnderWay) {
+      } else if (head.get().base().isPresent() && !mayBeInFlight) {
         String part =
             ObjectNames.part(keyspace, new BaseId(number, head.get().base().getAsLong()), 0, false);
         return Optional.of(
@@ -239,7 +239,7 @@ public final class KeyspaceArchive {
     if (isPresent(number) && !heads.containsKey(number)) {
       try (ArchiveObject segment = open(number)) {
         heads.put(number, head(number, segment));
-        if (heads.size() > MOST_HEADS) {
+        if (heads.size() > MAX_HEADS) {
           heads.pollFirstEntry();
         }
       } catch (DamagedObjectException e) {

@@ -33,10 +33,10 @@ public final class KeyspaceArchiver {
   private static final long LONGEST_PAUSE_OF_BASES = 300_000;
 
   /** With more segments waiting, the target is down or slow, and a base would fail. */
-  private static final int MOST_WAITING = 2;
+  private static final int MAX_WAITING = 2;
 
   /** A segment may grow to this many times its size while it waits for the point of a base. */
-  private static final int MOST_GROWTH = 8;
+  private static final int MAX_GROWTH = 8;
 
   /** What the caller should ask the cluster for. */
   public enum Task {
@@ -145,7 +145,7 @@ public final class KeyspaceArchiver {
     if (opened != null || now < pointAt) {
       return Task.NONE;
     }
-    if (nextBase == null && now >= baseAt && number - storedUpTo <= MOST_WAITING && needsBase()) {
+    if (nextBase == null && now >= baseAt && number - storedUpTo <= MAX_WAITING && needsBase()) {
       return Task.BASE;
     }
     return chain != null && chain.hasWritesAfter(chain.latest().state().cursor())
@@ -159,7 +159,7 @@ public final class KeyspaceArchiver {
     }
     // a later release may replay an entry differently
     return !base.point.release().equals(chain.latest().state().release())
-        || logBytes - base.logBytes > Math.max(base.bytes, policy.leastLogBytes())
+        || logBytes - base.logBytes > Math.max(base.bytes, policy.minLogBytes())
         || chain.latest().millis() - base.point.millis() > policy.baseEvery().toMillis();
   }
 
@@ -227,7 +227,7 @@ public final class KeyspaceArchiver {
         refused(point.askedAt); // a leader has changed while the point was taken
       }
     }
-    if (present.bytes() >= (long) policy.objectBytes() * (awaitsBase ? MOST_GROWTH : 1)) {
+    if (present.bytes() >= (long) policy.objectBytes() * (awaitsBase ? MAX_GROWTH : 1)) {
       seal(present, OptionalLong.empty());
     }
   }

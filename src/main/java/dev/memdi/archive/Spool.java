@@ -28,15 +28,15 @@ public final class Spool implements Closeable {
   private record Slot(@Nullable Bytes bytes, long position, int length) {}
 
   private final Path directory;
-  private final long mostInHeap;
+  private final long maxInHeap;
   private final Deque<Slot> slots = new ArrayDeque<>();
   private @Nullable FileChannel file;
   private long inHeap;
   private long end; // of the file
 
-  public Spool(Path directory, long mostInHeap) {
+  public Spool(Path directory, long maxInHeap) {
     this.directory = directory;
-    this.mostInHeap = mostInHeap;
+    this.maxInHeap = maxInHeap;
   }
 
   public boolean isEmpty() {
@@ -50,7 +50,7 @@ public final class Spool implements Closeable {
 
   /** Adds nothing if it throws. */
   public void add(Bytes bytes) throws IOException {
-    if (inHeap + bytes.length() <= mostInHeap) {
+    if (inHeap + bytes.length() <= maxInHeap) {
       inHeap += bytes.length();
       slots.add(new Slot(bytes, 0, bytes.length()));
       return;

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  */
 final class CatalogReconciler {
   /** The number of operations that the catalog keeps. */
-  static final int MOST_OPERATIONS = 10_000;
+  static final int MAX_OPERATIONS = 10_000;
 
   /** The number of old operations that one write deletes. */
   static final int DELETED_TOGETHER = 100;
@@ -159,7 +159,7 @@ final class CatalogReconciler {
   private static Optional<Operation.Write> outdated(ClusterCatalog catalog) {
     SortedMap<Key, ClusterCatalog.Stored> operations =
         catalog.startingWith(ClusterCatalog.OPERATION);
-    if (operations.size() < MOST_OPERATIONS + DELETED_TOGETHER) {
+    if (operations.size() < MAX_OPERATIONS + DELETED_TOGETHER) {
       return Optional.empty();
     }
     List<Operation.Change> deletions =

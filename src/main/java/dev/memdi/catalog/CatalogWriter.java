@@ -79,7 +79,7 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
   private static final Duration LOST_NODES_ARE_NOTICED_IN = Duration.ofSeconds(30);
 
   /** The maximum number of operations that wait while the catalog can't be written. */
-  static final int MOST_WAITING = 1_000;
+  static final int MAX_WAITING = 1_000;
 
   private final TimerScheduler<Command> timers;
   private final Router router;
@@ -156,7 +156,7 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
   }
 
   private void add(RecordOperation record) {
-    if (waiting.size() == MOST_WAITING) {
+    if (waiting.size() == MAX_WAITING) {
       getContext()
           .getLog()
           .warn(

@@ -29,16 +29,16 @@ public interface Backend {
   /**
    * Runs a Redis command, and passes its outcome on exactly once. Returns what cancels its wait.
    *
-   * @param words at least two
+   * @param arguments at least two
    * @param reads whether the command is known not to write
    * @param options makes the request for an attempt
    */
   default Runnable call(
-      List<Bytes> words,
+      List<Bytes> arguments,
       boolean reads,
       Function<Operation, Request> options,
       Consumer<Outcome> whenDone) {
-    return new RemoteCall(this, words, reads, options).start(whenDone);
+    return new RemoteCall(this, arguments, reads, options).start(whenDone);
   }
 
   /**

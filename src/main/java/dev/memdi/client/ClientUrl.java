@@ -28,8 +28,8 @@ record ClientUrl(boolean tls, String user, String secret, List<NodeAddress> seed
     }
     String rest = text.substring(tls ? TLS.length() : PLAIN.length());
     int at = rest.lastIndexOf('@');
-    String signIn = at < 0 ? "" : rest.substring(0, at);
-    int colon = signIn.indexOf(':');
+    String authentication = at < 0 ? "" : rest.substring(0, at);
+    int colon = authentication.indexOf(':');
     if (at >= 0 && colon < 0) {
       throw new IllegalArgumentException("expected user:secret before the @ of the URL");
     }
@@ -37,11 +37,11 @@ record ClientUrl(boolean tls, String user, String secret, List<NodeAddress> seed
     for (String seed : rest.substring(at + 1).split(",", -1)) {
       seeds.add(address(seed));
     }
-    String user = at < 0 ? "" : decoded(signIn.substring(0, colon));
+    String user = at < 0 ? "" : decoded(authentication.substring(0, colon));
     return new ClientUrl(
         tls,
         at >= 0 && user.isEmpty() ? "default" : user,
-        at < 0 ? "" : decoded(signIn.substring(colon + 1)),
+        at < 0 ? "" : decoded(authentication.substring(colon + 1)),
         List.copyOf(seeds));
   }
 

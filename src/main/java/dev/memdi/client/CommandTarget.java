@@ -32,26 +32,28 @@ public enum CommandTarget {
   }
 
   /** The route of a command that has a name. The server explains a missing argument best. */
-  public static CommandTarget of(List<Bytes> words) {
-    String name = word(words, 0);
+  public static CommandTarget of(List<Bytes> arguments) {
+    String name = argument(arguments, 0);
     if (OF_MESSAGES.contains(name)) {
       return MESSAGES;
     }
-    return words.size() == 1
+    return arguments.size() == 1
             || OF_SERVER.contains(name)
-            || OF_SERVER.contains(name + "|" + word(words, 1))
+            || OF_SERVER.contains(name + "|" + argument(arguments, 1))
         ? SERVER
         : SHARDS;
   }
 
   /** The error for a command that can't run, since all callers share their connections. */
-  public static Optional<String> error(List<Bytes> words) {
-    if (words.isEmpty()) {
+  public static Optional<String> error(List<Bytes> arguments) {
+    if (arguments.isEmpty()) {
       return Optional.of("ERR a command needs at least its name");
     }
-    String first = word(words, 0);
+    String first = argument(arguments, 0);
     String name =
-        first.equals("client") || first.equals("memdi") ? first + " " + word(words, 1) : first;
+        first.equals("client") || first.equals("memdi")
+            ? first + " " + argument(arguments, 1)
+            : first;
     return substitute(name)
         .map(other ->
             "ERR %s needs a connection of its own: use %s"
@@ -81,9 +83,9 @@ public enum CommandTarget {
   }
 
   /** A key or value may be large, and is longer than any name then. */
-  private static String word(List<Bytes> words, int at) {
-    return at < words.size() && words.get(at).length() <= 16
-        ? words.get(at).utf8().toLowerCase(Locale.ROOT)
+  private static String argument(List<Bytes> arguments, int at) {
+    return at < arguments.size() && arguments.get(at).length() <= 16
+        ? arguments.get(at).utf8().toLowerCase(Locale.ROOT)
         : "";
   }
 }

@@ -123,12 +123,12 @@ final class NodeConnection {
   }
 
   /** Handles a push message. Returns whether it is the last one before the node stops. */
-  private boolean take(List<Bytes> words) {
-    if (words.isEmpty() || !words.getFirst().equals(NodeAnswer.PUSH)) {
+  private boolean take(List<Bytes> arguments) {
+    if (arguments.isEmpty() || !arguments.getFirst().equals(NodeAnswer.PUSH)) {
       return false;
     }
-    for (Bytes word : words.subList(1, words.size())) {
-      NodeAnswer answer = NodeAnswer.of(word);
+    for (Bytes argument : arguments.subList(1, arguments.size())) {
+      NodeAnswer answer = NodeAnswer.of(argument);
       PendingCall call = outbox.answered(answer.sequence());
       if (call != null) {
         if (answer.moved()) {
@@ -141,7 +141,7 @@ final class NodeConnection {
         }
       }
     }
-    return words.size() == 1;
+    return arguments.size() == 1;
   }
 
   private void reply(RespMessage message) throws IOException {

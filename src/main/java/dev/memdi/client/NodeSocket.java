@@ -132,8 +132,8 @@ public final class NodeSocket {
     return secure;
   }
 
-  private RespMessage request(List<String> words) throws IOException, NotConnectedException {
-    command(words);
+  private RespMessage request(List<String> arguments) throws IOException, NotConnectedException {
+    command(arguments);
     flush();
     return accepted(in.next());
   }
@@ -176,30 +176,30 @@ public final class NodeSocket {
 
   /** Sends requests in arguments of at most {@code longestWord} bytes. */
   void execute(byte[] requests, int length, int longestWord) throws IOException {
-    int words = (length + longestWord - 1) / longestWord;
-    line('*', 2 + words);
-    word("MEMDI".getBytes(StandardCharsets.US_ASCII), 0, 5);
-    word("DO".getBytes(StandardCharsets.US_ASCII), 0, 2);
+    int arguments = (length + longestWord - 1) / longestWord;
+    line('*', 2 + arguments);
+    argument("MEMDI".getBytes(StandardCharsets.US_ASCII), 0, 5);
+    argument("DO".getBytes(StandardCharsets.US_ASCII), 0, 2);
     for (int at = 0; at < length; at += longestWord) {
-      word(requests, at, Math.min(longestWord, length - at));
+      argument(requests, at, Math.min(longestWord, length - at));
       if (at >= SOCKET_BUFFERS) { // the node reads, and can't answer a PING before the end
         input.at = System.nanoTime();
       }
     }
   }
 
-  void command(List<String> words) throws IOException {
-    write(words.stream().map(Bytes::utf8).toList());
+  void command(List<String> arguments) throws IOException {
+    write(arguments.stream().map(Bytes::utf8).toList());
   }
 
-  void write(List<Bytes> words) throws IOException {
-    line('*', words.size());
-    for (Bytes bytes : words) {
-      word(bytes.array(), 0, bytes.length());
+  void write(List<Bytes> arguments) throws IOException {
+    line('*', arguments.size());
+    for (Bytes bytes : arguments) {
+      argument(bytes.array(), 0, bytes.length());
     }
   }
 
-  private void word(byte[] bytes, int from, int length) throws IOException {
+  private void argument(byte[] bytes, int from, int length) throws IOException {
     line('$', length);
     out.write(bytes, from, length);
     out.write(END);

@@ -40,8 +40,8 @@ public final class RedisConnections {
   }
 
   /** Runs a command of {@link CommandTarget#MESSAGES}. */
-  public void call(List<Bytes> words, Duration timeout, Consumer<Outcome> whenDone) {
-    messages.add(List.of(), words, timeout, whenDone);
+  public void call(List<Bytes> arguments, Duration timeout, Consumer<Outcome> whenDone) {
+    messages.add(List.of(), arguments, timeout, whenDone);
   }
 
   /** Runs a command of {@link CommandTarget#SERVER}. Empty options are those of the keyspace. */
@@ -49,7 +49,7 @@ public final class RedisConnections {
       String keyspace,
       Optional<Ack> ack,
       Optional<Consistency> read,
-      List<Bytes> words,
+      List<Bytes> arguments,
       Duration timeout,
       Consumer<Outcome> whenDone) {
     List<List<String>> setup = new ArrayList<>();
@@ -57,7 +57,7 @@ public final class RedisConnections {
     ack.ifPresent(chosen -> setup.add(List.of("CLIENT", "ACK", chosen.name())));
     read.ifPresent(chosen -> setup.add(List.of("CLIENT", "READ", chosen.name())));
     setup.add(NodeSocket.mapCommand(Optional.of(keyspace))); // no node redirects a Java client
-    commands.add(setup, words, timeout, whenDone);
+    commands.add(setup, arguments, timeout, whenDone);
   }
 
   /** Subscribes on a new connection, and returns what ends the subscription. */

@@ -41,7 +41,7 @@ final class RemoteCall {
   private static final long PAUSE_MILLIS = 100;
 
   private final Backend backend;
-  private final List<Bytes> words;
+  private final List<Bytes> arguments;
   private final List<Integer> keyPositions;
   private final boolean reads;
   private final Function<Operation, Request> options;
@@ -56,10 +56,10 @@ final class RemoteCall {
   private boolean attempting = true;
 
   RemoteCall(
-      Backend backend, List<Bytes> words, boolean reads, Function<Operation, Request> options) {
+      Backend backend, List<Bytes> arguments, boolean reads, Function<Operation, Request> options) {
     this.backend = backend;
-    this.words = words;
-    this.keyPositions = keyPositions(words);
+    this.arguments = arguments;
+    this.keyPositions = keyPositions(arguments);
     this.reads = reads;
     this.options = options;
   }
@@ -67,7 +67,7 @@ final class RemoteCall {
   /** Returns what cancels the wait. */
   Runnable start(Consumer<Outcome> whenDone) {
     var ignored = outcome.thenAccept(whenDone);
-    backend.submit(request(words), this::answered);
+    backend.submit(request(arguments), this::answered);
     return () -> end(new Outcome.Refused(Backend.CANCELLED));
   }
 
@@ -75,22 +75,22 @@ final class RemoteCall {
    * The keys that a blocking command waits for. For other commands it is a guess that only chooses
    * the node, which finds the keys itself.
    */
-  private static List<Integer> keyPositions(List<Bytes> words) {
-    int size = words.size();
+  private static List<Integer> keyPositions(List<Bytes> arguments) {
+    int size = arguments.size();
     int first = 1;
     int count = 1;
-    switch (upper(words.getFirst())) {
+    switch (upper(arguments.getFirst())) {
       case "BLPOP", "BRPOP", "BZPOPMIN", "BZPOPMAX" -> count = size - 2;
       case "XGROUP", "XINFO", "OBJECT", "MEMORY", "LMPOP", "ZMPOP" -> first = 2;
       case "EVAL", "EVAL_RO", "EVALSHA", "EVALSHA_RO", "FCALL", "FCALL_RO" -> first = 3;
       case "BLMPOP", "BZMPOP" -> {
         first = 3;
-        String number = size > 2 ? words.get(2).utf8() : "";
+        String number = size > 2 ? arguments.get(2).utf8() : "";
         count = number.matches("\\d{1,9}") ? Integer.parseInt(number) : 0;
       }
       case "XREAD", "XREADGROUP" -> {
-        while (first < size && !upper(words.get(first)).equals("STREAMS")) {
-          first += upper(words.get(first)).equals("GROUP") ? 3 : 1; // a name may be "streams"
+        while (first < size && !upper(arguments.get(first)).equals("STREAMS")) {
+          first += upper(arguments.get(first)).equals("GROUP") ? 3 : 1; // a name may be "streams"
         }
         count = (size - ++first) / 2;
       }
@@ -100,8 +100,8 @@ final class RemoteCall {
     return fits ? IntStream.range(first, first + count).boxed().toList() : List.of(1);
   }
 
-  private static String upper(Bytes word) {
-    return word.utf8().toUpperCase(Locale.ROOT);
+  private static String upper(Bytes argument) {
+    return argument.utf8().toUpperCase(Locale.ROOT);
   }
 
   /** The node sets the time and the seed, and runs a command that does not write as a read. */
@@ -171,7 +171,7 @@ final class RemoteCall {
   }
 
   private List<Key> keys() {
-    return keyPositions.stream().map(at -> new Key(words.get(at))).toList();
+    return keyPositions.stream().map(at -> new Key(arguments.get(at))).toList();
   }
 
   /** -1 if it is not known, so that a poll asks for the present revision. */

@@ -11,11 +11,11 @@ import java.util.concurrent.atomic.AtomicLongArray;
  */
 final class WriteSession {
   /** The most numbers from the oldest write without an outcome on. */
-  static final int MOST = WriteNumber.MOST_OPEN;
+  static final int MAX = WriteNumber.MOST_OPEN;
 
   private final SessionTicket ticket;
   private final AtomicLong next = new AtomicLong(1);
-  private final AtomicLongArray over = new AtomicLongArray(MOST / Long.SIZE); // one bit each
+  private final AtomicLongArray over = new AtomicLongArray(MAX / Long.SIZE); // one bit each
   private volatile boolean rejected;
   private long floor = 1;
 
@@ -38,14 +38,14 @@ final class WriteSession {
 
   /** Whether one write has waited while many others were done, so that numbers run out soon. */
   boolean isCrowded() {
-    return next.get() - floor() >= MOST / 2;
+    return next.get() - floor() >= MAX / 2;
   }
 
   /** Returns the number of another write, or 0 if it can't have one. */
   long take() {
     while (true) {
       long number = next.get();
-      if (rejected || number > WriteNumber.MOST || number - floor() >= MOST) {
+      if (rejected || number > WriteNumber.MOST || number - floor() >= MAX) {
         return 0;
       }
       if (next.compareAndSet(number, number + 1)) {
@@ -56,14 +56,14 @@ final class WriteSession {
 
   /** The client no longer waits for the outcome of that write. */
   void end(long number) {
-    int word = (int) (number % MOST / Long.SIZE);
+    int word = (int) (number % MAX / Long.SIZE);
     over.accumulateAndGet(word, 1L << number, (bits, one) -> bits | one);
   }
 
   /** The lowest number of a write for which the client waits, or will. */
   synchronized long floor() {
     while (floor < next.get()) {
-      int word = (int) (floor % MOST / Long.SIZE);
+      int word = (int) (floor % MAX / Long.SIZE);
       long bit = 1L << floor;
       if ((over.get(word) & bit) == 0) {
         break;

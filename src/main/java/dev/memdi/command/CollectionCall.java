@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** A command on the collection that its first key holds. */
-public record CollectionCall(Words in, CollectionType type) {
+public record CollectionCall(Arguments in, CollectionType type) {
 
   public CollectionCall {
     in.context().require(Feature.COLLECTIONS);
@@ -71,7 +71,7 @@ public record CollectionCall(Words in, CollectionType type) {
   /** Looks up the second argument. */
   public StepPlan one(Function<Optional<Bytes>, ReplyValue> reply) {
     return query(
-        new ElementQuery.Named(List.of(in.word(2))),
+        new ElementQuery.Named(List.of(in.argument(2))),
         answers -> reply.apply(answers.elements(0).stream().map(Element::value).findFirst()));
   }
 }

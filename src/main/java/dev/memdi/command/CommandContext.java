@@ -53,7 +53,7 @@ public interface CommandContext {
   }
 
   /** Throws if the command may add data, and a shard of its keys is known to be full. */
-  default void requireRoom() {}
+  default void requireCapacity() {}
 
   /** Whether a command can use keys of any shards atomically. */
   default boolean allowsAnyKeys() {

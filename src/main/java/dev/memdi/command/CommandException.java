@@ -79,10 +79,10 @@ public final class CommandException extends RuntimeException {
   }
 
   /** The error for invalid arguments of a subcommand. */
-  public static CommandException badSubcommand(Words in) {
+  public static CommandException badSubcommand(Arguments in) {
     return new CommandException(
         "ERR unknown subcommand or wrong number of arguments for '%s'. Try %s HELP."
-            .formatted(in.word(1), in.option(0)));
+            .formatted(in.argument(1), in.option(0)));
   }
 
   /** The error for a dump, or a piece of one, that can't be read. */

@@ -8,8 +8,8 @@ public interface CommandInfo {
   /** The number of arguments including the name; if negative, the minimum. */
   int arity();
 
-  default boolean takes(int words) {
-    return arity() >= 0 ? words == arity() : words >= -arity();
+  default boolean takes(int arguments) {
+    return arity() >= 0 ? arguments == arity() : arguments >= -arity();
   }
 
   /** Whether the row has Redis' flag {@code noscript}, or is one of memdi's own for connections. */

@@ -33,10 +33,10 @@ public record DataCommand(
   /** What a command does. */
   public interface Action {
     /** Throws {@link CommandException}. */
-    ReplyValue run(Words in, Keys keys);
+    ReplyValue run(Arguments in, Keys keys);
 
     /** What all nodes need for these arguments, besides the feature of the command. */
-    default Feature featureOf(List<Bytes> words) {
+    default Feature featureOf(List<Bytes> arguments) {
       return Feature.COMMANDS;
     }
   }
@@ -47,7 +47,7 @@ public record DataCommand(
    */
   public interface ReadsByPattern extends Action {
     /** Each such key starts with one of these names. Like a {@link KeySpec}, it never fails. */
-    List<Bytes> prefixes(List<Bytes> words);
+    List<Bytes> prefixes(List<Bytes> arguments);
   }
 
   /** An action that reads what only the leader knows. It does not count as an access of its key. */
@@ -125,31 +125,32 @@ public record DataCommand(
   }
 
   /** The step that runs this command. Throws the command's error if the arguments name no key. */
-  public Step.Call step(List<Bytes> words, int database, long epochMillis, long seed) {
-    checkArity(words);
-    List<KeySpec.Use> uses = keys.find(words);
+  public Step.Call step(List<Bytes> arguments, int database, long epochMillis, long seed) {
+    checkArity(arguments);
+    List<KeySpec.Use> uses = keys.find(arguments);
     if (uses.isEmpty()) {
       var context = new CommandContext.InShard(database, epochMillis, seed);
-      var _ = action.run(new Words(name, words, context, List.of()), new NoKeys());
+      var _ = action.run(new Arguments(name, arguments, context, List.of()), new NoKeys());
       throw CommandException.syntax();
     }
     List<Integer> positions =
         uses.size() == 1
             ? List.of(uses.getFirst().position())
             : uses.stream().map(KeySpec.Use::position).toList();
-    int level = feature.and(action.featureOf(words)).level();
+    int level = feature.and(action.featureOf(arguments)).level();
     return new Step.Call(
-        new CommandCall(words, positions, database, epochMillis, seed, level), has(Trait.WRITE));
+        new CommandCall(arguments, positions, database, epochMillis, seed, level),
+        has(Trait.WRITE));
   }
 
   public ReplyValue run(CommandCall call, Keys data) {
     checkArity(call.words());
     var context = new CommandContext.InShard(call.database(), call.epochMillis(), call.seed());
-    return action.run(new Words(name, call.words(), context, call.keyPositions()), data);
+    return action.run(new Arguments(name, call.words(), context, call.keyPositions()), data);
   }
 
-  private void checkArity(List<Bytes> words) {
-    if (!takes(words.size())) {
+  private void checkArity(List<Bytes> arguments) {
+    if (!takes(arguments.size())) {
       throw CommandException.arity(name);
     }
   }

@@ -17,21 +17,21 @@ public final class Doubles {
   private Doubles() {}
 
   /** The number, which may be infinite; NaN if the argument is none, or is out of range. */
-  public static double parse(Bytes word) {
+  public static double parse(Bytes argument) {
     long whole = 0;
     int digits = 0;
-    while (digits < Math.min(word.length(), 15)
-        && word.at(digits) >= '0'
-        && word.at(digits) <= '9') {
-      whole = 10 * whole + word.at(digits++) - '0';
+    while (digits < Math.min(argument.length(), 15)
+        && argument.at(digits) >= '0'
+        && argument.at(digits) <= '9') {
+      whole = 10 * whole + argument.at(digits++) - '0';
     }
-    if (digits > 0 && digits == word.length()) {
+    if (digits > 0 && digits == argument.length()) {
       return (double) whole;
     }
-    if (word.length() > LONGEST) {
+    if (argument.length() > LONGEST) {
       return Double.NaN;
     }
-    String text = Words.lower(word);
+    String text = Arguments.lower(argument);
     double number = parse(text);
     boolean overflows = Double.isInfinite(number) && !text.contains("inf");
     return overflows || (number == 0 && !isZero(text)) ? Double.NaN : number;
@@ -63,10 +63,10 @@ public final class Doubles {
    * Parses a bound of a range; NaN if it is no number. An empty argument is 0, spaces may come
    * first, and a number that is out of range is rounded.
    */
-  public static double parseLeniently(Bytes word) {
-    double number = word.isEmpty() ? 0 : parse(word);
-    return Double.isNaN(number) && word.length() <= LONGEST
-        ? parse(Words.lower(word).replaceFirst("^\\s+", ""))
+  public static double parseLeniently(Bytes argument) {
+    double number = argument.isEmpty() ? 0 : parse(argument);
+    return Double.isNaN(number) && argument.length() <= LONGEST
+        ? parse(Arguments.lower(argument).replaceFirst("^\\s+", ""))
         : number;
   }
 

@@ -11,7 +11,7 @@ import java.math.BigInteger;
  * @param exponent the number is {@code digits} times 10 to this power
  */
 record Grisu(long digits, int exponent) {
-  private static final int LEAST_POWER = -348;
+  private static final int MIN_POWER = -348;
   private static final int POWER_STEP = 8;
   private static final int POWERS = 87;
   private static final double LOG10_OF_2 = 0.30102999566398114;
@@ -25,7 +25,7 @@ record Grisu(long digits, int exponent) {
   static {
     int scale = 1280; // keeps more than 64 bits of the least power
     for (int i = 0; i < POWERS; i++) {
-      int power = LEAST_POWER + POWER_STEP * i;
+      int power = MIN_POWER + POWER_STEP * i;
       BigInteger scaled = BigDecimal.TWO.pow(scale).scaleByPowerOfTen(power).toBigInteger();
       int excess = scaled.bitLength() - Long.SIZE;
       SIGNIFICANDS[i] = scaled.shiftRight(excess - 1).add(BigInteger.ONE).shiftRight(1).longValue();
@@ -42,7 +42,7 @@ record Grisu(long digits, int exponent) {
     long halfGap = 1L << (shift - 1);
     long halfGapBelow = significand == 1L << FRACTION_BITS ? halfGap / 2 : halfGap;
     exponent -= shift;
-    int index = ((int) (-(exponent + POWERS) * LOG10_OF_2) - LEAST_POWER) / POWER_STEP;
+    int index = ((int) (-(exponent + POWERS) * LOG10_OF_2) - MIN_POWER) / POWER_STEP;
     while (exponent + EXPONENTS[index] + Long.SIZE < -60) {
       index++;
     }
@@ -54,7 +54,7 @@ record Grisu(long digits, int exponent) {
         point,
         upper - lower,
         upper - times(exact, index),
-        -(LEAST_POWER + POWER_STEP * index));
+        -(MIN_POWER + POWER_STEP * index));
   }
 
   private static long times(long number, int index) {

@@ -36,13 +36,14 @@ public record KeySpec(
   public static KeySpec at(int position, Access access) {
     List<Use> one = List.of(new Use(position, access));
     return new KeySpec(
-        position, position, 1, false, words -> position < words.size() ? one : List.of());
+        position, position, 1, false, arguments -> position < arguments.size() ? one : List.of());
   }
 
   /** The first argument, which is written. With some options, the command also reveals it. */
   public static KeySpec written(Predicate<List<Bytes>> reads) {
     KeySpec plain = at(1, Access.WRITE);
-    return new KeySpec(1, 1, 1, false, words -> (reads.test(words) ? ONE : plain).find(words));
+    return new KeySpec(
+        1, 1, 1, false, arguments -> (reads.test(arguments) ? ONE : plain).find(arguments));
   }
 
   public static KeySpec range(int first, int last, int step, Access access) {
@@ -51,19 +52,20 @@ public record KeySpec(
         last,
         step,
         false,
-        words ->
+        arguments ->
             uses(
                 first,
-                last < 0 ? words.size() + last : Math.min(last, words.size() - 1),
+                last < 0 ? arguments.size() + last : Math.min(last, arguments.size() - 1),
                 step,
                 access));
   }
 
   /** The argument at that position is the number of keys, which follow it. */
   public static KeySpec counted(int position, Access access) {
-    return movable(words -> {
-      long count = position < words.size() ? Numbers.integer(words.get(position)).orElse(0L) : 0;
-      return count > 0 && count < words.size() - position
+    return movable(arguments -> {
+      long count =
+          position < arguments.size() ? Numbers.integer(arguments.get(position)).orElse(0L) : 0;
+      return count > 0 && count < arguments.size() - position
           ? uses(position + 1, position + (int) count, 1, access)
           : List.of();
     });
@@ -89,7 +91,8 @@ public record KeySpec(
         next.isMovable ? last : next.last,
         step,
         isMovable || next.isMovable,
-        words -> Stream.concat(find(words).stream(), next.find(words).stream()).toList());
+        arguments ->
+            Stream.concat(find(arguments).stream(), next.find(arguments).stream()).toList());
   }
 
   /** Whether the command names one key, whatever its arguments are. */
@@ -97,12 +100,12 @@ public record KeySpec(
     return first > 0 && first == last && !isMovable;
   }
 
-  public List<Use> find(List<Bytes> words) {
-    return finder.apply(words);
+  public List<Use> find(List<Bytes> arguments) {
+    return finder.apply(arguments);
   }
 
   /** The names of the keys. */
-  public List<Bytes> of(List<Bytes> words) {
-    return find(words).stream().map(use -> words.get(use.position())).toList();
+  public List<Bytes> of(List<Bytes> arguments) {
+    return find(arguments).stream().map(use -> arguments.get(use.position())).toList();
   }
 }

@@ -14,19 +14,21 @@ public final class Numbers {
   private Numbers() {}
 
   /** Parses a signed 64-bit integer. */
-  public static Optional<Long> integer(Bytes word) {
-    if (word.isEmpty() || word.length() > LONGEST) {
+  public static Optional<Long> integer(Bytes argument) {
+    if (argument.isEmpty() || argument.length() > LONGEST) {
       return Optional.empty();
     }
     long small = 0;
     int digits = 0;
-    while (digits < word.length() && word.at(digits) >= '0' && word.at(digits) <= '9') {
-      small = 10 * small + word.at(digits++) - '0';
+    while (digits < argument.length() && argument.at(digits) >= '0' && argument.at(digits) <= '9') {
+      small = 10 * small + argument.at(digits++) - '0';
     }
-    if (digits == word.length() && digits <= SAFE_DIGITS && (digits == 1 || word.at(0) != '0')) {
+    if (digits == argument.length()
+        && digits <= SAFE_DIGITS
+        && (digits == 1 || argument.at(0) != '0')) {
       return Optional.of(small);
     }
-    String text = Words.latin1(word);
+    String text = Arguments.latin1(argument);
     try {
       long number = Long.parseLong(text);
       return Long.toString(number).equals(text) ? Optional.of(number) : Optional.empty();
@@ -36,12 +38,12 @@ public final class Numbers {
   }
 
   /** Parses a decimal number for exact arithmetic. */
-  public static Optional<BigDecimal> decimal(Bytes word) {
-    if (word.length() > LONGEST_DECIMAL) {
+  public static Optional<BigDecimal> decimal(Bytes argument) {
+    if (argument.length() > LONGEST_DECIMAL) {
       return Optional.empty();
     }
     try {
-      BigDecimal number = new BigDecimal(Words.latin1(word));
+      BigDecimal number = new BigDecimal(Arguments.latin1(argument));
       return Step.AddDecimal.isWithin(number) ? Optional.of(number) : Optional.empty();
     } catch (NumberFormatException e) {
       return Optional.empty();

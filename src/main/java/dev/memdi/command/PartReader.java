@@ -9,7 +9,7 @@ import dev.memdi.api.feature.Feature;
  */
 public record PartReader(Planner whole, DataCommand.Action part) implements Planner {
   @Override
-  public StepPlan plan(Words in) {
+  public StepPlan plan(Arguments in) {
     return whole.plan(in);
   }
 
@@ -19,7 +19,7 @@ public record PartReader(Planner whole, DataCommand.Action part) implements Plan
   }
 
   @Override
-  public ReplyValue run(Words in, Keys keys) {
+  public ReplyValue run(Arguments in, Keys keys) {
     return part.run(in, keys);
   }
 }

@@ -9,7 +9,7 @@ import dev.memdi.api.ReplyValue;
  */
 public interface Planner extends DataCommand.Action {
   /** Throws {@link CommandException} if the arguments are invalid. */
-  StepPlan plan(Words in);
+  StepPlan plan(Arguments in);
 
   /** Whether an edge sends the steps. If not, it sends the arguments. */
   default boolean sendsSteps(CommandContext context) {
@@ -17,7 +17,7 @@ public interface Planner extends DataCommand.Action {
   }
 
   @Override
-  default ReplyValue run(Words in, Keys keys) {
+  default ReplyValue run(Arguments in, Keys keys) {
     return plan(in).runOn(keys);
   }
 

@@ -21,8 +21,8 @@ public record PopReceipt(List<Long> confirmed, List<Long> renewed) {
   private static final Bytes NAME = Bytes.utf8("memdi:receipt");
 
   public Operation.Steps operation() {
-    List<Bytes> words = List.of(NAME, Bytes.EMPTY, encode(confirmed), encode(renewed));
-    CommandCall call = new CommandCall(words, List.of(1), 0, 0, 0, Feature.REDELIVERY.level());
+    List<Bytes> arguments = List.of(NAME, Bytes.EMPTY, encode(confirmed), encode(renewed));
+    CommandCall call = new CommandCall(arguments, List.of(1), 0, 0, 0, Feature.REDELIVERY.level());
     return new Operation.Steps(List.of(), List.of(new Step.Call(call, true)));
   }
 

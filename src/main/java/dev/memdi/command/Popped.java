@@ -54,7 +54,7 @@ public record Popped(CommandCall push) {
   }
 
   private static String nameOf(CommandCall call) {
-    return Words.lower(call.words().getFirst());
+    return Arguments.lower(call.words().getFirst());
   }
 
   /** Gives a pop a ticket, which is made from a random number. */
@@ -126,20 +126,20 @@ public record Popped(CommandCall push) {
     String name = nameOf(pop);
     boolean ofSeveralKeys = name.startsWith("b") || name.endsWith("mpop");
     Bytes key = ofSeveralKeys ? texts.removeFirst() : pop.words().get(1);
-    List<Bytes> words = new ArrayList<>();
+    List<Bytes> arguments = new ArrayList<>();
     if (name.contains("z")) {
-      words.addAll(List.of(ZADD, key, NX)); // a member that was added again keeps its new score
+      arguments.addAll(List.of(ZADD, key, NX)); // a member that was added again keeps its new score
     } else {
       boolean left =
           name.endsWith("mpop")
-              ? Words.lower(pop.words().get(pop.keyPositions().getLast() + 1)).equals("left")
+              ? Arguments.lower(pop.words().get(pop.keyPositions().getLast() + 1)).equals("left")
               : name.endsWith("lpop");
-      words.addAll(List.of(left ? LPUSH : RPUSH, key));
+      arguments.addAll(List.of(left ? LPUSH : RPUSH, key));
     }
-    words.addAll(texts.reversed()); // this also puts each score before its member
+    arguments.addAll(texts.reversed()); // this also puts each score before its member
     long ticket = pop.level() == MARKED ? pop.seed() : NO_TICKET;
     return new Popped(
-        new CommandCall(words, List.of(1), pop.database(), pop.epochMillis(), ticket, MARKED));
+        new CommandCall(arguments, List.of(1), pop.database(), pop.epochMillis(), ticket, MARKED));
   }
 
   private static void addTexts(ReplyValue reply, List<Bytes> texts) {
@@ -166,8 +166,8 @@ public record Popped(CommandCall push) {
 
   /** The number of elements. */
   public int size() {
-    int words = push.words().size();
-    return push.words().getFirst().equals(ZADD) ? (words - 3) / 2 : words - 2;
+    int arguments = push.words().size();
+    return push.words().getFirst().equals(ZADD) ? (arguments - 3) / 2 : arguments - 2;
   }
 
   /** The step that returns the elements. Below the feature's level, it is an ordinary push. */

@@ -25,7 +25,7 @@ public interface ScriptKeys {
   }
 
   /** The script starts a command, which a {@link ScriptReport} may list. */
-  default void starts(int database, List<Bytes> words) {}
+  default void starts(int database, List<Bytes> arguments) {}
 
   /** A script begins that is not known to only read. */
   default void mayWrite() {}

@@ -12,10 +12,10 @@ public interface WaitRule {
   WaitRule ALONE = _ -> new Object();
 
   /** If a call finds nothing at a key, so do all calls of an equal kind. */
-  Object kind(List<Bytes> words);
+  Object kind(List<Bytes> arguments);
 
   /** Whether a call with these arguments waits if it finds nothing. */
-  default boolean mayWait(List<Bytes> words) {
+  default boolean mayWait(List<Bytes> arguments) {
     return true;
   }
 

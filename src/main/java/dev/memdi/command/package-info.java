@@ -1,5 +1,5 @@
 /**
- * Redis commands as functions of their {@link dev.memdi.command.Words} and of {@link
+ * Redis commands as functions of their {@link dev.memdi.command.Arguments} and of {@link
  * dev.memdi.command.Keys}. Each type has a package below this one.
  *
  * <p>Every replica runs a command that writes. So a command is deterministic: it has no clock, no

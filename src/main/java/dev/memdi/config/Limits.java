@@ -110,17 +110,17 @@ public record Limits(
 
   /** Those that are {@code auto} follow that memory for a command, and this node's own. */
   private Limits within(long memoryOfCommand) {
-    long least = Math.min(commandMemory, memoryOfCommand);
+    long min = Math.min(commandMemory, memoryOfCommand);
     long largest = message;
     if (messageIsAuto) {
       // memdi 0.2 had session-pending-bytes in this role, so a lowered one still has it.
       largest =
           sessionPendingBytes < EARLIER_MESSAGE
               ? sessionPendingBytes
-              : Math.max(sessionPendingBytes, Math.min(LARGEST_MESSAGE, least / 3 / MIB * MIB));
+              : Math.max(sessionPendingBytes, Math.min(LARGEST_MESSAGE, min / 3 / MIB * MIB));
     }
     // A restore must be able to write each value again, however much data it has written before.
-    long share = Math.min(largest / 2, least / MessageCopies.COUNT) / MIB * MIB;
+    long share = Math.min(largest / 2, min / MessageCopies.COUNT) / MIB * MIB;
     long longest =
         Math.min(
             Math.clamp(share, EARLIER_VALUE, LARGEST_VALUE), largest - Math.min(key, USUAL_KEY));

@@ -12,21 +12,21 @@ public final class OpenFiles {
   /** The open files of this process. */
   public static final OpenFiles OF_PROCESS = ofProcess();
 
-  private static final long LEAST_RESERVE = 64;
-  private static final long MOST_RESERVE = 1024;
+  private static final long MIN_RESERVE = 64;
+  private static final long MAX_RESERVE = 1024;
 
-  private final long most;
+  private final long max;
   private final LongSupplier open;
   private long countNextAfter; // this many more clients
 
   /**
    * Creates a limit.
    *
-   * @param most the maximum number of open files
+   * @param max the maximum number of open files
    * @param open counts the open files, which is slow if there are many
    */
-  OpenFiles(long most, LongSupplier open) {
-    this.most = most;
+  OpenFiles(long max, LongSupplier open) {
+    this.max = max;
     this.open = open;
   }
 
@@ -37,13 +37,13 @@ public final class OpenFiles {
   }
 
   /** Whether there is a file descriptor to spare for a client that has just connected. */
-  public synchronized boolean haveRoomForClient() {
+  public synchronized boolean haveCapacityForClient() {
     if (countNextAfter > 0) {
       countNextAfter--;
       return true;
     }
-    long reserve = Math.clamp(most / 8, LEAST_RESERVE, MOST_RESERVE);
-    long left = most - reserve - open.getAsLong();
+    long reserve = Math.clamp(max / 8, MIN_RESERVE, MAX_RESERVE);
+    long left = max - reserve - open.getAsLong();
     countNextAfter = Math.max(0, left / 2);
     return left >= 0;
   }

@@ -22,12 +22,12 @@ final class RedisValues {
 
   private RedisValues() {}
 
-  static UnaryOperator<String> integer(long least, long most) {
+  static UnaryOperator<String> integer(long min, long max) {
     return text -> {
       boolean isLong = INTEGER.matcher(text).matches() && new BigInteger(text).bitLength() < 64;
       expect(isLong, "argument couldn't be parsed into an integer");
       long number = Long.parseLong(text);
-      expect(number >= least && number <= most, between(least, most));
+      expect(number >= min && number <= max, between(min, max));
       return text;
     };
   }
@@ -86,8 +86,8 @@ final class RedisValues {
     return String.join(" ", limits.values());
   }
 
-  private static String between(long least, long most) {
-    return "argument must be between " + least + " and " + most + " inclusive";
+  private static String between(long min, long max) {
+    return "argument must be between " + min + " and " + max + " inclusive";
   }
 
   private static void expect(boolean holds, String reason) {

@@ -56,9 +56,9 @@ public record SettingRow(
         scope, key, Optional.empty(), List.of(), text -> text, _ -> "", Feature.STRINGS, false);
   }
 
-  SettingRow atLeast(Minimum least) {
+  SettingRow atLeast(Minimum min) {
     return new SettingRow(
-        scope, key, Optional.of(least), names, parser, reader, feature, needsStatus);
+        scope, key, Optional.of(min), names, parser, reader, feature, needsStatus);
   }
 
   /** Spaces separate several names. */

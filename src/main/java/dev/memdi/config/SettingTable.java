@@ -139,7 +139,7 @@ public final class SettingTable {
   }
 
   static Optional<String> belowMinimum(Config config, String key) {
-    return withKey(key).flatMap(SettingRow::minimum).flatMap(least -> least.problem(config, key));
+    return withKey(key).flatMap(SettingRow::minimum).flatMap(min -> min.problem(config, key));
   }
 
   static Optional<SettingRow> withKey(String key) {

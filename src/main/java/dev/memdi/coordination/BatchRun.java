@@ -134,7 +134,7 @@ final class BatchRun implements MergedTable.Shards {
     sentAtStart = sentBytes();
     heapAtStart = heapBytes();
     if (!request.hasScript() && !request.onlyReads()) {
-      executor.nextMayNeedTurn(request.bytes);
+      executor.nextMayNeedReservation(request.bytes);
     }
     if (request.mustNotWrite) {
       executor.nextMustNotWrite(request::scriptMayWrite);
@@ -173,7 +173,7 @@ final class BatchRun implements MergedTable.Shards {
   /** Refreshes the bounds set on arrival, since earlier batches may have used up free memory. */
   private WriteBounds currentBounds() {
     WriteBounds current = room == WriteBounds.Room.FREE ? bounds : bounds.with(room);
-    return current.allowsLargeData() && context.host().hasLittleRoom()
+    return current.allowsLargeData() && context.host().hasLittleCapacity()
         ? new WriteBounds(
             current.value(),
             current.operation(),

@@ -389,8 +389,8 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     }
 
     @Override
-    public boolean hasLittleRoom() {
-      return setup.memory.hasLittleRoom(setup.firstShard + home);
+    public boolean hasLittleCapacity() {
+      return setup.memory.hasLittleCapacity(setup.firstShard + home);
     }
 
     @Override

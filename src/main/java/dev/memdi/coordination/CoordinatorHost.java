@@ -48,7 +48,7 @@ interface CoordinatorHost {
   void copy(int shard, Consumer<ShardCopy.Opening> whenDone);
 
   /** Whether one command of the maximum size could far exceed this node's memory limit. */
-  default boolean hasLittleRoom() {
+  default boolean hasLittleCapacity() {
     return false;
   }
 

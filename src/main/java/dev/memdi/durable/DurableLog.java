@@ -132,7 +132,7 @@ public final class DurableLog<E, S>
   public record State<S>(Optional<S> sum, Optional<Chunked.Chunks> chunks) {}
 
   /** An empty log may retain that much of the journal, for each log in it. */
-  private static final long MOST_RETAINED = 1 << 20;
+  private static final long MAX_RETAINED = 1 << 20;
 
   private final ActorContext<Command<E>> context;
   private final Plugins plugins;
@@ -304,7 +304,7 @@ public final class DurableLog<E, S>
                   rewrite.replyTo(),
                   () -> deleteBefore(rewrite.changes().size()));
           case Refresh<E> refresh ->
-              only.filter(event -> retained().bytes() > MOST_RETAINED)
+              only.filter(event -> retained().bytes() > MAX_RETAINED)
                   .map(event -> Effect().persist(event).thenRun(written -> deleteBefore(1)))
                   .orElseGet(Effect()::none);
           case SaveSnapshot<E> keep ->

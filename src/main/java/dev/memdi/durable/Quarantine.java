@@ -27,7 +27,7 @@ import org.apache.pekko.actor.ActorSystem;
 final class Quarantine implements LogQuarantine {
   private static final String PREFIX = "damaged-";
   private static final String NOTE = "giving-up-";
-  private static final int MOST_LOGS = 9;
+  private static final int MAX_LOGS = 9;
 
   private final String owner;
   private final List<Disk> disks;
@@ -97,7 +97,7 @@ final class Quarantine implements LogQuarantine {
     }
     throw new IOException(
         "%d damaged logs are in quarantine already, such as %s: move them away"
-            .formatted(MOST_LOGS, place().orElse("")));
+            .formatted(MAX_LOGS, place().orElse("")));
   }
 
   private CompletionStage<Void> keepAs(String name) throws IOException {
@@ -217,7 +217,7 @@ final class Quarantine implements LogQuarantine {
 
   /** An owner has no hyphen, so these are not the names of another log. */
   List<String> names() {
-    return IntStream.rangeClosed(1, MOST_LOGS)
+    return IntStream.rangeClosed(1, MAX_LOGS)
         .mapToObj(number -> PREFIX + owner + (number == 1 ? "" : "-" + number))
         .toList();
   }

@@ -291,7 +291,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
       case PartitionMessage.Replicate _, PartitionMessage.SyncDigest _, PartitionMessage.SyncPage _
           when isOverloaded() -> {} // anti-entropy resends them
       case PartitionMessage.Replicate states -> {
-        if (!replica.lacksRoomFor(states.put())) {
+        if (!replica.lacksCapacityFor(states.put())) {
           replica.merge(states.put());
         }
         onStatus(states);

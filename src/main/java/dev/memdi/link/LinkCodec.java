@@ -75,9 +75,9 @@ final class LinkCodec {
     OptionalInt number = numbers.of(to);
     Serializer serializer = serialization.findSerializerFor(message);
     String manifest = Serializers.manifestFor(serializer, message);
-    int room = HEAD + sizeEstimate + sizeEstimate / 8;
+    int capacity = HEAD + sizeEstimate + sizeEstimate / 8;
     while (true) {
-      out.ensureWritable(room);
+      out.ensureWritable(capacity);
       ByteBuffer buffer =
           out.nioBuffer(out.writerIndex(), out.writableBytes()).order(ByteOrder.LITTLE_ENDIAN);
       int begin = buffer.position();
@@ -101,7 +101,7 @@ final class LinkCodec {
         }
         return;
       } catch (BufferOverflowException e) { // the estimate was too low
-        room = 2 * Math.max(room, out.writableBytes());
+        capacity = 2 * Math.max(capacity, out.writableBytes());
       }
     }
   }
@@ -152,7 +152,7 @@ final class LinkCodec {
 
   private Receiver takeReceiver(ByteBuffer in) {
     int number = in.getInt();
-    if (number == receivers.size() && number < ReceiverNumbers.MOST) {
+    if (number == receivers.size() && number < ReceiverNumbers.MAX) {
       String path = takeText(Short.toUnsignedInt(in.getShort()), in);
       receivers.add(new Receiver(path, resolver.resolveActorRef(path)));
     }

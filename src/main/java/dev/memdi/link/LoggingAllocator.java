@@ -17,14 +17,14 @@ final class LoggingAllocator extends AbstractByteBufAllocator {
   }
 
   @Override
-  protected ByteBuf newHeapBuffer(int initial, int most) {
-    return ByteBufAllocator.DEFAULT.heapBuffer(initial, most);
+  protected ByteBuf newHeapBuffer(int initial, int max) {
+    return ByteBufAllocator.DEFAULT.heapBuffer(initial, max);
   }
 
   @Override
-  protected ByteBuf newDirectBuffer(int initial, int most) {
+  protected ByteBuf newDirectBuffer(int initial, int max) {
     try {
-      return ByteBufAllocator.DEFAULT.directBuffer(initial, most);
+      return ByteBufAllocator.DEFAULT.directBuffer(initial, max);
     } catch (OutOfMemoryError e) {
       LoggerFactory.getLogger(LoggingAllocator.class)
           .error("no direct memory is left for a connection; see -XX:MaxDirectMemorySize", e);

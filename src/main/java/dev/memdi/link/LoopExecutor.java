@@ -24,7 +24,7 @@ public final class LoopExecutor extends ExecutorServiceConfigurator {
    * The dispatcher of the data path does the work, so a few threads are enough for reading and
    * writing.
    */
-  private static final int MOST_OWN_THREADS = 4;
+  private static final int MAX_OWN_THREADS = 4;
 
   private final int threads;
 
@@ -63,7 +63,7 @@ public final class LoopExecutor extends ExecutorServiceConfigurator {
   public static EventLoopGroup ownThreads(ActorSystem<?> system) {
     EventLoops own =
         new EventLoops(
-            Math.min(MOST_OWN_THREADS, Runtime.getRuntime().availableProcessors()),
+            Math.min(MAX_OWN_THREADS, Runtime.getRuntime().availableProcessors()),
             "memdi-channels",
             errorHandler(classic(system).threadFactory()));
     var _ = system.getWhenTerminated().thenRun(own::shutdown);

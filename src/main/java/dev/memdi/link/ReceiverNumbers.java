@@ -13,7 +13,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 final class ReceiverNumbers {
   /** The maximum number of receivers of a link. */
-  static final int MOST = 10_000;
+  static final int MAX = 10_000;
 
   /** The fields by which two references are equal. */
   private record Identity(ActorPath path, int uid) {
@@ -47,7 +47,7 @@ final class ReceiverNumbers {
   }
 
   private void remember(ActorRef<?> receiver, int number) {
-    if (sameObjects.size() == MOST) {
+    if (sameObjects.size() == MAX) {
       sameObjects.clear();
     }
     sameObjects.put(receiver, number);
@@ -59,7 +59,7 @@ final class ReceiverNumbers {
 
   /** Whether the receiver has a number, or can get one. */
   boolean takes(ActorRef<?> receiver) {
-    return of(receiver).isPresent() || (numbers.size() < MOST && !isShortLived(receiver.path()));
+    return of(receiver).isPresent() || (numbers.size() < MAX && !isShortLived(receiver.path()));
   }
 
   /**

@@ -33,7 +33,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
   private static final long AWAKE = Long.MIN_VALUE;
 
   /** With fewer waiting tasks, cancelled ones stay until they are due. */
-  private static final int LEAST_CLEANED = 1000;
+  private static final int MIN_CLEANED = 1000;
 
   /** More than the heartbeat interval of an idle leader. */
   static final Duration SLACK = Duration.ofMillis(250);
@@ -52,7 +52,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
   private final PriorityQueue<ScheduledTask> withSlack = new PriorityQueue<>();
   private final Thread thread;
 
-  private int cleansAt = LEAST_CLEANED;
+  private int cleansAt = MIN_CLEANED;
   private long lastDue;
 
   /**
@@ -109,14 +109,14 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
   private final class Repetition implements Cancellable, Runnable {
     private final AtomicBoolean cancelled = new AtomicBoolean();
     private final AtomicInteger owed = new AtomicInteger();
-    private final int mostOwed;
+    private final int maxOwed;
     private final long interval;
     private final Runnable task;
     private final ExecutionContext executor;
     private long due;
 
     /**
-     * @param mostOwed the maximum number of runs that are made up for when the task or its thread
+     * @param maxOwed the maximum number of runs that are made up for when the task or its thread
      *     was late
      */
     Repetition(
@@ -124,11 +124,11 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
         FiniteDuration interval,
         Runnable task,
         ExecutionContext executor,
-        int mostOwed) {
+        int maxOwed) {
       if (interval.length() <= 0) {
         throw new IllegalArgumentException("an interval of " + interval);
       }
-      this.mostOwed = mostOwed;
+      this.maxOwed = maxOwed;
       this.interval = interval.toNanos();
       this.task = task;
       this.executor = executor;
@@ -144,10 +144,10 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
       if (isCancelled()) {
         return;
       }
-      if (owed.getAndUpdate(turns -> Math.min(turns + 1, mostOwed)) == 0) {
+      if (owed.getAndUpdate(turns -> Math.min(turns + 1, maxOwed)) == 0) {
         executor.execute(this);
       }
-      due = mostOwed == 1 ? now() + interval : due + interval;
+      due = maxOwed == 1 ? now() + interval : due + interval;
       try {
         awaitTurn(interval);
       } catch (IllegalStateException e) {
@@ -243,7 +243,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     if (punctual.size() + withSlack.size() > cleansAt) {
       punctual.removeIf(ScheduledTask::isOver);
       withSlack.removeIf(ScheduledTask::isOver);
-      cleansAt = Math.max(LEAST_CLEANED, 2 * (punctual.size() + withSlack.size()));
+      cleansAt = Math.max(MIN_CLEANED, 2 * (punctual.size() + withSlack.size()));
     }
   }
 

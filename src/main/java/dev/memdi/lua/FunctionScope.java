@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The variables of a function while it is parsed. */
 final class FunctionScope {
-  private static final int MOST_LOCALS = 200;
-  private static final int MOST_UPVALUES = 60;
+  private static final int MAX_LOCALS = 200;
+  private static final int MAX_UPVALUES = 60;
 
   final @Nullable FunctionScope outer;
 
@@ -43,8 +43,8 @@ final class FunctionScope {
   /** Brings locals into scope, and returns the slot of the first. */
   int declare(List<String> names) {
     int first = top();
-    if (first + names.size() > MOST_LOCALS) {
-      throw tooMany(MOST_LOCALS, "local variables");
+    if (first + names.size() > MAX_LOCALS) {
+      throw tooMany(MAX_LOCALS, "local variables");
     }
     locals.addAll(names);
     slots = Math.max(slots, top());
@@ -77,8 +77,8 @@ final class FunctionScope {
       return null;
     }
     if (!captures.contains(outside)) {
-      if (captures.size() == MOST_UPVALUES) {
-        throw tooMany(MOST_UPVALUES, "upvalues");
+      if (captures.size() == MAX_UPVALUES) {
+        throw tooMany(MAX_UPVALUES, "upvalues");
       }
       captures.add(outside);
     }

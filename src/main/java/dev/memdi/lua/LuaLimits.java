@@ -25,16 +25,16 @@ public record LuaLimits(long steps, long bytes, int stackBytes) {
     }
   }
 
-  public LuaLimits withSteps(long most) {
-    return new LuaLimits(most, bytes, stackBytes);
+  public LuaLimits withSteps(long max) {
+    return new LuaLimits(max, bytes, stackBytes);
   }
 
-  public LuaLimits withAtMostSteps(long most) {
-    return withSteps(Math.min(steps, most));
+  public LuaLimits withAtMostSteps(long max) {
+    return withSteps(Math.min(steps, max));
   }
 
-  public LuaLimits withBytes(long most) {
-    return new LuaLimits(steps, most, stackBytes);
+  public LuaLimits withBytes(long max) {
+    return new LuaLimits(steps, max, stackBytes);
   }
 
   public LuaLimits withStackBytes(int size) {

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the syntax tree by recursive descent. Errors and their lines are those of Lua 5.1. */
 final class LuaParser {
-  private static final int MOST_LEVELS = 200;
+  private static final int MAX_LEVELS = 200;
 
   /** Chains such as {@code a+b+c} are parsed in a loop, but evaluated by recursion. */
-  private static final int MOST_HEIGHT = 1000;
+  private static final int MAX_HEIGHT = 1000;
 
   /** About what the registers of Lua hold. It bounds the memory that a call keeps uncharged. */
-  private static final int MOST_VALUES = 250;
+  private static final int MAX_VALUES = 250;
 
   private static final String TOO_DEEP = "chunk has too many syntax levels";
   private static final int UNARY_PRIORITY = 7;
@@ -485,19 +485,19 @@ final class LuaParser {
   }
 
   private void descend() {
-    if (++levels > MOST_LEVELS) {
+    if (++levels > MAX_LEVELS) {
       throw lexer.error(TOO_DEEP);
     }
   }
 
   private void checkLength(List<? extends Expression> list) {
-    if (list.size() > MOST_VALUES) {
+    if (list.size() > MAX_VALUES) {
       throw lexer.errorAtToken("function or expression too complex");
     }
   }
 
   private <E extends Expression> E checkHeight(E expression) {
-    if (expression.height > MOST_HEIGHT) {
+    if (expression.height > MAX_HEIGHT) {
       throw lexer.error(TOO_DEEP);
     }
     return expression;

@@ -350,8 +350,8 @@ public final class LuaTable extends LuaObject {
       return array.length; // other keys do not pay for counting a long list
     }
     step(array.length / 4);
-    int most = array.length + entryCount + 1;
-    int[] perPowerOfTwo = new int[powerOfTwo(most) + 2];
+    int max = array.length + entryCount + 1;
+    int[] perPowerOfTwo = new int[powerOfTwo(max) + 2];
     for (int i = 0; i < array.length; i++) {
       perPowerOfTwo[powerOfTwo(i + 1)] += array[i] == null ? 0 : 1;
     }

@@ -11,8 +11,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The state that this node's leaderless keyspaces report. Thread-safe. */
 final class LeaderlessBoard {
-  private static final int MOST = 256;
-  private static final int MOST_BYTES = 64 << 10;
+  private static final int MAX = 256;
+  private static final int MAX_BYTES = 64 << 10;
 
   private final List<String> catchingUp = new ArrayList<>(); // once for each partition
   private final Deque<Status.Loss> writes = new ArrayDeque<>();
@@ -49,7 +49,7 @@ final class LeaderlessBoard {
     lost++;
     writes.add(write);
     bytes += write.key().bytes().length();
-    while (writes.size() > MOST || bytes > MOST_BYTES) {
+    while (writes.size() > MAX || bytes > MAX_BYTES) {
       bytes -= writes.remove().key().bytes().length();
     }
   }

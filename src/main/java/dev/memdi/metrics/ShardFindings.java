@@ -54,7 +54,7 @@ final class ShardFindings {
               .formatted(name),
           name);
     }
-    addRoom(name, replica.shard());
+    addShortage(name, replica.shard());
   }
 
   /** Clients don't need the catalog, but its log shares their disk. */
@@ -80,10 +80,10 @@ final class ShardFindings {
 
   void add(LeaderlessReport keyspace) {
     findings.addAll(keyspace.findings(_ -> true));
-    keyspace.partitions().forEach(partition -> addRoom(keyspace.keyspace(), partition));
+    keyspace.partitions().forEach(partition -> addShortage(keyspace.keyspace(), partition));
   }
 
-  private void addRoom(String keyspace, int shard) {
+  private void addShortage(String keyspace, int shard) {
     heap.add(keyspace, shard);
     disk.add(keyspace, shard);
   }

@@ -18,7 +18,7 @@ import java.util.List;
  * @param skips the entries, oldest first
  */
 record SkippedIndices(long knownAfter, long usedBefore, List<Entry> skips) {
-  static final int MOST = 64;
+  static final int MAX = 64;
 
   /** For a replica that begins with this log. */
   static SkippedIndices of(Log log) {
@@ -48,7 +48,7 @@ record SkippedIndices(long knownAfter, long usedBefore, List<Entry> skips) {
   private SkippedIndices with(Entry skip) {
     List<Entry> more = new ArrayList<>(skips);
     more.add(skip);
-    if (more.size() <= MOST) {
+    if (more.size() <= MAX) {
       return new SkippedIndices(knownAfter, usedBefore, List.copyOf(more));
     }
     Entry oldest = more.removeFirst();

@@ -45,9 +45,9 @@ record PlannedStop(
    */
   private CompletionStage<Done> settle() {
     CompletableFuture<Done> pops = new CompletableFuture<>();
-    Runnable goOn = () -> pops.complete(Done.getInstance());
-    guardian.tell(new NodeGuardian.SettlePops(goOn));
-    system.scheduler().scheduleOnce(POPS_TIMEOUT, goOn, system.executionContext());
+    Runnable proceed = () -> pops.complete(Done.getInstance());
+    guardian.tell(new NodeGuardian.SettlePops(proceed));
+    system.scheduler().scheduleOnce(POPS_TIMEOUT, proceed, system.executionContext());
     return pops.thenCompose(
         _ -> NodeGuardian.ask(system, guardian, "memdi-stop", NodeGuardian.Settle::new));
   }

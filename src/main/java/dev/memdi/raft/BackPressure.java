@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * leader holds writes back, and a follower ignores entries.
  */
 final class BackPressure {
-  private static final long LEAST_DELTA = 512 << 10;
-  private static final long LEAST_READS = 1 << 20;
+  private static final long MIN_DELTA = 512 << 10;
+  private static final long MIN_READS = 1 << 20;
 
   /** Work in the store's mailbox. The store reports its progress four times within the limit. */
   final class Backlog {
@@ -58,8 +58,8 @@ final class BackPressure {
     }
   }
 
-  final Backlog entries = new Backlog(this::mostEntries);
-  final Backlog reads = new Backlog(this::mostReads);
+  final Backlog entries = new Backlog(this::maxEntries);
+  final Backlog reads = new Backlog(this::maxReads);
   private final ReplicaEnvironment environment;
   private final ReplicaActors actors;
   private final Executor thread;
@@ -78,7 +78,7 @@ final class BackPressure {
     this.hasEngine = environment.stores().isPresent();
     if (hasEngine) {
       // above what admitted entries usually add, since a pause delays reads; any task wakes us
-      actors.publishedTable().limitDelta(() -> mostDelta() / 4 * 7, () -> thread.execute(() -> {}));
+      actors.publishedTable().limitDelta(() -> maxDelta() / 4 * 7, () -> thread.execute(() -> {}));
     }
   }
 
@@ -87,7 +87,7 @@ final class BackPressure {
     if (entries.isFull() || isDeltaFull()) {
       return 0;
     }
-    return hasEngine ? mostEntries() - pending.getAsLong() : Long.MAX_VALUE;
+    return hasEngine ? maxEntries() - pending.getAsLong() : Long.MAX_VALUE;
   }
 
   /**
@@ -131,7 +131,7 @@ final class BackPressure {
    * leader send the ignored entries at once.
    */
   Optional<Input.Received> takeReminder() {
-    if (reminder == null || entries.bytes() > mostEntries() / 2 || isDeltaFull()) {
+    if (reminder == null || entries.bytes() > maxEntries() / 2 || isDeltaFull()) {
       return Optional.empty();
     }
     Optional<Input.Received> due = Optional.of(reminder);
@@ -150,11 +150,11 @@ final class BackPressure {
   boolean takeProgressOfHugeFlush() {
     long before = progress;
     progress = environment.stores().map(ReplicaStores::progress).orElse(0L);
-    return progress != before && actors.publishedTable().footprint() > 2 * mostDelta();
+    return progress != before && actors.publishedTable().footprint() > 2 * maxDelta();
   }
 
   boolean isDeltaFull() {
-    return hasEngine && actors.publishedTable().footprint() > mostDelta();
+    return hasEngine && actors.publishedTable().footprint() > maxDelta();
   }
 
   private static Input.Received with(Input.Received of, long index, long term, List<Entry> taken) {
@@ -166,15 +166,15 @@ final class BackPressure {
   }
 
   /** One delta is flushed while the next one grows. */
-  private long mostDelta() {
-    return Math.max(LEAST_DELTA, 2 * Flusher.limit(environment.caches().share().engineLog()));
+  private long maxDelta() {
+    return Math.max(MIN_DELTA, 2 * Flusher.limit(environment.caches().share().engineLog()));
   }
 
-  private long mostEntries() {
-    return hasEngine ? mostDelta() / 4 : environment.caches().share().log().memoryLogBytes();
+  private long maxEntries() {
+    return hasEngine ? maxDelta() / 4 : environment.caches().share().log().memoryLogBytes();
   }
 
-  private long mostReads() {
-    return Math.max(LEAST_READS, hasEngine ? mostEntries() : environment.raft().pendingBytes());
+  private long maxReads() {
+    return Math.max(MIN_READS, hasEngine ? maxEntries() : environment.raft().pendingBytes());
   }
 }

@@ -41,16 +41,16 @@ final class Compaction {
    * The index after which a leader keeps entries for the members that still receive large ones.
    * Otherwise the slower follower would need a snapshot after each of them.
    *
-   * @param mostUnsent the bytes that may wait behind those in transit
+   * @param maxUnsent the bytes that may wait behind those in transit
    */
-  long neededAfter(RaftCore core, long now, LongSupplier mostUnsent) {
+  long neededAfter(RaftCore core, long now, LongSupplier maxUnsent) {
     long needed = Long.MAX_VALUE;
     if (lastLarge > core.log().baseIndex() && core.role() instanceof Role.Leader leader) {
       for (Progress member : leader.peers().values()) {
         if (member.match() >= core.log().baseIndex()
             && member.match() < lastLarge
             && now - member.heardAt() < PATIENCE * core.parameters().quorumNanos()
-            && core.log().bytesAfter(member.next() - 1) <= mostUnsent.getAsLong()) {
+            && core.log().bytesAfter(member.next() - 1) <= maxUnsent.getAsLong()) {
           needed = Math.min(needed, member.match());
         }
       }
@@ -65,13 +65,10 @@ final class Compaction {
    */
   Optional<Input.Compact> due(Log log, long passedToStore, RaftSettings.Snapshot limits) {
     boolean alone = log.configuration().members().size() == 1;
-    long most = alone ? Math.min(ALONE, limits.memoryLogBytes()) : limits.memoryLogBytes();
-    boolean large = log.bytes() > most || log.entryCount() > limits.logEntries();
+    long max = alone ? Math.min(ALONE, limits.memoryLogBytes()) : limits.memoryLogBytes();
+    boolean large = log.bytes() > max || log.entryCount() > limits.logEntries();
     long middle = large ? log.middle(passedToStore) : 0;
-    if (large
-        && middle <= log.baseIndex()
-        && lastLarge <= passedToStore
-        && log.bytes() > 2 * most) {
+    if (large && middle <= log.baseIndex() && lastLarge <= passedToStore && log.bytes() > 2 * max) {
       middle = lastLarge; // the last entry, which an idle shard would keep for good
     }
     if (middle <= log.baseIndex() || middle == lastAsked) {

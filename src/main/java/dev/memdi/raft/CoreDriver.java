@@ -42,7 +42,7 @@ import org.slf4j.Logger;
  */
 final class CoreDriver {
   /** A window of chunks with large values would not fit into the heap. */
-  private static final long MOST_CHUNK_BYTES = 32 << 20;
+  private static final long MAX_CHUNK_BYTES = 32 << 20;
 
   private final ReplicaEnvironment environment;
   private final int shard;
@@ -185,7 +185,7 @@ final class CoreDriver {
     boolean any = false;
     if (core.role() instanceof Role.Leader leader) {
       for (NodeId peer : leader.peers().keySet()) {
-        boolean inTransit = bytesUnderWay(peer) > 0;
+        boolean inTransit = bytesInFlight(peer) > 0;
         retention.noteTransfer(peer, inTransit);
         if (inTransit) {
           any = true;
@@ -196,10 +196,10 @@ final class CoreDriver {
     return any;
   }
 
-  private long bytesUnderWay(NodeId to) {
+  private long bytesInFlight(NodeId to) {
     return addresses
         .peer(to)
-        .map(peer -> environment.sender().bytesUnderWay(refs.replicator(peer)))
+        .map(peer -> environment.sender().bytesInFlight(refs.replicator(peer)))
         .orElse(0L);
   }
 
@@ -366,7 +366,7 @@ final class CoreDriver {
   private void execute(Effect effect) {
     switch (effect) {
       case Effect.Send(NodeId to, Message.SnapshotChunk _)
-          when retention.withholdsChunks(core, to) || bytesUnderWay(to) > MOST_CHUNK_BYTES -> {}
+          when retention.withholdsChunks(core, to) || bytesInFlight(to) > MAX_CHUNK_BYTES -> {}
       case Effect.Send(NodeId to, Message.SnapshotChunk chunk) ->
           snapshots.send(to, chunk, isPaced(to), whole -> sendChunk(to, chunk.chunk(), whole));
       case Effect.Send send when holdback.drops(send.message(), core) -> {}
@@ -511,8 +511,8 @@ final class CoreDriver {
   /** A member ignores a chunk while it lacks an earlier one, so a huge one waits for its turn. */
   private void sendChunk(NodeId to, int number, Message chunk) {
     Progress progress = core.role() instanceof Role.Leader leader ? leader.peers().get(to) : null;
-    if (MessageSize.of(chunk) <= MOST_CHUNK_BYTES
-        || (bytesUnderWay(to) == 0
+    if (MessageSize.of(chunk) <= MAX_CHUNK_BYTES
+        || (bytesInFlight(to) == 0
             && progress != null
             && progress.mode() instanceof Progress.Mode.Installing installing
             && installing.acknowledged() == number)) {
@@ -582,7 +582,7 @@ final class CoreDriver {
 
   /** A retried request gets no duplicate of a large page that is in flight. */
   void readLog(Replicator.ReadLog request) {
-    if (core.isLeader() && environment.sender().bytesUnderWay(request.replyTo()) == 0) {
+    if (core.isLeader() && environment.sender().bytesInFlight(request.replyTo()) == 0) {
       LogPage page = readers.read(request, core, environment.clock().nanos());
       int bytes = (int) Math.min(Integer.MAX_VALUE, page.bytes());
       environment.sender().send(request.replyTo(), page, bytes);

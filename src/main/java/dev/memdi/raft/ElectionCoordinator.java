@@ -155,7 +155,7 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
         return idle(environment, refs);
       }
       case Suspect suspect -> {
-        if (!campaign.isUnderWay()) {
+        if (!campaign.isInProgress()) {
           preVote();
         }
       }
@@ -231,7 +231,7 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
   }
 
   private void stop() {
-    if (campaign.isUnderWay()) {
+    if (campaign.isInProgress()) {
       campaign = new Campaign.None();
       timers.cancel(Retry.class);
     }
@@ -249,7 +249,7 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
   }
 
   private void answer(VoteDecided considered) {
-    if (considered.granted() && campaign.isUnderWay() && campaign.isPreVote()) {
+    if (considered.granted() && campaign.isInProgress() && campaign.isPreVote()) {
       retryLater(); // gives way for a moment, so that two candidates don't split the votes
       campaign = new Campaign.Preparing();
     }
@@ -270,7 +270,7 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
   private void hear(Answer answer) {
     answer.shardTime().ifPresent(time -> replicator.tell(new Replicator.ShardTimeSeen(time)));
     missingLeader.answeredBy(answer.from().id());
-    if (campaign.isUnderWay()) {
+    if (campaign.isInProgress()) {
       majorityLoss.heard(answer.from().id(), answer.logComplete());
     }
     if (answer.granted()) {

@@ -14,7 +14,7 @@ import java.util.SequencedMap;
  * compaction spares its next entries while there is free memory. No write waits for a reader.
  */
 final class LogReaders {
-  private static final int MOST_READERS = 4;
+  private static final int MAX_READERS = 4;
 
   /** Long enough for an archiver to restart. */
   private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
@@ -34,7 +34,7 @@ final class LogReaders {
     boolean continues = after.lineage() == lineage && core.rules().continuesAt(log, after);
     // after a gap, the reader begins again at a snapshot that it has yet to open
     readers.putLast(request.reader(), new Progress(continues ? after.index() : core.commit(), now));
-    if (readers.size() > MOST_READERS) {
+    if (readers.size() > MAX_READERS) {
       readers.pollFirstEntry();
     }
     if (!continues) {
@@ -54,16 +54,16 @@ final class LogReaders {
   /**
    * The index after which entries are kept for readers.
    *
-   * @param mostBytes that may wait behind a reader's next entry, which may be larger by itself
+   * @param maxBytes that may wait behind a reader's next entry, which may be larger by itself
    */
-  long neededAfter(Log log, long now, long mostBytes) {
+  long neededAfter(Log log, long now, long maxBytes) {
     if (readers.isEmpty()) {
       return Long.MAX_VALUE;
     }
     readers.values().removeIf(reader -> now - reader.askedAt > PATIENCE_NANOS);
     long needed = Long.MAX_VALUE;
     for (Progress reader : readers.values()) {
-      if (reader.index >= log.baseIndex() && log.bytesAfter(reader.index + 1) <= mostBytes) {
+      if (reader.index >= log.baseIndex() && log.bytesAfter(reader.index + 1) <= maxBytes) {
         needed = Math.min(needed, reader.index);
       }
     }

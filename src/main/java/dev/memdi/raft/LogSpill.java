@@ -51,7 +51,7 @@ final class LogSpill implements EntryRetention {
   /** Beyond twice the table and some slacks, a new snapshot is cheaper than the spill. */
   private static final int SLACKS_ON_DISK = 64;
 
-  private static final long MOST_SLACK_ON_DISK = 1 << 30;
+  private static final long MAX_SLACK_ON_DISK = 1 << 30;
 
   private record Sent(long last, long bytes) {}
 
@@ -269,7 +269,7 @@ final class LogSpill implements EntryRetention {
         || current.to < log.baseIndex()
         || (writingTo != 0 && waiting > SLACKS * slack())
         || current.bytes - 2 * current.tableBytes
-            > Math.min(SLACKS_ON_DISK * slack(), MOST_SLACK_ON_DISK)
+            > Math.min(SLACKS_ON_DISK * slack(), MAX_SLACK_ON_DISK)
         || memory.room(shard) == WriteBounds.Room.DISK_FULL;
   }
 

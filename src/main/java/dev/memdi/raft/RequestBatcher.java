@@ -44,7 +44,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  */
 final class RequestBatcher {
   /** An open snapshot may double the memory of the table, if every key changes meanwhile. */
-  static final int MOST_EXPORTS = 4;
+  static final int MAX_EXPORTS = 4;
 
   private static final Duration READMIT_AFTER = Duration.ofMillis(2);
 
@@ -118,7 +118,7 @@ final class RequestBatcher {
   /** A coordinator's messages never wait, since its locks may keep keys from being evicted. */
   void write(Replicator.Write write) {
     if (delayed.isEmpty() && !eviction.policy().evicts()) {
-      admit(markIfLittleRoom(markIfNoRoom(write)));
+      admit(markIfNearlyFull(markIfFull(write)));
       return;
     }
     long now = environment.clock().nanos();
@@ -164,8 +164,8 @@ final class RequestBatcher {
   private Replicator.Write marked(Replicator.Write write, Admission admission) {
     return admission == Admission.CHECK_ROOM
             || environment.memory().room(shard) == WriteBounds.Room.DISK_FULL
-        ? markIfLittleRoom(markIfNoRoom(write))
-        : markIfLittleRoom(write);
+        ? markIfNearlyFull(markIfFull(write))
+        : markIfNearlyFull(write);
   }
 
   /**
@@ -205,7 +205,7 @@ final class RequestBatcher {
     } else if (isStalled()
         || !writes.add(
             write,
-            isRoomLimited() ? null : followers.of(write.burst(), core()),
+            isCapacityLimited() ? null : followers.of(write.burst(), core()),
             pendingBytes() + pressure.entries.bytes(),
             environment.clock().nanos())) {
       rejectAsBusy(write);
@@ -232,27 +232,27 @@ final class RequestBatcher {
    * A leader measures free memory by its own table. So it must have applied a write before its
    * client sends the next, and no follower may answer.
    */
-  private boolean isRoomLimited() {
+  private boolean isCapacityLimited() {
     return environment.use().limitsData()
         || (shard < Keyspaces.SYSTEM_SHARD
             && environment.memory().roomInLog(shard) != WriteBounds.Room.FREE);
   }
 
-  private Replicator.Write markIfNoRoom(Replicator.Write asked) {
+  private Replicator.Write markIfFull(Replicator.Write asked) {
     // operators need the catalog to gain capacity: to add a node, or to move or drop data
     WriteBounds.Room room =
         shard < Keyspaces.SYSTEM_SHARD
             ? environment.memory().roomInLog(shard)
             : WriteBounds.Room.FREE;
     if (room != WriteBounds.Room.FREE) {
-      return markNoRoom(room, asked);
+      return markFull(room, asked);
     }
-    return environment.use().isFull() ? markNoRoom(WriteBounds.Room.OVER_QUOTA, asked) : asked;
+    return environment.use().isFull() ? markFull(WriteBounds.Room.OVER_QUOTA, asked) : asked;
   }
 
   /** A large burst is not worth the copy: it brings its data, and has no short commands. */
-  private Replicator.Write markIfLittleRoom(Replicator.Write asked) {
-    return environment.memory().hasLittleRoom(shard)
+  private Replicator.Write markIfNearlyFull(Replicator.Write asked) {
+    return environment.memory().hasLittleCapacity(shard)
             && asked.burst().bytes().length() < LARGE_ENTRIES
         ? new Replicator.Write(
             asked.number(),
@@ -268,7 +268,7 @@ final class RequestBatcher {
    * entry in the log, so that every replica does the same. The result is not known before, so
    * {@code ack=leader} does not apply.
    */
-  private static Replicator.Write markNoRoom(WriteBounds.Room room, Replicator.Write asked) {
+  private static Replicator.Write markFull(WriteBounds.Room room, Replicator.Write asked) {
     return new Replicator.Write(
         asked.number(),
         BurstEncoder.without(room, asked.burst()),
@@ -339,7 +339,7 @@ final class RequestBatcher {
   }
 
   private void export(Replicator.OpenSnapshot request, long shardTime) {
-    if (context.getChildren().size() >= MOST_EXPORTS) { // a replicator has no other children
+    if (context.getChildren().size() >= MAX_EXPORTS) { // a replicator has no other children
       request.rejectTo().tell(new RejectedBurst(shard, request.number(), new Reason.Busy()));
       return;
     }

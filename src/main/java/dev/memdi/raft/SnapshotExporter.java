@@ -203,7 +203,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
   /** Answers a request for a position or a chunk's number, unless the same answer is in flight. */
   private Behavior<Command> answer(
       long position, ActorRef<Reply> replyTo, Consumer<ShardSnapshot> reader) {
-    if (position == lastPosition && sender.bytesUnderWay(replyTo) > 0) {
+    if (position == lastPosition && sender.bytesInFlight(replyTo) > 0) {
       return this;
     }
     lastPosition = position == BEHIND_ALL_KEYS ? lastPosition : position;

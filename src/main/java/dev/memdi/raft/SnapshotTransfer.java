@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotTransfer {
   /** Further chunks are dropped, and the leader sends them again. */
-  private static final int MOST_WAITING = 16;
+  private static final int MAX_WAITING = 16;
 
   private record Offered(Log.Base base, ShardSnapshot snapshot) {}
 
@@ -107,7 +107,7 @@ final class SnapshotTransfer {
   }
 
   void receive(Arrival arrival) {
-    if (waiting.size() < MOST_WAITING) {
+    if (waiting.size() < MAX_WAITING) {
       waiting.add(arrival);
       writeNext();
     }

@@ -118,14 +118,14 @@ final class WriteQueue {
     return waiting.isEmpty() ? 0 : now - waiting.getFirst().since();
   }
 
-  /** Proposes the oldest bursts. Only the last one may exceed {@code room} bytes. */
-  Input.Propose proposal(long room, boolean defers) {
+  /** Proposes the oldest bursts. Only the last one may exceed {@code budget} bytes. */
+  Input.Propose proposal(long budget, boolean defers) {
     List<Burst> bursts = new ArrayList<>();
     List<NodeId> asked = new ArrayList<>();
-    for (var all = waiting.iterator(); all.hasNext() && room > 0; ) {
+    for (var all = waiting.iterator(); all.hasNext() && budget > 0; ) {
       Waiting next = all.next();
       bursts.add(next.burst());
-      room -= next.burst().bytes().length();
+      budget -= next.burst().bytes().length();
       NodeId follower = next.asked();
       if (follower != null && !asked.contains(follower)) {
         asked.add(follower);

@@ -9,7 +9,7 @@ import java.io.InputStream;
  */
 final class LzfStream extends InputStream {
   /** Three bytes stand for at most 264. */
-  static final int MOST_EXPANSION = 88;
+  static final int MAX_EXPANSION = 88;
 
   private static final int WINDOW = 1 << 13;
   private static final int LONG_RUN = 7;

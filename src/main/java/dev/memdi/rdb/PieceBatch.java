@@ -7,8 +7,8 @@ import java.util.function.Function;
 
 /** Gathers elements into pieces of a bounded size. */
 final class PieceBatch<E> {
-  static final int MOST_BYTES = 256 << 10;
-  private static final int MOST_ELEMENTS = 512;
+  static final int MAX_BYTES = 256 << 10;
+  private static final int MAX_ELEMENTS = 512;
 
   private final RdbListener listener;
   private final Function<List<E>, Piece> piece;
@@ -21,7 +21,7 @@ final class PieceBatch<E> {
   }
 
   void add(E element, long size) throws IOException {
-    if (elements.size() == MOST_ELEMENTS || bytes + size > MOST_BYTES) {
+    if (elements.size() == MAX_ELEMENTS || bytes + size > MAX_BYTES) {
       flush();
     }
     elements.add(element);

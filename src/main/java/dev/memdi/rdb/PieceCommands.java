@@ -18,32 +18,33 @@ public final class PieceCommands {
    */
   public static List<List<Bytes>> of(Bytes key, Piece piece) {
     return switch (piece) {
-      case Piece.Text text -> List.of(words(text.isFirst() ? "SET" : "APPEND", key, text.bytes()));
-      case Piece.Items(var values) -> List.of(words("RPUSH", key, values));
-      case Piece.Members(var members) -> List.of(words("SADD", key, members));
+      case Piece.Text text ->
+          List.of(arguments(text.isFirst() ? "SET" : "APPEND", key, text.bytes()));
+      case Piece.Items(var values) -> List.of(arguments("RPUSH", key, values));
+      case Piece.Members(var members) -> List.of(arguments("SADD", key, members));
       case Piece.Scores(var scores) -> {
-        List<Bytes> words = words("ZADD", key);
-        scores.forEach(each -> append(words, each.score(), each.member()));
-        yield List.of(words);
+        List<Bytes> arguments = arguments("ZADD", key);
+        scores.forEach(each -> append(arguments, each.score(), each.member()));
+        yield List.of(arguments);
       }
       case Piece.Fields(var fields) -> fields(key, fields);
-      case Piece.Entry(var id, var fields) -> List.of(words("XADD", key, id, fields));
+      case Piece.Entry(var id, var fields) -> List.of(arguments("XADD", key, id, fields));
       case Piece.Counters(var last, long added, var highestDeleted) ->
-          List.of(words("XRESTORE", key, "COUNTERS", last, added, highestDeleted));
+          List.of(arguments("XRESTORE", key, "COUNTERS", last, added, highestDeleted));
       case Piece.Group(var name, var lastDelivered, long read) ->
-          List.of(words("XGROUP", "CREATE", key, name, lastDelivered, "ENTRIESREAD", read));
+          List.of(arguments("XGROUP", "CREATE", key, name, lastDelivered, "ENTRIESREAD", read));
       case Piece.Pending(var group, var deliveries) -> {
-        List<Bytes> words = words("XRESTORE", key, "PENDING", group);
-        deliveries.forEach(each -> append(words, each.id(), each.time(), each.count()));
-        yield List.of(words);
+        List<Bytes> arguments = arguments("XRESTORE", key, "PENDING", group);
+        deliveries.forEach(each -> append(arguments, each.id(), each.time(), each.count()));
+        yield List.of(arguments);
       }
       case Piece.Consumer(var group, var name, long seenAt, long activeAt, var owned) ->
-          List.of(words("XRESTORE", key, "CONSUMER", group, name, seenAt, activeAt, owned));
+          List.of(arguments("XRESTORE", key, "CONSUMER", group, name, seenAt, activeAt, owned));
     };
   }
 
   private static List<List<Bytes>> fields(Bytes key, List<Piece.Field> fields) {
-    List<Bytes> set = words("HSET", key);
+    List<Bytes> set = arguments("HSET", key);
     Map<Long, List<Bytes>> byExpiry = new LinkedHashMap<>();
     for (Piece.Field field : fields) {
       append(set, field.name(), field.value());
@@ -52,24 +53,24 @@ public final class PieceCommands {
       }
     }
     List<List<Bytes>> commands = new ArrayList<>(List.of(set));
-    byExpiry.forEach(
-        (at, names) -> commands.add(words("HPEXPIREAT", key, at, "FIELDS", names.size(), names)));
+    byExpiry.forEach((at, names) ->
+        commands.add(arguments("HPEXPIREAT", key, at, "FIELDS", names.size(), names)));
     return commands;
   }
 
   /** The arguments of a command, from bytes, texts, numbers and lists of these. */
-  public static List<Bytes> words(Object... parts) {
-    List<Bytes> words = new ArrayList<>(parts.length);
-    append(words, parts);
-    return words;
+  public static List<Bytes> arguments(Object... parts) {
+    List<Bytes> arguments = new ArrayList<>(parts.length);
+    append(arguments, parts);
+    return arguments;
   }
 
-  private static void append(List<Bytes> words, Object... parts) {
+  private static void append(List<Bytes> arguments, Object... parts) {
     for (Object part : parts) {
       switch (part) {
-        case Bytes word -> words.add(word);
-        case List<?> several -> append(words, several.toArray());
-        default -> words.add(Bytes.utf8(part.toString()));
+        case Bytes argument -> arguments.add(argument);
+        case List<?> several -> append(arguments, several.toArray());
+        default -> arguments.add(Bytes.utf8(part.toString()));
       }
     }
   }

@@ -12,7 +12,7 @@ import java.util.function.LongConsumer;
  */
 final class RdbInput {
   /** The longest element, and the largest entry of a stream: the longest string of Redis. */
-  private static final int MOST_ELEMENT_BYTES = 512 << 20;
+  private static final int MAX_ELEMENT_BYTES = 512 << 20;
 
   /** The limit on libraries, and that of memdi 0.2 on a value. Replay depends on it. */
   private static final int FIXED_LIMIT = 64 << 20;
@@ -27,7 +27,7 @@ final class RdbInput {
   private long left;
   private LongConsumer decompressed = _ -> {};
   private long mayDecompress = Long.MAX_VALUE;
-  private int longest = MOST_ELEMENT_BYTES;
+  private int longest = MAX_ELEMENT_BYTES;
 
   RdbInput(InputStream in, long size) {
     this.in = in;
@@ -156,7 +156,7 @@ final class RdbInput {
     BadData.check(size > 0, "a compressed string is empty");
     // A damaged size is bad data, and no lack of memory.
     countDecompressed(
-        size, Math.min(size, Math.min(stored, Integer.MAX_VALUE) * LzfStream.MOST_EXPANSION));
+        size, Math.min(size, Math.min(stored, Integer.MAX_VALUE) * LzfStream.MAX_EXPANSION));
     return contents(new LzfStream(slice(stored), size), size);
   }
 

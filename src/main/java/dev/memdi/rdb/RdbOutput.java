@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes numbers and strings. What it has written can be changed, and read again. */
 final class RdbOutput implements Closeable {
-  private static final int MOST_BUFFERED = 1 << 20;
+  private static final int MAX_BUFFERED = 1 << 20;
 
   /** Space for a footer behind a large value, so that it is not copied again. */
   private static final int SPARE = 64;
@@ -46,26 +46,26 @@ final class RdbOutput implements Closeable {
   }
 
   void put(int next) throws IOException {
-    makeRoom(1);
+    makeSpace(1);
     buffer[buffered++] = (byte) next;
   }
 
   void put(byte[] bytes) throws IOException {
-    makeRoom(bytes.length);
+    makeSpace(bytes.length);
     System.arraycopy(bytes, 0, buffer, buffered, bytes.length);
     buffered += bytes.length;
   }
 
   void put(RdbOutput other) throws IOException {
     if (other.flushed == 0) {
-      makeRoom(other.buffered);
+      makeSpace(other.buffered);
       System.arraycopy(other.buffer, 0, buffer, buffered, other.buffered);
       buffered += other.buffered;
       return;
     }
     InputStream in = other.contents();
-    for (long left = other.size(); left > 0; left -= MOST_BUFFERED) {
-      put(in.readNBytes((int) Math.min(left, MOST_BUFFERED)));
+    for (long left = other.size(); left > 0; left -= MAX_BUFFERED) {
+      put(in.readNBytes((int) Math.min(left, MAX_BUFFERED)));
     }
   }
 
@@ -130,8 +130,8 @@ final class RdbOutput implements Closeable {
   void putChecksum() throws IOException {
     Crc64 checksum = new Crc64();
     InputStream in = contents();
-    for (long left = size(); left > 0; left -= MOST_BUFFERED) {
-      checksum.update(in.readNBytes((int) Math.min(left, MOST_BUFFERED)));
+    for (long left = size(); left > 0; left -= MAX_BUFFERED) {
+      checksum.update(in.readNBytes((int) Math.min(left, MAX_BUFFERED)));
     }
     littleEndian(checksum.getValue(), Long.BYTES);
   }
@@ -151,8 +151,8 @@ final class RdbOutput implements Closeable {
     }
   }
 
-  private void makeRoom(int bytes) throws IOException {
-    if (buffered + bytes > MOST_BUFFERED) {
+  private void makeSpace(int bytes) throws IOException {
+    if (buffered + bytes > MAX_BUFFERED) {
       flush();
     }
     if (bytes > buffer.length - buffered) {

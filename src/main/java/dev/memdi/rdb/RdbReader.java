@@ -142,16 +142,14 @@ public final class RdbReader {
   }
 
   /** The code of each library in a payload of {@code FUNCTION DUMP} that {@link #isIntact}. */
-  public static List<Bytes> libraries(Bytes payload, int most) throws IOException {
+  public static List<Bytes> libraries(Bytes payload, int max) throws IOException {
     RdbInput in = new RdbInput(body(payload), payload.length() - FOOTER_BYTES);
     in.limitSizes();
     List<Bytes> libraries = new ArrayList<>();
     while (in.left() > 0) {
-      if (in.next() != Codes.LIBRARY || libraries.size() == most) {
+      if (in.next() != Codes.LIBRARY || libraries.size() == max) {
         throw new BadData(
-            "the payload must have only libraries, and at most "
-                + most
-                + " (memdi.limits.message)");
+            "the payload must have only libraries, and at most " + max + " (memdi.limits.message)");
       }
       libraries.add(in.string());
     }

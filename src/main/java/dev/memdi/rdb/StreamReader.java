@@ -144,8 +144,8 @@ final class StreamReader {
     in.skipNumbers(2); // statistics
   }
 
-  private long time(long least) throws IOException {
-    return Math.max(least, in.littleEndian(8));
+  private long time(long min) throws IOException {
+    return Math.max(min, in.littleEndian(8));
   }
 
   private StreamId id() throws IOException {

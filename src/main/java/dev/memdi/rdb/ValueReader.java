@@ -79,7 +79,7 @@ final class ValueReader {
   private void text() throws IOException {
     RdbInput text = in.openString();
     for (boolean isFirst = true; isFirst || text.left() > 0; isFirst = false) {
-      Bytes bytes = Bytes.wrap(text.bytes(Math.min(text.left(), PieceBatch.MOST_BYTES)));
+      Bytes bytes = Bytes.wrap(text.bytes(Math.min(text.left(), PieceBatch.MAX_BYTES)));
       listener.piece(new Piece.Text(bytes, isFirst, text.left() == 0));
     }
   }

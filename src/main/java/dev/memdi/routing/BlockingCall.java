@@ -93,9 +93,9 @@ public final class BlockingCall {
   }
 
   /** Whether a command on keys may have to wait. */
-  public static boolean mayBlock(List<Bytes> words) {
-    DataCommand command = DataCommands.of(words);
-    return command.has(DataCommand.Trait.BLOCKING) && command.waits().mayWait(words);
+  public static boolean mayBlock(List<Bytes> arguments) {
+    DataCommand command = DataCommands.of(arguments);
+    return command.has(DataCommand.Trait.BLOCKING) && command.waits().mayWait(arguments);
   }
 
   /** The first attempt. */
@@ -173,11 +173,11 @@ public final class BlockingCall {
   }
 
   /** Builds a further attempt. It is linearizable, since it must see the change that woke it. */
-  Request retry(List<Bytes> words, long epochMillis) {
+  Request retry(List<Bytes> arguments, long epochMillis) {
     CommandCall first = step.call();
     CommandCall again =
         new CommandCall(
-            words,
+            arguments,
             first.keyPositions(),
             first.database(),
             epochMillis,

@@ -25,7 +25,7 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
   static final Duration REPLICA_TIMEOUT = Duration.ofSeconds(7);
 
   /** An empty page is sent no earlier than this, since its receiver asks again at once. */
-  static final Duration LEAST_WAIT = Duration.ofMillis(500);
+  static final Duration MIN_WAIT = Duration.ofMillis(500);
 
   sealed interface Command {}
 
@@ -64,7 +64,7 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
     this.leader = leader;
     this.position = question.from();
     this.answersTo = context.messageAdapter(Changes.class, Arrived::new);
-    timers.startSingleTimer(MayEnd.class, new MayEnd(), LEAST_WAIT);
+    timers.startSingleTimer(MayEnd.class, new MayEnd(), MIN_WAIT);
   }
 
   /**

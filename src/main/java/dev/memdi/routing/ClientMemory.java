@@ -60,7 +60,7 @@ public final class ClientMemory implements Extension {
   @SuppressWarnings("ArrayAsKeyOfSetOrMap") // by identity
   private final Map<byte[], Integer> references = new HashMap<>();
 
-  private final WriteBudget writes = new WriteBudget(this::roomForRequests);
+  private final WriteBudget writes = new WriteBudget(this::memoryForRequests);
   private final InputBudget input =
       new InputBudget(Runtime.getRuntime().maxMemory() / 4, SMALL, writes);
   private final InputBudget anonymousInput =
@@ -107,7 +107,7 @@ public final class ClientMemory implements Extension {
   }
 
   /** The heap for requests and their copies. A lowered limit for commands does not shrink it. */
-  public long roomForRequests() {
+  public long memoryForRequests() {
     return Math.max(commandMemory, Runtime.getRuntime().maxMemory() / 4) + freeForData();
   }
 
@@ -265,9 +265,9 @@ public final class ClientMemory implements Extension {
    * The largest client does not count, so that a sole client is always served.
    */
   private void enforceHardLimit() {
-    long most = limit + limit / 2;
-    while (used - queued > most
-        && used - queued - holders.stream().mapToLong(Account::output).max().orElse(0) > most) {
+    long max = limit + limit / 2;
+    while (used - queued > max
+        && used - queued - holders.stream().mapToLong(Account::output).max().orElse(0) > max) {
       Collections.max(
               holders,
               Comparator.comparing((Account account) -> account.getsMessages)

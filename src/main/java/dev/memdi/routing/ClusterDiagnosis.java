@@ -31,7 +31,7 @@ public final class ClusterDiagnosis {
   /** A replica that lacks more log entries does not count. A busy one always lacks a few. */
   private static final long FAR_BEHIND = 100_000;
 
-  private static final int MOST_NAMED = 10;
+  private static final int MAX_NAMED = 10;
 
   /** Findings about the whole cluster, which are listed without the reporting nodes. */
   private static final Set<Finding.Kind> OF_THE_CLUSTER =
@@ -297,8 +297,8 @@ public final class ClusterDiagnosis {
   }
 
   private static String listed(Collection<String> names) {
-    return names.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
-        + (names.size() > MOST_NAMED ? ", …" : "");
+    return names.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
+        + (names.size() > MAX_NAMED ? ", …" : "");
   }
 
   /** Collects the keyspaces that the problems affect, and describes which ones still work. */

@@ -51,7 +51,7 @@ public final class ClusterLimits {
   }
 
   /** Whether any shard from {@code first} to below {@code end} has a full heap or disk. */
-  boolean lacksRoom(int first, int end) {
+  boolean lacksCapacity(int first, int end) {
     return mayBeFull.getAsBoolean()
         && IntStream.range(first, end).anyMatch(shard -> room(shard) != Room.FREE);
   }

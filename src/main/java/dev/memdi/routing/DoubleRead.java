@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * start is then that moment.
  */
 final class DoubleRead {
-  private static final int MOST_FAILURES = 2;
+  private static final int MAX_FAILURES = 2;
 
   /** The reads of one shard. The countdown of a round makes their outcomes visible. */
   private static final class ShardPart {
@@ -199,7 +199,7 @@ final class DoubleRead {
     }
     if (unchanged) {
       submission.complete(joined());
-    } else if (++failures < MOST_FAILURES) {
+    } else if (++failures < MAX_FAILURES) {
       start();
     } else {
       routing.submit(submission);

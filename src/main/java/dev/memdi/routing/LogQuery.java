@@ -17,7 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  */
 final class LogQuery {
   private static final Duration AGAIN = Duration.ofMillis(300);
-  private static final int MOST_ATTEMPTS = 5;
+  private static final int MAX_ATTEMPTS = 5;
 
   private sealed interface Command {}
 
@@ -40,9 +40,9 @@ final class LogQuery {
               return Behaviors.receiveMessage(command -> {
                 if (command instanceof Arrived(LogPage page)) {
                   return end(read, page);
-                } else if (Transfers.of(context.getSystem()).bytesUnderWay(replyTo) > 0) {
+                } else if (Transfers.of(context.getSystem()).bytesInFlight(replyTo) > 0) {
                   attempts[0] = 1; // a large page is in transit
-                } else if (attempts[0]++ < MOST_ATTEMPTS) {
+                } else if (attempts[0]++ < MAX_ATTEMPTS) {
                   nodes.forEach(node -> refs.replicator(node).tell(request));
                 } else {
                   return end(read, LogPage.of(LogPage.Status.SILENT));

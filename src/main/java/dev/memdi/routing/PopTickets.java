@@ -23,7 +23,7 @@ final class PopTickets {
   /** A reply that has left the edge counts as received after this time. */
   private static final long RECEIVED_NANOS = 1_000_000_000L;
 
-  private static final int MOST_IN_RECEIPT = 8192;
+  private static final int MAX_IN_RECEIPT = 8192;
 
   private static final class Ticket {
     long dueAt; // when to confirm it if its reply was sent, and otherwise when to renew it
@@ -132,7 +132,7 @@ final class PopTickets {
   }
 
   private static List<Long> takeSome(List<Long> tickets) {
-    List<Long> first = tickets.subList(0, Math.min(tickets.size(), MOST_IN_RECEIPT));
+    List<Long> first = tickets.subList(0, Math.min(tickets.size(), MAX_IN_RECEIPT));
     List<Long> taken = List.copyOf(first);
     first.clear();
     return taken;

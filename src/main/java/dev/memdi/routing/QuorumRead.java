@@ -26,9 +26,9 @@ public record QuorumRead(Key key, boolean all, Duration timeout) {
     timeout = among(SHORTEST, timeout, RequestDefaults.LONGEST);
   }
 
-  private static Duration among(Duration least, Duration wanted, Duration most) {
-    Duration enough = wanted.compareTo(least) < 0 ? least : wanted;
-    return enough.compareTo(most) > 0 ? most : enough;
+  private static Duration among(Duration min, Duration wanted, Duration max) {
+    Duration enough = wanted.compareTo(min) < 0 ? min : wanted;
+    return enough.compareTo(max) > 0 ? max : enough;
   }
 
   /** Starts the read. At the timeout, {@code whenDone} gets the answers that have arrived. */

@@ -298,7 +298,7 @@ public final class ShardRouter implements NodeRouter {
 
   @Override
   public boolean isMemoryFull() {
-    return limits.lacksRoom(keyspace.first(), keyspace.end());
+    return limits.lacksCapacity(keyspace.first(), keyspace.end());
   }
 
   @Override

@@ -366,10 +366,10 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   private void tick() {
     long now = clock.nanos();
-    if (sender.bytesUnderWay(answersTo) > 0
+    if (sender.bytesInFlight(answersTo) > 0
         || search
             .leader()
-            .filter(leader -> sender.bytesUnderWay(refs.replicator(leader)) > 0)
+            .filter(leader -> sender.bytesInFlight(refs.replicator(leader)) > 0)
             .isPresent()) {
       core.reported(ShardProgress.Progress.TRANSFER, now);
     }

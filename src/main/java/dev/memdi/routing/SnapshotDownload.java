@@ -45,7 +45,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
   static final Duration REDIRECT_DELAY = Duration.ofMillis(50);
 
   /** Gives up after this number of attempts. */
-  static final int MOST_ATTEMPTS = 20;
+  static final int MAX_ATTEMPTS = 20;
 
   /** An edge without demand for this long counts as gone. */
   static final Duration IDLE = Duration.ofSeconds(30);
@@ -213,10 +213,10 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
         yield this;
       }
       case Retry() -> {
-        if (Transfers.of(getContext().getSystem()).bytesUnderWay(repliesTo) > 0) {
+        if (Transfers.of(getContext().getSystem()).bytesInFlight(repliesTo) > 0) {
           attempts = 0; // a large page is in transit
         }
-        if (++attempts >= MOST_ATTEMPTS) {
+        if (++attempts >= MAX_ATTEMPTS) {
           yield giveUp();
         }
         ask();
@@ -377,7 +377,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
             new ShardCopy.Opening.Refused(
                 new Refusal.Unavailable(
                     "no leader of shard %d answered within %d seconds"
-                        .formatted(shard, RETRY.multipliedBy(MOST_ATTEMPTS).toSeconds())))));
+                        .formatted(shard, RETRY.multipliedBy(MAX_ATTEMPTS).toSeconds())))));
     demand.end("the replica of shard %d that held the snapshot does not answer".formatted(shard));
     return Behaviors.stopped();
   }

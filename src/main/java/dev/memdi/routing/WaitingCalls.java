@@ -96,8 +96,8 @@ final class WaitingCalls {
 
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final long LONGEST_TIMER_MILLIS = Duration.ofDays(1).toMillis();
-  private static final int MOST_IN_FLIGHT = 1024;
-  private static final int MOST_MOVES = 8;
+  private static final int MAX_IN_FLIGHT = 1024;
+  private static final int MAX_MOVES = 8;
 
   private final Host host;
   private final SessionCore core;
@@ -196,7 +196,7 @@ final class WaitingCalls {
     List<BlockingCall> started = new ArrayList<>();
     follow(operation, List.of(), started);
     // A move's destination may have waiters too. As in Redis, they come after those of the write.
-    for (int moves = 0, next = 0; moves < MOST_MOVES; moves++) {
+    for (int moves = 0, next = 0; moves < MAX_MOVES; moves++) {
       for (int end = started.size(); next < end; next++) {
         BlockingCall call = started.get(next);
         follow(call.request().operation(), call.keys(), started);
@@ -246,12 +246,8 @@ final class WaitingCalls {
     while (!touched.isEmpty()) {
       Queue queue = touched.removeFirst();
       if (queue.isAwake()) {
-        int most = Math.clamp(queue.served, 1, MOST_IN_FLIGHT);
-        queue.waiters.stream()
-            .filter(it -> !it.stalled)
-            .limit(most)
-            .toList()
-            .forEach(this::attempt);
+        int max = Math.clamp(queue.served, 1, MAX_IN_FLIGHT);
+        queue.waiters.stream().filter(it -> !it.stalled).limit(max).toList().forEach(this::attempt);
         queue.untried.removeIf(waiter -> waiter.busy || !queue.waiters.contains(waiter));
         continue;
       }

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  * batches that change others. So these tell what another shard has yet to apply, and what it lacks.
  */
 final class KnownCommits {
-  private static final int MOST_NAMED = 20;
+  private static final int MAX_NAMED = 20;
 
   private final Map<BatchId, CommitDecision> decisions = new LinkedHashMap<>();
   private Optional<BatchId> last = Optional.empty();
@@ -122,7 +122,7 @@ final class KnownCommits {
   private static String named(List<ShardEffects> batches) {
     SortedSet<String> keys = new TreeSet<>();
     batches.forEach(effects -> keys.addAll(changed(effects)));
-    return keys.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
-        + (keys.size() > MOST_NAMED ? ", and %d more".formatted(keys.size() - MOST_NAMED) : "");
+    return keys.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
+        + (keys.size() > MAX_NAMED ? ", and %d more".formatted(keys.size() - MAX_NAMED) : "");
   }
 }

@@ -42,7 +42,7 @@ final class ReplicaAttempts {
   <R> Optional<R> run(Candidates<R> candidates, Export<R> export) throws IOException {
     Optional<R> last = Optional.empty();
     Optional<R> fullest = Optional.empty(); // of those that have failed
-    long most = 0;
+    long max = 0;
     while (candidates.best().isPresent()) {
       last = candidates.best();
       Optional<String> damage = attempt(last.orElseThrow(), export);
@@ -50,12 +50,12 @@ final class ReplicaAttempts {
         break;
       }
       candidates.dropBest(damage.get());
-      if (keys > most) {
-        most = keys;
+      if (keys > max) {
+        max = keys;
         fullest = last;
       }
     }
-    if (most > keys && candidates.isLost()) {
+    if (max > keys && candidates.isLost()) {
       last = fullest;
       var _ = attempt(last.orElseThrow(), export); // it ends at the same damage
     }

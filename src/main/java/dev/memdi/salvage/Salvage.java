@@ -17,7 +17,7 @@ import java.util.Optional;
  * long work begins. {@link #run} then replays one shard at a time.
  */
 public final class Salvage {
-  private static final int MOST_NAMED = 10;
+  private static final int MAX_NAMED = 10;
 
   private final Survivors survivors;
   private final SalvageRules rules;
@@ -149,8 +149,8 @@ public final class Salvage {
                   unsure.size() == shardsOf(keyspace).size()
                       ? "any shard"
                       : (unsure.size() == 1 ? "shard " : "shards ")
-                          + String.join(", ", unsure.stream().limit(MOST_NAMED).toList())
-                          + (unsure.size() > MOST_NAMED ? ", …" : "")));
+                          + String.join(", ", unsure.stream().limit(MAX_NAMED).toList())
+                          + (unsure.size() > MAX_NAMED ? ", …" : "")));
     }
   }
 

@@ -20,7 +20,7 @@ import java.util.Set;
  */
 public record FunctionLibrary(String name, Bytes text, LuaChunk chunk, List<Entry> functions) {
   /** One command may load all libraries of a keyspace. */
-  private static final int MOST_STEPS = 1_000_000;
+  private static final int MAX_STEPS = 1_000_000;
 
   /** A function that the library has registered. */
   public record Entry(String name, Optional<Bytes> description, Set<ScriptFlag> flags) {}
@@ -30,7 +30,7 @@ public record FunctionLibrary(String name, Bytes text, LuaChunk chunk, List<Entr
     String name = name(parts.shebang());
     LuaChunk chunk = parts.compile("@user_function", "ERR Error compiling function: ", limits);
     LuaState lua =
-        StandardLibrary.newState(RedisLibrary.OF_LOADING, limits.withAtMostSteps(MOST_STEPS));
+        StandardLibrary.newState(RedisLibrary.OF_LOADING, limits.withAtMostSteps(MAX_STEPS));
     String problem;
     try {
       List<Entry> functions = FunctionRegistry.load(lua, chunk).entries();

@@ -27,11 +27,11 @@ final class FunctionRegistry {
   private static final int BYTES_OF_ENTRY = 1024;
 
   /** The bytes of names and descriptions. A list of functions has those of all libraries. */
-  private static final int MOST_BYTES = 256 << 10;
+  private static final int MAX_BYTES = 256 << 10;
 
   private static final String TOO_LONG =
       "the names and descriptions of a library have more than "
-          + MOST_BYTES
+          + MAX_BYTES
           + " bytes: shorten them";
 
   private final Map<String, FunctionLibrary.Entry> entries = new TreeMap<>();
@@ -147,7 +147,7 @@ final class FunctionRegistry {
     long size = (long) name.length() + (description == null ? 0 : description.length());
     lua.retain(BYTES_OF_ENTRY + 2 * size);
     bytes += size;
-    check(lua, bytes <= MOST_BYTES, TOO_LONG);
+    check(lua, bytes <= MAX_BYTES, TOO_LONG);
     check(lua, NAME.matcher(name).matches(), BAD_NAME);
     check(lua, entry(name) == null, "Function already exists in the library");
     Optional<Bytes> about = Optional.ofNullable(description).map(ScriptReplies::bytes);

@@ -4,9 +4,9 @@ import static dev.memdi.api.ReplyValue.text;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.ScriptKeys;
-import dev.memdi.command.Words;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.rdb.RdbReader;
 import dev.memdi.rdb.ValueWriter;
@@ -17,34 +17,34 @@ import java.util.Locale;
 
 /** The subcommands of {@code FUNCTION}, during one run. Each throws {@link CommandException}. */
 record FunctionSubcommands(LuaScripts lua, FunctionTexts texts, ScriptKeys keys) {
-  ReplyValue load(Words in) {
+  ReplyValue load(Arguments in) {
     for (int at = 2; at < in.size() - 1; at++) {
       if (!in.option(at).equals("REPLACE")) {
-        throw new CommandException("ERR Unknown option given: " + in.word(at));
+        throw new CommandException("ERR Unknown option given: " + in.argument(at));
       }
     }
-    FunctionLibrary library = lua.library(in.word(in.size() - 1));
+    FunctionLibrary library = lua.library(in.argument(in.size() - 1));
     texts.load(keys, library, in.size() > 3);
     return text(library.name());
   }
 
-  ReplyValue delete(Words in) {
-    if (!texts.delete(keys, Words.latin1(in.word(2)))) {
+  ReplyValue delete(Arguments in) {
+    if (!texts.delete(keys, Arguments.latin1(in.argument(2)))) {
       throw new CommandException("ERR Library not found");
     }
     return ReplyValue.OK;
   }
 
-  ReplyValue list(Words in) {
+  ReplyValue list(Arguments in) {
     boolean withCode = false;
     Glob pattern = null;
     for (int at = 2; at < in.size(); at++) {
       if (!withCode && in.option(at).equals("WITHCODE")) {
         withCode = true;
       } else if (pattern != null || !in.option(at).equals("LIBRARYNAME")) {
-        throw new CommandException("ERR Unknown argument " + in.word(at));
+        throw new CommandException("ERR Unknown argument " + in.argument(at));
       } else if (++at < in.size()) {
-        pattern = Glob.of(lowerCase(Words.latin1(in.word(at))));
+        pattern = Glob.of(lowerCase(Arguments.latin1(in.argument(at))));
       } else {
         throw new CommandException("ERR library name argument was not given");
       }
@@ -109,7 +109,7 @@ record FunctionSubcommands(LuaScripts lua, FunctionTexts texts, ScriptKeys keys)
     return ReplyValue.bulk(ValueWriter.payloadOfLibraries(all));
   }
 
-  ReplyValue restore(Words in) {
+  ReplyValue restore(Arguments in) {
     if (in.size() > 4) {
       throw CommandException.badSubcommand(in);
     }
@@ -118,7 +118,7 @@ record FunctionSubcommands(LuaScripts lua, FunctionTexts texts, ScriptKeys keys)
       throw new CommandException(
           "ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
     }
-    List<Bytes> dumped = textsOf(in.word(2));
+    List<Bytes> dumped = textsOf(in.argument(2));
     if (policy.equals("FLUSH")) {
       texts.flush(keys);
     }
@@ -137,7 +137,7 @@ record FunctionSubcommands(LuaScripts lua, FunctionTexts texts, ScriptKeys keys)
       throw new CommandException("ERR DUMP payload version or checksum are wrong");
     }
     try {
-      return RdbReader.libraries(dump, FunctionTexts.mostLibraries(keys));
+      return RdbReader.libraries(dump, FunctionTexts.maxLibraries(keys));
     } catch (IOException bad) {
       throw CommandException.badData(String.valueOf(bad.getMessage()));
     }

@@ -6,10 +6,10 @@ import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.ScriptKeys;
-import dev.memdi.command.Words;
 import dev.memdi.command.registry.ScriptCommand;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.Set;
  */
 final class FunctionTexts {
   /** The fixed limit of memdi 0.2, which a keyspace may always reach. */
-  private static final int FEWEST_LIBRARIES = 256;
+  private static final int MIN_LIBRARIES = 256;
 
   private static final int BYTES_OF_LIBRARY = 128 << 10;
 
@@ -41,9 +41,9 @@ final class FunctionTexts {
   }
 
   /** Bounds the memory of commands that compile the text of each library. */
-  static int mostLibraries(ScriptKeys keys) {
+  static int maxLibraries(ScriptKeys keys) {
     long message = keys.bounds().map(WriteBounds::operation).orElse(0L);
-    return Math.clamp(message / BYTES_OF_LIBRARY, FEWEST_LIBRARIES, Integer.MAX_VALUE);
+    return Math.clamp(message / BYTES_OF_LIBRARY, MIN_LIBRARIES, Integer.MAX_VALUE);
   }
 
   /** The library of a function, from the home if it has a copy. */
@@ -83,10 +83,10 @@ final class FunctionTexts {
         throw new CommandException("ERR Function " + entry.name() + " already exists");
       }
     }
-    if (old.isEmpty() && hash.all(LIBRARY).size() >= mostLibraries(keys)) {
+    if (old.isEmpty() && hash.all(LIBRARY).size() >= maxLibraries(keys)) {
       throw new CommandException(
           "ERR memdi.limits.message lets a keyspace have "
-              + mostLibraries(keys)
+              + maxLibraries(keys)
               + OwnRefusals.TOO_MANY_LIBRARIES);
     }
     List<Element> fields = fields(library);
@@ -124,7 +124,7 @@ final class FunctionTexts {
   }
 
   private Optional<FunctionLibrary> ofSha(ReservedHash hash, Bytes sha) {
-    String name = Words.latin1(sha);
+    String name = Arguments.latin1(sha);
     return lua.cachedLibrary(name).or(() -> hash.get(TEXT, name).map(lua::library));
   }
 

@@ -8,11 +8,11 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.Scripts;
-import dev.memdi.command.Words;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.command.scan.ScanCommands;
 import java.util.List;
@@ -78,7 +78,7 @@ public final class KeyspaceScripts implements Scripts {
 
   private Outcome execute(ScriptCommand command, Step.Script step, ScriptKeys keys) {
     var context = new CommandContext.InShard(step.database(), step.epochMillis(), step.seed());
-    Words in = new Words(command.word(), step.words(), context);
+    Arguments in = new Arguments(command.word(), step.words(), context);
     FunctionSubcommands function = new FunctionSubcommands(lua, functions, keys);
     return switch (command) {
       case EVAL, EVAL_RO -> eval(step, keys, false);
@@ -100,22 +100,23 @@ public final class KeyspaceScripts implements Scripts {
   }
 
   private static Outcome flushKeys(String command, Step.Script step, ScriptKeys keys) {
-    ScriptRights rights = ScriptRights.of(step);
-    if (!rights.commands().allow(command)) {
+    ScriptPermissions permissions = ScriptPermissions.of(step);
+    if (!permissions.commands().allow(command)) {
       throw new CommandException(
           "NOPERM this user has no permissions to run the '" + command + "' command");
     }
     keys.flush(
-        ScanCommands.flushed(command.equals("flushall"), step.database(), rights.changeable()));
+        ScanCommands.flushed(
+            command.equals("flushall"), step.database(), permissions.changeable()));
     return done(ReplyValue.OK);
   }
 
   /** The text is kept after the run: a write before it would let the script ignore full memory. */
   private Outcome eval(Step.Script step, ScriptKeys keys, boolean bySha) {
     ScriptRequest request = request(step);
-    Bytes word = step.words().get(1);
+    Bytes argument = step.words().get(1);
     int home = homeOf(step.keys());
-    Optional<String> named = bySha ? sha(word) : Optional.empty();
+    Optional<String> named = bySha ? sha(argument) : Optional.empty();
     Optional<Long> renewedAt = named.flatMap(sha -> scripts.renewedAt(keys, sha, home));
     CompiledScript script =
         bySha
@@ -123,7 +124,7 @@ public final class KeyspaceScripts implements Scripts {
                 .flatMap(sha -> scripts.find(keys, sha, home, renewedAt.isPresent()))
                 .orElseThrow(
                     () -> new CommandException("NOSCRIPT No matching script. Please use EVAL."))
-            : lua.compile(word);
+            : lua.compile(argument);
     Outcome outcome = lua.eval(script, request, keys);
     if (outcome instanceof Outcome.Done
         && (renewedAt.isEmpty() || ScriptTexts.isRenewalDue(renewedAt.get(), step.epochMillis()))) {
@@ -133,7 +134,7 @@ public final class KeyspaceScripts implements Scripts {
   }
 
   private Outcome call(Step.Script step, ScriptKeys keys) {
-    String name = Words.latin1(step.words().get(1));
+    String name = Arguments.latin1(step.words().get(1));
     int home = homeOf(step.keys());
     FunctionLibrary library =
         functions
@@ -149,29 +150,31 @@ public final class KeyspaceScripts implements Scripts {
   /** A user who may write nothing gets no memory for good, and nobody does while it is full. */
   private ReplyValue load(Step.Script step, ScriptKeys keys) {
     CompiledScript script = lua.compile(step.words().get(2));
-    if (ScriptRights.of(step).write().isEmpty()
+    if (ScriptPermissions.of(step).write().isEmpty()
         || !scripts.load(keys, script, step.epochMillis())) {
       scripts.used(keys, script, 0, step.epochMillis());
     }
     return ReplyValue.text(script.sha());
   }
 
-  private ReplyValue exists(List<Bytes> words, ScriptKeys keys) {
+  private ReplyValue exists(List<Bytes> arguments, ScriptKeys keys) {
     return ReplyValue.array(
-        words.stream()
-            .map(word -> sha(word).filter(sha -> scripts.exists(keys, sha)).isPresent())
+        arguments.stream()
+            .map(argument -> sha(argument).filter(sha -> scripts.exists(keys, sha)).isPresent())
             .map(ReplyValue::flag)
             .toList());
   }
 
-  private static Outcome flush(ScriptCommand command, Words in, Runnable flush) {
+  private static Outcome flush(ScriptCommand command, Arguments in, Runnable flush) {
     command.checkFlush(in);
     flush.run();
     return done(ReplyValue.OK);
   }
 
-  private static Optional<String> sha(Bytes word) {
-    return word.length() == SHA_LENGTH ? Optional.of(Words.lower(word)) : Optional.empty();
+  private static Optional<String> sha(Bytes argument) {
+    return argument.length() == SHA_LENGTH
+        ? Optional.of(Arguments.lower(argument))
+        : Optional.empty();
   }
 
   /** The shard to which the router sends a script with these keys. */
@@ -189,7 +192,7 @@ public final class KeyspaceScripts implements Scripts {
 
   private static ScriptRequest request(Step.Script step) {
     return ScriptRequest.of(
-        step.words(), step.database(), step.epochMillis(), step.seed(), ScriptRights.of(step));
+        step.words(), step.database(), step.epochMillis(), step.seed(), ScriptPermissions.of(step));
   }
 
   private static ScriptRequest plainRequest(Step.Script step) {
@@ -200,7 +203,7 @@ public final class KeyspaceScripts implements Scripts {
         step.database(),
         step.epochMillis(),
         step.seed(),
-        ScriptRights.of(step));
+        ScriptPermissions.of(step));
   }
 
   private static Outcome done(ReplyValue reply) {

@@ -163,9 +163,9 @@ public final class LuaScripts {
   }
 
   /** Runs one command of a transaction that only a script's way to the keys can answer. */
-  Outcome command(List<Bytes> words, ScriptRequest request, ScriptKeys keys) {
+  Outcome command(List<Bytes> arguments, ScriptRequest request, ScriptKeys keys) {
     return execute(
-        RedisLibrary.OF_LOADING, "", request, keys, run -> ScriptCommands.run(run, words));
+        RedisLibrary.OF_LOADING, "", request, keys, run -> ScriptCommands.run(run, arguments));
   }
 
   private interface Body {
@@ -184,8 +184,8 @@ public final class LuaScripts {
             onLoop.isEmpty()
                 ? own
                 : own.withAtMostSteps(onLoop.getAsLong()).withStackBytes(STACK_OF_ANY_THREAD));
-    long mostBytes = bounds.isEmpty() ? replyBytes : bounds.get().operation();
-    ScriptRun run = new ScriptRun(lua, request, keys, this, mostBytes);
+    long maxBytes = bounds.isEmpty() ? replyBytes : bounds.get().operation();
+    ScriptRun run = new ScriptRun(lua, request, keys, this, maxBytes);
     var id = new LongScripts.Request(keyspace, request.epochMillis(), request.seed());
     lua.watch(() -> {
       keys.lapEnded();
@@ -198,9 +198,9 @@ public final class LuaScripts {
         if (result instanceof ReplyValue ofCommand) { // the requesting node counts it
           return new Outcome.Done(new Result.Replied(ofCommand), new Assurance.Linearizable());
         }
-        reply = new ScriptReplies(lua, run.isResp3, mostBytes).of(LuaValues.first(result));
+        reply = new ScriptReplies(lua, run.isResp3, maxBytes).of(LuaValues.first(result));
       } catch (LuaError e) {
-        reply = new ScriptReplies(lua, run.isResp3, mostBytes).failure(e.value(), name);
+        reply = new ScriptReplies(lua, run.isResp3, maxBytes).failure(e.value(), name);
       }
       ScriptTally tally = run.tally; // the batch must not keep the whole run
       tally.replied(reply);

@@ -66,7 +66,7 @@ final class RedisLibrary {
     return always()
         .function("call", (lua, args) -> call(lua, args, true))
         .function("pcall", (lua, args) -> call(lua, args, false))
-        .function("acl_check_cmd", RedisLibrary::checkRights)
+        .function("acl_check_cmd", RedisLibrary::checkPermissions)
         .function("error_reply", RedisLibrary::errorReply)
         .function(
             "status_reply",
@@ -91,7 +91,7 @@ final class RedisLibrary {
   private static @Nullable Object call(LuaState lua, LuaArgs args, boolean raises) {
     ScriptRun run = run(lua);
     try {
-      return run.values().of(ScriptCommands.run(run, words(lua, args)));
+      return run.values().of(ScriptCommands.run(run, arguments(lua, args)));
     } catch (CommandException e) {
       // The quota is Redis' maxmemory, and scripts compare the text.
       String line =
@@ -109,22 +109,22 @@ final class RedisLibrary {
     }
   }
 
-  private static Object checkRights(LuaState lua, LuaArgs args) {
+  private static Object checkPermissions(LuaState lua, LuaArgs args) {
     try {
-      return ScriptCommands.isAllowed(run(lua), words(lua, args));
+      return ScriptCommands.isAllowed(run(lua), arguments(lua, args));
     } catch (CommandException e) {
       throw new LuaError(field(lua, "err", e.line()));
     }
   }
 
-  private static List<Bytes> words(LuaState lua, LuaArgs args) {
+  private static List<Bytes> arguments(LuaState lua, LuaArgs args) {
     if (args.count() == 0) {
       throw new CommandException(
           "ERR Please specify at least one argument for this redis lib call");
     }
-    Bytes[] words = new Bytes[args.count()];
-    for (int i = 0; i < words.length; i++) {
-      String word =
+    Bytes[] arguments = new Bytes[args.count()];
+    for (int i = 0; i < arguments.length; i++) {
+      String argument =
           switch (args.get(i + 1)) {
             case String text -> text;
             case Double number -> number == 0 ? "0" : Doubles.format(number);
@@ -133,10 +133,10 @@ final class RedisLibrary {
                     "ERR Lua redis lib command arguments must be strings or integers");
           };
       lua.step(10);
-      lua.allocateString(word.length());
-      words[i] = ScriptReplies.bytes(word);
+      lua.allocateString(argument.length());
+      arguments[i] = ScriptReplies.bytes(argument);
     }
-    return List.of(words);
+    return List.of(arguments);
   }
 
   /** The first word is the code. A single word gets the code {@code ERR}. */

@@ -10,9 +10,9 @@ import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.StepAnswers;
-import dev.memdi.command.Words;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,7 @@ record ReservedHash(ScriptKeys keys, Key key) {
   }
 
   static String nameOf(Element field) {
-    return Words.latin1(field.name()).substring(1);
+    return Arguments.latin1(field.name()).substring(1);
   }
 
   Optional<Bytes> get(char kind, String name) {

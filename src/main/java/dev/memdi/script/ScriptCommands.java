@@ -7,6 +7,7 @@ import dev.memdi.api.Database;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.CommandInfo;
@@ -15,13 +16,12 @@ import dev.memdi.command.KeySpec;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.ReservedChannels;
 import dev.memdi.command.Subscribed;
-import dev.memdi.command.Words;
 import dev.memdi.command.key.MemoryCommands;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.command.scan.ScanCommands;
 import dev.memdi.command.set.IntegerOrder;
-import dev.memdi.script.ScriptRights.Denial;
+import dev.memdi.script.ScriptPermissions.Denial;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class ScriptCommands {
   /** What a command for connections does in a script. Its row is in the node's table. */
   private interface Handler {
-    ReplyValue run(ScriptRun run, Words in);
+    ReplyValue run(ScriptRun run, Arguments in);
   }
 
   private static final int LONGEST_NAME = 32;
@@ -68,7 +68,7 @@ final class ScriptCommands {
   private static @Nullable Handler handler(String name) {
     return switch (name) {
       case "ping" -> (_, in) -> ping(in);
-      case "echo" -> (_, in) -> ReplyValue.bulk(in.word(1));
+      case "echo" -> (_, in) -> ReplyValue.bulk(in.argument(1));
       case "time" -> (run, _) -> time(run);
       case "select" -> ScriptCommands::select;
       case "info" -> ScriptCommands::info;
@@ -90,53 +90,53 @@ final class ScriptCommands {
   }
 
   /** Throws {@link CommandException} for an error that the script may catch. */
-  static ReplyValue run(ScriptRun run, List<Bytes> words) {
+  static ReplyValue run(ScriptRun run, List<Bytes> arguments) {
     run.lua.step(50);
-    CommandInfo row = find(run, words);
+    CommandInfo row = find(run, arguments);
     if (row instanceof DataCommand command) {
       return command.action() instanceof ScanCommands.Paged paged
-          ? outsideShards(run, row, words, (_, in) -> new ScriptPages(run, in).run(paged))
-          : onKeys(run, command, words);
+          ? outsideShards(run, row, arguments, (_, in) -> new ScriptPages(run, in).run(paged))
+          : onKeys(run, command, arguments);
     }
     Handler handler = row == null ? null : handler(row.name());
     if (row == null || handler == null) {
-      throw notInScripts(row, words);
+      throw notInScripts(row, arguments);
     }
-    return outsideShards(run, row, words, handler);
+    return outsideShards(run, row, arguments, handler);
   }
 
   /** For {@code acl_check_cmd}. Arguments that name no key need no permission. */
-  static boolean isAllowed(ScriptRun run, List<Bytes> words) {
+  static boolean isAllowed(ScriptRun run, List<Bytes> arguments) {
     run.lua.step(100);
-    CommandInfo row = find(run, words);
-    if (row == null && FORBIDDEN_IN_REDIS.contains(lower(words.getFirst()))) {
+    CommandInfo row = find(run, arguments);
+    if (row == null && FORBIDDEN_IN_REDIS.contains(lower(arguments.getFirst()))) {
       return false;
     }
     if (row == null) {
       throw new CommandException("ERR Invalid command passed to redis.acl_check_cmd()");
     }
     return (row instanceof DataCommand || handler(row.name()) != null)
-        && run.request.rights().commands().allow(row.name())
-        && refuse(run, row, words).isEmpty();
+        && run.request.permissions().commands().allow(row.name())
+        && refuse(run, row, arguments).isEmpty();
   }
 
-  private static @Nullable CommandInfo find(ScriptRun run, List<Bytes> words) {
-    if (words.getFirst().length() > LONGEST_NAME) {
+  private static @Nullable CommandInfo find(ScriptRun run, List<Bytes> arguments) {
+    if (arguments.getFirst().length() > LONGEST_NAME) {
       return null;
     }
     // no subcommand is long, and looking for one would cost more than the script pays
     List<Bytes> name =
-        words.size() > 1 && words.get(1).length() > LONGEST_NAME
-            ? List.of(words.getFirst(), Bytes.EMPTY)
-            : words;
+        arguments.size() > 1 && arguments.get(1).length() > LONGEST_NAME
+            ? List.of(arguments.getFirst(), Bytes.EMPTY)
+            : arguments;
     DataCommand command = DataCommands.find(name);
     return command != null ? command : run.scripts.host.command(name).orElse(null);
   }
 
   private static ReplyValue outsideShards(
-      ScriptRun run, CommandInfo row, List<Bytes> words, Handler handler) {
-    ScriptTally.Calls calls = admit(run, row, words);
-    checkRights(run, refuse(run, row, words));
+      ScriptRun run, CommandInfo row, List<Bytes> arguments, Handler handler) {
+    ScriptTally.Calls calls = admit(run, row, arguments);
+    checkPermissions(run, refuse(run, row, arguments));
     boolean flushes = row instanceof DataCommand command && command.has(DataCommand.Trait.WRITE);
     checkWrite(run, flushes || row.name().endsWith("publish"));
     if (flushes) {
@@ -146,26 +146,26 @@ final class ScriptCommands {
     long seed = row.name().equals("randomkey") ? run.random.nextLong() : 0;
     var context = new CommandContext.InShard(run.database, run.epochMillis, seed);
     calls.started++;
-    run.keys.starts(run.database, words);
-    ReplyValue reply = handler.run(run, new Words(row.name(), words, context));
+    run.keys.starts(run.database, arguments);
+    ReplyValue reply = handler.run(run, new Arguments(row.name(), arguments, context));
     calls.done++;
     return reply;
   }
 
-  private static ReplyValue onKeys(ScriptRun run, DataCommand command, List<Bytes> words) {
-    ScriptTally.Calls calls = admit(run, command, words);
-    Step.Call step = command.step(words, run.database, run.epochMillis, run.random.nextLong());
-    checkRights(run, run.request.rights().refuse(step.call()));
+  private static ReplyValue onKeys(ScriptRun run, DataCommand command, List<Bytes> arguments) {
+    ScriptTally.Calls calls = admit(run, command, arguments);
+    Step.Call step = command.step(arguments, run.database, run.epochMillis, run.random.nextLong());
+    checkPermissions(run, run.request.permissions().refuse(step.call()));
     checkWrite(run, step.writes());
     if (step.writes()) {
       run.requireReplicas();
     }
     if (command.has(DataCommand.Trait.DENYOOM)) {
-      run.requireRoom();
+      run.requireCapacity();
     }
     calls.started++;
-    run.keys.starts(run.database, words);
-    ReplyValue reply = IntegerOrder.of(command, words, run.step(step).replied(0));
+    run.keys.starts(run.database, arguments);
+    ReplyValue reply = IntegerOrder.of(command, arguments, run.step(step).replied(0));
     if (step.writes() && run.audit.includesWrites()) {
       KeyUses.find(
           step,
@@ -181,12 +181,12 @@ final class ScriptCommands {
   }
 
   /** A script expects no error from a command that Redis runs, so it is undone. */
-  private static RuntimeException notInScripts(@Nullable CommandInfo row, List<Bytes> words) {
-    String first = lower(words.getFirst());
-    String second = words.size() > 1 ? lower(words.get(1)) : "";
+  private static RuntimeException notInScripts(@Nullable CommandInfo row, List<Bytes> arguments) {
+    String first = lower(arguments.getFirst());
+    String second = arguments.size() > 1 ? lower(arguments.get(1)) : "";
     if (ONLY_IN_REDIS.contains(first)
         || ONLY_IN_REDIS.contains(first + "|" + second)
-        || (row != null && !row.isNoScript() && row.takes(words.size()))) {
+        || (row != null && !row.isNoScript() && row.takes(arguments.size()))) {
       return new ScriptAbort(
           Refusal.Invalid.ofCommand(
               "ERR the script calls '%s', which memdi does not run in scripts%s"
@@ -199,41 +199,43 @@ final class ScriptCommands {
         row == null ? "ERR Unknown Redis command called from script" : WRONG_ARITY);
   }
 
-  private static String lower(Bytes word) {
-    return word.length() > LONGEST_NAME ? "" : Words.lower(word);
+  private static String lower(Bytes argument) {
+    return argument.length() > LONGEST_NAME ? "" : Arguments.lower(argument);
   }
 
-  private static Optional<Denial> refuse(ScriptRun run, CommandInfo row, List<Bytes> words) {
-    ScriptRights rights = run.request.rights();
-    Predicate<Denial> unlessRules = _ -> !rights.terms().areRedisRules();
+  private static Optional<Denial> refuse(ScriptRun run, CommandInfo row, List<Bytes> arguments) {
+    ScriptPermissions permissions = run.request.permissions();
+    Predicate<Denial> unlessRules = _ -> !permissions.terms().areRedisRules();
     if (row instanceof DataCommand command) {
       if (command.action() instanceof ScanCommands.OfKeys) {
         return command.has(DataCommand.Trait.WRITE)
-            ? needsAny(Verb.WRITE, rights.changeable())
-            : needsAny(Verb.READ, rights.read().ranges(Bytes.EMPTY)).filter(unlessRules);
+            ? needsAny(Verb.WRITE, permissions.changeable())
+            : needsAny(Verb.READ, permissions.read().ranges(Bytes.EMPTY)).filter(unlessRules);
       }
       if (command.action() instanceof ScanCommands.OfElements) {
-        return needsEach(rights, Verb.READ, command.keys().of(words).stream());
+        return needsEach(permissions, Verb.READ, command.keys().of(arguments).stream());
       }
-      List<Integer> keys = command.keys().find(words).stream().map(KeySpec.Use::position).toList();
+      List<Integer> keys =
+          command.keys().find(arguments).stream().map(KeySpec.Use::position).toList();
       return keys.isEmpty()
           ? Optional.empty()
-          : rights.refuse(new CommandCall(words, keys, run.database, 0, 0, 0));
+          : permissions.refuse(new CommandCall(arguments, keys, run.database, 0, 0, 0));
     }
     return switch (row.name()) {
       case "publish", "spublish" ->
-          needsEach(rights, Verb.PUBLISH, words.stream().skip(1).limit(1));
+          needsEach(permissions, Verb.PUBLISH, arguments.stream().skip(1).limit(1));
       case "pubsub|numsub", "pubsub|shardnumsub" ->
-          needsEach(rights, Verb.SUBSCRIBE, words.stream().skip(2)).filter(unlessRules);
+          needsEach(permissions, Verb.SUBSCRIBE, arguments.stream().skip(2)).filter(unlessRules);
       case "pubsub|channels", "pubsub|shardchannels" ->
-          needsAny(Verb.SUBSCRIBE, rights.terms().subscribe().ranges(Bytes.EMPTY))
+          needsAny(Verb.SUBSCRIBE, permissions.terms().subscribe().ranges(Bytes.EMPTY))
               .filter(unlessRules);
       default -> Optional.empty();
     };
   }
 
-  private static Optional<Denial> needsEach(ScriptRights rights, Verb verb, Stream<Bytes> names) {
-    return names.flatMap(name -> rights.refuse(verb, name).stream()).findFirst();
+  private static Optional<Denial> needsEach(
+      ScriptPermissions permissions, Verb verb, Stream<Bytes> names) {
+    return names.flatMap(name -> permissions.refuse(verb, name).stream()).findFirst();
   }
 
   private static Optional<Denial> needsAny(Verb verb, List<Bytes> prefixes) {
@@ -241,13 +243,13 @@ final class ScriptCommands {
   }
 
   /** Counts a command, and checks its number of arguments and the user's permission to run it. */
-  private static ScriptTally.Calls admit(ScriptRun run, CommandInfo row, List<Bytes> words) {
+  private static ScriptTally.Calls admit(ScriptRun run, CommandInfo row, List<Bytes> arguments) {
     String name = row.name();
     ScriptTally.Calls calls = run.tally.tried(name);
-    if (!row.takes(words.size())) {
+    if (!row.takes(arguments.size())) {
       throw new CommandException(WRONG_ARITY);
     }
-    if (!run.request.rights().commands().allow(name)) {
+    if (!run.request.permissions().commands().allow(name)) {
       run.audit.denied(name, Bytes.EMPTY);
       throw new CommandException(
           "ERR ACL failure in script: this user has no permissions to run the '"
@@ -257,7 +259,7 @@ final class ScriptCommands {
     return calls;
   }
 
-  private static void checkRights(ScriptRun run, Optional<Denial> denial) {
+  private static void checkPermissions(ScriptRun run, Optional<Denial> denial) {
     if (denial.orElse(null) instanceof Denial(Verb verb, Bytes name)) {
       run.audit.denied(verb.word(), name);
       String target = verb == Verb.READ || verb == Verb.WRITE ? "key" : "channel";
@@ -271,11 +273,11 @@ final class ScriptCommands {
     }
   }
 
-  private static ReplyValue ping(Words in) {
+  private static ReplyValue ping(Arguments in) {
     if (in.size() > 2) {
       throw CommandException.arity("ping");
     }
-    return in.size() == 1 ? new ReplyValue.Simple("PONG") : ReplyValue.bulk(in.word(1));
+    return in.size() == 1 ? new ReplyValue.Simple("PONG") : ReplyValue.bulk(in.argument(1));
   }
 
   private static ReplyValue time(ScriptRun run) {
@@ -286,7 +288,7 @@ final class ScriptCommands {
         ReplyValue.text(Long.toString(micros % 1_000_000)));
   }
 
-  private static ReplyValue select(ScriptRun run, Words in) {
+  private static ReplyValue select(ScriptRun run, Arguments in) {
     run.database = in.database(1, "SELECT");
     return ReplyValue.OK;
   }
@@ -295,10 +297,10 @@ final class ScriptCommands {
    * A script does not carry the permission {@code status}, so the permission to all keys stands in
    * for it.
    */
-  private static ReplyValue info(ScriptRun run, Words in) {
+  private static ReplyValue info(ScriptRun run, Arguments in) {
     run.lua.step(STEPS_OF_INFO);
-    ScriptRights rights = run.request.rights();
-    boolean detailed = rights.read().isAll() && rights.write().isAll();
+    ScriptPermissions permissions = run.request.permissions();
+    boolean detailed = permissions.read().isAll() && permissions.write().isAll();
     String text =
         run.charged(() -> run.scripts.host.info(in.all(), detailed))
             .orElse(
@@ -309,40 +311,40 @@ final class ScriptCommands {
   }
 
   private static ReplyValue memoryStats(ScriptRun run) {
-    if (!run.request.rights().read().isAll() || !run.request.rights().write().isAll()) {
-      checkRights(run, Optional.of(new Denial(Verb.READ, Bytes.utf8("*"))));
+    if (!run.request.permissions().read().isAll() || !run.request.permissions().write().isAll()) {
+      checkPermissions(run, Optional.of(new Denial(Verb.READ, Bytes.utf8("*"))));
     }
     run.lua.step(STEPS_OF_INFO);
-    List<Bytes> words = List.of(Bytes.utf8("info"), Bytes.utf8("memory"));
+    List<Bytes> arguments = List.of(Bytes.utf8("info"), Bytes.utf8("memory"));
     long keys = 0;
     for (int database = 0; database < Database.COUNT; database++) {
       Bytes prefix = Database.prefix(database);
       keys += run.charged(() -> run.keys.count(prefix));
     }
-    return MemoryCommands.stats(run.scripts.host.info(words, true).orElse(""), keys);
+    return MemoryCommands.stats(run.scripts.host.info(arguments, true).orElse(""), keys);
   }
 
   /** No replica has the writes of a script before it ends. */
-  private static ReplyValue waitForReplicas(Words in) {
+  private static ReplyValue waitForReplicas(Arguments in) {
     var _ = in.integer(1);
     var _ = in.integer(2, 0, Long.MAX_VALUE, "ERR timeout is negative");
     return ReplyValue.integer(0);
   }
 
   /** No disk has the writes of a script before it ends. */
-  private static ReplyValue waitForDisks(Words in) {
+  private static ReplyValue waitForDisks(Arguments in) {
     var _ = in.integer(1, 0, 1, "ERR value is out of range, value must between 0 and 1");
     var _ = in.integer(2, 0, Long.MAX_VALUE, "ERR value is out of range, must be positive");
     var _ = in.integer(3, 0, Long.MAX_VALUE, "ERR timeout is negative");
     return ReplyValue.array(ReplyValue.integer(0), ReplyValue.integer(0));
   }
 
-  private static ReplyValue publish(ScriptRun run, Words in, boolean sharded) {
-    ReservedChannels.checkPublish(in.word(1));
+  private static ReplyValue publish(ScriptRun run, Arguments in, boolean sharded) {
+    ReservedChannels.checkPublish(in.argument(1));
     ScriptHost host = run.scripts.host;
-    run.keys.countSteps((long) STEPS_PER_PUBLISHED_BYTE * in.word(2).length());
-    Bytes channel = in.word(1);
-    Bytes message = in.word(2);
+    run.keys.countSteps((long) STEPS_PER_PUBLISHED_BYTE * in.argument(2).length());
+    Bytes channel = in.argument(1);
+    Bytes message = in.argument(2);
     run.keys.hold(HEAP_OF_MESSAGE + channel.length() + message.length());
     run.keys.afterCommit(() -> host.publish(sharded, channel, message));
     return ReplyValue.integer(run.charged(() -> host.subscribers(sharded, channel)));

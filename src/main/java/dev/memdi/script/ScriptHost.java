@@ -13,7 +13,7 @@ import java.util.Optional;
 /** The services of a node that scripts need besides keys. Several threads call it. */
 public interface ScriptHost {
   /** The row of a command in the table of the node. */
-  Optional<? extends CommandInfo> command(List<Bytes> words);
+  Optional<? extends CommandInfo> command(List<Bytes> arguments);
 
   /** The reply to {@code COMMAND COUNT}. */
   default int commandCount() {
@@ -31,7 +31,7 @@ public interface ScriptHost {
   Optional<Refusal> refuse(Step step);
 
   /** The text of {@code INFO}; empty if this node does not serve the Redis protocol. */
-  default Optional<String> info(List<Bytes> words, boolean detailed) {
+  default Optional<String> info(List<Bytes> arguments, boolean detailed) {
     return Optional.empty();
   }
 

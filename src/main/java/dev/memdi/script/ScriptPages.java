@@ -10,10 +10,10 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.StepPlan;
-import dev.memdi.command.Words;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.scan.Cursors;
 import dev.memdi.command.scan.Glob;
@@ -31,11 +31,11 @@ final class ScriptPages implements KeyPages {
   private static final int PAGE = 1000;
 
   private final ScriptRun run;
-  private final Words in;
+  private final Arguments in;
   private @Nullable Runnable rest; // run in a loop, so that the stack does not grow with the pages
   private ReplyValue reply = ReplyValue.NULL;
 
-  ScriptPages(ScriptRun run, Words in) {
+  ScriptPages(ScriptRun run, Arguments in) {
     this.run = run;
     this.in = in;
   }
@@ -98,22 +98,22 @@ final class ScriptPages implements KeyPages {
   @Override
   public void count(int database, LongConsumer next) {
     next.accept(
-        run.request.rights().read().isAll()
+        run.request.permissions().read().isAll()
             ? run.charged(() -> run.keys.count(Database.prefix(database)))
             : walk(database, Bytes.EMPTY, Optional.empty(), Long.MAX_VALUE, _ -> {}));
   }
 
-  /** Visits at most {@code most} readable keys with a prefix in order, and counts them. */
+  /** Visits at most {@code max} readable keys with a prefix in order, and counts them. */
   private long walk(
-      int database, Bytes within, Optional<Key> after, long most, Consumer<Key> visitor) {
+      int database, Bytes within, Optional<Key> after, long max, Consumer<Key> visitor) {
     long count = 0;
-    Prefixes readable = run.request.rights().read();
+    Prefixes readable = run.request.permissions().read();
     for (Bytes name : readable.ranges(within)) {
       Bytes prefix = Database.key(database, name).bytes();
       Optional<Key> last = after;
-      while (count < most) {
+      while (count < max) {
         Optional<Key> from = last;
-        int limit = (int) Math.min(most - count, PAGE + 1);
+        int limit = (int) Math.min(max - count, PAGE + 1);
         List<Key> page = run.charged(() -> run.keys.names(prefix, from, limit));
         for (Key key : page) {
           run.lua.step(20 + key.bytes().length() / 32);
@@ -135,8 +135,8 @@ final class ScriptPages implements KeyPages {
   @Override
   public String typeOf(Result.Entry entry) {
     run.lua.step(50);
-    List<Bytes> words = List.of(Bytes.utf8("type"), Database.name(entry.key()));
-    Step type = DataCommands.of(words).step(words, run.database, run.epochMillis, 0);
+    List<Bytes> arguments = List.of(Bytes.utf8("type"), Database.name(entry.key()));
+    Step type = DataCommands.of(arguments).step(arguments, run.database, run.epochMillis, 0);
     return ((ReplyValue.Simple) run.step(type).replied(0)).line();
   }
 
@@ -152,7 +152,7 @@ final class ScriptPages implements KeyPages {
 
   @Override
   public List<Bytes> beginFlush() {
-    return run.request.rights().changeable();
+    return run.request.permissions().changeable();
   }
 
   @Override

@@ -20,13 +20,13 @@ final class ScriptReplies {
 
   private final LuaState lua;
   private final boolean isResp3;
-  private final long mostBytes;
+  private final long maxBytes;
   private long size;
 
-  ScriptReplies(LuaState lua, boolean isResp3, long mostBytes) {
+  ScriptReplies(LuaState lua, boolean isResp3, long maxBytes) {
     this.lua = lua;
     this.isResp3 = isResp3;
-    this.mostBytes = mostBytes;
+    this.maxBytes = maxBytes;
   }
 
   static Bytes bytes(String text) {
@@ -129,8 +129,8 @@ final class ScriptReplies {
   /** A table or string counts each time that it occurs. */
   private void count(long bytes) {
     size += bytes;
-    if (size > mostBytes) {
-      throw new ScriptAbort(new Refusal.TooLarge("the script's reply", size, mostBytes));
+    if (size > maxBytes) {
+      throw new ScriptAbort(new Refusal.TooLarge("the script's reply", size, maxBytes));
     }
     lua.retain(bytes);
   }

@@ -1,9 +1,9 @@
 package dev.memdi.script;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
-import dev.memdi.command.Words;
 import java.util.List;
 
 /** The input of one run. With the same data, a second run does the same. */
@@ -14,33 +14,37 @@ public record ScriptRequest(
     int database,
     long epochMillis,
     long seed,
-    ScriptRights rights) {
+    ScriptPermissions permissions) {
   /** From the arguments of {@code EVAL} or its kin. Throws {@link CommandException}. */
   public static ScriptRequest of(
-      List<Bytes> words, int database, long epochMillis, long seed, ScriptRights rights) {
-    String name = Words.lower(words.getFirst());
-    if (words.size() < 3) {
+      List<Bytes> arguments,
+      int database,
+      long epochMillis,
+      long seed,
+      ScriptPermissions permissions) {
+    String name = Arguments.lower(arguments.getFirst());
+    if (arguments.size() < 3) {
       throw CommandException.arity(name);
     }
     long count =
-        Numbers.integer(words.get(2))
+        Numbers.integer(arguments.get(2))
             .orElseThrow(() ->
                 name.startsWith("fcall")
                     ? new CommandException("ERR Bad number of keys provided")
                     : CommandException.notAnInteger());
-    if (count < 0 || count > words.size() - 3) {
+    if (count < 0 || count > arguments.size() - 3) {
       throw new CommandException(
           "ERR Number of keys can't be "
               + (count < 0 ? "negative" : "greater than number of args"));
     }
     int firstArg = 3 + (int) count;
     return new ScriptRequest(
-        words.subList(3, firstArg),
-        words.subList(firstArg, words.size()),
+        arguments.subList(3, firstArg),
+        arguments.subList(firstArg, arguments.size()),
         name.endsWith("_ro"),
         database,
         epochMillis,
         seed,
-        rights);
+        permissions);
   }
 }

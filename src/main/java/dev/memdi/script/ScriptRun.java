@@ -29,7 +29,7 @@ final class ScriptRun {
   private static final Logger LOG = LoggerFactory.getLogger(ScriptRun.class);
   private static final int STEPS_PER_COMMAND = 200;
   private static final int HEAP_OF_CURSOR = 80;
-  private static final int MOST_LINES = 100;
+  private static final int MAX_LINES = 100;
   private static final int LONGEST_LINE = 1024;
 
   /** A unit of {@link ScriptKeys#work} takes about as long as this many steps. */
@@ -64,7 +64,7 @@ final class ScriptRun {
     this.keys = keys;
     this.scripts = scripts;
     this.random = new SplittableRandom(request.seed());
-    this.audit = new ScriptAudit(request.rights().terms().audit(), replyBytes);
+    this.audit = new ScriptAudit(request.permissions().terms().audit(), replyBytes);
     this.database = request.database();
     this.epochMillis = request.epochMillis();
   }
@@ -83,19 +83,19 @@ final class ScriptRun {
     allowsOom = flags.contains(ScriptFlag.ALLOW_OOM);
     if (declaresFlags && !noWrites) {
       requireReplicas();
-      requireRoom();
+      requireCapacity();
     }
     lua.seedRandom(random.nextInt());
     lua.setHost(this);
   }
 
   void requireReplicas() {
-    if (request.rights().lacksReplicas()) {
+    if (request.permissions().lacksReplicas()) {
       throw CommandException.noReplicas();
     }
   }
 
-  void requireRoom() {
+  void requireCapacity() {
     Optional<Refusal.Busy> lack = keys.lackOfRoom();
     if (lack.isPresent() && !allowsOom) {
       throw new CommandException(lack.get());
@@ -106,11 +106,11 @@ final class ScriptRun {
     return new CommandValues(lua, isResp3);
   }
 
-  LuaTable strings(List<Bytes> words) {
+  LuaTable strings(List<Bytes> arguments) {
     CommandValues values = values();
-    LuaTable table = lua.newTable(words.size(), 0);
-    for (int i = 0; i < words.size(); i++) {
-      table.set(i + 1, values.of(ReplyValue.bulk(words.get(i))));
+    LuaTable table = lua.newTable(arguments.size(), 0);
+    for (int i = 0; i < arguments.size(); i++) {
+      table.set(i + 1, values.of(ReplyValue.bulk(arguments.get(i))));
     }
     return table;
   }
@@ -182,7 +182,7 @@ final class ScriptRun {
 
   /** A script may run several times, so only the run that commits logs. */
   void log(int level, @Nullable Object[] parts) {
-    if (++lines > MOST_LINES) {
+    if (++lines > MAX_LINES) {
       return;
     }
     StringBuilder line = new StringBuilder();

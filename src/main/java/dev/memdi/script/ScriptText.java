@@ -1,8 +1,8 @@
 package dev.memdi.script;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.Words;
 import dev.memdi.lua.LuaChunk;
 import dev.memdi.lua.LuaError;
 import dev.memdi.lua.LuaLimitException;
@@ -21,7 +21,7 @@ record ScriptText(List<String> shebang, String code) {
 
   /** Throws the error {@code invalid} if the line has no end. */
   static ScriptText of(Bytes text, String invalid) {
-    String all = Words.latin1(text);
+    String all = Arguments.latin1(text);
     if (!all.startsWith("#!")) {
       return new ScriptText(List.of(), all);
     }

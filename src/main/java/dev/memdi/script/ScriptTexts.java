@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 final class ScriptTexts {
   private static final Duration TTL = Duration.ofDays(7);
   private static final long RENEWAL_MILLIS = 10_000;
-  private static final int MOST_RECENT = 500;
-  private static final int MOST_RECENT_BYTES = 4 << 20;
+  private static final int MAX_RECENT = 500;
+  private static final int MAX_RECENT_BYTES = 4 << 20;
 
   private static final String RECENT = ScriptCommand.RECENT_SCRIPTS;
   private static final char TEXT = 't';
@@ -73,7 +73,7 @@ final class ScriptTexts {
         hash.put(List.of(use(script, epochMillis), text(script)));
       }
       return true;
-    } catch (CommandException noRoom) {
+    } catch (CommandException noCapacity) {
       return false;
     }
   }
@@ -102,8 +102,8 @@ final class ScriptTexts {
     int count = 1;
     for (Element use : uses) {
       bytes += ByteBuffer.wrap(use.value().array()).getInt(Long.BYTES);
-      if (++count > MOST_RECENT
-          || bytes > MOST_RECENT_BYTES
+      if (++count > MAX_RECENT
+          || bytes > MAX_RECENT_BYTES
           || epochMillis - timeOf(use.value()) > TTL.toMillis()) {
         dropped.add(use.name());
         dropped.add(ReservedHash.field(TEXT, ReservedHash.nameOf(use)));

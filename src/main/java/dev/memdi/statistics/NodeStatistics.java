@@ -69,7 +69,7 @@ public final class NodeStatistics implements Extension {
 
   /** Answers {@code INFO} for the scripts that this node runs. */
   public interface InfoSource {
-    String text(List<Bytes> words, boolean detailed);
+    String text(List<Bytes> arguments, boolean detailed);
   }
 
   /** Takes the commands and the caught errors of the scripts that this node runs. */

@@ -12,20 +12,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects answers, so that each requester gets one message for everything that was applied
- * together. Large answers are divided: a message exceeds {@code mostBytes} only if a single answer
+ * together. Large answers are divided: a message exceeds {@code maxBytes} only if a single answer
  * does.
  */
 public final class AnswerBatcher {
   private final int shard;
-  private final int mostBytes;
+  private final int maxBytes;
   private final AnswerDelivery delivery;
   private final Map<ActorRef<Answers>, List<Answers.Answer>> byRequester = new LinkedHashMap<>();
   private @Nullable ActorRef<Answers> last;
   private List<Answers.Answer> ofLast = List.of();
 
-  public AnswerBatcher(int shard, int mostBytes, AnswerDelivery delivery) {
+  public AnswerBatcher(int shard, int maxBytes, AnswerDelivery delivery) {
     this.shard = shard;
-    this.mostBytes = mostBytes;
+    this.maxBytes = maxBytes;
     this.delivery = delivery;
   }
 
@@ -50,7 +50,7 @@ public final class AnswerBatcher {
     long bytes = 0;
     for (int i = 0; i < answers.size(); i++) {
       long size = SizeEstimate.of(answers.get(i).outcome());
-      if (i > begin && bytes + size > mostBytes) {
+      if (i > begin && bytes + size > maxBytes) {
         deliver(requester, answers.subList(begin, i), bytes);
         begin = i;
         bytes = 0;

@@ -40,7 +40,7 @@ public final class BatchExecutor {
    * A pipeline starts no further script once its scripts have used this many steps of Lua. Its edge
    * then sends it in parts, so other clients get their turn.
    */
-  static final long MOST_STEPS = 200_000_000;
+  static final long MAX_STEPS = 200_000_000;
 
   /** On an event loop, commands get one unit of work for this many steps of Lua. */
   private static final int STEPS_PER_UNIT = 8;
@@ -49,7 +49,7 @@ public final class BatchExecutor {
   private static final int FEW_CHANGES = 16;
 
   /** Bounds the keys that it remembers for that. */
-  private static final int MOST_MERGED_KEYS = 1 << 16;
+  private static final int MAX_MERGED_KEYS = 1 << 16;
 
   /** A key that never exists. Its removal gives a flush a place among the changes, for an undo. */
   private static final Key FLUSH_MARK = Database.key(Database.SCRIPTS, Bytes.utf8("flush{06S}"));
@@ -97,10 +97,10 @@ public final class BatchExecutor {
   }
 
   /**
-   * Makes the next request ask for a {@linkplain CommandMemory#turn reservation} if it needs much
-   * memory. A script must not, since it would get that refusal as an error.
+   * Makes the next request ask for a {@linkplain CommandMemory#reservation reservation} if it needs
+   * much memory. A script must not, since it would get that refusal as an error.
    */
-  public void nextMayNeedTurn(int requestBytes) {
+  public void nextMayNeedReservation(int requestBytes) {
     executor.transaction().memory().setRequestBytes(requestBytes);
   }
 
@@ -127,7 +127,7 @@ public final class BatchExecutor {
           "ERR the request failed with an internal error (" + e + "), and changed nothing";
       outcome = new Outcome.Refused(Refusal.Invalid.ofCommand(line));
     }
-    executor.transaction().memory().setRequestBytes(WriteMemory.NEEDS_NO_TURN);
+    executor.transaction().memory().setRequestBytes(WriteMemory.NEEDS_NO_RESERVATION);
     whenScriptMayWrite = null;
     if (outcome instanceof Outcome.Refused) {
       afterCommit.subList(actions, afterCommit.size()).clear();
@@ -182,12 +182,12 @@ public final class BatchExecutor {
 
   private Outcome script(Step.Script script) {
     if (!isTransaction
-        && (luaSteps >= MOST_STEPS
+        && (luaSteps >= MAX_STEPS
             || (luaSteps > 0 && held() > executor.transaction().memory().limit() / 2))) {
       return new Outcome.Refused(
           Refusal.Invalid.ofCommand(
               "ERR earlier scripts of this request have used much memory or "
-                  + MOST_STEPS
+                  + MAX_STEPS
                   + OwnRefusals.NO_STEPS_LEFT));
     }
     int actions = afterCommit.size();
@@ -239,9 +239,9 @@ public final class BatchExecutor {
     }
 
     @Override
-    public void starts(int database, List<Bytes> words) {
+    public void starts(int database, List<Bytes> arguments) {
       if (recorder != null) {
-        recorder.command(database, words);
+        recorder.command(database, arguments);
       }
     }
 
@@ -251,16 +251,16 @@ public final class BatchExecutor {
       if (recorder != null) {
         recorder.step(step);
       }
-      boolean needsRoom = executor.transaction().size() == changesBefore;
-      return run(step, needsRoom);
+      boolean needsMemory = executor.transaction().size() == changesBefore;
+      return run(step, needsMemory);
     }
 
     /** Only its last step or the whole script can be undone, so the values between are garbage. */
-    private Outcome run(Step step, boolean needsRoom) {
+    private Outcome run(Step step, boolean needsMemory) {
       int before = executor.transaction().size();
-      Outcome outcome = checked(executor.steps().stepOfScript(step, needsRoom));
+      Outcome outcome = checked(executor.steps().stepOfScript(step, needsMemory));
       if (before - changesBefore >= FEW_CHANGES && executor.transaction().size() > before) {
-        if (latestChanges.size() > MOST_MERGED_KEYS) {
+        if (latestChanges.size() > MAX_MERGED_KEYS) {
           latestChanges.clear();
         }
         executor.transaction().mergeOverwrites(before, latestChanges);

@@ -195,7 +195,7 @@ final class CollectionExecutor {
       return new Refusal.TooLarge("the answer", weight, limit);
     }
     // Logs have larger copies of hashes and sets.
-    return type.needsCommands() && count > CommandKeys.MOST_WORK / 2
+    return type.needsCommands() && count > CommandKeys.MAX_WORK / 2
         ? Refusal.Invalid.ofCommand(OwnRefusals.TOO_MANY_TO_COPY)
         : null;
   }

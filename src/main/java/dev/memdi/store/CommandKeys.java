@@ -36,12 +36,12 @@ final class CommandKeys implements Keys {
    * The units of work that a write may do if its bounds have no memory, as in the logs of memdi 0.2
    * and before. Replay depends on it.
    */
-  static final long MOST_WORK = 400_000;
+  static final long MAX_WORK = 400_000;
 
   /**
    * A command may do more work for each of its arguments, since the size of requests is bounded.
    */
-  private static final int WORK_PER_WORD = 16;
+  private static final int WORK_PER_ARGUMENT = 16;
 
   private static final int BYTES_PER_UNIT = 256;
 
@@ -114,7 +114,7 @@ final class CommandKeys implements Keys {
       long memory) {
     this.memory = memory;
     this.workLeft =
-        transaction == null || transaction.bounds().allowsLargeData() ? ENDLESS : MOST_WORK;
+        transaction == null || transaction.bounds().allowsLargeData() ? ENDLESS : MAX_WORK;
     this.budget = budget;
     this.keys = keys;
     this.elements = elements;
@@ -139,7 +139,7 @@ final class CommandKeys implements Keys {
    * every replica, so it must not stop the shard. A failed engine concerns this replica alone.
    */
   Result run(CommandCall call) {
-    workLeft += (long) WORK_PER_WORD * call.words().size();
+    workLeft += (long) WORK_PER_ARGUMENT * call.words().size();
     long allowed = workLeft;
     try {
       ReplyValue reply = DataCommands.of(call.words()).run(call, this);

@@ -33,10 +33,10 @@ final class CommandMemory {
 
   // Without a reservation, a write may use between these parts of its limit, and a multiple of its
   // size.
-  private static final int MOST_WITHOUT_TURN = 64;
-  private static final int LEAST_WITHOUT_TURN = 2048;
+  private static final int MAX_UNRESERVED = 64;
+  private static final int MIN_UNRESERVED = 2048;
   private static final int PER_LOGGED_BYTE = 64;
-  private static final int PART_FOR_TURN = 16;
+  private static final int PART_FOR_RESERVATION = 16;
 
   private CommandMemory() {}
 
@@ -44,17 +44,17 @@ final class CommandMemory {
    * The allowance that lets a write use all its memory. By default, a node can reserve that much
    * for only one write at a time. So a leader sees what each has added before it judges the next.
    */
-  static long turn(WriteBounds bounds) {
-    return Math.min(bounds.memory() / PART_FOR_TURN, bounds.operation());
+  static long reservation(WriteBounds bounds) {
+    return Math.min(bounds.memory() / PART_FOR_RESERVATION, bounds.operation());
   }
 
   /**
    * The memory for a write without a reservation. A node gives a smaller allowance the more writes
    * wait, so these can't fill the heap together. One that brings its data is not sent twice.
    */
-  static long withoutTurn(WriteBounds bounds, long allowance, int loggedBytes) {
+  static long withoutReservation(WriteBounds bounds, long allowance, int loggedBytes) {
     long limit = bounds.memory();
-    return Math.clamp(2 * allowance, limit / LEAST_WITHOUT_TURN, limit / MOST_WITHOUT_TURN)
+    return Math.clamp(2 * allowance, limit / MIN_UNRESERVED, limit / MAX_UNRESERVED)
         + (long) PER_LOGGED_BYTE * loggedBytes;
   }
 

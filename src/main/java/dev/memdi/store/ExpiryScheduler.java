@@ -21,7 +21,7 @@ final class ExpiryScheduler {
   /** The scheduler does not accept delays of years. */
   private static final long LONGEST_WAIT_MILLIS = 3_600_000;
 
-  private static final int MOST_IN_FLIGHT = 4;
+  private static final int MAX_IN_FLIGHT = 4;
 
   /** A proposal that is not applied within this time counts as lost. */
   private static final long LOST_AFTER_MILLIS = 1_000;
@@ -138,8 +138,8 @@ final class ExpiryScheduler {
     if (!inFlight.isEmpty() && lostAt() <= now) {
       inFlight.clear();
     }
-    boolean underWay = !inFlight.isEmpty() && inFlight.getLast().until >= needed;
-    if (!underWay && inFlight.size() < MOST_IN_FLIGHT) {
+    boolean isProposed = !inFlight.isEmpty() && inFlight.getLast().until >= needed;
+    if (!isProposed && inFlight.size() < MAX_IN_FLIGHT) {
       long until = Math.max(needed, now);
       inFlight.addLast(new InFlight(until, now));
       proposer.accept(BurstEncoder.expire(until));

@@ -19,9 +19,9 @@ import java.util.Set;
  */
 final class FlushSweep {
   /** The bounds of a page. Replicas must agree on them, so they are no settings. */
-  static final int MOST_KEYS = 4096;
+  static final int MAX_KEYS = 4096;
 
-  private static final long MOST_BYTES = 16 << 20;
+  private static final long MAX_BYTES = 16 << 20;
 
   final BatchId id;
   private final List<Bytes> prefixes;
@@ -46,7 +46,7 @@ final class FlushSweep {
     int removed = 0;
     for (Bytes prefix : prefixes) {
       List<Key> keys = new ArrayList<>();
-      int most = MOST_KEYS - removed;
+      int max = MAX_KEYS - removed;
       table.scan(
           prefix,
           lastRemoved.get(prefix),
@@ -56,14 +56,14 @@ final class FlushSweep {
               keys.add(key);
               bytes += stored.length();
             }
-            return keys.size() < most && bytes < MOST_BYTES;
+            return keys.size() < max && bytes < MAX_BYTES;
           });
       for (Key key : keys) {
         transaction.remove(key, Causes.DELETE);
         lastRemoved.put(prefix, key);
       }
       removed += keys.size();
-      if (removed == MOST_KEYS || bytes >= MOST_BYTES) {
+      if (removed == MAX_KEYS || bytes >= MAX_BYTES) {
         return true;
       }
     }

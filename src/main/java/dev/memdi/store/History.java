@@ -36,7 +36,7 @@ final class History {
   private static final int CAUSE = 8;
 
   /** The history reaches back over at most this many skips, which is about one for each term. */
-  static final int MOST_SKIPS = 256;
+  static final int MAX_SKIPS = 256;
 
   /** The capacity of a history that keeps all changes, and whose values nobody reads. */
   static final long UNWATCHED = Long.MAX_VALUE;
@@ -95,7 +95,7 @@ final class History {
   /** The log has skipped these positions, both inclusive. */
   void skipped(long from, long to) {
     skips.put(from, to);
-    if (skips.size() > MOST_SKIPS) {
+    if (skips.size() > MAX_SKIPS) {
       first = Math.max(first, skips.pollFirstEntry().getValue() + 1);
       trim();
     }

@@ -89,7 +89,7 @@ public final class LoopBudget {
 
   /** Like {@link #spend}, for a query of a key's collection. */
   void spendOn(ElementQuery query, OrderedCells cells, StoredValue key) {
-    long most =
+    long max =
         switch (query) {
           case ElementQuery.Size _, ElementQuery.Memory _ -> 0;
           case ElementQuery.Named(List<Bytes> names) -> names.size();
@@ -97,14 +97,14 @@ public final class LoopBudget {
           case ElementQuery.Sample sample -> sample.count();
           case ElementQuery.All _ -> Long.MAX_VALUE;
         };
-    if (most <= FEW) {
-      spend(1 + most); // looking up the size would cost more than the read
+    if (max <= FEW) {
+      spend(1 + max); // looking up the size would cost more than the read
       return;
     }
     ElementReader all = new ElementReader(cells, key.number());
     long size = Math.max(1, all.count());
     boolean repeats = query instanceof ElementQuery.Sample sample && !sample.distinct();
-    spend((repeats ? most : Math.min(most, size)) * (1 + all.weight() / size / BYTES_PER_UNIT));
+    spend((repeats ? max : Math.min(max, size)) * (1 + all.weight() / size / BYTES_PER_UNIT));
   }
 
   /** Spends the units of work that can't be undone, and then does it without an interruption. */

@@ -71,8 +71,8 @@ final class NeedlessReads {
 
   /** A read has its outcome, and was slow enough to have duplicates. */
   void answered(ActorRef<Answers> edge, NumberedRead read, Outcome outcome, long now) {
-    boolean needsRoom = Allowance.excess(outcome) != null;
-    long allowance = needsRoom ? Allowance.of(read.sequence()) : Allowance.ANY;
+    boolean needsMemory = Allowance.excess(outcome) != null;
+    long allowance = needsMemory ? Allowance.of(read.sequence()) : Allowance.ANY;
     answered.putLast(ReadId.of(edge, read), new Answered(now, allowance));
   }
 }

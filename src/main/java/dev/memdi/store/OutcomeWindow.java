@@ -92,7 +92,7 @@ final class OutcomeWindow {
     }
     if (end == sequences.length) {
       place -= head;
-      makeRoom();
+      makeSpace();
       place += head;
     }
     System.arraycopy(sequences, place, sequences, place + 1, end - place);
@@ -118,7 +118,7 @@ final class OutcomeWindow {
   }
 
   /** Moves the contents to the start of arrays that are at most half full afterwards. */
-  private void makeRoom() {
+  private void makeSpace() {
     int size = size();
     int capacity = Math.max(16, size * 2);
     sequences = Arrays.copyOf(Arrays.copyOfRange(sequences, head, end), capacity);

@@ -57,7 +57,7 @@ public final class PublishedTable {
   private volatile long lastChange;
   private volatile long answeredByFollower;
   private volatile long replaysFrom = NO_REPLAY;
-  private volatile @Nullable LongSupplier mostDelta;
+  private volatile @Nullable LongSupplier maxDelta;
   private volatile Runnable whenFull = () -> {};
   private volatile Consumer<Runnable> whenBusy = _ -> {};
   private volatile boolean busy;
@@ -296,7 +296,7 @@ public final class PublishedTable {
   /** Makes the store pause while its delta is larger. Both arguments must be thread-safe. */
   public void limitDelta(LongSupplier bytes, Runnable whenFull) {
     this.whenFull = whenFull;
-    this.mostDelta = bytes;
+    this.maxDelta = bytes;
   }
 
   /**
@@ -344,8 +344,8 @@ public final class PublishedTable {
   }
 
   boolean isFull(StateMachine state) {
-    LongSupplier most = mostDelta;
-    return most != null && state.footprint() > most.getAsLong();
+    LongSupplier max = maxDelta;
+    return max != null && state.footprint() > max.getAsLong();
   }
 
   void askForFlush() {

@@ -46,11 +46,12 @@ final class ScriptRecorder {
     }
   }
 
-  void command(int database, List<Bytes> words) {
+  void command(int database, List<Bytes> arguments) {
     if (detail == Detail.COMMANDS) {
-      commandBytes += words.stream().mapToLong(word -> ITEM_BYTES + word.length()).sum();
+      commandBytes +=
+          arguments.stream().mapToLong(argument -> ITEM_BYTES + argument.length()).sum();
       if (commandBytes <= MAX_BYTES) {
-        commands.add(new ScriptReport.Command(database, List.copyOf(words)));
+        commands.add(new ScriptReport.Command(database, List.copyOf(arguments)));
       } else {
         omittedCommands++;
       }

@@ -61,7 +61,7 @@ final class Sessions {
    * The maximum number of bytes of outcomes that are kept for clients, which choose their own
    * floors. Replicas may differ in what they have dropped, since no key depends on it.
    */
-  private static final long MOST_BYTES = 32 << 20;
+  private static final long MAX_BYTES = 32 << 20;
 
   private static final long LARGEST_IN_SNAPSHOT = 64 << 20;
 
@@ -109,7 +109,7 @@ final class Sessions {
       return BELOW_FLOOR;
     }
     Outcome kept = session.kept.get(sequence);
-    if (kept != null && rules.answersRepeatsFromStored(kept)) {
+    if (kept != null && rules.answersRetriesFromStored(kept)) {
       return kept;
     }
     Outcome outcome = apply.get();
@@ -132,7 +132,7 @@ final class Sessions {
     long before = session.kept.bytes();
     session.kept.put(sequence, outcome);
     clientBytes += session.kept.bytes() - before;
-    if (clientBytes > MOST_BYTES) {
+    if (clientBytes > MAX_BYTES) {
       dropResults();
     }
   }
@@ -150,7 +150,7 @@ final class Sessions {
     List<Session> clients = new ArrayList<>(ofClients().values());
     clients.sort(Comparator.comparingLong(session -> session.usedAt));
     for (Session session : clients) {
-      if (clientBytes <= MOST_BYTES / 2) {
+      if (clientBytes <= MAX_BYTES / 2) {
         return;
       }
       clientBytes -= session.kept.bytes();

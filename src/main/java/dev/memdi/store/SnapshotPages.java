@@ -35,10 +35,10 @@ final class SnapshotPages {
   private static final long RANK = (1L << RANK_BITS) - 1;
   private static final long COLLECTIONS = 1L << (2 * RANK_BITS);
   private static final byte[] ALL = {};
-  private static final int MOST_CURSORS = 8;
+  private static final int MAX_CURSORS = 8;
 
   /** The weight of the keys that one page looks at. An engine reads their values too. */
-  private static final int MOST_SCANNED = 4 << 20;
+  private static final int MAX_SCANNED = 4 << 20;
 
   /** The key at which a page begins, and the key of its last element that was read. */
   private record Cursor(Bytes key, Optional<Bytes> after) {}
@@ -74,7 +74,7 @@ final class SnapshotPages {
             : Math.min(page.rank, keys);
     if (page.next != null) {
       cursors.putLast(next, new Cursor(page.next, page.after));
-      if (cursors.size() > MOST_CURSORS) {
+      if (cursors.size() > MAX_CURSORS) {
         cursors.pollFirstEntry();
       }
       return new ShardSnapshot.Page(page.entries, collections, next, false);
@@ -138,7 +138,7 @@ final class SnapshotPages {
     }
 
     boolean collection(StoredValue stored) {
-      if (bytes >= maxBytes || scanned >= MOST_SCANNED) {
+      if (bytes >= maxBytes || scanned >= MAX_SCANNED) {
         return endAt(stored);
       }
       scanned += BPlusTree.weight(stored.cell());

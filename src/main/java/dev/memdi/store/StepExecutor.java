@@ -64,14 +64,14 @@ final class StepExecutor {
    * @param whole false for the log entries of earlier releases, which continued after an own
    *     refusal
    * @param allowance for the answers of the steps, apart from small ones; also see {@link
-   *     CommandMemory#turn}
+   *     CommandMemory#reservation}
    */
   Outcome execute(Operation.Steps write, boolean whole, long allowance) {
     Outcome.@Nullable Refused failed = transaction.firstFailure(write.checks());
     if (failed != null && rules.holdsStepsToChecks()) {
       return failed;
     }
-    transaction.memory().limitUnlessTurn(transaction.bounds(), allowance);
+    transaction.memory().limitUnlessReserved(transaction.bounds(), allowance);
     List<Result> results = new ArrayList<>(write.steps().size());
     long answered = 0;
     long large = 0; // a part of these
@@ -84,7 +84,7 @@ final class StepExecutor {
       int before = transaction.size();
       long writtenBefore = transaction.memory().written();
       Result result =
-          switch (withRoom(step, transaction.bounded(step(step, answered)), before)) {
+          switch (checkCapacity(step, transaction.bounded(step(step, answered)), before)) {
             case Outcome.Done done -> done.result();
             case Outcome.Refused refused -> new Result.Failed(refused.refusal());
             case Outcome.Unknown unknown -> throw new IllegalStateException(unknown.why());
@@ -92,16 +92,16 @@ final class StepExecutor {
       if (result instanceof Result.Failed(Refusal.TooLarge(String what, long needed, _))
           && what.equals(Refusal.TooLarge.MEMORY)) {
         if (needed <= transaction.memory().limit()) { // it has only lacked a reservation
-          long turn = CommandMemory.turn(transaction.bounds());
+          long turn = CommandMemory.reservation(transaction.bounds());
           return new Outcome.Refused(Allowance.refusal(turn, allowance));
         }
         result =
             new Result.Failed(new Refusal.TooLarge(what, needed, transaction.memory().limit()));
       }
       long size = SizeEstimate.of(result);
-      long most = transaction.bounds().operation();
-      if (answered + size > most && !SizeEstimate.isSmall(result)) {
-        result = new Result.Failed(new Refusal.TooLarge("the answer", answered + size, most));
+      long max = transaction.bounds().operation();
+      if (answered + size > max && !SizeEstimate.isSmall(result)) {
+        result = new Result.Failed(new Refusal.TooLarge("the answer", answered + size, max));
         size = SizeEstimate.of(result);
       }
       if (result instanceof Result.Failed && rules.undoesPartOfStep()) {
@@ -116,7 +116,7 @@ final class StepExecutor {
       large += size > SMALL_ANSWER ? size : 0;
       if (large > allowance) { // the size assumes that the other steps are alike
         long all = large * write.steps().size() / results.size();
-        return new Outcome.Refused(Allowance.refusal(Math.min(all, most), allowance));
+        return new Outcome.Refused(Allowance.refusal(Math.min(all, max), allowance));
       }
     }
     Outcome overshoot = transaction.overshoot();
@@ -134,11 +134,11 @@ final class StepExecutor {
   }
 
   /** Consumers must continue while memory is full, although a group notes what they have read. */
-  private Outcome withRoom(Step step, Outcome outcome, int since) {
+  private Outcome checkCapacity(Step step, Outcome outcome, int since) {
     if (step instanceof Step.Script) {
       return outcome; // its steps were checked
     }
-    Outcome checked = transaction.withRoom(outcome, since);
+    Outcome checked = transaction.checkCapacity(outcome, since);
     return checked instanceof Outcome.Refused
             && outcome instanceof Outcome.Done
             && step instanceof Step.Call(CommandCall call, _)
@@ -182,10 +182,10 @@ final class StepExecutor {
   }
 
   /** Executes a step for a script, all or nothing. */
-  Outcome stepOfScript(Step step, boolean needsRoom) {
+  Outcome stepOfScript(Step step, boolean needsMemory) {
     int before = transaction.size();
     Outcome outcome = stepOfCall(step, 0);
-    if (needsRoom && withRoom(step, outcome, before) instanceof Outcome.Refused refused) {
+    if (needsMemory && checkCapacity(step, outcome, before) instanceof Outcome.Refused refused) {
       transaction.undoDownTo(before);
       return refused;
     }

@@ -13,7 +13,7 @@ public interface StoreRules extends CommitRules {
   StoreRules SOUND = new StoreRules() {};
 
   /** A duplicate sequence number is answered with its stored outcome and not applied again. */
-  default boolean answersRepeatsFromStored(Outcome kept) {
+  default boolean answersRetriesFromStored(Outcome kept) {
     return true;
   }
 

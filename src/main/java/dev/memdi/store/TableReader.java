@@ -334,7 +334,7 @@ final class TableReader {
         read instanceof Operation.Elements all && scans(all) ? table.get(all.key()) : null;
     return stored != null
         && stored.hasDueField(dueBy)
-        && deadlines(stored).count() > LiveFields.MOST_SKIPPED;
+        && deadlines(stored).count() > LiveFields.MAX_SKIPPED;
   }
 
   private FieldDeadlines deadlines(StoredValue hash) {

@@ -37,10 +37,10 @@ final class WriteExecutor {
    * get them in one piece, and no other write is applied meanwhile. It has to be equal on every
    * replica, so it is not a setting.
    */
-  static final int MOST_EXPIRED_AT_ONCE = 4096;
+  static final int MAX_EXPIRED_AT_ONCE = 4096;
 
   /** The minimum number of expired fields that one hash loses at once, if it has that many. */
-  private static final int FEWEST_FIELDS = 32;
+  private static final int MIN_FIELDS = 32;
 
   private static final Outcome NEEDS_COORDINATOR =
       new Outcome.Refused(new Refusal.Invalid("only a coordinator executes this"));
@@ -93,7 +93,7 @@ final class WriteExecutor {
           case SetRun _ -> throw new IllegalArgumentException("a run is several writes");
         };
     if (!(write instanceof Operation.Steps)) { // each step is checked by itself
-      outcome = transaction.withRoom(outcome, before);
+      outcome = transaction.checkCapacity(outcome, before);
     }
     if (outcome instanceof Outcome.Refused && rules.undoesPartOfBatch()) {
       transaction.undoDownTo(before);
@@ -108,8 +108,8 @@ final class WriteExecutor {
    */
   void expire(long until, long atIndex, Predicate<Key> locked) {
     transaction.begin(WriteBounds.WIDEST, atIndex, until);
-    List<Key> due = table.due(until, MOST_EXPIRED_AT_ONCE);
-    int fieldsLeft = MOST_EXPIRED_AT_ONCE;
+    List<Key> due = table.due(until, MAX_EXPIRED_AT_ONCE);
+    int fieldsLeft = MAX_EXPIRED_AT_ONCE;
     for (int i = 0; i < due.size(); i++) {
       Key key = due.get(i);
       StoredValue stored = Objects.requireNonNull(table.get(key));
@@ -119,7 +119,7 @@ final class WriteExecutor {
       if (stored.isDue(until)) {
         removeExpired(key, stored);
       } else if (fieldsLeft > 0) {
-        int share = Math.max(FEWEST_FIELDS, fieldsLeft / (due.size() - i));
+        int share = Math.max(MIN_FIELDS, fieldsLeft / (due.size() - i));
         fieldsLeft -= removeFields(key, stored, share);
       }
     }
@@ -272,7 +272,7 @@ final class WriteExecutor {
     if (end != StoredValue.NO_DEADLINE && rules.due(end, transaction.stamp())) {
       removeExpired(key, stored);
     } else if (stored.hasDueField(transaction.stamp())) {
-      removeFields(key, stored, FEWEST_FIELDS); // the write does not see the others
+      removeFields(key, stored, MIN_FIELDS); // the write does not see the others
     }
   }
 

@@ -6,14 +6,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts the heap that the current write uses, by the estimates of {@link CommandMemory}. */
 final class WriteMemory {
-  static final int NEEDS_NO_TURN = -1;
+  static final int NEEDS_NO_RESERVATION = -1;
 
   private final ElementChanges elements;
   private long limit = Long.MAX_VALUE;
-  private long withoutTurn = Long.MAX_VALUE; // a lower limit, until the write has a reservation
+  private long withoutReservation =
+      Long.MAX_VALUE; // a lower limit, until the write has a reservation
   private long written;
   private long further; // what it holds beside values and elements
-  private int requestBytes = NEEDS_NO_TURN;
+  private int requestBytes = NEEDS_NO_RESERVATION;
 
   WriteMemory(ElementChanges elements) {
     this.elements = elements;
@@ -21,22 +22,22 @@ final class WriteMemory {
 
   void begin(WriteBounds bounds) {
     limit = bounds.allowsLargeData() ? bounds.memory() : Long.MAX_VALUE;
-    withoutTurn = Long.MAX_VALUE;
+    withoutReservation = Long.MAX_VALUE;
     written = 0;
     further = 0;
   }
 
-  /** Notes the size of the next write as it has arrived, or {@link #NEEDS_NO_TURN}. */
+  /** Notes the size of the next write as it has arrived, or {@link #NEEDS_NO_RESERVATION}. */
   void setRequestBytes(int bytes) {
     requestBytes = bytes;
   }
 
-  /** See {@link CommandMemory#turn}. */
-  void limitUnlessTurn(WriteBounds bounds, long allowance) {
-    if (requestBytes != NEEDS_NO_TURN
+  /** See {@link CommandMemory#reservation}. */
+  void limitUnlessReserved(WriteBounds bounds, long allowance) {
+    if (requestBytes != NEEDS_NO_RESERVATION
         && bounds.allowsLargeData()
-        && allowance < CommandMemory.turn(bounds)) {
-      withoutTurn = CommandMemory.withoutTurn(bounds, allowance, requestBytes);
+        && allowance < CommandMemory.reservation(bounds)) {
+      withoutReservation = CommandMemory.withoutReservation(bounds, allowance, requestBytes);
     }
   }
 
@@ -47,7 +48,7 @@ final class WriteMemory {
 
   /** The part of {@link #limit} that this attempt may use. */
   long allowed() {
-    return Math.min(limit, withoutTurn);
+    return Math.min(limit, withoutReservation);
   }
 
   /** The memory that the changes of this write take. Those that were undone still count. */

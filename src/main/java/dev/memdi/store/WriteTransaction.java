@@ -502,7 +502,7 @@ final class WriteTransaction {
    *
    * @param since the number of changes before this one
    */
-  Outcome withRoom(Outcome outcome, int since) {
+  Outcome checkCapacity(Outcome outcome, int since) {
     if (bounds.room() == WriteBounds.Room.FREE || outcome instanceof Outcome.Refused) {
       return outcome;
     }

@@ -182,9 +182,9 @@ public final class BPlusTree implements RankedCells {
     int order = highest == null ? 1 : Cell.compare(highest, key);
     StoredValue before = null;
     if (order < 0) {
-      rootWithRoomFor(stored).putLast(stored.cell(), highest);
+      rootWithSpaceFor(stored).putLast(stored.cell(), highest);
     } else {
-      before = rootWithRoomFor(stored).put(key, stored.cell());
+      before = rootWithSpaceFor(stored).put(key, stored.cell());
     }
     if (order <= 0) {
       lastCell = stored.cell();
@@ -198,7 +198,7 @@ public final class BPlusTree implements RankedCells {
   /** Adds a key that the caller knows to be above all others, without a search. */
   public void putLast(StoredValue stored) {
     recent = null;
-    rootWithRoomFor(stored).putLast(stored.cell(), lastCell);
+    rootWithSpaceFor(stored).putLast(stored.cell(), lastCell);
     lastCell = packed ? stored.cell() : null;
   }
 
@@ -215,7 +215,7 @@ public final class BPlusTree implements RankedCells {
     return lastCell;
   }
 
-  private TreeNode rootWithRoomFor(StoredValue stored) {
+  private TreeNode rootWithSpaceFor(StoredValue stored) {
     if (!root.isOwnedBy(owner)) {
       root = root.copyFor(owner);
     }

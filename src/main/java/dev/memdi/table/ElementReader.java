@@ -145,9 +145,9 @@ public final class ElementReader {
     if (sample.distinct() && sample.count() >= size) {
       return all(true, answerBytes);
     }
-    long least = sample.count() * SizeEstimate.of(Element.named(Bytes.EMPTY));
-    if (least > answerBytes) {
-      return tooLarge(least, answerBytes); // before anything is read
+    long min = sample.count() * SizeEstimate.of(Element.named(Bytes.EMPTY));
+    if (min > answerBytes) {
+      return tooLarge(min, answerBytes); // before anything is read
     }
     List<Element> found = new ArrayList<>();
     Set<Long> taken = new HashSet<>();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LiveFields implements OrderedCells {
   /** The maximum number of expired fields that a write steps over under the limits of memdi 0.2. */
-  public static final int MOST_SKIPPED = 10_000;
+  public static final int MAX_SKIPPED = 10_000;
 
   /** The refusal of a scan or a sample while there are more. */
   public static final Refusal TOO_MANY = new Refusal.Busy("the hash's queue of expired fields");
@@ -43,7 +43,7 @@ public final class LiveFields implements OrderedCells {
 
   /** Whether an old log refuses a scan or a sample of these cells with {@link #TOO_MANY}. */
   public static boolean hidesTooMany(OrderedCells cells) {
-    return cells instanceof LiveFields live && live.deadlines.hasMoreDue(live.time, MOST_SKIPPED);
+    return cells instanceof LiveFields live && live.deadlines.hasMoreDue(live.time, MAX_SKIPPED);
   }
 
   @Override
@@ -73,9 +73,9 @@ public final class LiveFields implements OrderedCells {
    */
   @Override
   public void select(byte[] prefix, long[] ranks, BPlusTree.Visitor visitor) {
-    List<Bytes> expired = deadlines.due(time, MOST_SKIPPED + 1);
+    List<Bytes> expired = deadlines.due(time, MAX_SKIPPED + 1);
     if (!Arrays.equals(prefix, fields)
-        || expired.size() > MOST_SKIPPED
+        || expired.size() > MAX_SKIPPED
         || (long) ranks.length * expired.size() > cells.count(prefix)) {
       OrderedCells.super.select(prefix, ranks, visitor); // one scan is less work
       return;
@@ -83,15 +83,15 @@ public final class LiveFields implements OrderedCells {
     Collections.sort(expired);
     List<Bytes> starts = new ArrayList<>();
     cells.select(prefix, ranks, stored -> starts.add(Elements.nameOf(stored)));
-    boolean[] goesOn = {true};
-    for (int i = 0; i < starts.size() && goesOn[0]; i++) {
+    boolean[] continues = {true};
+    for (int i = 0; i < starts.size() && continues[0]; i++) {
       int place = Collections.binarySearch(expired, starts.get(i));
       int[] toSkip = {place < 0 ? -place - 1 : place};
       scan(
           Elements.key(deadlines.number(), Elements.MAIN, starts.get(i)),
           OrderedCells.behind(fields),
           stored -> {
-            goesOn[0] = toSkip[0] > 0 || visitor.visit(stored);
+            continues[0] = toSkip[0] > 0 || visitor.visit(stored);
             return toSkip[0]-- > 0;
           });
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class PackedLeaf extends TreeNode {
   private static final int FULL_BYTES = 2048;
   private static final int FULL_SIZE = 256;
-  private static final int MOST_IN_GROUP = 20;
+  private static final int MAX_IN_GROUP = 20;
 
   /** The longest key of a large entry that the array repeats, so that searches skip the cell. */
   private static final int SHORT_KEY = 64;
@@ -353,7 +353,7 @@ final class PackedLeaf extends TreeNode {
     int now = used + added - removed;
     byte[] old = data;
     // A change at an end of many entries is probably one of a queue, so more of them will follow.
-    boolean atEnd = size > MOST_IN_GROUP && (at == 0 || at + removed == used);
+    boolean atEnd = size > MAX_IN_GROUP && (at == 0 || at + removed == used);
     int spare = atEnd ? SPARE + now / 4 : SPARE;
     if (now > old.length || (added < removed && now < old.length - 2 * spare)) {
       data = new byte[now + spare];
@@ -371,7 +371,7 @@ final class PackedLeaf extends TreeNode {
     int group = groupOf(added);
     int first = index(groups[group]);
     int end = endOfGroup(group);
-    if (end - first > MOST_IN_GROUP) {
+    if (end - first > MAX_IN_GROUP) {
       int at =
           positionOf(added == end - 1 ? added : added == first ? first + 1 : (first + end) / 2);
       spliceBefore(offset(at), at, 0, 0, 0, prefixOf(at));
@@ -478,7 +478,7 @@ final class PackedLeaf extends TreeNode {
     }
     while (end > 0) {
       int start = groups[groupOf(end - 1)];
-      List<StoredValue> group = new ArrayList<>(MOST_IN_GROUP);
+      List<StoredValue> group = new ArrayList<>(MAX_IN_GROUP);
       scan(start, end, NOTHING, group::add);
       for (; end > index(start); end--) {
         if (!visitor.visit(group.removeLast())) {

@@ -36,12 +36,12 @@ public interface RankedCells extends OrderedCells {
   default void select(byte[] prefix, long[] ranks, BPlusTree.Visitor visitor) {
     long first = rank(prefix);
     long count = rankBehind(prefix) - first;
-    boolean[] goesOn = {true};
-    for (int i = 0; i < ranks.length && ranks[i] < count && goesOn[0]; i++) {
+    boolean[] continues = {true};
+    for (int i = 0; i < ranks.length && ranks[i] < count && continues[0]; i++) {
       scan(
           first + ranks[i],
           stored -> {
-            goesOn[0] = visitor.visit(stored);
+            continues[0] = visitor.visit(stored);
             return false;
           });
     }

@@ -272,11 +272,11 @@ public final class EngineContract {
       NavigableMap<byte[], byte[]> rows,
       byte[] from,
       byte[] to,
-      int most,
+      int max,
       String when) {
-    compareScan(reader, reader::scan, rows.subMap(from, true, to, false), from, to, most, when);
+    compareScan(reader, reader::scan, rows.subMap(from, true, to, false), from, to, max, when);
     var backward = rows.subMap(from, true, to, false).descendingMap();
-    compareScan(reader, reader::scanBackward, backward, from, to, most, when + ", backward");
+    compareScan(reader, reader::scanBackward, backward, from, to, max, when + ", backward");
   }
 
   private interface Scan {
@@ -289,9 +289,9 @@ public final class EngineContract {
       NavigableMap<byte[], byte[]> rows,
       byte[] from,
       byte[] to,
-      int most,
+      int max,
       String when) {
-    var left = rows.entrySet().stream().limit(most).iterator();
+    var left = rows.entrySet().stream().limit(max).iterator();
     int[] visits = {0};
     scan.run(
         from,
@@ -307,7 +307,7 @@ public final class EngineContract {
                   + HexFormat.of().formatHex(row.getKey()));
           require(Arrays.equals(reader.get(key), value), "get is wrong " + when);
           reader.scan(key, END, (_, _) -> false);
-          return ++visits[0] < most;
+          return ++visits[0] < max;
         });
     require(!left.hasNext(), "a scan ends early " + when);
   }

@@ -70,7 +70,7 @@ final class TlsDetector extends ByteToMessageDecoder {
   @Override
   public void handlerAdded(ChannelHandlerContext here) {
     Channel channel = here.channel();
-    if (!OpenFiles.OF_PROCESS.haveRoomForClient()) {
+    if (!OpenFiles.OF_PROCESS.haveCapacityForClient()) {
       var _ = channel.close();
       return;
     }

@@ -98,78 +98,91 @@ class AccessControlTest {
     opened.forEach(AccessControl::close);
   }
 
-  private static SignIn answer(CompletionStage<SignIn> signIn) {
-    return signIn.toCompletableFuture().orTimeout(30, TimeUnit.SECONDS).join();
+  private static Authentication answer(CompletionStage<Authentication> authentication) {
+    return authentication.toCompletableFuture().orTimeout(30, TimeUnit.SECONDS).join();
   }
 
-  private static SignIn signIn(AccessControl access, Origin origin, String user, String secret) {
-    return answer(access.signIn(origin, user, Bytes.utf8(secret)));
+  private static Authentication authenticate(
+      AccessControl access, Origin origin, String user, String secret) {
+    return answer(access.authenticate(origin, user, Bytes.utf8(secret)));
   }
 
-  private static Caller accepted(SignIn signIn) {
-    assertThat(signIn).isInstanceOf(SignIn.Accepted.class);
-    return ((SignIn.Accepted) signIn).caller();
+  private static Caller accepted(Authentication authentication) {
+    assertThat(authentication).isInstanceOf(Authentication.Accepted.class);
+    return ((Authentication.Accepted) authentication).caller();
   }
 
   @Test
-  void aGeneratedSecretSignsInWithAndWithoutTheName() throws IOException {
+  void aGeneratedSecretAuthenticatesWithAndWithoutTheName() throws IOException {
     write(shop("writer") + ada("correct horse"));
     AccessControl access = open();
 
-    Caller caller = accepted(signIn(access, HOME, "shop", secret));
+    Caller caller = accepted(authenticate(access, HOME, "shop", secret));
     assertThat(caller.user().name()).isEqualTo("shop");
     assertThat(caller.user().roles()).containsExactly("writer");
     assertThat(caller.origin()).isEqualTo(HOME);
-    assertThat(accepted(answer(access.signIn(HOME, Bytes.utf8(secret)))).user().name())
+    assertThat(accepted(answer(access.authenticate(HOME, Bytes.utf8(secret)))).user().name())
         .isEqualTo("shop");
-    assertThat(signIn(access, HOME, "ada", secret)).isInstanceOf(SignIn.Rejected.class);
+    assertThat(authenticate(access, HOME, "ada", secret))
+        .isInstanceOf(Authentication.Rejected.class);
   }
 
   @Test
-  void aPasswordSignsInOnlyWithItsName() throws IOException {
+  void aPasswordAuthenticatesOnlyWithItsName() throws IOException {
     write(shop("writer") + ada("correct horse"));
     AccessControl access = open();
 
-    assertThat(accepted(signIn(access, HOME, "ada", "correct horse")).user().grants().isUnlimited())
+    assertThat(
+            accepted(authenticate(access, HOME, "ada", "correct horse"))
+                .user()
+                .grants()
+                .isUnlimited())
         .isTrue();
-    assertThat(signIn(access, HOME, "shop", "correct horse")).isInstanceOf(SignIn.Rejected.class);
-    assertThat(answer(access.signIn(AWAY, Bytes.utf8("correct horse"))))
-        .isInstanceOf(SignIn.Rejected.class);
+    assertThat(authenticate(access, HOME, "shop", "correct horse"))
+        .isInstanceOf(Authentication.Rejected.class);
+    assertThat(answer(access.authenticate(AWAY, Bytes.utf8("correct horse"))))
+        .isInstanceOf(Authentication.Rejected.class);
   }
 
   @Test
   void aWrongSecretCostsItsAddressASecond() throws IOException {
     write(shop("writer") + ada("correct horse"));
     AccessControl access = open();
-    signIn(access, HOME, "ada", "correct horse");
-    assertThat(signIn(access, AWAY, "ada", "wrong")).isInstanceOf(SignIn.Rejected.class);
-    assertThat(signIn(access, HOME, "ada", "wrong")).isInstanceOf(SignIn.Rejected.class);
+    authenticate(access, HOME, "ada", "correct horse");
+    assertThat(authenticate(access, AWAY, "ada", "wrong"))
+        .isInstanceOf(Authentication.Rejected.class);
+    assertThat(authenticate(access, HOME, "ada", "wrong"))
+        .isInstanceOf(Authentication.Rejected.class);
 
-    assertThat(answer(access.signIn(HOME, Bytes.utf8(Secrets.generate()))))
-        .isInstanceOf(SignIn.Busy.class);
+    assertThat(answer(access.authenticate(HOME, Bytes.utf8(Secrets.generate()))))
+        .isInstanceOf(Authentication.Busy.class);
 
     // neighbours with a generated secret, or a password that this node knows, are let in
-    accepted(signIn(access, HOME, "ada", "correct horse"));
-    accepted(signIn(access, HOME, "shop", secret));
+    accepted(authenticate(access, HOME, "ada", "correct horse"));
+    accepted(authenticate(access, HOME, "shop", secret));
 
     assertThat(pauses).isEmpty();
 
-    assertThat(signIn(access, HOME, "ada", "wrong again")).isInstanceOf(SignIn.Rejected.class);
-    assertThat(signIn(access, HOME, "nobody", "wrong")).isInstanceOf(SignIn.Rejected.class);
+    assertThat(authenticate(access, HOME, "ada", "wrong again"))
+        .isInstanceOf(Authentication.Rejected.class);
+    assertThat(authenticate(access, HOME, "nobody", "wrong"))
+        .isInstanceOf(Authentication.Rejected.class);
     assertThat(pauses).containsExactly(SECOND, SECOND);
     nanos.addAndGet(SECOND);
-    assertThat(signIn(access, HOME, "ada", "wrong again")).isInstanceOf(SignIn.Rejected.class);
+    assertThat(authenticate(access, HOME, "ada", "wrong again"))
+        .isInstanceOf(Authentication.Rejected.class);
     assertThat(pauses).hasSize(2);
     assertThat(meters.counter("memdi.access.sign.ins", "outcome", "busy").count()).isEqualTo(1);
   }
 
   @Test
-  void aFirstSignInSucceedsAfterAWrongPasswordOfTheSameAddress() throws IOException {
+  void aFirstAuthenticationSucceedsAfterAWrongPasswordOfTheSameAddress() throws IOException {
     write(ada("correct horse"));
     AccessControl access = open();
-    assertThat(signIn(access, HOME, "ada", "wrong")).isInstanceOf(SignIn.Rejected.class);
+    assertThat(authenticate(access, HOME, "ada", "wrong"))
+        .isInstanceOf(Authentication.Rejected.class);
 
-    accepted(signIn(access, HOME, "ada", "correct horse"));
+    accepted(authenticate(access, HOME, "ada", "correct horse"));
 
     assertThat(pauses).containsExactly(SECOND);
   }
@@ -187,14 +200,14 @@ class AccessControlTest {
               hashedAt.add(nanos.get());
               return Secrets.pbkdf2(password, salt, rounds);
             });
-    List<CompletionStage<SignIn>> answers = new ArrayList<>();
+    List<CompletionStage<Authentication>> answers = new ArrayList<>();
     for (String password : List.of("one", "two", "three", "correct horse", "too many")) {
-      answers.add(access.signIn(HOME, "ada", Bytes.utf8(password)));
+      answers.add(access.authenticate(HOME, "ada", Bytes.utf8(password)));
     }
     allSent.countDown(); // the refusal of the last one has taken a second
 
     accepted(answer(answers.get(3)));
-    assertThat(answer(answers.get(4))).isInstanceOf(SignIn.Busy.class);
+    assertThat(answer(answers.get(4))).isInstanceOf(Authentication.Busy.class);
     assertThat(hashedAt).containsExactly(SECOND, 2 * SECOND, 3 * SECOND, 4 * SECOND);
   }
 
@@ -216,23 +229,26 @@ class AccessControlTest {
               timers.add(task);
             });
     opened.add(access);
-    accepted(signIn(access, AWAY, "ada", "correct horse"));
-    assertThat(signIn(access, HOME, "ada", "wrong")).isInstanceOf(SignIn.Rejected.class);
-    for (int i = 0; i < AddressLimits.MOST_UNDERWAY; i++) {
-      var _ = access.signIn(HOME, "ada", Bytes.utf8("guess " + i));
+    accepted(authenticate(access, AWAY, "ada", "correct horse"));
+    assertThat(authenticate(access, HOME, "ada", "wrong"))
+        .isInstanceOf(Authentication.Rejected.class);
+    for (int i = 0; i < AddressLimits.MAX_IN_FLIGHT; i++) {
+      var _ = access.authenticate(HOME, "ada", Bytes.utf8("guess " + i));
     }
     timers.clear();
     pauses.clear();
 
-    CompletionStage<SignIn> wrong = access.signIn(HOME, "ada", Bytes.utf8("one more"));
-    CompletionStage<SignIn> right = access.signIn(HOME, "ada", Bytes.utf8("correct horse"));
+    CompletionStage<Authentication> wrong =
+        access.authenticate(HOME, "ada", Bytes.utf8("one more"));
+    CompletionStage<Authentication> right =
+        access.authenticate(HOME, "ada", Bytes.utf8("correct horse"));
 
     assertThat(wrong).isNotDone();
     assertThat(right).isNotDone();
-    assertThat(access.signIn(AWAY, "ada", Bytes.utf8("correct horse"))).isDone();
+    assertThat(access.authenticate(AWAY, "ada", Bytes.utf8("correct horse"))).isDone();
     assertThat(pauses).containsExactly(SECOND, SECOND);
     timers.forEach(Runnable::run);
-    assertThat(answer(wrong)).isInstanceOf(SignIn.Busy.class);
+    assertThat(answer(wrong)).isInstanceOf(Authentication.Busy.class);
     accepted(answer(right));
   }
 
@@ -242,7 +258,7 @@ class AccessControlTest {
     for (String saved :
         List.of("\uFEFF" + text, text.replace("\n", "\r\n"), text.replace("\n", "\r"))) {
       write(saved);
-      assertThat(accepted(signIn(open(), HOME, "shop", secret)).user().grants().list())
+      assertThat(accepted(authenticate(open(), HOME, "shop", secret)).user().grants().list())
           .containsExactly(Grant.parse("read default/größe:"));
     }
 
@@ -254,7 +270,7 @@ class AccessControlTest {
 
     // a comment does no harm, and such a node started before
     Files.writeString(file(), "# für den Laden\n" + shop("reader"), StandardCharsets.ISO_8859_1);
-    accepted(signIn(open(), HOME, "shop", secret));
+    accepted(authenticate(open(), HOME, "shop", secret));
   }
 
   /** A program with an old secret may try it all the time, at the address of a proxy. */
@@ -263,10 +279,10 @@ class AccessControlTest {
     write(shop("writer") + ada("correct horse"));
     AccessControl access = open();
     String old = Secrets.generate();
-    assertThat(signIn(access, HOME, "shop", old)).isInstanceOf(SignIn.Rejected.class);
-    assertThat(signIn(access, HOME, "shop", old)).isInstanceOf(SignIn.Busy.class);
+    assertThat(authenticate(access, HOME, "shop", old)).isInstanceOf(Authentication.Rejected.class);
+    assertThat(authenticate(access, HOME, "shop", old)).isInstanceOf(Authentication.Busy.class);
 
-    accepted(signIn(access, HOME, "ada", "correct horse"));
+    accepted(authenticate(access, HOME, "ada", "correct horse"));
   }
 
   @Test
@@ -287,15 +303,16 @@ class AccessControlTest {
               return Bytes.EMPTY;
             });
     List<Integer> sums = new ArrayList<>();
-    List<SignIn> answers = new ArrayList<>();
+    List<Authentication> answers = new ArrayList<>();
     for (String user : List.of("ada", "shop", "eve", "nobody", "")) {
-      answers.add(signIn(access, HOME, user, "wrong"));
+      answers.add(authenticate(access, HOME, user, "wrong"));
       sums.add(rounds.stream().mapToInt(number -> number).sum());
       rounds.clear();
       nanos.addAndGet(SECOND);
     }
     assertThat(sums).containsOnly(2 * ROUNDS);
-    assertThat(answers).containsOnly(new SignIn.Rejected("the user or the secret is wrong"));
+    assertThat(answers)
+        .containsOnly(new Authentication.Rejected("the user or the secret is wrong"));
   }
 
   @Test
@@ -310,25 +327,26 @@ class AccessControlTest {
               checks.add(rounds);
               return Secrets.pbkdf2(password, salt, rounds);
             });
-    accepted(signIn(access, HOME, "ada", "correct horse"));
-    accepted(signIn(access, AWAY, "ada", "correct horse"));
+    accepted(authenticate(access, HOME, "ada", "correct horse"));
+    accepted(authenticate(access, AWAY, "ada", "correct horse"));
     assertThat(checks).hasSize(1);
 
     // else all clients would wait for each other whenever someone adds a user
     write(shop("writer") + ada.replace("admin", "reader"));
     access.tick();
-    assertThat(accepted(signIn(access, HOME, "ada", "correct horse")).user().roles())
+    assertThat(accepted(authenticate(access, HOME, "ada", "correct horse")).user().roles())
         .containsExactly("reader");
     assertThat(checks).hasSize(1);
 
     write(ada("battery staple"));
     access.tick();
-    assertThat(signIn(access, HOME, "ada", "correct horse")).isInstanceOf(SignIn.Rejected.class);
+    assertThat(authenticate(access, HOME, "ada", "correct horse"))
+        .isInstanceOf(Authentication.Rejected.class);
     write(shop("writer"));
     access.tick();
     write(ada);
     access.tick();
-    accepted(signIn(access, AWAY, "ada", "correct horse"));
+    accepted(authenticate(access, AWAY, "ada", "correct horse"));
     assertThat(checks).hasSize(3);
   }
 
@@ -339,10 +357,13 @@ class AccessControlTest {
     Origin one = new Origin("http", "2001:db8:0:1:0:0:0:1");
     Origin neighbour = new Origin("http", "2001:db8:0:1:a:b:c:d%eth0");
     Origin other = new Origin("http", "2001:db8:0:2:0:0:0:1");
-    assertThat(signIn(access, one, "ada", "wrong")).isInstanceOf(SignIn.Rejected.class);
-    assertThat(signIn(access, other, "ada", "wrong")).isInstanceOf(SignIn.Rejected.class);
+    assertThat(authenticate(access, one, "ada", "wrong"))
+        .isInstanceOf(Authentication.Rejected.class);
+    assertThat(authenticate(access, other, "ada", "wrong"))
+        .isInstanceOf(Authentication.Rejected.class);
     assertThat(pauses).isEmpty();
-    assertThat(signIn(access, neighbour, "ada", "wrong")).isInstanceOf(SignIn.Rejected.class);
+    assertThat(authenticate(access, neighbour, "ada", "wrong"))
+        .isInstanceOf(Authentication.Rejected.class);
     assertThat(pauses).containsExactly(SECOND);
   }
 
@@ -359,22 +380,25 @@ class AccessControlTest {
               awaitQuietly(free);
               return Bytes.EMPTY;
             });
-    List<CompletionStage<SignIn>> waiting = new ArrayList<>();
-    for (int i = 0; i <= PasswordChecker.MOST_WAITING; i++) {
-      Origin origin = new Origin("http", "192.0.2." + i / AddressLimits.MOST_UNDERWAY);
-      waiting.add(access.signIn(origin, "ada", Bytes.utf8("guess " + i)));
+    List<CompletionStage<Authentication>> waiting = new ArrayList<>();
+    for (int i = 0; i <= PasswordChecker.MAX_WAITING; i++) {
+      Origin origin = new Origin("http", "192.0.2." + i / AddressLimits.MAX_IN_FLIGHT);
+      waiting.add(access.authenticate(origin, "ada", Bytes.utf8("guess " + i)));
       assertThat(busy.await(30, TimeUnit.SECONDS)).isTrue();
     }
-    SignIn greedy = signIn(access, new Origin("http", "192.0.2.0"), "ada", "one more");
-    SignIn tooMany = signIn(access, new Origin("http", "192.0.2.99"), "ada", "one more");
+    Authentication greedy =
+        authenticate(access, new Origin("http", "192.0.2.0"), "ada", "one more");
+    Authentication tooMany =
+        authenticate(access, new Origin("http", "192.0.2.99"), "ada", "one more");
     free.countDown();
 
     assertThat(greedy)
         .isInstanceOfSatisfying(
-            SignIn.Busy.class, busyOne -> assertThat(busyOne.message()).contains("other attempts"));
-    assertThat(tooMany).isInstanceOf(SignIn.Busy.class).isNotEqualTo(greedy);
+            Authentication.Busy.class,
+            busyOne -> assertThat(busyOne.message()).contains("other attempts"));
+    assertThat(tooMany).isInstanceOf(Authentication.Busy.class).isNotEqualTo(greedy);
     assertThat(waiting)
-        .allSatisfy(one -> assertThat(answer(one)).isInstanceOf(SignIn.Rejected.class));
+        .allSatisfy(one -> assertThat(answer(one)).isInstanceOf(Authentication.Rejected.class));
   }
 
   private static void awaitQuietly(CountDownLatch latch) {
@@ -386,10 +410,10 @@ class AccessControlTest {
   }
 
   @Test
-  void aChangeOfTheFileAppliesAtOnceToSignedInClients() throws IOException {
+  void aChangeOfTheFileAppliesAtOnceToAuthenticatedClients() throws IOException {
     write(shop("writer"));
     AccessControl access = open();
-    Caller caller = accepted(signIn(access, HOME, "shop", secret));
+    Caller caller = accepted(authenticate(access, HOME, "shop", secret));
     Caller certified = access.callerOf(HOME, Optional.of("shop"));
 
     write(shop("reader"));
@@ -460,11 +484,11 @@ class AccessControlTest {
       write(bad);
       assertThat(access.reload()).isPresent();
       access.tick();
-      accepted(signIn(access, HOME, "shop", secret));
+      accepted(authenticate(access, HOME, "shop", secret));
     }
     Files.delete(file());
     assertThat(access.reload().orElseThrow()).contains("there is no such file");
-    accepted(signIn(access, HOME, "shop", secret));
+    accepted(authenticate(access, HOME, "shop", secret));
 
     write(shop("reader"));
     assertThat(access.reload()).isEmpty();

@@ -103,7 +103,7 @@ class AuditTrailTest {
   void denialsOfAnAddressShareALineUntilItIsWritten() {
     for (int i = 0; i < 3; i++) {
       audit.record(shop, "write", "default/" + i, Outcome.DENIED);
-      audit.signInFailed(HOME, "");
+      audit.authenticationFailed(HOME, "");
     }
     assertThat(lines()).isEmpty();
 
@@ -134,20 +134,20 @@ class AuditTrailTest {
 
   @Test
   void theLastDenialsAreKeptAndNoMore() {
-    for (int i = 0; i < 2 * AuditTrail.MOST_LINES; i++) {
+    for (int i = 0; i < 2 * AuditTrail.MAX_LINES; i++) {
       Caller caller = new Caller(new Origin("http", "address " + i), () -> User.NOBODY);
       audit.record(caller, "read", "default/" + i, Outcome.DENIED);
     }
     assertThat(audit.denials())
-        .hasSize(AuditTrail.MOST_DENIALS)
+        .hasSize(AuditTrail.MAX_DENIALS)
         .first()
         .extracting(AuditLog.Entry::target)
-        .isEqualTo("default/" + (2 * AuditTrail.MOST_LINES - 1));
+        .isEqualTo("default/" + (2 * AuditTrail.MAX_LINES - 1));
     audit.flush();
     assertThat(lines())
-        .hasSize(AuditTrail.MOST_LINES + 1)
+        .hasSize(AuditTrail.MAX_LINES + 1)
         .last()
         .asString()
-        .endsWith("\"count\":" + AuditTrail.MOST_LINES + "}");
+        .endsWith("\"count\":" + AuditTrail.MAX_LINES + "}");
   }
 }

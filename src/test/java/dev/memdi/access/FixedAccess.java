@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public final class FixedAccess implements Access {
   private final Map<String, Account> accounts = new ConcurrentHashMap<>();
   private final List<AuditLog.Entry> records = new CopyOnWriteArrayList<>();
-  private final AtomicInteger signIns = new AtomicInteger();
+  private final AtomicInteger authentications = new AtomicInteger();
   private final AtomicInteger reloads = new AtomicInteger();
   private volatile User anonymous = User.NOBODY;
   private volatile boolean busy;
@@ -38,12 +38,13 @@ public final class FixedAccess implements Access {
         }
 
         @Override
-        public CompletionStage<SignIn> signIn(Origin origin, String user, Bytes secret) {
+        public CompletionStage<Authentication> authenticate(
+            Origin origin, String user, Bytes secret) {
           return noUsers();
         }
 
         @Override
-        public CompletionStage<SignIn> signIn(Origin origin, Bytes secret) {
+        public CompletionStage<Authentication> authenticate(Origin origin, Bytes secret) {
           return noUsers();
         }
 
@@ -67,9 +68,9 @@ public final class FixedAccess implements Access {
           return AuditLog.NONE;
         }
 
-        private static CompletionStage<SignIn> noUsers() {
+        private static CompletionStage<Authentication> noUsers() {
           return CompletableFuture.completedFuture(
-              new SignIn.Rejected("this node has no users (memdi.access.file)"));
+              new Authentication.Rejected("this node has no users (memdi.access.file)"));
         }
       };
 
@@ -85,12 +86,12 @@ public final class FixedAccess implements Access {
   }
 
   /** Adds a user that may read, but only with these commands. */
-  public FixedAccess withCommands(String name, String secret, CommandRights commands) {
+  public FixedAccess withCommands(String name, String secret, CommandPermissions commands) {
     return withCommands(name, secret, commands, "read");
   }
 
   public FixedAccess withCommands(
-      String name, String secret, CommandRights commands, String... grants) {
+      String name, String secret, CommandPermissions commands, String... grants) {
     User user = new User(name, List.of(), new Grants(grants(grants).list(), commands));
     accounts.put(name, new Account(user, Bytes.utf8(secret)));
     return this;
@@ -118,7 +119,7 @@ public final class FixedAccess implements Access {
   public void reset() {
     accounts.clear();
     records.clear();
-    signIns.set(0);
+    authentications.set(0);
     reloads.set(0);
     anonymous = User.NOBODY;
     busy = false;
@@ -145,7 +146,8 @@ public final class FixedAccess implements Access {
   private User anonymousUser() {
     if (failsNextCheck
         && StackWalker.getInstance()
-            .walk(calls -> calls.anyMatch(call -> call.getMethodName().equals("checkRights")))) {
+            .walk(
+                calls -> calls.anyMatch(call -> call.getMethodName().equals("checkPermissions")))) {
       failsNextCheck = false;
       throw new IllegalStateException("the test makes this check fail");
     }
@@ -164,8 +166,8 @@ public final class FixedAccess implements Access {
   }
 
   /** How many times a client tried to authenticate. */
-  public int signIns() {
-    return signIns.get();
+  public int authentications() {
+    return authentications.get();
   }
 
   /** All that was recorded, the oldest first. */
@@ -183,14 +185,14 @@ public final class FixedAccess implements Access {
   }
 
   @Override
-  public CompletionStage<SignIn> signIn(Origin origin, String user, Bytes secret) {
+  public CompletionStage<Authentication> authenticate(Origin origin, String user, Bytes secret) {
     return checked(
         () -> Optional.ofNullable(accounts.get(user)).filter(known -> known.secret.equals(secret)),
         origin);
   }
 
   @Override
-  public CompletionStage<SignIn> signIn(Origin origin, Bytes secret) {
+  public CompletionStage<Authentication> authenticate(Origin origin, Bytes secret) {
     return checked(
         () -> accounts.values().stream().filter(known -> known.secret.equals(secret)).findFirst(),
         origin);
@@ -200,25 +202,26 @@ public final class FixedAccess implements Access {
     Optional<Account> run();
   }
 
-  private CompletionStage<SignIn> checked(Search search, Origin origin) {
-    signIns.incrementAndGet();
+  private CompletionStage<Authentication> checked(Search search, Origin origin) {
+    authentications.incrementAndGet();
     if (busy) {
-      return CompletableFuture.completedFuture(new SignIn.Busy("too many attempts to sign in"));
+      return CompletableFuture.completedFuture(
+          new Authentication.Busy("too many attempts to sign in"));
     }
     return checked.thenApply(now ->
         search
             .run()
-            .<SignIn>map(account -> new SignIn.Accepted(caller(origin, account)))
-            .orElseGet(() -> new SignIn.Rejected("the user or the secret is wrong")));
+            .<Authentication>map(account -> new Authentication.Accepted(caller(origin, account)))
+            .orElseGet(() -> new Authentication.Rejected("the user or the secret is wrong")));
   }
 
   /** It is nobody as soon as its user is removed, or has another secret. */
-  private Caller caller(Origin origin, Account signedIn) {
+  private Caller caller(Origin origin, Account authenticated) {
     return new Caller(
         origin,
         () ->
-            Optional.ofNullable(accounts.get(signedIn.user.name()))
-                .filter(account -> account.secret.equals(signedIn.secret))
+            Optional.ofNullable(accounts.get(authenticated.user.name()))
+                .filter(account -> account.secret.equals(authenticated.secret))
                 .map(Account::user)
                 .orElse(User.NOBODY));
   }

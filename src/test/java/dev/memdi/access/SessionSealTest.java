@@ -34,7 +34,7 @@ class SessionSealTest {
   }
 
   @Test
-  void aUserWithLimitedRightsNeedsASecret() {
+  void aUserWithLimitedPermissionsNeedsASecret() {
     assertThat(new User("", List.of(), SOME).seal().isUsable()).isFalse();
     assertThat(new User("", List.of(), SOME).seal().fits("a", -5, 0)).isFalse();
     assertThat(User.ANYBODY.seal().isUsable()).isTrue();

@@ -52,7 +52,7 @@ class UserRulesTest {
   }
 
   @Test
-  void ruleThatForbidsGivesNoRightToOthersFunctions() {
+  void ruleThatForbidsGivesNoPermissionToOthersFunctions() {
     assertThat(grants("role=writer -keys").commands().allow("function|flush")).isTrue();
     Grants narrow =
         UserRules.of(List.of("grant=read,write default/a:", "-keys"))
@@ -90,8 +90,8 @@ class UserRulesTest {
         new AccessControl(settings, "a", new MachineClock(), new SimpleMeterRegistry(), cluster)) {
       Caller anybody = access.anonymous(origin);
       assertThat(Need.READ.isMetBy(anybody.user())).isFalse();
-      assertThat(access.signIn(origin, "u", Bytes.utf8("x")).toCompletableFuture().join())
-          .isInstanceOf(SignIn.Busy.class);
+      assertThat(access.authenticate(origin, "u", Bytes.utf8("x")).toCompletableFuture().join())
+          .isInstanceOf(Authentication.Busy.class);
 
       feed.follow(new TreeMap<>());
       assertThat(anybody.user().grants().isUnlimited()).isTrue();
@@ -118,7 +118,7 @@ class UserRulesTest {
 
   @Test
   void waitIsABlockingCommand() {
-    CommandRights commands = grants("+@all -@blocking").commands();
+    CommandPermissions commands = grants("+@all -@blocking").commands();
     assertThat(List.of("wait", "waitaof")).noneMatch(commands::allow);
   }
 

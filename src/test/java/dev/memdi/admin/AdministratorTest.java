@@ -467,7 +467,7 @@ class AdministratorTest {
   }
 
   @Test
-  void aSpareNodeStaysReadyForItGoesOnAsking() throws Exception {
+  void aSpareNodeStaysReadyForItContinuesAsking() throws Exception {
     board = node("a", unborn(0), unborn(1));
     see(view("a", "b", "c", "d"));
     for (int i = 0; i < 8; i++) {
@@ -848,7 +848,7 @@ class AdministratorTest {
   }
 
   @Test
-  void aRemovalGoesOnWithoutTheNodeThatWasAskedForIt() throws Exception {
+  void aRemovalContinuesWithoutTheNodeThatWasAskedForIt() throws Exception {
     learnAndLose("c");
     board = node("a", leader(0, 1, "a", "b"), leader(1, 1, "a"));
 

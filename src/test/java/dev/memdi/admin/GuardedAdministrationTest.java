@@ -109,7 +109,7 @@ class GuardedAdministrationTest {
   }
 
   @Test
-  void withoutRightsNothingIsDone() {
+  void withoutPermissionsNothingIsDone() {
     may("read,write");
     assertThat(askForAll("a")).allMatch(GuardedAdministrationTest::isDenied);
     assertThat(done).isEmpty();

@@ -168,7 +168,7 @@ class ProbeTest {
   }
 
   @Test
-  void nodeGoesOnServingWhileItsEmptyReplicaWaitsForASnapshot() {
+  void nodeContinuesServingWhileItsEmptyReplicaWaitsForASnapshot() {
     Status.Replica empty =
         new Status.Replica(
             0,

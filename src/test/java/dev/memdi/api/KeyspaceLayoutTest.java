@@ -25,7 +25,7 @@ class KeyspaceLayoutTest {
   }
 
   @Test
-  void oneMayGoOnWhereTheOtherEnds() {
+  void oneMayContinueWhereTheOtherEnds() {
     KeyspaceLayout shorter = layout("default:8:sync");
     KeyspaceLayout longer = layout("default:8:sync,cache:4:memory");
 

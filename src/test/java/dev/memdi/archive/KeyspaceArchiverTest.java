@@ -157,7 +157,7 @@ class KeyspaceArchiverTest {
   }
 
   @Test
-  void aRestartedArchiverGoesOnWithoutABase() throws IOException {
+  void aRestartedArchiverContinuesWithoutABase() throws IOException {
     keyspace.base();
     keyspace.set("a", "1");
     keyspace.point();
@@ -235,12 +235,12 @@ class KeyspaceArchiverTest {
   }
 
   @Test
-  void retentionKeepsTheNewestPointAndABaseThatIsUnderWay() throws IOException {
+  void retentionKeepsTheNewestPointAndABaseThatIsInProgress() throws IOException {
     keyspace.base();
     keyspace.set("a", "1");
     long kept = keyspace.base();
-    String underWay = ObjectNames.part("default", new BaseId(3, 5), 0, false);
-    store.create(underWay, Bytes.EMPTY);
+    String inFlight = ObjectNames.part("default", new BaseId(3, 5), 0, false);
+    store.create(inFlight, Bytes.EMPTY);
     store.create("default/notes.txt", Bytes.EMPTY);
     assertThat(ArchiveRetention.expired(keyspace.archive(), kept - 1, ArchiveRules.SOUND))
         .isEmpty();
@@ -248,7 +248,7 @@ class KeyspaceArchiverTest {
     ArchiveRetention.expired(keyspace.archive(), Long.MAX_VALUE, ArchiveRules.SOUND)
         .forEach(store::delete);
     assertThat(store.objects.keySet())
-        .contains(underWay, "default/notes.txt")
+        .contains(inFlight, "default/notes.txt")
         .noneMatch(name -> name.contains("/000000000001"));
     assertThat(keyspace.archive().spans())
         .singleElement()

@@ -85,11 +85,11 @@ public final class ScriptedKeyspace {
   public void pipeline(List<List<String>> commands) {
     BurstEncoder burst = new BurstEncoder(1);
     long floor = writes + 1;
-    for (List<String> words : commands) {
+    for (List<String> arguments : commands) {
       var call =
           new CommandCall(
-              words.stream().map(Bytes::utf8).toList(),
-              words.getFirst().equals("COPY") ? List.of(1, 2) : List.of(1),
+              arguments.stream().map(Bytes::utf8).toList(),
+              arguments.getFirst().equals("COPY") ? List.of(1, 2) : List.of(1),
               0,
               now,
               0,

@@ -102,7 +102,7 @@ class CatalogFileWriterTest {
 
   @Test
   @Tag("long")
-  void aNodeGoesOnFromItsCacheAndHearsWhatItMissed() {
+  void aNodeContinuesFromItsCacheAndHearsWhatItMissed() {
     OneShardRouter router = new OneShardRouter();
     set(router, "node/a");
     start(router);

@@ -48,7 +48,7 @@ class CatalogReconcilerTest {
 
   @Test
   void nothingIsWrittenWhileTheCatalogIsRight() {
-    assertThat(next(withOperations(CatalogReconciler.MOST_OPERATIONS))).isEmpty();
+    assertThat(next(withOperations(CatalogReconciler.MAX_OPERATIONS))).isEmpty();
   }
 
   /** As after a restart of all nodes, which one of them misses. */
@@ -129,7 +129,7 @@ class CatalogReconcilerTest {
 
   @Test
   void theOldestOperationsAreDeletedTogether() {
-    int count = CatalogReconciler.MOST_OPERATIONS + CatalogReconciler.DELETED_TOGETHER;
+    int count = CatalogReconciler.MAX_OPERATIONS + CatalogReconciler.DELETED_TOGETHER;
     ClusterCatalog full = withOperations(count);
 
     Operation.Batch deletions = (Operation.Batch) next(full).orElseThrow();

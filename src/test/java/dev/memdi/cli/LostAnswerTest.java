@@ -68,13 +68,13 @@ class LostAnswerTest {
     }
   }
 
-  private Ended memdi(String... words) {
-    List<String> all = new ArrayList<>(List.of(words));
+  private Ended memdi(String... arguments) {
+    List<String> all = new ArrayList<>(List.of(arguments));
     all.addAll(List.of("--at", "http://127.0.0.1:" + server.getLocalPort()));
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     int code =
-        Main.commandLine(_ -> {}, words)
+        Main.commandLine(_ -> {}, arguments)
             .setOut(new PrintWriter(out, true))
             .setErr(new PrintWriter(err, true))
             .execute(all.toArray(String[]::new));

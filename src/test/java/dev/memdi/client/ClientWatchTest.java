@@ -139,7 +139,7 @@ class ClientWatchTest {
 
   /** Meanwhile, more is written than the history of a shard holds. */
   @Test
-  void slowCallbackHoldsUpNoRequestAndLearnsOfItsGap() throws Exception {
+  void slowCallbackBlocksNoRequestAndLearnsOfItsGap() throws Exception {
     try (ClientCluster cluster = ClientCluster.start(1);
         MemdiClient client = cluster.client()) {
       Texts store = client.keyValues().texts();

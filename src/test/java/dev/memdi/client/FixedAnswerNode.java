@@ -61,13 +61,13 @@ final class FixedAnswerNode implements AutoCloseable {
       DataInputStream in = new DataInputStream(client.getInputStream());
       OutputStream out = client.getOutputStream();
       while (true) {
-        List<Bytes> words = command(in);
-        if (words.getFirst().utf8().equals("HELLO") || words.size() == 1) {
+        List<Bytes> arguments = command(in);
+        if (arguments.getFirst().utf8().equals("HELLO") || arguments.size() == 1) {
           out.write("+OK\r\n".getBytes(StandardCharsets.US_ASCII));
-        } else if (words.get(1).utf8().equals("HELLO")) {
+        } else if (arguments.get(1).utf8().equals("HELLO")) {
           write(out, map().toBytes());
         } else {
-          for (ClientMessage asked : ClientMessage.readAll(new ByteReader(words.get(2)))) {
+          for (ClientMessage asked : ClientMessage.readAll(new ByteReader(arguments.get(2)))) {
             out.write(">2\r\n".getBytes(StandardCharsets.US_ASCII));
             write(out, NodeAnswer.PUSH);
             write(out, new ClientAnswer(asked.sequence(), false, answer).toBytes());
@@ -80,13 +80,13 @@ final class FixedAnswerNode implements AutoCloseable {
   }
 
   private static List<Bytes> command(DataInputStream in) throws IOException {
-    List<Bytes> words = new ArrayList<>();
+    List<Bytes> arguments = new ArrayList<>();
     for (int count = length(in); count > 0; count--) {
-      byte[] word = in.readNBytes(length(in));
+      byte[] argument = in.readNBytes(length(in));
       in.skipNBytes(2);
-      words.add(Bytes.wrap(word));
+      arguments.add(Bytes.wrap(argument));
     }
-    return words;
+    return arguments;
   }
 
   /** Reads a line such as {@code $5}. */
@@ -100,9 +100,9 @@ final class FixedAnswerNode implements AutoCloseable {
     return length;
   }
 
-  private static void write(OutputStream out, Bytes word) throws IOException {
-    out.write(("$" + word.length() + "\r\n").getBytes(StandardCharsets.US_ASCII));
-    out.write(word.array(), 0, word.length());
+  private static void write(OutputStream out, Bytes argument) throws IOException {
+    out.write(("$" + argument.length() + "\r\n").getBytes(StandardCharsets.US_ASCII));
+    out.write(argument.array(), 0, argument.length());
     out.write("\r\n".getBytes(StandardCharsets.US_ASCII));
   }
 

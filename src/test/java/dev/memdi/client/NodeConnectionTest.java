@@ -134,7 +134,7 @@ class NodeConnectionTest {
    * The limit for an argument may fall while the node runs, and a longer one ends the connection.
    */
   @Test
-  void largeValueIsSentInShortWords() throws Exception {
+  void largeValueIsSentInShortArguments() throws Exception {
     try (SilentNode node = new SilentNode(ServerSocketFactory.getDefault())) {
       NodeConnection connection = connect(node, "memdi://", SSLContext.getDefault(), new Quiet());
       var _ = execute(connection, Operation.Set.of(KEY, LARGE));

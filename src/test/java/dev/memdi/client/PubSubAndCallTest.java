@@ -151,18 +151,18 @@ class PubSubAndCallTest {
   @Test
   void slowListenerLosesMessagesAndLearnsOfIt() throws Exception {
     Texts texts = Place.NODE.store().texts();
-    CompletableFuture<Void> mayGoOn = new CompletableFuture<>();
+    CompletableFuture<Void> mayContinue = new CompletableFuture<>();
     BlockingQueue<Integer> sizes = new LinkedBlockingQueue<>();
     String large = "x".repeat(1_000_000);
     try (var _ =
         texts.subscribe(
             "slow",
-            message -> sizes.add(mayGoOn.thenApply(_ -> message.length()).join()),
+            message -> sizes.add(mayContinue.thenApply(_ -> message.length()).join()),
             () -> sizes.add(-1))) {
       for (int i = 0; i < 30; i++) {
         texts.publish("slow", large);
       }
-      mayGoOn.complete(null);
+      mayContinue.complete(null);
       int beforeLoss = 0;
       while (sizes.take() > 0) {
         beforeLoss++;
@@ -241,12 +241,15 @@ class PubSubAndCallTest {
     Map<String, CompletionStage<String>> errors = new TreeMap<>();
     for (Command command : StandardCommands.table().all()) {
       if (StandardCommands.table().subcommands(command).isEmpty()) {
-        List<String> words =
+        List<String> arguments =
             new ArrayList<>(List.of(command.name().toUpperCase(Locale.ROOT).split("\\|")));
-        words.addAll(Collections.nCopies(Math.abs(command.arity()) + 2 - words.size(), "x"));
+        arguments.addAll(
+            Collections.nCopies(Math.abs(command.arity()) + 2 - arguments.size(), "x"));
         errors.put(
             command.name(),
-            store.call(words.toArray(String[]::new)).handle((_, error) -> String.valueOf(error)));
+            store
+                .call(arguments.toArray(String[]::new))
+                .handle((_, error) -> String.valueOf(error)));
       }
     }
 

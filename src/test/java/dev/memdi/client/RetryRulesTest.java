@@ -47,7 +47,7 @@ class RetryRulesTest {
   }
 
   @Test
-  void refusalOfARepeatedWriteSaysNothingAboutTheFirstAttempt() {
+  void refusalOfARetriedWriteSaysNothingAboutTheFirstAttempt() {
     Outcome refused = new Outcome.Refused(new Refusal.ConditionFailed(KEY, new Revision(2)));
     Operation write = setIf(new Condition.AtRevision(new Revision(1)));
     assertThat(RetryRules.outcomeOfAllAttempts(write, false, refused))

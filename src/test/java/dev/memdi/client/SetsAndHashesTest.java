@@ -184,7 +184,7 @@ class SetsAndHashesTest {
 
   @ParameterizedTest
   @EnumSource
-  void endlessDurationIsRefusedAndTheStoreGoesOn(Place place) {
+  void endlessDurationIsRefusedAndTheStoreContinues(Place place) {
     KeyValues store = place.store();
     Key key = place.key("endless");
     Duration forever = ChronoUnit.FOREVER.getDuration();

@@ -25,16 +25,16 @@ final class SilentNode implements AutoCloseable {
       new RequestOptions(Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5));
 
   private final ServerSocket listener;
-  private final Duration signIn;
+  private final Duration authentication;
   private final BlockingQueue<Socket> accepted = new LinkedBlockingQueue<>();
 
   SilentNode(ServerSocketFactory sockets) {
     this(sockets, Duration.ZERO);
   }
 
-  /** A node that takes the time {@code signIn} to accept a client. */
-  SilentNode(ServerSocketFactory sockets, Duration signIn) {
-    this.signIn = signIn;
+  /** A node that takes the time {@code authentication} to accept a client. */
+  SilentNode(ServerSocketFactory sockets, Duration authentication) {
+    this.authentication = authentication;
     try {
       this.listener = sockets.createServerSocket(0, 50, InetAddress.getLoopbackAddress());
     } catch (IOException e) {
@@ -68,7 +68,7 @@ final class SilentNode implements AutoCloseable {
     RespReader in = new RespReader(client.getInputStream());
     OutputStream out = client.getOutputStream();
     in.next();
-    Thread.sleep(signIn);
+    Thread.sleep(authentication);
     out.write("+OK\r\n".getBytes(StandardCharsets.US_ASCII));
     in.next();
     ClusterMap.Node self = new ClusterMap.Node("silent", "127.0.0.1", listener.getLocalPort());

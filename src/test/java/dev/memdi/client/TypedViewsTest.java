@@ -128,8 +128,8 @@ class TypedViewsTest {
 
     for (String command : List.of("EXISTS", "DEL")) {
       Stream<String> names = keys.stream().map(key -> key.bytes().utf8());
-      String[] words = Stream.concat(Stream.of(command), names).toArray(String[]::new);
-      assertThat(await(store.call(words))).isEqualTo(ReplyValue.integer(keys.size()));
+      String[] arguments = Stream.concat(Stream.of(command), names).toArray(String[]::new);
+      assertThat(await(store.call(arguments))).isEqualTo(ReplyValue.integer(keys.size()));
     }
   }
 

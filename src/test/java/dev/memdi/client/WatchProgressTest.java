@@ -31,7 +31,7 @@ class WatchProgressTest {
   }
 
   @Test
-  void watchGoesOnBehindWhatItHasSeen() {
+  void watchContinuesBehindWhatItHasSeen() {
     progress.advance(0, page(5, 5, false));
     assertThat(progress.advance(0, page(5, 9, false))).isEmpty();
     assertThat(progress.question(0).from()).isEqualTo(9);

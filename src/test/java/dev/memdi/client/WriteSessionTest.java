@@ -41,7 +41,7 @@ class WriteSessionTest {
 
   @Test
   void noFurtherWriteHasANumberWhileOneIsMuchOlder() {
-    for (int i = 1; i <= WriteSession.MOST; i++) {
+    for (int i = 1; i <= WriteSession.MAX; i++) {
       long number = session.take();
       assertThat(number).isEqualTo(i);
       if (number > 1) {
@@ -50,7 +50,7 @@ class WriteSessionTest {
     }
     assertThat(session.take()).isZero();
     session.end(1);
-    assertThat(session.take()).isEqualTo(WriteSession.MOST + 1);
+    assertThat(session.take()).isEqualTo(WriteSession.MAX + 1);
   }
 
   @Test

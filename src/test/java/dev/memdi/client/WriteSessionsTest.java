@@ -108,7 +108,7 @@ class WriteSessionsTest {
   void anotherSessionFollowsBeforeNumbersRunOut() {
     offer(-1, Duration.ZERO);
     WriteSession first = sessions.get(0).orElseThrow();
-    for (int i = 0; i < WriteSession.MOST / 2; i++) {
+    for (int i = 0; i < WriteSession.MAX / 2; i++) {
       assertThat(sessions.isDue(0)).isFalse();
       long number = first.take();
       if (number > 1) {

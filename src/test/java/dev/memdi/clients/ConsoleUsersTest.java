@@ -42,7 +42,7 @@ class ConsoleUsersTest {
   }
 
   @Test
-  void userWithOnlyKeyRightsSeesOnlyKeys() {
+  void userWithOnlyKeyPermissionsSeesOnlyKeys() {
     try (Browser browser = Browser.start(home)) {
       browser.open(console(SecureCluster.SHOP, SecureCluster.SHOP_SECRET, "#keys/default//+"));
       browser.type("#name", "by the shop");

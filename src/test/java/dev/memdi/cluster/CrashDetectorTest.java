@@ -270,10 +270,10 @@ class CrashDetectorTest {
   @ValueSource(ints = {0, 1, 2, 3, 5, 6, 10, 100, Integer.MAX_VALUE})
   void pausesGrowUpToABound(int failures) {
     Random random = new Random(failures);
-    long least = Math.min(50L << Math.min(failures, 10), 2500);
+    long min = Math.min(50L << Math.min(failures, 10), 2500);
     for (int i = 0; i < 100; i++) {
       assertThat(CrashDetector.pause(failures, random))
-          .isBetween(Duration.ofMillis(least), Duration.ofMillis(2 * least));
+          .isBetween(Duration.ofMillis(min), Duration.ofMillis(2 * min));
     }
   }
 

@@ -20,7 +20,7 @@ class KeyspacesCheckTest {
   }
 
   @Test
-  void oneListMayGoOnWhereTheOtherEnds() {
+  void oneListMayContinueWhereTheOtherEnds() {
     Config shorter = config("default:8:sync");
     Config longer = config("default:8:sync,cache:4:memory");
 

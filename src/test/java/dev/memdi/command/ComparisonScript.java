@@ -26,8 +26,8 @@ public final class ComparisonScript {
     Transcript transcript = new Transcript(NAME);
     try (RawRespClient client = clients.get()) {
       for (String line : lines(SCRIPT)) {
-        List<String> words = words(line);
-        transcript.add(words, comparable(words.getFirst(), client.exactly(words)));
+        List<String> arguments = words(line);
+        transcript.add(arguments, comparable(arguments.getFirst(), client.exactly(arguments)));
       }
     }
     return transcript;
@@ -63,16 +63,17 @@ public final class ComparisonScript {
 
   static List<String> words(String line) {
     long now = System.currentTimeMillis();
-    List<String> words = new ArrayList<>();
+    List<String> arguments = new ArrayList<>();
     Matcher each = WORD.matcher(line);
     while (each.find()) {
-      String word = each.group(1) == null ? each.group(2) : each.group(1);
+      String argument = each.group(1) == null ? each.group(2) : each.group(1);
       String timed =
-          word.replace("@NOWMS+100000", Long.toString(now + 100_000))
+          argument
+              .replace("@NOWMS+100000", Long.toString(now + 100_000))
               .replace("@NOW+100", Long.toString(now / 1000 + 100));
-      words.add(withBytes(timed));
+      arguments.add(withBytes(timed));
     }
-    return words;
+    return arguments;
   }
 
   static String withBytes(String text) {

@@ -120,23 +120,23 @@ public final class RandomCalls {
     return new Step.Alter(Key.utf8(key), type, new ElementEdit.Put(List.of(element), true));
   }
 
-  private static Step.Call of(List<Bytes> words, long seed) {
-    return DataCommands.of(words).step(words, 0, EPOCH_MILLIS, seed);
+  private static Step.Call of(List<Bytes> arguments, long seed) {
+    return DataCommands.of(arguments).step(arguments, 0, EPOCH_MILLIS, seed);
   }
 
   private static Step.Call draw(List<String> patterns, Random random) {
     String pattern = patterns.get(random.nextInt(patterns.size()));
     return of(
-        Stream.of(pattern.split(" ")).map(word -> Bytes.utf8(fill(word, random))).toList(),
+        Stream.of(pattern.split(" ")).map(argument -> Bytes.utf8(fill(argument, random))).toList(),
         random.nextLong());
   }
 
-  private static String fill(String word, Random random) {
+  private static String fill(String argument, Random random) {
     String name = "n" + random.nextInt(12);
-    return switch (word) {
+    return switch (argument) {
       case "$" -> name;
       case "%" -> random.nextInt(3) == 0 ? name.repeat(3000) : name;
-      default -> word.replace("#", Integer.toString(1 + random.nextInt(12)));
+      default -> argument.replace("#", Integer.toString(1 + random.nextInt(12)));
     };
   }
 }

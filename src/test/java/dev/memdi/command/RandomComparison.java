@@ -59,7 +59,7 @@ public abstract class RandomComparison {
   }
 
   /** Removes from a reply what Redis leaves open, such as the order of a set. */
-  protected WireReply comparable(List<String> words, WireReply answer) {
+  protected WireReply comparable(List<String> arguments, WireReply answer) {
     return answer;
   }
 
@@ -142,11 +142,11 @@ public abstract class RandomComparison {
       List<WireReply> theirReplies = theirs.call(group, atomic);
       List<WireReply> ourReplies = ours.call(group, atomic);
       for (int i = 0; i < group.size(); i++) {
-        List<String> words = group.get(i);
-        WireReply expected = comparable(words, theirReplies.get(i));
+        List<String> arguments = group.get(i);
+        WireReply expected = comparable(arguments, theirReplies.get(i));
         String place = grouped ? (atomic ? "MULTI " : "pipeline ") + i + ": " : "";
-        sent.add(place + String.join(" ", words) + " -> " + expected);
-        assertThat(comparable(words, ourReplies.get(i)))
+        sent.add(place + String.join(" ", arguments) + " -> " + expected);
+        assertThat(comparable(arguments, ourReplies.get(i)))
             .as(() ->
                 "seed "
                     + seed
@@ -154,10 +154,10 @@ public abstract class RandomComparison {
                     + String.join("\n", sent.subList(Math.max(0, sent.size() - 12), sent.size())))
             .isEqualTo(expected);
         if (expected.kind() != '-') {
-          String name = words.getFirst().toLowerCase(Locale.ROOT);
+          String name = arguments.getFirst().toLowerCase(Locale.ROOT);
           succeeded.add(name);
           succeeded.add(
-              words.size() > 1 ? name + "|" + words.get(1).toLowerCase(Locale.ROOT) : name);
+              arguments.size() > 1 ? name + "|" + arguments.get(1).toLowerCase(Locale.ROOT) : name);
         }
       }
     }
@@ -181,8 +181,8 @@ public abstract class RandomComparison {
       Random random = new Random(seed * 0x9E3779B97F4A7C15L);
       try (Server server = new Server(clients.get(), clients.get(), 2 + seed % 2)) {
         for (int i = 0; i < COMMANDS_PER_SEED; i++) {
-          List<String> words = next(random);
-          transcript.add(words, comparable(words, server.client().exactly(words)));
+          List<String> arguments = next(random);
+          transcript.add(arguments, comparable(arguments, server.client().exactly(arguments)));
         }
         server.events().forEach((key, all) -> transcript.addEvents(key, comparable(all)));
       }

@@ -75,10 +75,10 @@ public final class RandomState {
         .map(line ->
             Stream.of(line.split(" "))
                 .skip(1)
-                .map(word ->
-                    word.startsWith("0x")
-                        ? new String(HexFormat.of().parseHex(word.substring(2)), ISO_8859_1)
-                        : word.replaceFirst("^1([78]0{5}\\d{3})", "4$1"))
+                .map(argument ->
+                    argument.startsWith("0x")
+                        ? new String(HexFormat.of().parseHex(argument.substring(2)), ISO_8859_1)
+                        : argument.replaceFirst("^1([78]0{5}\\d{3})", "4$1"))
                 .toList())
         .toList();
   }
@@ -94,13 +94,14 @@ public final class RandomState {
     List<List<String>> requests = new ArrayList<>();
     List<String> sent = new ArrayList<>(); // for each request, its command or nothing
     for (List<String> command : commands) {
-      List<Bytes> words = command.stream().map(it -> Bytes.wrap(it.getBytes(ISO_8859_1))).toList();
-      DataCommand row = DataCommands.find(words);
-      if (row == null || !row.has(DataCommand.Trait.WRITE) || !row.takes(words.size())) {
+      List<Bytes> arguments =
+          command.stream().map(it -> Bytes.wrap(it.getBytes(ISO_8859_1))).toList();
+      DataCommand row = DataCommands.find(arguments);
+      if (row == null || !row.has(DataCommand.Trait.WRITE) || !row.takes(arguments.size())) {
         continue;
       }
       List<String> request = new ArrayList<>(command);
-      for (KeySpec.Use use : row.keys().find(words)) {
+      for (KeySpec.Use use : row.keys().find(arguments)) {
         String old = command.get(use.position());
         String odd = names.get(renamed.size() % names.size());
         // With its own suffix, a key is not in the way of another generator.

@@ -50,17 +50,21 @@ class Redis8ComparisonTest extends RandomComparison {
           case 1 -> onStrings(random);
           default -> onStream(random);
         };
-    List<String> words = new ArrayList<>(List.of(line.trim().split(" +")));
-    if (words.getFirst().matches(".*(EX|DEL)") && words.size() > 2 && random.nextInt(6) == 0) {
-      int at = (words.getFirst().equals("MSETEX") ? 1 : 2) + random.nextInt(words.size() - 2);
+    List<String> arguments = new ArrayList<>(List.of(line.trim().split(" +")));
+    if (arguments.getFirst().matches(".*(EX|DEL)")
+        && arguments.size() > 2
+        && random.nextInt(6) == 0) {
+      int at =
+          (arguments.getFirst().equals("MSETEX") ? 1 : 2) + random.nextInt(arguments.size() - 2);
       switch (random.nextInt(3)) {
-        case 0 -> words.subList(at, words.size()).clear();
-        case 1 -> words.set(at, any(random, "x", "-1", "FIELDS", "IDS", "9223372036854775807"));
+        case 0 -> arguments.subList(at, arguments.size()).clear();
+        case 1 -> arguments.set(at, any(random, "x", "-1", "FIELDS", "IDS", "9223372036854775807"));
         default ->
-            words.add(any(random, "x", "EX", "KEEPTTL", "PERSIST", "FNX", "XX", "ACKED", "FIELDS"));
+            arguments.add(
+                any(random, "x", "EX", "KEEPTTL", "PERSIST", "FNX", "XX", "ACKED", "FIELDS"));
       }
     }
-    return words;
+    return arguments;
   }
 
   private static String onHash(Random random) {
@@ -141,8 +145,8 @@ class Redis8ComparisonTest extends RandomComparison {
   }
 
   @Override
-  protected WireReply comparable(List<String> words, WireReply answer) {
-    return switch (words.getFirst()) {
+  protected WireReply comparable(List<String> arguments, WireReply answer) {
+    return switch (arguments.getFirst()) {
       case "HGETALL" -> answer.sorted(2);
       case "TTL", "HTTL" -> slots(answer);
       default -> answer;

@@ -32,8 +32,8 @@ public final class SampleRequests {
   public static List<List<String>> of(DataCommand row) {
     List<String> name = List.of(row.name().split("\\|", -1));
     List<List<String>> requests = new ArrayList<>();
-    int most = row.arity() > 0 ? row.arity() : 2 - row.arity();
-    for (int size = Math.abs(row.arity()); size <= most; size++) {
+    int max = row.arity() > 0 ? row.arity() : 2 - row.arity();
+    for (int size = Math.abs(row.arity()); size <= max; size++) {
       for (String number : List.of("1", "2")) {
         List<String> plain = new ArrayList<>(name);
         plain.addAll(Collections.nCopies(size - name.size(), number));
@@ -50,20 +50,20 @@ public final class SampleRequests {
     List<List<String>> usable =
         requests.stream()
             .map(request -> withKeys(row, request))
-            .filter(request -> rights(row, request) > 0 && isPlanned(row, request))
+            .filter(request -> permissions(row, request) > 0 && isPlanned(row, request))
             .toList();
     assertThat(usable).as("requests with keys for " + row.name()).isNotEmpty();
     return List.of(
         usable.getFirst(),
         Collections.max(
             usable,
-            Comparator.<List<String>>comparingInt(request -> rights(row, request))
+            Comparator.<List<String>>comparingInt(request -> permissions(row, request))
                 .thenComparing(
                     request -> row.action() instanceof Planner && request.contains("PERSIST"))));
   }
 
-  public static List<Bytes> bytes(List<String> words) {
-    return words.stream().map(Bytes::utf8).toList();
+  public static List<Bytes> bytes(List<String> arguments) {
+    return arguments.stream().map(Bytes::utf8).toList();
   }
 
   private static List<String> withKeys(DataCommand row, List<String> request) {
@@ -74,7 +74,7 @@ public final class SampleRequests {
     return named;
   }
 
-  private static int rights(DataCommand row, List<String> request) {
+  private static int permissions(DataCommand row, List<String> request) {
     return row.keys().find(bytes(request)).stream()
         .mapToInt(use -> use.access() == KeySpec.Access.READ_WRITE ? 2 : 1)
         .sum();
@@ -85,7 +85,7 @@ public final class SampleRequests {
       if (row.action() instanceof Planner planner) {
         var _ =
             planner.plan(
-                new Words(row.name(), bytes(request), new CommandContext.InShard(0, 0, 0)));
+                new Arguments(row.name(), bytes(request), new CommandContext.InShard(0, 0, 0)));
       }
       return true;
     } catch (CommandException invalid) {

@@ -149,8 +149,8 @@ class ShardsComparisonTest {
     }
 
     @Override
-    protected WireReply comparable(List<String> words, WireReply answer) {
-      return switch (words.getFirst()) {
+    protected WireReply comparable(List<String> arguments, WireReply answer) {
+      return switch (arguments.getFirst()) {
         case "SMEMBERS" -> answer.sorted(1);
         case "HGETALL" -> answer.sorted(2);
         case "TTL" ->

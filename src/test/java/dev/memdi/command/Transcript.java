@@ -35,8 +35,8 @@ public final class Transcript {
     this.file = FOLDER.resolve(name + ".gz");
   }
 
-  public void add(List<String> words, WireReply reply) {
-    add(String.join(" ", words), commandOf(words) + " " + reply);
+  public void add(List<String> arguments, WireReply reply) {
+    add(String.join(" ", arguments), commandOf(arguments) + " " + reply);
   }
 
   void addEvents(String channel, List<String> events) {
@@ -49,9 +49,9 @@ public final class Transcript {
   }
 
   /** The name of a request's row in the command table. */
-  static String commandOf(List<String> words) {
+  static String commandOf(List<String> arguments) {
     return TABLE
-        .find(words.stream().limit(2).map(Bytes::utf8).toList())
+        .find(arguments.stream().limit(2).map(Bytes::utf8).toList())
         .map(Command::name)
         .orElse("unknown");
   }

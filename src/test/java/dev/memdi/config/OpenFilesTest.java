@@ -18,7 +18,7 @@ class OpenFilesTest {
   /** A client connects, which takes a file, and is closed at once if it may not stay. */
   private boolean connect() {
     open++;
-    boolean stays = files.haveRoomForClient();
+    boolean stays = files.haveCapacityForClient();
     open -= stays ? 0 : 1;
     return stays;
   }

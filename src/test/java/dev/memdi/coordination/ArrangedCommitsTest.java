@@ -129,22 +129,22 @@ class ArrangedCommitsTest {
 
   @Test
   void aRejectedCommitThatArrivesAgainChangesNothing() {
-    repeatRejectedCommit();
+    retryRejectedCommit();
   }
 
   @Test
   void aRejectedCommitThatSucceedsLaterIsNoticed() {
     shards = shards(CommitBugs.all().get("a rejected commit succeeds when it arrives again"));
 
-    assertThatThrownBy(this::repeatRejectedCommit).hasMessageContaining("under the lock");
+    assertThatThrownBy(this::retryRejectedCommit).hasMessageContaining("under the lock");
   }
 
   /** Its check of an absent key holds again, while the next attempt has locked that key. */
-  private void repeatRejectedCommit() {
+  private void retryRejectedCommit() {
     Stepped home = new Stepped(1);
     home.add(1, sets(B));
     home.runUntil(sent -> sent.is(CommitMessage.Commit.class));
-    var commit = (Operation.Write) home.underWay.getFirst().operation;
+    var commit = (Operation.Write) home.inFlight.getFirst().operation;
     write(1, Operation.Set.of(B, Bytes.EMPTY));
     home.runUntil(sent -> sent.is(CommitMessage.Lock.class));
     write(1, Operation.Delete.of(B));
@@ -189,7 +189,7 @@ class ArrangedCommitsTest {
   }
 
   @Test
-  void aScriptWhoseRowsHaveNoRoomRunsOnlyAFewTimes() {
+  void aScriptWhoseRowsHaveNoMemoryRunsOnlyAFewTimes() {
     addLinks("fields", 1000);
     shards.get(0).memory = 30_000;
     Stepped home = new Stepped(0);
@@ -204,7 +204,7 @@ class ArrangedCommitsTest {
 
   @ParameterizedTest(name = "with writes: {0}")
   @ValueSource(booleans = {false, true})
-  void aLongRunIsRepeatedOnlyAfterAWriteAndOnlyOnce(boolean writes) {
+  void aLongRunIsRetriedOnlyAfterAWriteAndOnlyOnce(boolean writes) {
     addLinks("fields", 3);
     Stepped home = new Stepped(1);
     home.runMillis = 1000;
@@ -287,7 +287,7 @@ class ArrangedCommitsTest {
 
   /** Each of the answers fits in a message, but two of them do not. */
   @Test
-  void aLargeAnswerWithRevisionsTakesNoRoomFromTheNextBatch() {
+  void aLargeAnswerWithRevisionsTakesNoMemoryFromTheNextBatch() {
     shards.forEach(shard -> shard.memory = 64 << 20);
     write(0, Operation.Set.of(A, Bytes.wrap(new byte[600_000])));
     Operation.Steps steps =
@@ -444,14 +444,14 @@ class ArrangedCommitsTest {
     Stepped home = new Stepped(0);
     home.add(1, script("flush"));
     home.runUntil(sent -> sent.is(CommitMessage.Commit.class));
-    List<Sent> commit = List.copyOf(home.underWay);
-    home.underWay.clear();
+    List<Sent> commit = List.copyOf(home.inFlight);
+    home.inFlight.clear();
     Runnable renewal = home.duringRun;
     renewal.run();
-    assertThat(home.underWay)
+    assertThat(home.inFlight)
         .hasSize(shards.size())
         .allMatch(it -> it.is(CommitMessage.Lock.class));
-    home.underWay.addAll(0, commit);
+    home.inFlight.addAll(0, commit);
     home.run();
 
     renewal.run();
@@ -478,8 +478,8 @@ class ArrangedCommitsTest {
 
   private static Operation.Exec onEach(String command, long epochMillis) {
     return each(key -> {
-      Stream<String> words = Stream.of(command.formatted(key.bytes().utf8()).split(" "));
-      return DataCommands.step(words.map(Bytes::utf8).toList(), 0, epochMillis, 1);
+      Stream<String> arguments = Stream.of(command.formatted(key.bytes().utf8()).split(" "));
+      return DataCommands.step(arguments.map(Bytes::utf8).toList(), 0, epochMillis, 1);
     });
   }
 
@@ -534,8 +534,8 @@ class ArrangedCommitsTest {
     return shards.get(shard).keys();
   }
 
-  private static Operation.Exec script(String word) {
-    Step script = new Step.Script(List.of(Bytes.utf8(word)), List.of(), 0, 0, 0);
+  private static Operation.Exec script(String argument) {
+    Step script = new Step.Script(List.of(Bytes.utf8(argument)), List.of(), 0, 0, 0);
     return new Operation.Exec(new Operation.Steps(List.of(), List.of(script)), false);
   }
 
@@ -634,7 +634,7 @@ class ArrangedCommitsTest {
     final TransactionCoordinator coordinator;
     final List<Outcome> answers = new ArrayList<>();
     private final int home;
-    final List<Sent> underWay = new ArrayList<>();
+    final List<Sent> inFlight = new ArrayList<>();
     IntFunction<PublishedTable> replicas = n -> shards.get(n).atLeader();
     Consumer<Duration> passTime = _ -> fail("nothing has timed out");
     Runnable duringRun = () -> {}; // of the present batch
@@ -680,8 +680,8 @@ class ArrangedCommitsTest {
 
     void runUntil(Predicate<Sent> next) {
       coordinator.proceed();
-      while (!underWay.isEmpty() && !next.test(underWay.getFirst())) {
-        Sent sent = underWay.removeFirst();
+      while (!inFlight.isEmpty() && !next.test(inFlight.getFirst())) {
+        Sent sent = inFlight.removeFirst();
         switch (sent.operation) {
           case Operation.Exec exec -> {
             leaders.get(sent.shard).add(++sessions, exec);
@@ -705,7 +705,7 @@ class ArrangedCommitsTest {
             boolean late = latencyMillis > timeout.toMillis();
             whenDone.accept(late ? new Outcome.Unknown("timed out") : outcome);
           };
-      underWay.add(new Sent(shard, operation, reply));
+      inFlight.add(new Sent(shard, operation, reply));
     }
 
     @Override

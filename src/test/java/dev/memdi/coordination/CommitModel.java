@@ -223,10 +223,10 @@ final class CommitModel implements TransactionClients.Nodes {
     repeat(() -> !over[0], () -> transmit(() -> arrive(shard, session, operation, reply)));
   }
 
-  private void repeat(BooleanSupplier goesOn, Runnable task) {
-    if (goesOn.getAsBoolean()) {
+  private void repeat(BooleanSupplier continues, Runnable task) {
+    if (continues.getAsBoolean()) {
       task.run();
-      after(REPEAT_MILLIS, () -> repeat(goesOn, task));
+      after(REPEAT_MILLIS, () -> repeat(continues, task));
     }
   }
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dmodel.seed=SEED} sets the first seed, and {@code -Dmodel.seeds=N} their number.
  */
 class CommitModelTest {
-  private static final int MOST_SEEDS = 1_000;
+  private static final int MAX_SEEDS = 1_000;
 
   /** Each row has a bug, the check that must catch it, and the seed that last did. */
   private static final String CAUGHT =
@@ -75,7 +75,7 @@ class CommitModelTest {
   void isCaught(PlantedBug bug) {
     StoreRules rules = CommitBugs.all().get(bug.name());
     Checked checked = bug.name().contains("full memory") ? Checked.COUNTS : Checked.ALL;
-    bug.assertCaught(MOST_SEEDS, seed -> new CommitModel(seed, rules, checked).run());
+    bug.assertCaught(MAX_SEEDS, seed -> new CommitModel(seed, rules, checked).run());
   }
 
   @Test

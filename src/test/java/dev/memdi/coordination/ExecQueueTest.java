@@ -104,7 +104,7 @@ class ExecQueueTest {
   }
 
   @Test
-  void aRepetitionOnlyChangesTheEdgeToAnswer() {
+  void aRetryOnlyChangesTheEdgeToAnswer() {
     WaitingExec first = add(false, 0, set("a"));
     sequence--;
     WaitingExec again = request(false, 5, set("a"));

@@ -76,20 +76,20 @@ class OneClockTest {
 
   /** Flushes a prefix, or stores its time in keys and returns the least step from theirs. */
   private static Outcome script(Step.Script script, ScriptKeys keys) {
-    long least = Long.MAX_VALUE;
+    long min = Long.MAX_VALUE;
     if (script.words().getFirst().utf8().equals("flush")) {
       keys.flush(List.of(script.words().getLast()));
     } else {
       long now = keys.epochMicros();
       for (Bytes name : script.words().subList(1, script.words().size())) {
         if (keys.run(new Step.Look(new Key(name))) instanceof Outcome.Done(Result.Found last, _)) {
-          least = Math.min(least, now - Long.parseLong(last.value().utf8()));
+          min = Math.min(min, now - Long.parseLong(last.value().utf8()));
         }
         var _ = keys.run(new Step.Make(Operation.Set.of(new Key(name), Bytes.utf8("" + now))));
       }
     }
     return new Outcome.Done(
-        new Result.Replied(ReplyValue.integer(least)), new Assurance.Linearizable());
+        new Result.Replied(ReplyValue.integer(min)), new Assurance.Linearizable());
   }
 
   private static final class Clients {
@@ -136,10 +136,10 @@ class OneClockTest {
     private void storeTime(int left) {
       Key key = times.get(random.nextInt(times.size()));
       Key other = random.nextBoolean() ? key : times.get(random.nextInt(times.size()));
-      List<Bytes> words =
+      List<Bytes> arguments =
           Stream.of(Bytes.utf8("time"), key.bytes(), other.bytes()).distinct().toList();
       send(
-          exec(List.of(new Step.Script(words, List.of(key), 0, 0, 0))),
+          exec(List.of(new Step.Script(arguments, List.of(key), 0, 0, 0))),
           outcome -> {
             for (Result result : results(outcome)) {
               require(

@@ -48,7 +48,7 @@ class TransactionsClusterTest {
 
   /** The request alone takes over half of its session's queue, and more than the leader's. */
   @Test
-  void aLargeBatchLeavesRoomForItsCommit() {
+  void aLargeBatchLeavesMemoryForItsCommit() {
     var settings =
         ConfigFactory.parseString(
             """
@@ -129,8 +129,8 @@ class TransactionsClusterTest {
     assertThat(call(store, "llen", "c")).isEqualTo(ReplyValue.integer(999));
   }
 
-  private static ReplyValue call(KeyValues store, String... words) {
-    Step step = DataCommands.step(Stream.of(words).map(Bytes::utf8).toList(), 0, 0, 0);
+  private static ReplyValue call(KeyValues store, String... arguments) {
+    Step step = DataCommands.step(Stream.of(arguments).map(Bytes::utf8).toList(), 0, 0, 0);
     Outcome outcome = execute(store, new Operation.Steps(List.of(), List.of(step))).join();
     return ((Result.Replied) many(outcome).getFirst()).value();
   }

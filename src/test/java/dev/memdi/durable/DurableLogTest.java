@@ -298,7 +298,7 @@ class DurableLogTest {
   }
 
   @Test
-  void whileASnapshotIsWrittenTheLogGoesOn() {
+  void whileASnapshotIsWrittenTheLogContinues() {
     ActorRef<DurableLog.Command<String>> log = start();
     recovered.receiveMessage();
     SNAPSHOTS.failNextPersisted(NAME, new IOException("no space left"));

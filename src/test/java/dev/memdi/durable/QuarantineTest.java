@@ -136,7 +136,7 @@ class QuarantineTest {
   }
 
   @Test
-  void unfinishedQuarantineOfAnEarlierRunIsRepeated() throws IOException {
+  void unfinishedQuarantineOfAnEarlierRunIsRetried() throws IOException {
     Path unfinished = Files.createDirectory(directory.resolve(ASIDE + ".new"));
     Files.writeString(unfinished.resolve("of old"), "rest");
     assertThat(subdirectory.place()).isEmpty();

@@ -78,14 +78,14 @@ final class BruteForce {
     this.calls = calls;
     this.revisions = revisions;
     this.strict = strict;
-    long most = 0;
+    long max = 0;
     for (ClientCall call : calls) {
       var found = Pattern.compile("@(\\d+)").matcher(RecordText.print(call.outcome()));
       while (found.find()) {
-        most = Math.max(most, Long.parseLong(found.group(1)));
+        max = Math.max(max, Long.parseLong(found.group(1)));
       }
     }
-    this.largest = most;
+    this.largest = max;
   }
 
   static boolean accepts(ClientHistory history, boolean revisions, boolean strict) {

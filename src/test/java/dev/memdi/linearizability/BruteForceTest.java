@@ -36,8 +36,8 @@ class BruteForceTest {
         bad += assertAgree(seed, new ClientHistory(events), false, revisions) ? 0 : 1;
       }
     }
-    int least = HISTORIES / (HISTORIES < 1_000 ? 8 : 4); // the share varies in a small sample
-    assertTrue(bad > least && bad < HISTORIES * 7 / 4, bad + " bad ones");
+    int min = HISTORIES / (HISTORIES < 1_000 ? 8 : 4); // the share varies in a small sample
+    assertTrue(bad > min && bad < HISTORIES * 7 / 4, bad + " bad ones");
   }
 
   private static boolean assertAgree(

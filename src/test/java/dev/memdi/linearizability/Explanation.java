@@ -47,8 +47,8 @@ final class Explanation {
     ClientCall culprit =
         prefix.stream().max((a, b) -> Integer.compare(end(a), end(b))).orElseThrow();
     Set<ClientCall> core = core(prefix, culprit);
-    List<ClientCall> least = forget(prefix, core);
-    Contradiction last = examine(least).broken().orElse(broken);
+    List<ClientCall> min = forget(prefix, core);
+    Contradiction last = examine(min).broken().orElse(broken);
     return new Verdict.Violation(last.keys(), text(last, prefix, core, culprit));
   }
 

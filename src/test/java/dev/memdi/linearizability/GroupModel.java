@@ -170,15 +170,15 @@ final class GroupModel {
 
   /** Does not decide which keys had expired, because a count reveals too little about that. */
   private static boolean populated(KeyState[] state, CallPart.Population population, Task task) {
-    long most = 0;
-    long least = 0;
+    long max = 0;
+    long min = 0;
     for (int key : population.keys()) {
       if (state[key].present()) {
         Lifetime lifetime = state[key].lifetime();
-        most++;
-        least += lifetime == null || !lifetime.mayMiss(task.until) ? 1 : 0;
+        max++;
+        min += lifetime == null || !lifetime.mayMiss(task.until) ? 1 : 0;
       }
     }
-    return least <= population.most() && most >= population.least();
+    return min <= population.most() && max >= population.least();
   }
 }

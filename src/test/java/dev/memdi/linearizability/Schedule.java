@@ -124,7 +124,7 @@ final class Schedule {
   private int place(List<long[]> order) {
     List<Integer> now = new ArrayList<>();
     java.util.BitSet taken = new java.util.BitSet();
-    int most = 0;
+    int max = 0;
     int optionals = 0;
     for (int event = 0; event < order.size(); event++) {
       int task = (int) order.get(event)[1];
@@ -139,14 +139,14 @@ final class Schedule {
         now.add(task);
         slots[task] = taken.nextClearBit(0);
         taken.set(slots[task]);
-        most = Math.max(most, taken.length());
+        max = Math.max(max, taken.length());
       } else {
         pending[event] = new int[0];
         optionals++;
       }
       begun[event] = optionals;
     }
-    return most;
+    return max;
   }
 
   private long[] observing(int event) {
@@ -168,13 +168,13 @@ final class Schedule {
       }
     }
     int[] from = found.keySet().stream().mapToInt(Integer::intValue).sorted().toArray();
-    long[] least = new long[from.length];
+    long[] min = new long[from.length];
     long so = Long.MAX_VALUE;
     for (int i = from.length - 1; i >= 0; i--) {
       so = Math.min(so, found.getOrDefault(from[i], Long.MAX_VALUE));
-      least[i] = so;
+      min[i] = so;
     }
     begins[key] = from;
-    lowest[key] = least;
+    lowest[key] = min;
   }
 }

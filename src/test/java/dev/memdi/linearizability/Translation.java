@@ -223,10 +223,10 @@ final class Translation {
   }
 
   /** Shards are read one after the other, so a count over several of them proves little. */
-  private void population(List<CallPart> parts, List<Integer> keys, long least, long most) {
+  private void population(List<CallPart> parts, List<Integer> keys, long min, long max) {
     if (keys.stream().mapToInt(universe::shard).distinct().count() == 1
         && keys.size() <= rules.widestRead()) {
-      parts.add(new CallPart.Population(keys, least, most));
+      parts.add(new CallPart.Population(keys, min, max));
     } else {
       unchecked++;
     }

@@ -42,7 +42,7 @@ class ReceiverNumbersTest {
   void aReferenceThatIsCreatedAgainHasTheSameNumber() {
     numbers.add(receiver("other"));
     numbers.add(receiver("one"));
-    for (int i = 0; i <= ReceiverNumbers.MOST; i++) {
+    for (int i = 0; i <= ReceiverNumbers.MAX; i++) {
       assertThat(numbers.of(receiver("one"))).hasValue(1);
     }
   }
@@ -71,7 +71,7 @@ class ReceiverNumbersTest {
 
   @Test
   void knownReceiversCanBeSentToWhenThereIsNoNumberLeft() {
-    for (int i = 0; i < ReceiverNumbers.MOST; i++) {
+    for (int i = 0; i < ReceiverNumbers.MAX; i++) {
       assertThat(numbers.takes(receiver("r" + i))).isTrue();
       numbers.add(receiver("r" + i));
     }

@@ -103,7 +103,7 @@ class TicklessSchedulerTest {
   }
 
   @Test
-  void aTaskThatFailedHoldsUpNoOther() throws InterruptedException {
+  void aTaskThatFailedBlocksNoOther() throws InterruptedException {
     var _ =
         scheduler.scheduleOnce(
             Duration.ofMillis(1),

@@ -336,7 +336,7 @@ class StatusBoardTest {
     step(new Input.Compact(core.log().lastIndex()));
     step(new Input.Change(new MembershipChange.AddLearner(OTHER_PEER)));
 
-    for (int skips = 1; skips <= 2 * SkippedIndices.MOST; skips++) {
+    for (int skips = 1; skips <= 2 * SkippedIndices.MAX; skips++) {
       step(new Input.SkipTo(core.log().lastIndex() + 1_000_000));
       assertThat(board.replica(1).orElseThrow().peers().getLast().lag()).contains(500_002L + skips);
     }

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class RestoredJournalTest {
   @Test
-  void entitiesAndReadersGoOnAfterARestore(@TempDir Path directory) throws Exception {
+  void entitiesAndReadersContinueAfterARestore(@TempDir Path directory) throws Exception {
     String file = directory.resolve("backup").toString();
     try (Application old = new Application(2)) {
       old.write("deleted", "a1", "-2", "b3", "a4");

@@ -161,7 +161,7 @@ class BalancerTermTest {
   }
 
   @Test
-  void theTimeGoesOnAlthoughTheNextBalancersClockIsBehind() {
+  void theTimeContinuesAlthoughTheNextBalancersClockIsBehind() {
     living.forEach(this::join);
     rounds(begin(), 10);
     long decided = Long.parseLong(catalog.shards().get(0).field("since"));

@@ -17,7 +17,7 @@ class SendBacklogTest {
   }
 
   @Test
-  void scriptsGoOnWhileOtherPublishersKeepItFull() {
+  void scriptsContinueWhileOtherPublishersKeepItFull() {
     backlog.add(9 << 20);
     assertThat(backlog.isTwiceFull(0)).isFalse();
     backlog.add(8 << 20);

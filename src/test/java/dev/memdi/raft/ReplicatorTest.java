@@ -128,7 +128,7 @@ class ReplicatorTest {
         .containsExactly(notLeader(1, Optional.empty()));
     replicator.lead();
 
-    for (int i = 0; i < RequestBatcher.MOST_EXPORTS; i++) {
+    for (int i = 0; i < RequestBatcher.MAX_EXPORTS; i++) {
       replicator.ref.tell(copy(replicator, i));
     }
     List<Object> heard = replicator.tell(copy(replicator, 9));
@@ -248,7 +248,7 @@ class ReplicatorTest {
   }
 
   @Test
-  void lackOfRoomIsLoggedAndAckLeaderDoesNotApply() {
+  void lackOfMemoryIsLoggedAndAckLeaderDoesNotApply() {
     LoneReplicator replicator = replicator(ALONE);
     replicator.lead();
     replicator.memory.share(0).heldBy(true, _ -> false);

@@ -258,7 +258,7 @@ class ShardReplicaLogTest {
   }
 
   @Test
-  void bootstrapOnAMinorityOfDisksIsRolledBackAndRepeated() {
+  void bootstrapOnAMinorityOfDisksIsRolledBackAndRetried() {
     LoneReplica replica = cutShort(CREATED_EARLIER);
     assertThat(bootstraps(replica.tell(isBlank(OTHER_LATER))))
         .as("whoever hears of the shard notes that for good")

@@ -62,7 +62,7 @@ class SnapshotExporterTest {
   }
 
   @Test
-  void pagesShowTheOriginalStateWhileWritesGoOn() {
+  void pagesShowTheOriginalStateWhileWritesContinue() {
     for (int i = 10; i < 30; i++) {
       set("k" + i, "before");
     }

@@ -62,9 +62,9 @@ class DumpComparisonTest {
               "k 1 % ABSTTL",
               "k 0 % FREQ 255",
               "k 0 % IDLETIME 9 REPLACE")) {
-        List<String> words = new ArrayList<>(List.of(("RESTORE " + rest).split(" ", -1)));
-        words.replaceAll(word -> word.equals("%") ? payload : word);
-        assertThat(ours.exactly(words)).as(rest).isEqualTo(theirs.exactly(words));
+        List<String> arguments = new ArrayList<>(List.of(("RESTORE " + rest).split(" ", -1)));
+        arguments.replaceAll(argument -> argument.equals("%") ? payload : argument);
+        assertThat(ours.exactly(arguments)).as(rest).isEqualTo(theirs.exactly(arguments));
       }
     }
   }

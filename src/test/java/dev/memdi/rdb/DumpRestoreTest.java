@@ -130,8 +130,9 @@ class DumpRestoreTest {
 
   @Test
   void callsNeedTheirOwnFeatureLevel() {
-    List<Bytes> words = List.of(Bytes.utf8("RESTORE"), TEXT, Bytes.utf8("0"), TEXT);
-    assertThat(DataCommands.step(words, 0, 0, 0).call().level()).isEqualTo(ClusterView.Node.DUMPS);
+    List<Bytes> arguments = List.of(Bytes.utf8("RESTORE"), TEXT, Bytes.utf8("0"), TEXT);
+    assertThat(DataCommands.step(arguments, 0, 0, 0).call().level())
+        .isEqualTo(ClusterView.Node.DUMPS);
   }
 
   /** The checksums are right, so each change reaches the decoder. */

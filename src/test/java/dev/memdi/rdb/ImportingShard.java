@@ -26,11 +26,11 @@ final class ImportingShard implements RdbListener {
   /** A shard that has run the commands of the samples. */
   static ImportingShard withSamples(int version) {
     ImportingShard shard = new ImportingShard();
-    for (List<String> words : RdbSamples.commands(version)) {
-      if (words.getFirst().equals("SELECT")) {
-        shard.database = Integer.parseInt(words.get(1));
+    for (List<String> arguments : RdbSamples.commands(version)) {
+      if (arguments.getFirst().equals("SELECT")) {
+        shard.database = Integer.parseInt(arguments.get(1));
       } else {
-        var _ = shard.reply(words.toArray());
+        var _ = shard.reply(arguments.toArray());
       }
     }
     shard.database = 0;
@@ -45,7 +45,7 @@ final class ImportingShard implements RdbListener {
 
   @Override
   public void piece(Piece piece) {
-    PieceCommands.of(keys.getLast().name(), piece).forEach(words -> reply(words.toArray()));
+    PieceCommands.of(keys.getLast().name(), piece).forEach(arguments -> reply(arguments.toArray()));
   }
 
   @Override
@@ -56,15 +56,15 @@ final class ImportingShard implements RdbListener {
     database = 0;
   }
 
-  String run(Object... words) {
-    return shard.run(operation(words));
+  String run(Object... arguments) {
+    return shard.run(operation(arguments));
   }
 
   /** The command must succeed. */
-  ReplyValue reply(Object... words) {
-    Result result = shard.result(operation(words));
+  ReplyValue reply(Object... arguments) {
+    Result result = shard.result(operation(arguments));
     Result only = result instanceof Result.Many many ? many.results().getFirst() : result;
-    assertThat(only).as("%s", words[0]).isInstanceOf(Result.Replied.class);
+    assertThat(only).as("%s", arguments[0]).isInstanceOf(Result.Replied.class);
     return ((Result.Replied) only).value();
   }
 
@@ -86,10 +86,11 @@ final class ImportingShard implements RdbListener {
     return lines;
   }
 
-  private Operation operation(Object... words) {
+  private Operation operation(Object... arguments) {
     List<Bytes> all =
-        Stream.of(words)
-            .map(word -> word instanceof Bytes bytes ? bytes : Bytes.utf8(word.toString()))
+        Stream.of(arguments)
+            .map(argument ->
+                argument instanceof Bytes bytes ? bytes : Bytes.utf8(argument.toString()))
             .toList();
     return DataCommands.operation(all, database, NOW, 7);
   }

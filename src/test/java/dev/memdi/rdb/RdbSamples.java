@@ -62,8 +62,8 @@ final class RdbSamples {
         .lines()
         .filter(line -> !line.startsWith("#"))
         .map(line -> List.of(line.split(" ", -1)))
-        .filter(words -> Integer.parseInt(words.getFirst()) <= version)
-        .map(words -> words.stream().skip(1).map(RdbSamples::expanded).toList())
+        .filter(arguments -> Integer.parseInt(arguments.getFirst()) <= version)
+        .map(arguments -> arguments.stream().skip(1).map(RdbSamples::expanded).toList())
         .toList();
   }
 
@@ -139,11 +139,11 @@ final class RdbSamples {
     return bytes;
   }
 
-  private static String expanded(String word) {
-    if (!word.startsWith("*")) {
-      return word;
+  private static String expanded(String argument) {
+    if (!argument.startsWith("*")) {
+      return argument;
     }
-    int length = Integer.parseInt(word.substring(1));
+    int length = Integer.parseInt(argument.substring(1));
     return "abcdefg".repeat(length / 7 + 1).substring(0, length);
   }
 

@@ -112,7 +112,7 @@ class ChangesQueryTest {
   void anEmptyAnswerIsDelayedIfAllReplicasAreEmpty() {
     poll(5, Optional.empty(), List.of(first));
     asked(first, 5).tell(HOLDS_NOTHING);
-    time.expectNoMessageFor(ChangesQuery.LEAST_WAIT.minusMillis(1), pieces);
+    time.expectNoMessageFor(ChangesQuery.MIN_WAIT.minusMillis(1), pieces);
 
     time.timePasses(Duration.ofMillis(1));
 

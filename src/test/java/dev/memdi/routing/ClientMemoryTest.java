@@ -24,7 +24,7 @@ class ClientMemoryTest {
   }
 
   @Test
-  void onlyTheLargestSlowClientIsClosedAndThenAReadGoesOn() {
+  void onlyTheLargestSlowClientIsClosedAndThenAReadContinues() {
     ClientMemory.Account small = holding("small", 100);
     check(small, 0);
     check(holding("large", 400), 0);

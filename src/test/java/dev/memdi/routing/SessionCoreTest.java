@@ -62,7 +62,7 @@ class SessionCoreTest {
           granted::add);
 
   @Test
-  void largeReadWaitsForRoomBeyondItsTimeoutAndIsNotRepeatedEarly() {
+  void largeReadWaitsForMemoryBeyondItsTimeoutAndIsNotRetriedEarly() {
     ClientMemory.Account other = memory.open(_ -> {});
     other.hold(memory.limit(), 0);
     List<Outcome> outcomes = new ArrayList<>();
@@ -128,7 +128,7 @@ class SessionCoreTest {
   }
 
   @Test
-  void oneOversizedWriteGoesAloneAndIsNotRepeatedWhileItMoves() {
+  void oneOversizedWriteGoesAloneAndIsNotRetriedWhileItMoves() {
     seeCluster(ClusterView.Node.LATEST);
     Operation.Set set =
         new Operation.Set(
@@ -154,7 +154,7 @@ class SessionCoreTest {
   @CsvSource({"true", "false"})
   void largeWriteCountsAfterItsTimeoutUntilItIsAnsweredOrLost(boolean isAnswered) {
     seeCluster(ClusterView.Node.LATEST);
-    long room = memory.roomForRequests();
+    long room = memory.memoryForRequests();
     assertThat(memory.writes().tryAcquire(room / 16)).isTrue(); // so that no further one is alone
     Operation.Set set = Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[1 << 20]));
     Request request = new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMillis(1));
@@ -211,7 +211,7 @@ class SessionCoreTest {
   }
 
   @Test
-  void popThatWaitsForRoomIsWithdrawnAtOnce() {
+  void popThatWaitsForMemoryIsWithdrawnAtOnce() {
     seeCluster(ClusterView.Node.LATEST);
     List<Outcome> outcomes = new ArrayList<>();
     assertThat(core.add(new Submission(pop(), outcomes::add).with(Pacing.WAIT), 0)).isEmpty();
@@ -226,7 +226,7 @@ class SessionCoreTest {
   }
 
   @Test
-  void withdrawnPopDoesNotWaitForRoom() {
+  void withdrawnPopDoesNotWaitForMemory() {
     seeCluster(ClusterView.Node.LATEST);
     List<Outcome> outcomes = new ArrayList<>();
     assertThat(core.add(new Submission(pop(), outcomes::add).with(Pacing.WAIT), 0)).isEmpty();
@@ -276,7 +276,7 @@ class SessionCoreTest {
   }
 
   @Test
-  void readForARequestThatHasItsRoomHasNoAllowance() {
+  void readForARequestThatHasItsMemoryHasNoAllowance() {
 
     assertThat(
             core.add(
@@ -332,7 +332,7 @@ class SessionCoreTest {
   }
 
   @Test
-  void aCoordinatorAndTheClientsThatWaitForItDoNotShareTheirRoom() {
+  void aCoordinatorAndTheClientsThatWaitForItDoNotShareTheirMemory() {
     Bytes overHalf = Bytes.wrap(new byte[17 << 20]);
     Operation set = Operation.Set.of(Key.utf8("k"), overHalf);
 
@@ -419,7 +419,7 @@ class SessionCoreTest {
   }
 
   @Test
-  void manyWritesAreNotRepeatedWhileEarlierOnesAreAnswered() {
+  void manyWritesAreNotRetriedWhileEarlierOnesAreAnswered() {
     write();
     sent(0);
     for (int i = 0; i < 1000; i++) {
@@ -434,7 +434,7 @@ class SessionCoreTest {
   }
 
   @Test
-  void largePatientWritesGoAFewAtATimeAndAreRepeatedLate() {
+  void largePatientWritesGoAFewAtATimeAndAreRetriedLate() {
     ClientMemory ample = new ClientMemory(1 << 30, Runnable::run);
     Backlog backlog = new Backlog(core, ample, new ManualClock());
     Request large = pop().of(Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[1 << 20])));
@@ -477,7 +477,7 @@ class SessionCoreTest {
 
   @ParameterizedTest
   @CsvSource({"1, 20, false", "3, 20, true", "1, 16, false", "3, 16, true", "3, 15, false"})
-  void largeWriteLeavesRoomForThoseOfOtherNodes(int nodes, int mebibytes, boolean refused) {
+  void largeWriteLeavesMemoryForThoseOfOtherNodes(int nodes, int mebibytes, boolean refused) {
     Settings small =
         Settings.from(
             ConfigFactory.parseString("memdi.limits { command-memory = 110MiB, value = 24MiB }"));

@@ -145,12 +145,13 @@ class ShardSessionTest {
 
   /** Starts a call that finds nothing at that revision of the replica here. */
   private CompletableFuture<Outcome> waitAfter(long revision) {
-    List<Bytes> words = Stream.of("XREAD BLOCK 0 STREAMS k 0".split(" ")).map(Bytes::utf8).toList();
+    List<Bytes> arguments =
+        Stream.of("XREAD BLOCK 0 STREAMS k 0".split(" ")).map(Bytes::utf8).toList();
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     CompletableFuture<Boolean> waits = new CompletableFuture<>();
     BlockingCall call =
         new BlockingCall(
-            DataCommands.of(words).step(words, 0, 1, 1),
+            DataCommands.of(arguments).step(arguments, 0, 1, 1),
             Ack.QUORUM,
             Consistency.LOCAL,
             Duration.ofMinutes(1),
@@ -162,7 +163,7 @@ class ShardSessionTest {
     Outcome nothing =
         new Outcome.Done(
             new Result.Replied(
-                new ReplyValue.Blocked(ReplyValue.NULL, 0, words, new Revision(revision))),
+                new ReplyValue.Blocked(ReplyValue.NULL, 0, arguments, new Revision(revision))),
             new Assurance.Acknowledged(Ack.QUORUM));
     long sequence = asked.reads().getFirst().sequence();
     asked.replyTo().tell(new Answers(0, List.of(new Answers.Answer(sequence, nothing))));
@@ -178,10 +179,10 @@ class ShardSessionTest {
   }
 
   private BlockingCall block(String command, Consumer<Outcome> whenDone) {
-    List<Bytes> words = Stream.of(command.split(" ")).map(Bytes::utf8).toList();
+    List<Bytes> arguments = Stream.of(command.split(" ")).map(Bytes::utf8).toList();
     BlockingCall call =
         new BlockingCall(
-            DataCommands.of(words).step(words, 0, 1, 1),
+            DataCommands.of(arguments).step(arguments, 0, 1, 1),
             Ack.QUORUM,
             Consistency.LINEARIZABLE,
             Duration.ofMinutes(1),
@@ -206,7 +207,7 @@ class ShardSessionTest {
 
   /** A coordinator refuses what has waited too long in its queue, as during a failover. */
   @Test
-  void aFirstAttemptIsRepeatedIfItWasLateButNotIfItExceedsTheRate() {
+  void aFirstAttemptIsRetriedIfItWasLateButNotIfItExceedsTheRate() {
     TestProbe<Outcome> outcomes = HERE.kit.createTestProbe();
     leads(1, SELF);
     block("BLPOP a b 0", outcomes.getRef()::tell);
@@ -258,8 +259,8 @@ class ShardSessionTest {
   @Test
   void anUnknownCommandOnAWaitedKeyIsLeftToTheShard() {
     var _ = waitAfter(1);
-    List<Bytes> words = List.of(Bytes.utf8("NOTHING"), KEY.bytes());
-    var call = new CommandCall(words, List.of(1), 0, 1, 1, ClusterView.Node.COMMANDS);
+    List<Bytes> arguments = List.of(Bytes.utf8("NOTHING"), KEY.bytes());
+    var call = new CommandCall(arguments, List.of(1), 0, 1, 1, ClusterView.Node.COMMANDS);
     submit(DataCommands.operation(new Step.Call(call, true)), Consistency.LINEARIZABLE);
     leads(1, SELF);
     HERE.asked.expectMessageClass(Replicator.Write.class);

@@ -11,10 +11,10 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.ScriptKeys;
-import dev.memdi.command.Words;
 import dev.memdi.command.registry.ScriptCommand;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,12 +87,13 @@ class KeyspaceScriptsTest implements ScriptKeys {
 
   private String send(String... line) {
     steps.clear();
-    List<Bytes> words = Stream.of(line).map(ScriptReplies::bytes).toList();
+    List<Bytes> arguments = Stream.of(line).map(ScriptReplies::bytes).toList();
     var context = new CommandContext.InShard(0, now, 1);
-    Step.Script step = ScriptCommand.of(words).orElseThrow().step(words, context).with(allowed);
+    Step.Script step =
+        ScriptCommand.of(arguments).orElseThrow().step(arguments, context).with(allowed);
     return switch (scripts.run(step, this)) {
       case Outcome.Refused(Refusal refusal) -> CommandException.line(refusal);
-      case Outcome.Done(Result.Replied(ReplyValue.Bulk(Bytes text)), _) -> Words.latin1(text);
+      case Outcome.Done(Result.Replied(ReplyValue.Bulk(Bytes text)), _) -> Arguments.latin1(text);
       case Outcome.Done(Result.Replied(ReplyValue.Simple(String text)), _) -> text;
       case Outcome other -> other.toString();
     };

@@ -99,11 +99,11 @@ class LuaScriptsTest {
   }
 
   @Test
-  void rightsHoldForEachCall() {
+  void permissionsHoldForEachCall() {
     shard.eval(
         "redis.call('mset', 'r:1', 1, 'w:1', 1, 'both:1', 1, 'secret', 1) redis.call('rpush', 'r:l', 1)");
-    shard.rights =
-        new ScriptRights(prefixes("r:", "both:"), prefixes("w:", "both:"), prefixes("news"));
+    shard.permissions =
+        new ScriptPermissions(prefixes("r:", "both:"), prefixes("w:", "both:"), prefixes("news"));
     for (String denied :
         List.of(
             "'get', 'secret'",
@@ -124,7 +124,7 @@ class LuaScriptsTest {
                 "return {redis.acl_check_cmd('set', 'w:1', 1), redis.call('incr', 'both:1'), redis.call('dbsize'), redis.call('keys', '*1')}"))
         .isEqualTo("*4 :1 :2 :3 *2 $6 both:1 $3 r:1");
     assertThat(shard.eval("return redis.call('flushall')")).isEqualTo("+OK");
-    shard.rights = ScriptRights.ALL;
+    shard.permissions = ScriptPermissions.ALL;
     assertThat(shard.eval("return redis.call('keys', '*')"))
         .isEqualTo("*4 $3 r:1 $3 r:l $6 secret $3 w:1");
   }
@@ -302,8 +302,8 @@ class LuaScriptsTest {
 
   @Test
   void unknownCursorUndoesTheScript() {
-    for (String words : List.of("'scan', 5", "'hscan', 'h', 5")) {
-      assertThat(shard.eval("redis.pcall(" + words + ")"))
+    for (String arguments : List.of("'scan', 5", "'hscan', 'h', 5")) {
+      assertThat(shard.eval("redis.pcall(" + arguments + ")"))
           .isEqualTo("refused ERR this node does not know the cursor 5: start again with 0");
     }
   }

@@ -137,8 +137,8 @@ class ScriptWorkTest implements MergedTable.Shards {
   }
 
   private Outcome outcome(BatchExecutor executor, int times, String... command) {
-    List<Bytes> words = Stream.of(command).map(Bytes::utf8).toList();
-    Step script = new Step.Script(words, List.of(), 0, 1, 1);
+    List<Bytes> arguments = Stream.of(command).map(Bytes::utf8).toList();
+    Step script = new Step.Script(arguments, List.of(), 0, 1, 1);
     return executor.execute(
         new Operation.Steps(List.of(), Collections.nCopies(times, script)), bounds, Allowance.ANY);
   }

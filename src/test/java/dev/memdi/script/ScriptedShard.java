@@ -41,7 +41,7 @@ final class ScriptedShard implements ScriptKeys, ScriptHost {
   final LuaScripts scripts;
   private long held;
   final Cursors cursors = new Cursors(1 << 20);
-  ScriptRights rights = ScriptRights.ALL;
+  ScriptPermissions permissions = ScriptPermissions.ALL;
   Function<Step, Optional<Refusal>> check = _ -> Optional.empty();
   long seed = 7;
   int version = 2;
@@ -68,20 +68,24 @@ final class ScriptedShard implements ScriptKeys, ScriptHost {
         Stream.concat(Stream.of("EVAL", text, "0"), Stream.of(args)).toArray(String[]::new));
   }
 
-  String command(String... words) {
-    return show(
-        () -> scripts.eval(scripts.compile(ScriptReplies.bytes(words[1])), request(words), this));
+  String command(String... arguments) {
+    return show(() ->
+        scripts.eval(scripts.compile(ScriptReplies.bytes(arguments[1])), request(arguments), this));
   }
 
-  String call(String library, String... words) {
+  String call(String library, String... arguments) {
     return show(() ->
         scripts.call(
-            scripts.library(ScriptReplies.bytes(library)), words[1], request(words), this));
+            scripts.library(ScriptReplies.bytes(library)), arguments[1], request(arguments), this));
   }
 
-  private ScriptRequest request(String... words) {
+  private ScriptRequest request(String... arguments) {
     return ScriptRequest.of(
-        Stream.of(words).map(ScriptReplies::bytes).toList(), 0, 1_700_000_000_123L, seed, rights);
+        Stream.of(arguments).map(ScriptReplies::bytes).toList(),
+        0,
+        1_700_000_000_123L,
+        seed,
+        permissions);
   }
 
   private String show(Supplier<Outcome> run) {
@@ -111,8 +115,8 @@ final class ScriptedShard implements ScriptKeys, ScriptHost {
   }
 
   @Override
-  public Optional<? extends CommandInfo> command(List<Bytes> words) {
-    return StandardCommands.table().find(words);
+  public Optional<? extends CommandInfo> command(List<Bytes> arguments) {
+    return StandardCommands.table().find(arguments);
   }
 
   @Override

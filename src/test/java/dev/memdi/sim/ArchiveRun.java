@@ -98,8 +98,8 @@ final class ArchiveRun implements AutoCloseable {
     });
   }
 
-  private void call(String... words) {
-    bank.submit(PlainShard.operation(String.join(" ", words)), () -> {});
+  private void call(String... arguments) {
+    bank.submit(PlainShard.operation(String.join(" ", arguments)), () -> {});
   }
 
   SimArchiver startArchiver() {

@@ -173,7 +173,7 @@ class ArchiveSimulationTest {
   }
 
   /** A node hears no answers of one leader, so it retries its writes across a base. */
-  private static void repeatWrites(Scenario scenario) throws IOException {
+  private static void retryWrites(Scenario scenario) throws IOException {
     try (ArchiveRun run = new ArchiveRun(1, scenario, ROOMY)) {
       Cluster cluster = run.bank.cluster;
       List<SimNode> leaders =
@@ -198,8 +198,8 @@ class ArchiveSimulationTest {
   }
 
   @Test
-  void aWriteThatIsRepeatedAfterABaseCountsOnce() throws IOException {
-    repeatWrites(SCENARIO);
+  void aWriteThatIsRetriedAfterABaseCountsOnce() throws IOException {
+    retryWrites(SCENARIO);
   }
 
   @Test
@@ -211,7 +211,7 @@ class ArchiveSimulationTest {
             return false;
           }
         };
-    assertThatThrownBy(() -> repeatWrites(SCENARIO.with(Bug.of("no sessions", bent))))
+    assertThatThrownBy(() -> retryWrites(SCENARIO.with(Bug.of("no sessions", bent))))
         .hasMessageContaining("a restored point equals its snapshots");
   }
 

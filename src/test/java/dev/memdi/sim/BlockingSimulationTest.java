@@ -67,11 +67,11 @@ class BlockingSimulationTest {
   }
 
   @Test
-  void aRepeatedAttemptThatRunsAgainIsNoticed() {
+  void aRetriedAttemptThatRunsAgainIsNoticed() {
     StoreRules bent =
         new StoreRules() {
           @Override
-          public boolean answersRepeatsFromStored(Outcome kept) {
+          public boolean answersRetriesFromStored(Outcome kept) {
             return false;
           }
         };

@@ -299,7 +299,7 @@ final class Bugs {
             "does a repeated operation twice",
             new StoreRules() {
               @Override
-              public boolean answersRepeatsFromStored(Outcome kept) {
+              public boolean answersRetriesFromStored(Outcome kept) {
                 return false;
               }
             }),

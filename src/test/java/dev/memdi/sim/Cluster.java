@@ -441,8 +441,8 @@ final class Cluster {
     return new ClusterView(nodes);
   }
 
-  private Duration soon(int mostMillis) {
-    return Duration.ofMillis(1 + world.random().nextInt(mostMillis));
+  private Duration soon(int maxMillis) {
+    return Duration.ofMillis(1 + world.random().nextInt(maxMillis));
   }
 
   /** The replicas of a shard belong on the nodes with these names. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DeletedHashesTest {
   private static class DeletedAtOnce extends LeaderlessRun.CompressedVectors {
     @Override
-    public int deletedOneByOne(int most) {
+    public int deletedOneByOne(int max) {
       return 0;
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Execution(ExecutionMode.CONCURRENT)
 class DeliberateBugsTest {
   /** Far more than it takes to notice the bug that is hardest to notice. */
-  private static final int MOST_SEEDS = 600;
+  private static final int MAX_SEEDS = 600;
 
   /** Each row has a bug, the check that must catch it, and the seed that last did. */
   private static final String CAUGHT =
@@ -100,7 +100,7 @@ class DeliberateBugsTest {
   void isCaught(PlantedBug bug) {
     Scenario scenario = scenarios().get(bug.name());
     bug.assertCaught(
-        MOST_SEEDS,
+        MAX_SEEDS,
         seed -> {
           try (Simulation simulation = new Simulation(seed, scenario)) {
             simulation.run();

@@ -272,8 +272,9 @@ class EvictionSimulationTest {
                     false),
                 outcomes::add);
         case 1 -> {
-          List<Bytes> words = List.of(Bytes.utf8("RPUSH"), Bytes.utf8("list-" + key), key.bytes());
-          Step push = DataCommands.step(words, 0, 0, 0);
+          List<Bytes> arguments =
+              List.of(Bytes.utf8("RPUSH"), Bytes.utf8("list-" + key), key.bytes());
+          Step push = DataCommands.step(arguments, 0, 0, 0);
           Step expire =
               new Step.Retime(
                   push.keys().getFirst(), Optional.of(Duration.ofDays(1)), Step.When.ALWAYS);

@@ -166,7 +166,7 @@ class FollowerAnswersTest {
   }
 
   @Test
-  void theCoordinatorAnswersTheRepetitionIfTheFollowersStoreStalls() {
+  void theCoordinatorAnswersTheRetryIfTheFollowersStoreStalls() {
     try (QuietRun run = new QuietRun(SCENARIO.lagging().with(Scenario.Tables.IN_ENGINE))) {
       run.beginCoordinator();
       run.world.network().cut(run.leader, run.third);

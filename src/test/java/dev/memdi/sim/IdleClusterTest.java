@@ -44,7 +44,7 @@ class IdleClusterTest {
           it.world.run(WATCHED);
           long sent = it.world.network().count(PacketFate.SENT) - before;
 
-          assertThat(sent).isLessThanOrEqualTo(mostAtRest(it, WATCHED));
+          assertThat(sent).isLessThanOrEqualTo(maxAtRest(it, WATCHED));
         });
   }
 
@@ -83,11 +83,11 @@ class IdleClusterTest {
     it.world.run(AFTERWARDS);
     assertThat(it.world.network().count(PacketFate.SENT) - before)
         .as("messages after the pause")
-        .isLessThanOrEqualTo(mostAtRest(it, AFTERWARDS));
+        .isLessThanOrEqualTo(maxAtRest(it, AFTERWARDS));
   }
 
   /** One heartbeat and two answers for most of a lease. */
-  private static long mostAtRest(ScriptedRun it, Duration span) {
+  private static long maxAtRest(ScriptedRun it, Duration span) {
     long leases = span.dividedBy(it.cluster.settings().raft().lease());
     long followers = 2;
     long thereAndBack = 2;

@@ -75,8 +75,8 @@ class LargeWritesSimulationTest {
   private List<Outcome> run(List<String> lines) {
     List<Outcome> outcomes = new ArrayList<>();
     for (String line : lines) {
-      List<Bytes> words = Stream.of(line.split(" ")).map(Bytes::utf8).toList();
-      Operation write = DataCommands.operation(words, 0, 0, 1);
+      List<Bytes> arguments = Stream.of(line.split(" ")).map(Bytes::utf8).toList();
+      Operation write = DataCommands.operation(arguments, 0, 0, 1);
       Key key = write.keys().getFirst();
       new Submission(
               new Request(write, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5)),

@@ -133,7 +133,7 @@ class LeaderlessArrangedTest {
   }
 
   @Test
-  void writeIsNotRepeatedAtAnotherNode() {
+  void writeIsNotRetriedAtAnotherNode() {
     assertThat(counted(LeaderlessRules.SOUND, false)).isEqualTo(1);
     LeaderlessRules broken =
         new LeaderlessRules() {
@@ -164,7 +164,7 @@ class LeaderlessArrangedTest {
   }
 
   /** Returns the most bytes that are sent in 100 ms to a node that was away. */
-  private static long mostAtOnce(LeaderlessRules rules) {
+  private static long maxAtOnce(LeaderlessRules rules) {
     LeaderlessRun run = LeaderlessRun.of(1).rules(rules).checkedAtItsEnd();
     try (LeaderlessCluster cluster = new LeaderlessCluster(run)) {
       World world = cluster.world();
@@ -178,21 +178,21 @@ class LeaderlessArrangedTest {
       world.run(Duration.ofSeconds(10));
       assertThat(cluster.done()).isEqualTo(300);
       cluster.heal();
-      long most = 0;
+      long max = 0;
       for (int i = 0; i < 200; i++) {
         long before = world.network().bytes();
         world.run(Duration.ofMillis(100));
-        most = Math.max(most, world.network().bytes() - before);
+        max = Math.max(max, world.network().bytes() - before);
       }
       assertThat(TestValues.count(cluster.checks().states().get("n3").versionVector()))
           .isEqualTo(300);
-      return most;
+      return max;
     }
   }
 
   @Test
   void whatANodeHasMissedIsSentInPieces() {
-    assertThat(mostAtOnce(LeaderlessRules.SOUND)).isLessThan(160_000);
+    assertThat(maxAtOnce(LeaderlessRules.SOUND)).isLessThan(160_000);
     LeaderlessRules broken =
         new LeaderlessRules() {
           @Override
@@ -200,7 +200,7 @@ class LeaderlessArrangedTest {
             return Long.MAX_VALUE;
           }
         };
-    assertThat(mostAtOnce(broken)).as("all at once").isGreaterThan(200_000);
+    assertThat(maxAtOnce(broken)).as("all at once").isGreaterThan(200_000);
   }
 
   /** Two sides of a split write the same key. Together, its values don't fit into one message. */

@@ -53,8 +53,8 @@ final class LeaderlessClients {
   private final Map<Key, Context> contexts = new HashMap<>(); // of the last read, wherever it was
   private int done;
   private long total; // of the increments that a quorum has
-  private long most; // the total, if all others are done that add something
-  private long least;
+  private long max; // the total, if all others are done that add something
+  private long min;
 
   /**
    * @param safe the ack with which a write survives all faults of the run
@@ -179,8 +179,8 @@ final class LeaderlessClients {
 
   /** An increment that is not answered may be done, or not. */
   private void addToTotal(Consumer<Partition.Submit> node, long delta) {
-    most += Math.max(0, delta);
-    least += Math.min(0, delta);
+    max += Math.max(0, delta);
+    min += Math.min(0, delta);
     send(
         node,
         new Operation.Increment(TOTAL, delta),
@@ -191,8 +191,8 @@ final class LeaderlessClients {
           if (!(outcome instanceof Outcome.Unknown)) {
             boolean isDone = outcome instanceof Outcome.Done;
             total += isDone ? delta : 0;
-            most += (isDone ? delta : 0) - Math.max(0, delta);
-            least += (isDone ? delta : 0) - Math.min(0, delta);
+            max += (isDone ? delta : 0) - Math.max(0, delta);
+            min += (isDone ? delta : 0) - Math.min(0, delta);
           }
           if (outcome instanceof Outcome.Done(Result result, var assurance)) {
             checks.acknowledged(TOTAL, result);
@@ -243,8 +243,6 @@ final class LeaderlessClients {
             .flatMap(version -> version.counter().stream())
             .mapToLong(CounterEntry::amount)
             .sum();
-    assertThat(sum)
-        .as("CountersAddUp: a quorum has increments of %d", total)
-        .isBetween(least, most);
+    assertThat(sum).as("CountersAddUp: a quorum has increments of %d", total).isBetween(min, max);
   }
 }

@@ -40,8 +40,8 @@ class LeaderlessEngineRunsTest {
         .rules(
             new LeaderlessRun.CompressedVectors() {
               @Override
-              public int deletedOneByOne(int most) {
-                return seed % 3 == 0 ? most : 0;
+              public int deletedOneByOne(int max) {
+                return seed % 3 == 0 ? max : 0;
               }
             });
   }

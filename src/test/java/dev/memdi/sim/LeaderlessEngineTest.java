@@ -135,12 +135,12 @@ class LeaderlessEngineTest {
   void partitionChangesToAnEngineInBoundedMemoryAndIsKeptWithoutIt() {
     start(new LeaderlessDisks(Durability.SYNC));
     fill(4_000);
-    long inHeap = cluster.replica(last).table().mostHeap();
+    long inHeap = cluster.replica(last).table().maxHeap();
     cutOffLast();
     cluster.useDisks(SYNC);
     restart(last);
     assertHas(last, 4_000);
-    assertThat(cluster.replica(last).table().mostHeap()).isLessThan(inHeap / 3);
+    assertThat(cluster.replica(last).table().maxHeap()).isLessThan(inHeap / 3);
     List<String> stores = engine(last).names();
 
     cluster.useDisks(new LeaderlessDisks(Durability.SYNC));
@@ -161,7 +161,7 @@ class LeaderlessEngineTest {
     fill(8_000);
     catchUpLast();
     assertHas(last, 8_000);
-    assertThat(cluster.replica(last).table().mostHeap()).isLessThan(8_000 * VALUE.length() / 4);
+    assertThat(cluster.replica(last).table().maxHeap()).isLessThan(8_000 * VALUE.length() / 4);
 
     last.kill();
     inBatches(
@@ -174,7 +174,7 @@ class LeaderlessEngineTest {
                     .toList()));
     catchUpLast();
     assertHas(last, 100);
-    assertThat(cluster.replica(last).table().mostHeap()).isLessThan(8_000 * VALUE.length() / 4);
+    assertThat(cluster.replica(last).table().maxHeap()).isLessThan(8_000 * VALUE.length() / 4);
     assertThat(world.nodes()).allMatch(node -> engine(node).openViews() == 0);
   }
 
@@ -185,15 +185,15 @@ class LeaderlessEngineTest {
     fill(1_000);
     world.nodes().subList(0, 2).forEach(this::restart);
     cluster.start(last);
-    long[] most = {0};
+    long[] max = {0};
     for (int from = 1_000; from < 2_000; from += 100) {
       assertThat(outcome(first, setHundred(from), Ack.QUORUM)).isInstanceOf(Outcome.Done.class);
       world.run(Duration.ofMillis(60));
       Optional.ofNullable(cluster.checks().states().get(last.name()))
-          .ifPresent(state -> most[0] = Math.max(most[0], state.openContextBytes()));
+          .ifPresent(state -> max[0] = Math.max(max[0], state.openContextBytes()));
     }
 
-    assertThat(most[0]).as("that of one message").isBetween(1L, 15_000L);
+    assertThat(max[0]).as("that of one message").isBetween(1L, 15_000L);
     world.run(Duration.ofSeconds(30));
     assertHas(last, 2_000);
   }
@@ -336,7 +336,7 @@ class LeaderlessEngineTest {
   }
 
   @Test
-  void writesWaitWhileTheFlushIsFarBehindAndReadsGoOn() {
+  void writesWaitWhileTheFlushIsFarBehindAndReadsContinue() {
     start(SYNC);
     fill(100);
     first.delayActors(name -> name.startsWith("flush") ? Duration.ofSeconds(8).toNanos() : 0);

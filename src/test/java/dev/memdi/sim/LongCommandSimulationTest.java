@@ -76,10 +76,10 @@ class LongCommandSimulationTest {
   }
 
   @Test
-  void longCommandRunsOnceAndHoldsUpOnlyItsShard() {
+  void longCommandRunsOnceAndBlocksOnlyItsShard() {
     for (long seed = 0; seed < TestProfile.count(2, 12); seed++) {
       start(seed, StoreRules.SOUND);
-      assertRunsOnceAndHoldsUpOnlyItsShard();
+      assertRunsOnceAndBlocksOnlyItsShard();
     }
   }
 
@@ -113,10 +113,10 @@ class LongCommandSimulationTest {
 
   private void assertCaught(String check, StoreRules bug) {
     start(1, bug);
-    assertThatThrownBy(this::assertRunsOnceAndHoldsUpOnlyItsShard).hasMessageContaining(check);
+    assertThatThrownBy(this::assertRunsOnceAndBlocksOnlyItsShard).hasMessageContaining(check);
   }
 
-  private void assertRunsOnceAndHoldsUpOnlyItsShard() {
+  private void assertRunsOnceAndBlocksOnlyItsShard() {
     List<Long> terms = terms();
     long entries = cluster.committed(busy);
     List<CompletableFuture<Outcome>> waiting = new ArrayList<>();

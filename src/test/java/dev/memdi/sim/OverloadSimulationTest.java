@@ -106,7 +106,7 @@ class OverloadSimulationTest {
   }
 
   @Test
-  void commitsGoOnWhileTheExcessOfOtherRequestsIsRefused() {
+  void commitsContinueWhileTheExcessOfOtherRequestsIsRefused() {
     delay("store", Duration.ofMillis(100));
     for (int tenth = 0; tenth < 200; tenth++) {
       if (tenth == 100) {

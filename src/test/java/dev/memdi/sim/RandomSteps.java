@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
  * could become any other, the checker would have to distinguish all of them.
  */
 final class RandomSteps {
-  private static final int MOST = 4;
+  private static final int MAX = 4;
 
   private final RandomGenerator random;
   private final List<Key> keys;
@@ -53,7 +53,7 @@ final class RandomSteps {
       checks.add(new Operation.Check(key, watched.apply(key)));
     }
     List<Step> steps = new ArrayList<>();
-    for (int i = 1 + random.nextInt(MOST); i > 0; i--) {
+    for (int i = 1 + random.nextInt(MAX); i > 0; i--) {
       steps.add(step());
     }
     return new Operation.Steps(checks, steps);

@@ -249,8 +249,8 @@ class SalvageSimulationTest {
     }
   }
 
-  private static Step.Call call(String... words) {
-    List<Bytes> all = Stream.of(words).map(Bytes::utf8).toList();
+  private static Step.Call call(String... arguments) {
+    List<Bytes> all = Stream.of(arguments).map(Bytes::utf8).toList();
     return new Step.Call(new CommandCall(all, List.of(1), 0, 0, 0, Feature.COMMANDS.level()), true);
   }
 

@@ -31,11 +31,11 @@ class SetRunSimulationTest {
   }
 
   @Test
-  void aRepeatedRunThatIsAppliedAgainIsNoticed() {
+  void aRetriedRunThatIsAppliedAgainIsNoticed() {
     StoreRules bent =
         new StoreRules() {
           @Override
-          public boolean answersRepeatsFromStored(Outcome kept) {
+          public boolean answersRetriesFromStored(Outcome kept) {
             return false;
           }
         };

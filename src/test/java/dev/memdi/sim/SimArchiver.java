@@ -187,8 +187,8 @@ final class SimArchiver {
   }
 
   private void readChunks(
-      PointFeed feed, BaseWriter writer, CompletableFuture<Boolean> done, int most) {
-    if (most == 0 || writer.isComplete()) {
+      PointFeed feed, BaseWriter writer, CompletableFuture<Boolean> done, int max) {
+    if (max == 0 || writer.isComplete()) {
       done.complete(true);
       return;
     }
@@ -200,7 +200,7 @@ final class SimArchiver {
                   throw new IOException("the stream has ended", failure);
                 }
                 writer.add(chunk.orElseThrow());
-                readChunks(feed, writer, done, most - 1);
+                readChunks(feed, writer, done, max - 1);
               } catch (IOException e) {
                 done.completeExceptionally(e);
               }

@@ -94,8 +94,8 @@ final class SimEngines {
    *
    * @param actors {@code store}, {@code flushes} or {@code transfers}
    */
-  void slow(SimNode machine, String actors, Duration most) {
-    delays.computeIfAbsent(machine, _ -> new HashMap<>()).put(actors, most);
+  void slow(SimNode machine, String actors, Duration max) {
+    delays.computeIfAbsent(machine, _ -> new HashMap<>()).put(actors, max);
   }
 
   /** Ends the faults and the delays of a machine. Damage stays. */
@@ -174,11 +174,11 @@ final class SimEngines {
   private long delay(SimNode machine, String actor) {
     for (String kind : List.of("store", "flushes", "transfers")) {
       if (actor.startsWith(kind + "-")) {
-        Duration most = delays.getOrDefault(machine, Map.of()).getOrDefault(kind, USUAL_DELAY);
-        if (most.equals(STALLED)) {
-          return most.toNanos();
+        Duration max = delays.getOrDefault(machine, Map.of()).getOrDefault(kind, USUAL_DELAY);
+        if (max.equals(STALLED)) {
+          return max.toNanos();
         }
-        return random.nextBoolean() ? 0 : random.nextLong(most.toNanos() + 1);
+        return random.nextBoolean() ? 0 : random.nextLong(max.toNanos() + 1);
       }
     }
     return 0;

@@ -29,7 +29,7 @@ final class SimPartitionTable {
   private final LogHealth health;
   private long keys;
   private long heap;
-  private long mostHeap;
+  private long maxHeap;
 
   SimPartitionTable(SimNode machine, LeaderlessDisks disks, PublishedKeys published) {
     this.disks = disks;
@@ -62,7 +62,7 @@ final class SimPartitionTable {
   }
 
   private void noteHeap() {
-    mostHeap = Math.max(mostHeap, table.isInEngine() ? table.engineRows().deltaBytes() : heap);
+    maxHeap = Math.max(maxHeap, table.isInEngine() ? table.engineRows().deltaBytes() : heap);
   }
 
   VersionTable table() {
@@ -86,8 +86,8 @@ final class SimPartitionTable {
   }
 
   /** The largest size that the rows in the heap have had. */
-  long mostHeap() {
-    return mostHeap;
+  long maxHeap() {
+    return maxHeap;
   }
 
   /** The text of a recent failure of the log or of the engine; empty if there was none. */

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * the result, and not start another election meanwhile.
  */
 class SlowDiskElectionTest {
-  private static final Duration LEAST = Duration.ofMillis(600);
-  private static final Duration MOST = Duration.ofMillis(900);
+  private static final Duration MIN = Duration.ofMillis(600);
+  private static final Duration MAX = Duration.ofMillis(900);
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
@@ -24,11 +24,11 @@ class SlowDiskElectionTest {
 
   private static void course(ScriptedRun it) {
     SimNode leader = it.cluster.leaderOf(0).orElseThrow();
-    it.world.nodes().forEach(node -> node.disks().troubles().delays(LEAST, MOST));
+    it.world.nodes().forEach(node -> node.disks().troubles().delays(MIN, MAX));
     leader.kill();
     it.await(() -> it.cluster.leaderOf(0).filter(node -> node != leader).isPresent());
     it.world.nodes().forEach(node -> node.disks().troubles().delays(Duration.ZERO, Duration.ZERO));
     it.cluster.start(leader);
-    it.world.run(MOST.multipliedBy(2)); // the last slow writes end, and clients continue
+    it.world.run(MAX.multipliedBy(2)); // the last slow writes end, and clients continue
   }
 }

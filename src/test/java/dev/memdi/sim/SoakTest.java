@@ -33,7 +33,7 @@ class SoakTest {
           Scenario.withSpares().onDisk().beside(Durability.MEMORY));
 
   private static final long FIRST_SEED = Long.getLong("soak.seed", 1);
-  private static final long MOST_SEEDS = Long.getLong("soak.seeds", Long.MAX_VALUE);
+  private static final long MAX_SEEDS = Long.getLong("soak.seeds", Long.MAX_VALUE);
 
   private final AtomicLong nextSeed = new AtomicLong(FIRST_SEED);
   private final AtomicLong runs = new AtomicLong();
@@ -63,7 +63,7 @@ class SoakTest {
   private void work(long until) {
     while (System.nanoTime() - until < 0) {
       long seed = nextSeed.getAndIncrement();
-      if (seed - FIRST_SEED >= MOST_SEEDS) {
+      if (seed - FIRST_SEED >= MAX_SEEDS) {
         return;
       }
       Scenario scenario = ROTA.get((int) (seed % ROTA.size()));

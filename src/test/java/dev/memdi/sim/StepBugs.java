@@ -30,7 +30,7 @@ final class StepBugs {
             "does repeated steps twice",
             new StoreRules() {
               @Override
-              public boolean answersRepeatsFromStored(Outcome kept) {
+              public boolean answersRetriesFromStored(Outcome kept) {
                 return !isOfSteps(kept);
               }
             }),

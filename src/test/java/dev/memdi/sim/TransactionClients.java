@@ -124,7 +124,7 @@ public final class TransactionClients {
   }
 
   /** Adds the jobs, and then has the clients send that many requests in all. */
-  public void start(int clients, int requests, int mostPauseMillis) {
+  public void start(int clients, int requests, int maxPauseMillis) {
     requestsLeft = requests;
     Key marker = Key.utf8("jobs were added");
     Step push = command("rpush " + queues.getFirst() + " " + String.join(" ", JOBS));
@@ -139,9 +139,9 @@ public final class TransactionClients {
         outcome -> {
           if (outcome instanceof Outcome.Done
               || outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
-            IntStream.range(0, clients).forEach(client -> next(client, mostPauseMillis));
+            IntStream.range(0, clients).forEach(client -> next(client, maxPauseMillis));
           } else {
-            start(clients, requestsLeft, mostPauseMillis);
+            start(clients, requestsLeft, maxPauseMillis);
           }
         });
   }
@@ -159,7 +159,7 @@ public final class TransactionClients {
     return done;
   }
 
-  private void next(int client, int mostPauseMillis) {
+  private void next(int client, int maxPauseMillis) {
     if (requestsLeft == 0) {
       return;
     }
@@ -167,8 +167,8 @@ public final class TransactionClients {
     Runnable then =
         () ->
             nodes.schedule(
-                Duration.ofMillis(random.nextInt(mostPauseMillis)),
-                () -> next(client, mostPauseMillis));
+                Duration.ofMillis(random.nextInt(maxPauseMillis)),
+                () -> next(client, maxPauseMillis));
     switch (random.nextInt(checked == Checked.ALL ? 18 : 9)) {
       case 0 -> send(client, "transfer money", transfer(), _ -> then.run());
       case 1 -> send(client, "touch", new Operation.Increment(any(ACCOUNTS), 0), _ -> then.run());
@@ -370,11 +370,11 @@ public final class TransactionClients {
   }
 
   static Operation script(String text, List<Key> keys, String argument) {
-    List<Bytes> words = new ArrayList<>();
-    Stream.of("EVAL", text, "" + keys.size()).map(Bytes::utf8).forEach(words::add);
-    keys.forEach(key -> words.add(key.bytes()));
-    words.add(Bytes.utf8(argument));
-    return exec(List.of(new Step.Script(words, keys, 0, 1, 1)));
+    List<Bytes> arguments = new ArrayList<>();
+    Stream.of("EVAL", text, "" + keys.size()).map(Bytes::utf8).forEach(arguments::add);
+    keys.forEach(key -> arguments.add(key.bytes()));
+    arguments.add(Bytes.utf8(argument));
+    return exec(List.of(new Step.Script(arguments, keys, 0, 1, 1)));
   }
 
   /** Returns a unique value, so that each read identifies the write that it saw. */

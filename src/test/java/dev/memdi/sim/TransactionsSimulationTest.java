@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class TransactionsSimulationTest {
-  private static final int MOST_SEEDS = 100;
+  private static final int MAX_SEEDS = 100;
   private static final Scenario THREE = Scenario.threeNodes().ofShards(3);
   private static final Scenario QUIET = THREE.withoutClients();
 
@@ -57,8 +57,8 @@ class TransactionsSimulationTest {
   }
 
   static Stream<PlantedBug> bugs() {
-    String words = System.getProperty("sim.bug", "");
-    return CAUGHT.lines().map(PlantedBug::parse).filter(bug -> bug.name().contains(words));
+    String arguments = System.getProperty("sim.bug", "");
+    return CAUGHT.lines().map(PlantedBug::parse).filter(bug -> bug.name().contains(arguments));
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -110,7 +110,7 @@ class TransactionsSimulationTest {
   void isCaught(PlantedBug bug) {
     Scenario scenario = QUIET.with(Bug.of(bug.name(), CommitBugs.all().get(bug.name())));
     Checked checked = bug.name().contains("full memory") ? Checked.COUNTS : Checked.ALL;
-    bug.assertCaught(MOST_SEEDS, seed -> run(seed, scenario, checked));
+    bug.assertCaught(MAX_SEEDS, seed -> run(seed, scenario, checked));
   }
 
   private static void awaitWhole(World world, Cluster cluster) {

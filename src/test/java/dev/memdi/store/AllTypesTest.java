@@ -93,8 +93,8 @@ class AllTypesTest {
   })
   void dumpCostsTheSameWorkAndHasThePiecesOfACopy(CollectionType type, long work, String lines) {
     for (String line : lines.split("; ", -1)) {
-      var words = Stream.of(line.split(" ")).map(Bytes::utf8).toList();
-      var _ = shard.apply((Operation.Write) DataCommands.operation(words, 0, 0, 0));
+      var arguments = Stream.of(line.split(" ")).map(Bytes::utf8).toList();
+      var _ = shard.apply((Operation.Write) DataCommands.operation(arguments, 0, 0, 0));
     }
     PieceConverter converter = DumpCommands.converter(type, 0);
     List<Piece> pieces = new ArrayList<>();

@@ -59,9 +59,9 @@ class BulkCommandsTest {
     }
 
     Result step(String line) {
-      List<Bytes> words = Stream.of(line.split(" ")).map(Bytes::utf8).toList();
+      List<Bytes> arguments = Stream.of(line.split(" ")).map(Bytes::utf8).toList();
       return new CommandKeys(transaction, this::alter)
-          .run(DataCommands.step(words, 0, 0, 0).call());
+          .run(DataCommands.step(arguments, 0, 0, 0).call());
     }
 
     Outcome alter(Step step) {
@@ -133,7 +133,7 @@ class BulkCommandsTest {
     return shard;
   }
 
-  private static String words(int count, IntFunction<String> word) {
-    return IntStream.range(0, count).mapToObj(word).collect(Collectors.joining(" ", " ", ""));
+  private static String words(int count, IntFunction<String> argument) {
+    return IntStream.range(0, count).mapToObj(argument).collect(Collectors.joining(" ", " ", ""));
   }
 }

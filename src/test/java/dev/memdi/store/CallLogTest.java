@@ -73,8 +73,8 @@ class CallLogTest {
     List<String> lines = Files.readAllLines(FILE);
     List<String> replayed = new ArrayList<>();
     for (String line : lines) {
-      String words = line.substring(line.indexOf(' ') + 1);
-      replayed.add("%08x %s".formatted(apply(words), words));
+      String arguments = line.substring(line.indexOf(' ') + 1);
+      replayed.add("%08x %s".formatted(apply(arguments), arguments));
     }
     if (Boolean.getBoolean("calls.rewrite")) {
       Files.write(FILE, replayed);
@@ -104,23 +104,23 @@ class CallLogTest {
         .isEmpty();
   }
 
-  private static List<Bytes> parse(String words) {
-    return Stream.of(words.split(" "))
-        .map(word ->
-            word.startsWith("0x")
-                ? Bytes.wrap(HexFormat.of().parseHex(word.substring(2)))
-                : bytes(word))
+  private static List<Bytes> parse(String arguments) {
+    return Stream.of(arguments.split(" "))
+        .map(argument ->
+            argument.startsWith("0x")
+                ? Bytes.wrap(HexFormat.of().parseHex(argument.substring(2)))
+                : bytes(argument))
         .toList();
   }
 
-  private int apply(String words) {
-    CommandCall now = DataCommands.step(parse(words), 0, 1_700_000_000_000L, 1).call();
+  private int apply(String arguments) {
+    CommandCall now = DataCommands.step(parse(arguments), 0, 1_700_000_000_000L, 1).call();
     int level = LATER_LEVELS.getOrDefault(DataCommands.of(now.words()).name(), LEVEL);
     CommandCall call =
         new CommandCall(now.words(), now.keyPositions(), 0, now.epochMillis(), now.seed(), level);
     Operation.Write write = new Operation.Steps(List.of(), List.of(new Step.Call(call, true)));
     Result.Many results = (Result.Many) ((Outcome.Done) twins.apply(write)).result();
-    assertThat(results.results().getFirst()).as(words).isInstanceOf(Result.Replied.class);
+    assertThat(results.results().getFirst()).as(arguments).isInstanceOf(Result.Replied.class);
     int inLog = Arrays.hashCode(TestShard.burst(1, 1, 1, write).bytes().array());
     return inLog ^ Long.hashCode(StateMachines.digest(twins.memory.state));
   }

@@ -33,9 +33,9 @@ class CommandKeysTest {
   private final TestShard shard = new TestShard().at(NOW);
 
   private Outcome outcome(WriteBounds bounds, String line) {
-    List<Bytes> words = Stream.of(line.split(" ", -1)).map(Bytes::utf8).toList();
+    List<Bytes> arguments = Stream.of(line.split(" ", -1)).map(Bytes::utf8).toList();
     return DataCommands.outcome(
-        switch (DataCommands.operation(words, 0, NOW, 1)) {
+        switch (DataCommands.operation(arguments, 0, NOW, 1)) {
           case Operation.Write write -> shard.apply(bounds, write);
           case Operation.Read read -> TableReader.outcome(shard.state.read(read, NOW));
         });
@@ -107,7 +107,7 @@ EXISTS a c h -> 2
   }
 
   @Test
-  void commandThatThrowsIsUndoneAndTheShardGoesOn() {
+  void commandThatThrowsIsUndoneAndTheShardContinues() {
     Element unreadable = new Element(Bytes.utf8("m"), Bytes.EMPTY);
     Step spoil =
         new Step.Alter(
@@ -130,7 +130,7 @@ EXISTS a c h -> 2
 
   @Test
   void commandOfAnEarlierLogOverItsWorkIsUndone() {
-    String many = " x".repeat((int) CommandKeys.MOST_WORK / 8);
+    String many = " x".repeat((int) CommandKeys.MAX_WORK / 8);
     for (int i = 0; i < 9; i++) {
       assertThat(run("RPUSH l" + many)).containsOnlyDigits();
     }
@@ -143,7 +143,7 @@ EXISTS a c h -> 2
 
   @ParameterizedTest
   @EnumSource(names = {"FULL", "OVER_QUOTA", "DISK_FULL"})
-  void withoutRoomNothingGrowsAndConsumersGoOn(WriteBounds.Room room) {
+  void withoutMemoryNothingGrowsAndConsumersContinue(WriteBounds.Room room) {
     WriteBounds bounds = new WriteBounds(1 << 20, 1 << 20, room);
     assertThat(run("RPUSH l a b")).isEqualTo("2");
     long bytes = shard.state.bytes();

@@ -107,9 +107,9 @@ class CommandMemoryTest {
   @Test
   void workIsLimitedOnlyInEarlierLogs() {
     run(MUCH, "SET text " + "x".repeat(5100));
-    List<Bytes> words = Stream.of("LCS", "text", "text", "LEN").map(Bytes::utf8).toList();
+    List<Bytes> arguments = Stream.of("LCS", "text", "text", "LEN").map(Bytes::utf8).toList();
     Operation.Steps write =
-        new Operation.Steps(List.of(), List.of(DataCommands.step(words, 0, 0, 1)));
+        new Operation.Steps(List.of(), List.of(DataCommands.step(arguments, 0, 0, 1)));
 
     assertThat(shard.apply(bounds(WriteBounds.BY_WORK), write).toString())
         .contains("too much work");
@@ -119,16 +119,16 @@ class CommandMemoryTest {
   @Test
   void earlierLogsKnowOneEncodingOfStrings() {
     run(MUCH, "SET text 7");
-    List<Bytes> words = Stream.of("OBJECT", "ENCODING", "text").map(Bytes::utf8).toList();
+    List<Bytes> arguments = Stream.of("OBJECT", "ENCODING", "text").map(Bytes::utf8).toList();
     Operation.Steps write =
-        new Operation.Steps(List.of(), List.of(DataCommands.step(words, 0, 0, 1)));
+        new Operation.Steps(List.of(), List.of(DataCommands.step(arguments, 0, 0, 1)));
 
     assertThat(shard.apply(bounds(WriteBounds.BY_WORK), write).toString()).contains("bytes=raw");
     assertThat(shard.apply(bounds(MUCH), write).toString()).contains("bytes=int");
   }
 
   @Test
-  void withLittleRoomACommandAddsNoMoreThanARequestCould() {
+  void withLittleMemoryACommandAddsNoMoreThanARequestCould() {
     WriteBounds bounds = new WriteBounds(1000, LITTLE, MUCH, WriteBounds.Room.FREE);
     Operation.Write copy = (Operation.Write) operation("COPY s text REPLACE");
     Operation.Write pop = (Operation.Write) operation("LPOP l 500");
@@ -146,7 +146,7 @@ class CommandMemoryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"COPY z to", "ZUNIONSTORE to 1 z", "SORT l STORE to", "SPOP s 900"})
-  void aShortWriteThatNeedsMuchMemoryAsksForATurn(String line) {
+  void aShortWriteThatNeedsMuchMemoryAsksForAReservation(String line) {
     long bytes = shard.state.bytes();
 
     Refusal.TooLarge excess = Allowance.excess(paced(1, 16 << 10, line));
@@ -157,7 +157,7 @@ class CommandMemoryTest {
   }
 
   @Test
-  void aWriteNeedsATurnSoonerIfManyWaitBesideIt() {
+  void aWriteNeedsAReservationSoonerIfManyWaitBesideIt() {
     run(MUCH, "RPUSH some " + "x".repeat(20_000));
 
     assertThat(paced(1, 16 << 10, "COPY some alone")).isInstanceOf(Outcome.Done.class);
@@ -165,7 +165,7 @@ class CommandMemoryTest {
   }
 
   @Test
-  void aWriteNeedsNoTurnForItsOwnDataOrForItsRefusal() {
+  void aWriteNeedsNoReservationForItsOwnDataOrForItsRefusal() {
     assertThat(paced(1, 16 << 10, "ZADD new" + numbers(2000))).isInstanceOf(Outcome.Done.class);
     assertThat(paced(2, 16 << 10, "SETRANGE text 9 x")).isInstanceOf(Outcome.Done.class);
     run(MUCH, "RPUSH l " + "x".repeat(3 << 20));

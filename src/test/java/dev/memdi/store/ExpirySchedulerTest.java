@@ -104,9 +104,9 @@ class ExpirySchedulerTest {
 
   @Test
   void oneExpiryRemovesOnlySoMuchAndTheEarliestFirst() {
-    int most = WriteExecutor.MOST_EXPIRED_AT_ONCE;
-    for (int i = 0; i <= most; i++) {
-      shard.apply(set("key " + i, "1", 1 + most - i));
+    int max = WriteExecutor.MAX_EXPIRED_AT_ONCE;
+    for (int i = 0; i <= max; i++) {
+      shard.apply(set("key " + i, "1", 1 + max - i));
     }
     shard.at(100_000).expire(100_000);
     assertThat(shard.state.keys()).isEqualTo(1);

@@ -203,9 +203,9 @@ class FieldExpiryTest {
   }
 
   @Test
-  void aHugeHashIsUsableAndHoldsUpNoKeyWhileItsFieldsAreRemoved() {
+  void aHugeHashIsUsableAndBlocksNoKeyWhileItsFieldsAreRemoved() {
     TestShard shard = new TestShard();
-    List<String> names = names(0, LiveFields.MOST_SKIPPED + 5000);
+    List<String> names = names(0, LiveFields.MAX_SKIPPED + 5000);
     for (String line :
         List.of(
             hset("a", names), "HPEXPIRE a 5" + fields(names), "HSET a kept 1", "SET b 1 PX 6")) {

@@ -31,7 +31,7 @@ class HistoryTest {
   }
 
   @Test
-  void aPieceIsBoundedAndTheNextGoesOnBehindIt() {
+  void aPieceIsBoundedAndTheNextContinuesBehindIt() {
     TestShard shard = new TestShard();
     for (int i = 1; i <= 10; i++) {
       shard.apply(
@@ -122,7 +122,7 @@ class HistoryTest {
   }
 
   @Test
-  void withNoRoomAtAllEverythingIsAGap() {
+  void withNoMemoryAtAllEverythingIsAGap() {
     TestShard shard = new TestShard(StoreRules.SOUND, 0);
     shard.apply(set("a", "1"));
     Changes held = shard.state.changes(bytes(""), 1, 1000);

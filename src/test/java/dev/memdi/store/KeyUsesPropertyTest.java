@@ -8,12 +8,12 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandContext;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Planner;
 import dev.memdi.command.RandomCalls;
 import dev.memdi.command.SampleRequests;
-import dev.memdi.command.Words;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.command.registry.KeyUses.Use;
@@ -54,13 +54,13 @@ class KeyUsesPropertyTest {
     for (DataCommands.Group group : SampleRequests.groups()) {
       for (DataCommand row : group.commands()) {
         for (List<String> request : SampleRequests.of(row)) {
-          List<Bytes> words = SampleRequests.bytes(request);
-          Step.Call call = row.step(words, 0, 0, 0);
+          List<Bytes> arguments = SampleRequests.bytes(request);
+          Step.Call call = row.step(arguments, 0, 0, 0);
           refill(call, fill);
           check(List.of(call));
           if (row.action() instanceof Planner planner) {
             refill(call, fill);
-            var in = new Words(row.name(), words, new CommandContext.InShard(0, 0, 0));
+            var in = new Arguments(row.name(), arguments, new CommandContext.InShard(0, 0, 0));
             check(planner.plan(in).steps());
           }
         }

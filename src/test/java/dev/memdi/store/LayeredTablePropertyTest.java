@@ -410,8 +410,8 @@ class LayeredTablePropertyTest {
       return bytes(random.nextBoolean() ? "" + random.nextInt(9) : "x".repeat(random.nextInt(40)));
     }
 
-    private <T> List<T> some(int most, Supplier<T> one) {
-      return Stream.generate(one).limit(1L + random.nextInt(most)).toList();
+    private <T> List<T> some(int max, Supplier<T> one) {
+      return Stream.generate(one).limit(1L + random.nextInt(max)).toList();
     }
   }
 }

@@ -65,7 +65,7 @@ class LogReplayTest {
     assertThat(rules.thread.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).contains("long-run");
     assertThat(table.isReplayingFrom(2)).isTrue();
     assertThat(table.isReplayingFrom(1)).isFalse();
-    rules.goOn.complete(true);
+    rules.proceed.complete(true);
     store.tell(read());
     assertThat(value()).isEqualTo("" + (ENTRIES + 1));
     assertThat(table.isReplayingFrom(2)).isFalse();
@@ -87,18 +87,18 @@ class LogReplayTest {
     store.tell(read());
 
     assertThat(value()).as("a stale value").isEqualTo("1");
-    bent.goOn.complete(true);
+    bent.proceed.complete(true);
   }
 
   /** Rules that stop the store after its first write, until the test lets it continue. */
   private static class Paused implements StoreRules {
     final CompletableFuture<String> thread = new CompletableFuture<>();
-    final CompletableFuture<Boolean> goOn = new CompletableFuture<>();
+    final CompletableFuture<Boolean> proceed = new CompletableFuture<>();
 
     @Override
     public boolean keepsRefusals() {
       thread.complete(Thread.currentThread().getName());
-      return goOn.join();
+      return proceed.join();
     }
   }
 

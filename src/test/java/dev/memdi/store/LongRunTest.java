@@ -179,7 +179,7 @@ class LongRunTest {
   }
 
   @Test
-  void readRunsAgainWithMoreRoomOrAfterItsAnswerWasLost() {
+  void readRunsAgainWithMoreMemoryOrAfterItsAnswerWasLost() {
     TestStore store = filled(StoreRules.SOUND);
     for (long allowed : List.of(64L, 64L, 1L << 20, 1L << 20)) {
       store.read(Allowance.with(9, allowed), LONG_READ, 0);

@@ -17,7 +17,7 @@ class SessionsTest {
   private final TestShard shard = new TestShard();
 
   @Test
-  void aRepeatedSequenceIsAnsweredAsBeforeAndNotAppliedAgain() {
+  void aRetriedSequenceIsAnsweredAsBeforeAndNotAppliedAgain() {
     Outcome first = shard.apply(1, 1, 1, PLUS_ONE);
     assertThat(shard.apply(1, 1, 1, PLUS_ONE)).isEqualTo(first);
     assertThat(shard.get("n")).isEqualTo("1");

@@ -39,7 +39,7 @@ class SkippedIndicesTest {
     shard.apply(set("a", "old"));
     shard.skipTo(100);
     shard.apply(set("a", "new"));
-    for (int term = 2; term <= History.MOST_SKIPS + 1; term++) {
+    for (int term = 2; term <= History.MAX_SKIPS + 1; term++) {
       shard.skipTo(term * 100L);
     }
     assertThat(changes(1).gap()).isTrue();

@@ -85,7 +85,7 @@ class SortedSetsTest {
   }
 
   @Test
-  void rightsFollowTheOptions() {
+  void permissionsFollowTheOptions() {
     assertThat(uses("GEORADIUS k 0 0 1 m STORE a STOREDIST STORE"))
         .containsExactly("k READ", "STORE WRITE");
     assertThat(uses("GEORADIUS k 0 0 1 m store STORE ASC"))
@@ -96,9 +96,9 @@ class SortedSetsTest {
   }
 
   private static List<String> uses(String line) {
-    List<Bytes> words = words(line);
-    return DataCommands.of(words).keys().find(words).stream()
-        .map(use -> words.get(use.position()).utf8() + " " + use.access())
+    List<Bytes> arguments = words(line);
+    return DataCommands.of(arguments).keys().find(arguments).stream()
+        .map(use -> arguments.get(use.position()).utf8() + " " + use.access())
         .toList();
   }
 

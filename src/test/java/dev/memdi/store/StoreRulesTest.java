@@ -36,11 +36,11 @@ class StoreRulesTest {
   }
 
   @Test
-  void answersRepeatsFromStored() {
+  void answersRetriesFromStored() {
     StoreRules bent =
         new StoreRules() {
           @Override
-          public boolean answersRepeatsFromStored(Outcome kept) {
+          public boolean answersRetriesFromStored(Outcome kept) {
             return false;
           }
         };

@@ -214,7 +214,7 @@ class StoreTest {
   }
 
   @Test
-  void proposalsInFlightAreFewAndThoseThatAreLostAreRepeated() {
+  void proposalsInFlightAreFewAndThoseThatAreLostAreRetried() {
     store.lead(1000).apply(1000, set("a", "1", 50));
     store.answers();
     for (int i = 0; i < 10; i++) {

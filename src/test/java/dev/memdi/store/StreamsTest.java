@@ -205,10 +205,10 @@ class StreamsTest {
   void onlyAnIdPlusNeedsUpgradedNodes() {
     Stream.of("XREAD STREAMS a b 0 +", "XREAD STREAMS + 0")
         .map(StreamsTest::words)
-        .forEach(words ->
-            assertThat(DataCommands.step(words, 0, 0, 0).call().level())
+        .forEach(arguments ->
+            assertThat(DataCommands.step(arguments, 0, 0, 0).call().level())
                 .isEqualTo(
-                    (words.size() > 4 ? Feature.LAST_ENTRY_READS : Feature.COMMANDS).level()));
+                    (arguments.size() > 4 ? Feature.LAST_ENTRY_READS : Feature.COMMANDS).level()));
   }
 
   @Test
@@ -237,12 +237,12 @@ class StreamsTest {
 
   /** Adds the IDs from 1 to a multiple of 50. */
   private void fill(int count) {
-    List<Bytes> words = words("XADD s * f v");
-    DataCommand add = DataCommands.of(words);
+    List<Bytes> arguments = words("XADD s * f v");
+    DataCommand add = DataCommands.of(arguments);
     for (int first = 1; first <= count; first += 50) {
       List<Step> steps =
           LongStream.range(first, first + 50)
-              .<Step>mapToObj(at -> add.step(words, 0, at, 0))
+              .<Step>mapToObj(at -> add.step(arguments, 0, at, 0))
               .toList();
       shard.apply(new Operation.Steps(List.of(), steps));
     }
@@ -265,8 +265,8 @@ class StreamsTest {
   }
 
   /** An error is returned as its line. */
-  private ReplyValue run(List<Bytes> words) {
-    Operation operation = DataCommands.operation(words, 0, now, 0);
+  private ReplyValue run(List<Bytes> arguments) {
+    Operation operation = DataCommands.operation(arguments, 0, now, 0);
     Outcome outcome =
         DataCommands.outcome(
             operation instanceof Operation.Write write

@@ -40,10 +40,11 @@ final class StringShards {
     twins = new TwinShards(random, FlushRules.SOUND);
   }
 
-  static Step.Call step(Object... words) {
+  static Step.Call step(Object... arguments) {
     List<Bytes> all =
-        Stream.of(words)
-            .map(word -> word instanceof byte[] raw ? Bytes.wrap(raw) : Bytes.utf8("" + word))
+        Stream.of(arguments)
+            .map(argument ->
+                argument instanceof byte[] raw ? Bytes.wrap(raw) : Bytes.utf8("" + argument))
             .toList();
     return DataCommands.step(all, 0, 0, 7);
   }
@@ -56,12 +57,12 @@ final class StringShards {
     return ((Result.Many) ((Outcome.Done) outcome).result()).results();
   }
 
-  Result run(WriteBounds bounds, Object... words) {
-    return results(twins.apply(bounds, pipeline(List.of(step(words))))).getFirst();
+  Result run(WriteBounds bounds, Object... arguments) {
+    return results(twins.apply(bounds, pipeline(List.of(step(arguments))))).getFirst();
   }
 
-  ReplyValue run(Object... words) {
-    return ((Result.Replied) run(LARGE, words)).value();
+  ReplyValue run(Object... arguments) {
+    return ((Result.Replied) run(LARGE, arguments)).value();
   }
 
   /** Runs steps on a snapshot of the shard, and commits their effects. */

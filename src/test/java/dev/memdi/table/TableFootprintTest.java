@@ -70,9 +70,9 @@ class TableFootprintTest {
     isNear(what + ", after removals", usedHeap() - before, table, 20);
   }
 
-  private static void isNear(String what, long used, Table table, int mostAbove) {
+  private static void isNear(String what, long used, Table table, int maxAbove) {
     System.out.printf("%s: %d used, %d estimated%n", what, used, table.footprint());
-    assertThat(used * 100 / table.footprint()).isBetween(75L, 100L + mostAbove);
+    assertThat(used * 100 / table.footprint()).isBetween(75L, 100L + maxAbove);
   }
 
   /** Lists that grow side by side, at their tails or heads, leave full leaves behind. */

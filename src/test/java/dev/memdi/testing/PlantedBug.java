@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  */
 public record PlantedBug(String name, String check, long notedSeed) {
   /** After this many failures of other checks, further seeds only delay the report. */
-  private static final int MOST_OTHER_FAILURES = 50;
+  private static final int MAX_OTHER_FAILURES = 50;
 
   /** Reads a row of a table: {@code name | check | noted seed}. */
   public static PlantedBug parse(String row) {
@@ -45,7 +45,7 @@ public record PlantedBug(String name, String check, long notedSeed) {
           return;
         }
         others.put(seed, failure);
-        if (others.size() == MOST_OTHER_FAILURES) {
+        if (others.size() == MAX_OTHER_FAILURES) {
           break;
         }
       }

@@ -182,7 +182,7 @@ class IssuedCertificatesTest {
   }
 
   @Test
-  void wrongFilesOfOneCertificateDoNotHoldUpTheOther() throws Exception {
+  void wrongFilesOfOneCertificateDoNotBlockTheOther() throws Exception {
     write("server-", CertificateWriter.signedBy(root, template(Use.SERVER, "CN=kv", 45)));
     Certificates certificates = read();
 

@@ -54,7 +54,7 @@ class TlsDetectorTest {
 
   /** A handshake takes a millisecond, and many clients may connect at once. */
   @Test
-  void handshakeDoesNotHoldUpTheEventLoop() throws Exception {
+  void handshakeDoesNotBlockTheEventLoop() throws Exception {
     EmbeddedChannel channel = open(Optional.empty());
     SSLEngine client = SSLContext.getDefault().createSSLEngine();
     client.setUseClientMode(true);

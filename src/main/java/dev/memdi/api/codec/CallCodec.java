@@ -39,7 +39,7 @@ final class CallCodec {
     out.putVarint(call.database());
     out.putSigned(call.epochMillis());
     out.putLong(call.seed());
-    putWords(call.words(), out);
+    putArguments(call.words(), out);
     out.putVarint(call.keyPositions().size());
     for (int i = 0; i < call.keyPositions().size(); i++) {
       out.putVarint(call.keyPositions().get(i));
@@ -60,17 +60,17 @@ final class CallCodec {
     int database = (int) in.takeUpTo(Database.COUNT - 1, "a database");
     long epochMillis = in.takeSigned();
     long seed = in.takeLong();
-    List<Bytes> words = before == null ? takeWords(in) : takeWords(in, before.words());
-    List<Integer> positions = takePositions(in, words.size());
+    List<Bytes> arguments = before == null ? takeArguments(in) : takeArguments(in, before.words());
+    List<Integer> positions = takePositions(in, arguments.size());
     try {
-      return new CommandCall(words, positions, database, epochMillis, seed, level);
+      return new CommandCall(arguments, positions, database, epochMillis, seed, level);
     } catch (IllegalArgumentException e) {
       throw new MalformedBytesException("an invalid command: " + e.getMessage());
     }
   }
 
   static void write(Step.Script script, ByteWriter out) {
-    putWords(script.words(), out);
+    putArguments(script.words(), out);
     out.putVarint(script.keys().size());
     for (Key key : script.keys()) {
       out.putBytes(key.bytes());
@@ -81,9 +81,9 @@ final class CallCodec {
     Step.Script.Allowed allowed = script.allowed();
     out.putBoolean(allowed.isAll());
     if (!allowed.isAll()) {
-      putWords(allowed.read(), out);
-      putWords(allowed.write(), out);
-      putWords(allowed.publish(), out);
+      putArguments(allowed.read(), out);
+      putArguments(allowed.write(), out);
+      putArguments(allowed.publish(), out);
       out.putText(allowed.commands());
     }
     out.putVarint(script.reportsReads() ? 1 : 0);
@@ -92,14 +92,15 @@ final class CallCodec {
 
   static Step.Script readScript(ByteReader in) {
     return new Step.Script(
-        takeWords(in),
+        takeArguments(in),
         in.takeList("keys", DecodeBudget.STRING, () -> new Key(in.takeBytes())),
         (int) in.takeUpTo(Database.COUNT - 1, "a database"),
         in.takeSigned(),
         in.takeLong(),
         in.takeBoolean()
             ? Step.Script.Allowed.ALL
-            : new Step.Script.Allowed(takeWords(in), takeWords(in), takeWords(in), in.takeText()),
+            : new Step.Script.Allowed(
+                takeArguments(in), takeArguments(in), takeArguments(in), in.takeText()),
         in.takeUpTo(1, "whether a script reports its reads") == 1,
         in.takeUpTo(1, "whether a script lacks replicas") == 1);
   }
@@ -162,7 +163,7 @@ final class CallCodec {
         out.putByte(BLOCKED);
         writeReply(blocked.otherwise(), out, depth - 1);
         out.putVarint(blocked.timeoutMillis());
-        putWords(blocked.retry(), out);
+        putArguments(blocked.retry(), out);
         out.putVarint(blocked.seen().index());
       }
     }
@@ -202,42 +203,42 @@ final class CallCodec {
           new ReplyValue.Blocked(
               readReply(in, depth - 1),
               in.takeUpTo(Long.MAX_VALUE, "a timeout"),
-              takeWords(in),
+              takeArguments(in),
               OperationCodec.takeRevision(in));
       default -> throw new MalformedBytesException("unknown reply tag " + tag);
     };
   }
 
-  private static void putWords(List<Bytes> words, ByteWriter out) {
-    out.putVarint(words.size());
-    for (int i = 0; i < words.size(); i++) {
-      out.putBytes(words.get(i));
+  private static void putArguments(List<Bytes> arguments, ByteWriter out) {
+    out.putVarint(arguments.size());
+    for (int i = 0; i < arguments.size(); i++) {
+      out.putBytes(arguments.get(i));
     }
   }
 
-  private static List<Integer> takePositions(ByteReader in, int words) {
+  private static List<Integer> takePositions(ByteReader in, int arguments) {
     int count = in.takeCount("keys", 16); // a boxed integer
     if (count == 1) {
-      return List.of((int) in.takeUpTo(words, "the position of a key"));
+      return List.of((int) in.takeUpTo(arguments, "the position of a key"));
     }
     List<Integer> positions = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      positions.add((int) in.takeUpTo(words, "the position of a key"));
+      positions.add((int) in.takeUpTo(arguments, "the position of a key"));
     }
     return positions;
   }
 
-  private static List<Bytes> takeWords(ByteReader in) {
-    return takeWords(in, List.of());
+  private static List<Bytes> takeArguments(ByteReader in) {
+    return takeArguments(in, List.of());
   }
 
   /** Shares the first two arguments with {@code likely} where they are the same. */
-  private static List<Bytes> takeWords(ByteReader in, List<Bytes> likely) {
-    Bytes[] words = new Bytes[in.takeCount("words", DecodeBudget.STRING)];
+  private static List<Bytes> takeArguments(ByteReader in, List<Bytes> likely) {
+    Bytes[] arguments = new Bytes[in.takeCount("words", DecodeBudget.STRING)];
     int shared = Math.min(2, likely.size());
-    for (int i = 0; i < words.length; i++) {
-      words[i] = i < shared ? in.takeBytes(likely.get(i)) : in.takeBytes();
+    for (int i = 0; i < arguments.length; i++) {
+      arguments[i] = i < shared ? in.takeBytes(likely.get(i)) : in.takeBytes();
     }
-    return List.of(words);
+    return List.of(arguments);
   }
 }

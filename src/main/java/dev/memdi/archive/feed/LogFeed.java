@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 /** Answers an archiver's request for entries, with a page from the leader of each shard. */
 public final class LogFeed {
   private static final int ANSWER_BYTES = 16 << 20;
-  private static final int LEAST_PAGE_BYTES = 64 << 10;
-  private static final int MOST_PAGE_BYTES = 2 << 20;
+  private static final int MIN_PAGE_BYTES = 64 << 10;
+  private static final int MAX_PAGE_BYTES = 2 << 20;
 
   private LogFeed() {}
 
@@ -30,7 +30,7 @@ public final class LogFeed {
           shard,
           request.reader(),
           fits ? after.positions().get(shard) : LogPosition.NOWHERE,
-          Math.clamp(ANSWER_BYTES / shards, LEAST_PAGE_BYTES, MOST_PAGE_BYTES),
+          Math.clamp(ANSWER_BYTES / shards, MIN_PAGE_BYTES, MAX_PAGE_BYTES),
           page::complete);
     }
     return CompletableFuture.allOf(pages.toArray(CompletableFuture[]::new))
@@ -45,7 +45,7 @@ public final class LogFeed {
     boolean hasHuge = false;
     for (LogPage page : pages) {
       boolean isHuge =
-          page.bytes() > Math.max(2L * LEAST_PAGE_BYTES, 2L * ANSWER_BYTES / pages.size());
+          page.bytes() > Math.max(2L * MIN_PAGE_BYTES, 2L * ANSWER_BYTES / pages.size());
       kept.add(isHuge && hasHuge ? LogPage.of(LogPage.Status.MORE) : page);
       hasHuge |= isHuge;
     }

@@ -22,7 +22,7 @@ import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 public final class S3File implements Closeable {
   static final int PART_BYTES = 16 << 20;
 
-  private static final int MOST_PARTS = 10_000;
+  private static final int MAX_PARTS = 10_000;
   private static final int MAX_UPLOADS = 3;
   private static final int CONFLICT = 409;
 
@@ -190,7 +190,7 @@ public final class S3File implements Closeable {
   private List<CompletedPart> uploadParts(String id, Path file, Progress progress)
       throws IOException {
     long total = Files.size(file);
-    int partBytes = Math.toIntExact(Math.max(PART_BYTES, Math.ceilDiv(total, MOST_PARTS)));
+    int partBytes = Math.toIntExact(Math.max(PART_BYTES, Math.ceilDiv(total, MAX_PARTS)));
     List<CompletedPart> parts = new ArrayList<>();
     try (InputStream in = Files.newInputStream(file)) {
       for (long at = 0; at < total; at += partBytes) {

@@ -97,9 +97,9 @@ record CatalogClient(Router router, CachedCatalog cache, Deadline deadline) {
   }
 
   /** A client with a shorter deadline, for a step that the command can do without. */
-  CatalogClient upTo(Duration most) {
+  CatalogClient upTo(Duration max) {
     return new CatalogClient(
-        router, cache, Deadline.after(deadline.leftUpTo(most), deadline.clock()));
+        router, cache, Deadline.after(deadline.leftUpTo(max), deadline.clock()));
   }
 
   /**

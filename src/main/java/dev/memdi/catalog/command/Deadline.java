@@ -22,9 +22,9 @@ record Deadline(Clock clock, long nanos) {
   }
 
   /** The timeout for a step that the command can do without. */
-  Duration leftUpTo(Duration most) {
+  Duration leftUpTo(Duration max) {
     Duration left = left();
-    return left.compareTo(most) < 0 ? left : most;
+    return left.compareTo(max) < 0 ? left : max;
   }
 
   /** Whether the time is too short for another attempt. */

@@ -85,11 +85,11 @@ final class KeyspacePlan {
       return onlyInMemory(name);
     }
     List<CreatedKeyspace.InitialVoter> initialVoters = initialVoters(cluster, expect);
-    int least = expect / 2 + 1;
-    if (initialVoters.size() < least) {
+    int min = expect / 2 + 1;
+    if (initialVoters.size() < min) {
       return Plan.impossible(
           "a keyspace needs %d nodes that answer (a majority of memdi.cluster.expect), not %d"
-              .formatted(least, initialVoters.size()));
+              .formatted(min, initialVoters.size()));
     }
     return created(
         new CreatedKeyspace(wanted.from(present.next()), initialVoters).withEngine(engine), policy);

@@ -42,7 +42,7 @@ record UserChanges(
         && !name.equals(UserRules.DEFAULT)) {
       return unknown(name);
     }
-    if (before == null && users.size() >= UserRules.MOST_USERS) {
+    if (before == null && users.size() >= UserRules.MAX_USERS) {
       return impossible("the cluster has %d users: delete one first".formatted(users.size()));
     }
     List<String> rules;

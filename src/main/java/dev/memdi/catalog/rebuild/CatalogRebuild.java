@@ -121,7 +121,7 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
       case Queried(CatalogStatusQuery.Findings findings) -> queried(findings);
       case Answered(GenerationMessage.State answer) -> {
         states.put(answer.node(), answer);
-        yield goOn(false);
+        yield proceed(false);
       }
       case Answered(GenerationMessage.Cache(var content)) ->
           phase == Phase.READ ? bootstrap(content) : this;
@@ -129,15 +129,15 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
         if (plan.filter(made -> made.generation() == started.generation()).isPresent()) {
           router = Optional.of(started.router());
         }
-        yield goOn(false);
+        yield proceed(false);
       }
       case Followed(int followed) -> {
         isFollowed |= plan.filter(made -> made.generation() == followed).isPresent();
-        yield goOn(false);
+        yield proceed(false);
       }
       case Written(Outcome outcome) -> written(outcome);
       case WriteAgain _ -> write();
-      case Timeout(Phase late) -> late == phase ? goOn(true) : this;
+      case Timeout(Phase late) -> late == phase ? proceed(true) : this;
     };
   }
 
@@ -152,7 +152,7 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
   }
 
   /** Takes the next step if the answers for it are there, or if {@code late}. */
-  private Behavior<Command> goOn(boolean late) {
+  private Behavior<Command> proceed(boolean late) {
     return switch (phase) {
       case QUERY -> late ? fail("this node does not answer itself: try again") : this;
       case PREPARE -> {
@@ -284,7 +284,7 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
       return write();
     }
     begin(Phase.FOLLOW); // or the operator's next command at this node would fail
-    return goOn(false);
+    return proceed(false);
   }
 
   private Behavior<Command> rebuilt() {

@@ -6,7 +6,7 @@ import dev.memdi.archive.store.ArchiveStores;
 import dev.memdi.cli.backup.ScratchFile;
 import dev.memdi.cli.client.ClusterCa;
 import dev.memdi.cli.client.CommandEnvironment;
-import dev.memdi.cli.client.NodeSignIn;
+import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodesOption;
 import dev.memdi.compression.Zstandard;
 import dev.memdi.config.Durations;
@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
       "Each point has only whole transactions. Its keyspace pauses for a moment, as for a backup."
           + " Leaderless keyspaces get a daily copy.",
       "",
-      NodeSignIn.HELP + " The archiver takes the role operator.",
+      NodeAuthentication.HELP + " The archiver takes the role operator.",
       "",
       ClusterCa.HELP
     },

@@ -17,7 +17,7 @@ final class FeedClient {
   /** A frozen node must not cost many points. But a huge entry may take longer. */
   private static final Duration FIRST_PATIENCE = Duration.ofSeconds(6);
 
-  private static final Duration MOST_PATIENCE = Duration.ofMinutes(1);
+  private static final Duration MAX_PATIENCE = Duration.ofMinutes(1);
 
   private final NodeClient node;
   private final String parameters;
@@ -67,7 +67,7 @@ final class FeedClient {
 
   /** Opens a stream with a point and its chunks. */
   InputStream base() throws IOException {
-    return post("base", new byte[0], MOST_PATIENCE);
+    return post("base", new byte[0], MAX_PATIENCE);
   }
 
   /** A node that takes connections may still be cut off from the others. */
@@ -78,7 +78,7 @@ final class FeedClient {
 
   private Duration patience() {
     Duration doubled = FIRST_PATIENCE.multipliedBy(1L << Math.min(failures / 2, 4));
-    return doubled.compareTo(MOST_PATIENCE) < 0 ? doubled : MOST_PATIENCE;
+    return doubled.compareTo(MAX_PATIENCE) < 0 ? doubled : MAX_PATIENCE;
   }
 
   private InputStream post(String route, byte[] body, Duration patience) throws IOException {

@@ -32,7 +32,7 @@ final class KeyspaceWorker {
   private static final long SPOOLED_IN_HEAP = 16 << 20;
 
   /** While the spool is this full, the logs are not followed. A new base then closes the gap. */
-  private static final long MOST_SPOOLED = 1L << 30;
+  private static final long MAX_SPOOLED = 1L << 30;
 
   private static final long BUSY_PAUSE_MILLIS = 250;
   private static final long IDLE_PAUSE_MILLIS = 1_000;
@@ -97,8 +97,8 @@ final class KeyspaceWorker {
     notifyAll();
   }
 
-  private synchronized boolean mayGoOn() {
-    return isPresent && archiver.uploads().isEmpty() && spool.bytes() < MOST_SPOOLED;
+  private synchronized boolean mayContinue() {
+    return isPresent && archiver.uploads().isEmpty() && spool.bytes() < MAX_SPOOLED;
   }
 
   /** Waits until the condition holds, or for that long. */
@@ -131,7 +131,7 @@ final class KeyspaceWorker {
     while (true) {
       LogCursor after;
       synchronized (this) {
-        await(() -> mayGoOn() && archiver.cursor().isPresent());
+        await(() -> mayContinue() && archiver.cursor().isPresent());
         after = archiver.cursor().orElseThrow();
       }
       try {
@@ -176,7 +176,7 @@ final class KeyspaceWorker {
     while (true) {
       KeyspaceArchiver.Task due;
       synchronized (this) {
-        await(() -> mayGoOn() && archiver.due(context.now()) != KeyspaceArchiver.Task.NONE);
+        await(() -> mayContinue() && archiver.due(context.now()) != KeyspaceArchiver.Task.NONE);
         due = archiver.due(context.now());
       }
       try {

@@ -5,8 +5,8 @@ import dev.memdi.archive.store.ArchiveStores;
 import dev.memdi.archive.store.S3File;
 import dev.memdi.cli.client.ClusterCa;
 import dev.memdi.cli.client.CommandEnvironment;
+import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeClient;
-import dev.memdi.cli.client.NodeSignIn;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.terminal.NotEmpty;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
       "",
       BackupCommand.S3_HELP,
       "",
-      NodeSignIn.HELP + " A backup takes the role operator.",
+      NodeAuthentication.HELP + " A backup takes the role operator.",
       "",
       ClusterCa.HELP
     },

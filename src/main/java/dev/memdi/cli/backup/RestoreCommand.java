@@ -5,8 +5,8 @@ import dev.memdi.archive.store.ArchiveStore;
 import dev.memdi.archive.store.ArchiveStores;
 import dev.memdi.cli.client.ClusterCa;
 import dev.memdi.cli.client.CommandEnvironment;
+import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeClient;
-import dev.memdi.cli.client.NodeSignIn;
 import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.ProgressPrinter;
@@ -54,7 +54,7 @@ import picocli.CommandLine.Spec;
       "",
       BackupCommand.S3_HELP,
       "",
-      NodeSignIn.HELP
+      NodeAuthentication.HELP
           + " A restore takes the roles writer and monitor, and operator to create keyspaces.",
       "",
       ClusterCa.HELP

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
 @Command(
     footer = {
       "",
-      NodeSignIn.HELP,
+      NodeAuthentication.HELP,
       "",
       ClusterCa.HELP,
       "",

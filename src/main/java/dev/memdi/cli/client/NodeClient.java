@@ -36,7 +36,7 @@ public final class NodeClient {
   private static final int READ_MILLIS = 60_000;
 
   private final List<URI> nodes;
-  private final NodeSignIn user;
+  private final NodeAuthentication user;
   private final ClusterCa ca;
   private boolean allDatabases;
   private int readMillis = READ_MILLIS;
@@ -45,7 +45,7 @@ public final class NodeClient {
   /**
    * @param nodes of one cluster; the first one that can be reached gets the requests
    */
-  NodeClient(List<URI> nodes, NodeSignIn user, ClusterCa ca) {
+  NodeClient(List<URI> nodes, NodeAuthentication user, ClusterCa ca) {
     this.nodes = List.copyOf(nodes);
     this.user = user;
     this.ca = ca;

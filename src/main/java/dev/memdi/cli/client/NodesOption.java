@@ -40,14 +40,14 @@ public final class NodesOption {
   private String at = "";
 
   /** Nodes of one cluster, and how to authenticate there. */
-  public record Nodes(List<URI> urls, NodeSignIn user, Map<String, String> environment) {
+  public record Nodes(List<URI> urls, NodeAuthentication user, Map<String, String> environment) {
     /** The nodes of {@code memdi local}, for a client that sends no secret. */
     public static Nodes local() {
       return anonymous(Stream.of(DEFAULT.split(",")).map(URI::create).toList());
     }
 
     public static Nodes anonymous(List<URI> urls) {
-      return new Nodes(urls, NodeSignIn.NONE, Map.of());
+      return new Nodes(urls, NodeAuthentication.NONE, Map.of());
     }
 
     public NodeClient client() throws IOException {
@@ -104,7 +104,7 @@ public final class NodesOption {
             .toList();
     return new Nodes(
         each.stream().map(one -> NodeUrl.of(one, source, spec)).toList(),
-        NodeSignIn.of(
+        NodeAuthentication.of(
             each.stream().flatMap(one -> NodeUrl.user(one).stream()).findFirst(),
             environment(),
             spec),
@@ -119,11 +119,11 @@ public final class NodesOption {
     if (!environment().getOrDefault(ClusterCa.VARIABLE, "").isEmpty()) {
       return "https://" + address;
     }
-    if (!environment().getOrDefault(NodeSignIn.SECRET, "").isEmpty()) {
+    if (!environment().getOrDefault(NodeAuthentication.SECRET, "").isEmpty()) {
       throw new ParameterException(
           spec.commandLine(),
           "%s is set, so write https://%s, or http://%2$s to send it without TLS"
-              .formatted(NodeSignIn.SECRET, address));
+              .formatted(NodeAuthentication.SECRET, address));
     }
     return "http://" + address;
   }

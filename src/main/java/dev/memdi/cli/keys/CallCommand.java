@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
     })
 final class CallCommand extends KeyWriteCommand {
   private final boolean waitsAsInRedis;
-  private final List<RedisWords> queued;
+  private final List<RedisArguments> queued;
 
   @Parameters(arity = "1..*", paramLabel = "COMMAND", description = "Its name and its arguments.")
   private List<String> words = new ArrayList<>();
@@ -52,7 +52,7 @@ final class CallCommand extends KeyWriteCommand {
     this(false, List.of());
   }
 
-  private CallCommand(boolean waitsAsInRedis, List<RedisWords> queued) {
+  private CallCommand(boolean waitsAsInRedis, List<RedisArguments> queued) {
     this.waitsAsInRedis = waitsAsInRedis;
     this.queued = queued;
   }
@@ -63,7 +63,7 @@ final class CallCommand extends KeyWriteCommand {
    * @param cli has the environment, the output, and the handlers of errors
    * @param queued {@code MULTI} and the commands after it, if the arguments are {@code EXEC}
    */
-  static int run(CommandLine cli, List<RedisWords> queued, List<String> words) {
+  static int run(CommandLine cli, List<RedisArguments> queued, List<String> words) {
     CommandLine call = new CommandLine(new CallCommand(true, queued));
     call.getCommandSpec().parent(cli.getCommandSpec());
     return call.setOut(cli.getOut())
@@ -78,7 +78,7 @@ final class CallCommand extends KeyWriteCommand {
   protected void run(NodeClient node) throws IOException {
     List<String> all = new ArrayList<>(words);
     file.ifPresent(path -> all.add(TerminalText.decode(content(path))));
-    RedisWords command = new RedisWords(all);
+    RedisArguments command = new RedisArguments(all);
     if (command.isOnKeys() && !(waitsAsInRedis && command.mayBlock())) {
       String answer = call(node, Map.of("ack", ack(), "timeout", timeout), all);
       JsonNode reply = parse(answer).path("reply");
@@ -106,15 +106,15 @@ final class CallCommand extends KeyWriteCommand {
     }
   }
 
-  private void runInConnection(NodeClient node, RedisWords command) throws IOException {
-    List<RedisWords> all = Stream.concat(queued.stream(), Stream.of(command)).toList();
+  private void runInConnection(NodeClient node, RedisArguments command) throws IOException {
+    List<RedisArguments> all = Stream.concat(queued.stream(), Stream.of(command)).toList();
     String target = target("/resp", Map.of("heartbeat", "true"));
     if (!queued.isEmpty()) {
       checkMulti(node, target);
     }
     try (RedisReplies replies = RedisReplies.of(node, target, all)) {
       var _ = replies.next();
-      for (RedisWords each : queued) {
+      for (RedisArguments each : queued) {
         JsonNode reply = replies.next();
         if (reply.has("error")) {
           String error = each.name() + ": " + reply.path("error").asText();

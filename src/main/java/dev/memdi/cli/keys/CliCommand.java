@@ -107,7 +107,7 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
     (named.isEmpty() ? all : named).forEach(cli::addSubcommand);
     cli.addSubcommand(new HelpCommand()).setSubcommandsCaseInsensitive(true);
     cli.getCommandSpec().parser().stopAtPositional(true); // nothing runs after an unknown command
-    cli.getCommandSpec().preprocessor((words, _, _, _) -> prepare(cli, words));
+    cli.getCommandSpec().preprocessor((arguments, _, _, _) -> prepare(cli, arguments));
     new HelpGroups()
         .add("Keys", keyCommands.stream().map(CliCommand::nameOf).toList())
         .add("The cluster", clusterCommands.stream().map(CliCommand::nameOf).toList())
@@ -125,7 +125,7 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
 
   /** Whether a word in lower case is a command on keys, or a Redis command. */
   public static boolean isCommand(String word) {
-    return RedisWords.summaries().containsKey(word)
+    return RedisArguments.summaries().containsKey(word)
         || keyCommands().stream()
             .map(command -> command.getClass().getAnnotation(Command.class))
             .anyMatch(it -> it.name().equals(word) || List.of(it.aliases()).contains(word));
@@ -139,19 +139,20 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
    * @return false, since the arguments are still to be parsed
    */
   private static boolean prepare(CommandLine cli, List<String> stack) {
-    List<String> words = stack.reversed();
+    List<String> arguments = stack.reversed();
     int at = 0;
-    while (at < words.size()
-        && words.get(at).matches("(?s)(-n|--at|--keyspace|--database)(=.*)?")) {
-      at += words.get(at).contains("=") ? 1 : 2;
+    while (at < arguments.size()
+        && arguments.get(at).matches("(?s)(-n|--at|--keyspace|--database)(=.*)?")) {
+      at += arguments.get(at).contains("=") ? 1 : 2;
     }
-    if (at + 1 < words.size() && words.get(at).equals("-h")) {
-      String next = words.get(at + 1).toLowerCase(Locale.ROOT);
+    if (at + 1 < arguments.size() && arguments.get(at).equals("-h")) {
+      String next = arguments.get(at + 1).toLowerCase(Locale.ROOT);
       if (!next.startsWith("-") && !cli.getSubcommands().containsKey(next)) {
         throw new UnmatchedArgumentException(cli, List.of("-h"));
       }
     }
-    if (at < words.size() && new RedisWords(words.subList(at, words.size())).isOnlyOfRedis()) {
+    if (at < arguments.size()
+        && new RedisArguments(arguments.subList(at, arguments.size())).isOnlyOfRedis()) {
       stack.add(stack.size() - at, "--");
     }
     return false;
@@ -219,8 +220,8 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
   @Override
   public Integer call() throws IOException {
     if (!unknown.isEmpty()) {
-      RedisWords command = new RedisWords(unknown);
-      if (!RedisWords.summaries().containsKey(command.name())) {
+      RedisArguments command = new RedisArguments(unknown);
+      if (!RedisArguments.summaries().containsKey(command.name())) {
         throw new ParameterException(
             spec.commandLine(),
             "there is no command '%s'".formatted(TerminalText.masked(unknown.getFirst())));

@@ -59,13 +59,13 @@ record CollectionListing(KeyCommand command, NodeClient node, String key, String
     for (long done = 0; ; ) {
       long count = Math.clamp(limit - done, 1, PAGE); // at the limit, it looks for one more
       String last = Long.toString(done + count - 1);
-      List<String> words =
+      List<String> arguments =
           switch (type) {
             case "list" -> List.of("LRANGE", key, Long.toString(done), last);
             case "zset" -> List.of("ZRANGE", key, Long.toString(done), last, "WITHSCORES");
             default -> List.of("XRANGE", key, from, "+", "COUNT", Long.toString(count));
           };
-      String answer = command.call(node, Map.of("read", read), words);
+      String answer = command.call(node, Map.of("read", read), arguments);
       JsonNode page = ClusterCommand.parse(answer).path("reply");
       if (done >= limit || (page.isEmpty() && done > 0)) {
         return !page.isEmpty();
@@ -84,10 +84,10 @@ record CollectionListing(KeyCommand command, NodeClient node, String key, String
     if (!element.isArray()) {
       return TerminalText.line(KeyText.ofReply(element));
     }
-    StringJoiner words = new StringJoiner(" ");
+    StringJoiner arguments = new StringJoiner(" ");
     for (JsonNode part : element) {
-      words.add(part.isArray() ? line(part) : TerminalText.word(KeyText.ofReply(part)));
+      arguments.add(part.isArray() ? line(part) : TerminalText.word(KeyText.ofReply(part)));
     }
-    return words.toString();
+    return arguments.toString();
   }
 }

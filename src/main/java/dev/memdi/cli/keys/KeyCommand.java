@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.memdi.api.Bytes;
 import dev.memdi.cli.client.ClusterCa;
 import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeClient;
-import dev.memdi.cli.client.NodeSignIn;
 import dev.memdi.cli.terminal.Confirmation;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.IOException;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     footer = {
       "",
-      NodeSignIn.HELP,
+      NodeAuthentication.HELP,
       "",
       ClusterCa.HELP,
       "",

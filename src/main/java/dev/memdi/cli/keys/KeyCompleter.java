@@ -28,7 +28,7 @@ final class KeyCompleter implements Completer {
     if (line.wordIndex() == 0 || line.words().getFirst().equalsIgnoreCase("help")) {
       // the many Redis commands would bury the few of memdi cli
       boolean isOwn = commands.keySet().stream().anyMatch(name -> name.startsWith(line.word()));
-      (isOwn ? commands : RedisWords.summaries())
+      (isOwn ? commands : RedisArguments.summaries())
           .forEach((name, description) ->
               candidates.add(new Candidate(name, name, null, description, null, null, true)));
     } else if (line.wordIndex() == 1 || line.words().getFirst().matches("(?i)del|exists")) {

@@ -30,11 +30,11 @@ final class RedisReplies implements Closeable {
   }
 
   /** Sends the commands. The first reply is that of {@code HELLO}. */
-  static RedisReplies of(NodeClient node, String target, List<RedisWords> commands)
+  static RedisReplies of(NodeClient node, String target, List<RedisArguments> commands)
       throws IOException {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     body.writeBytes("HELLO 3\r\n".getBytes(UTF_8));
-    for (RedisWords command : commands) {
+    for (RedisArguments command : commands) {
       body.writeBytes(("*" + command.words().size() + "\r\n").getBytes(UTF_8));
       command
           .bytes()

@@ -53,7 +53,7 @@ final class Repl {
   private final Set<String> ownNames;
 
   /** {@code MULTI} and the commands after it. {@code EXEC} sends them in one connection. */
-  private final List<RedisWords> queued = new ArrayList<>();
+  private final List<RedisArguments> queued = new ArrayList<>();
 
   /**
    * @param environment of the commands; {@code use} changes the keyspace in it
@@ -147,7 +147,7 @@ final class Repl {
   private static final class WithoutSecrets extends DefaultHistory {
     @Override
     public void add(Instant time, String line) {
-      if (!RedisWords.hasSecret(line)) {
+      if (!RedisArguments.hasSecret(line)) {
         super.add(time, line);
       }
     }
@@ -171,7 +171,7 @@ final class Repl {
   private Map<String, List<String>> arguments() {
     Map<String, List<String>> arguments = new TreeMap<>();
     ENDS.forEach(end -> arguments.put(end, List.of()));
-    RedisWords.summaries().keySet().forEach(name -> arguments.put(name, List.of()));
+    RedisArguments.summaries().keySet().forEach(name -> arguments.put(name, List.of()));
     commands("")
         .getSubcommands()
         .forEach((name, command) ->
@@ -262,7 +262,7 @@ final class Repl {
       err.println("memdi: " + words.problem().get());
       return ExitCode.USAGE;
     }
-    RedisWords redis = new RedisWords(words.words());
+    RedisArguments redis = new RedisArguments(words.words());
     if (!queued.isEmpty() || (redis.name().equals("multi") && redis.words().size() == 1)) {
       return runInTransaction(redis);
     }
@@ -279,12 +279,12 @@ final class Repl {
   }
 
   /** In a transaction each line is a Redis command, also {@code set} and {@code get}. */
-  private int runInTransaction(RedisWords line) {
+  private int runInTransaction(RedisArguments line) {
     boolean isCall = line.name().equals("call") && line.words().size() > 1;
-    RedisWords command =
-        isCall ? new RedisWords(line.words().subList(1, line.words().size())) : line;
+    RedisArguments command =
+        isCall ? new RedisArguments(line.words().subList(1, line.words().size())) : line;
     if (command.name().equals("exec")) {
-      List<RedisWords> all = List.copyOf(queued);
+      List<RedisArguments> all = List.copyOf(queued);
       queued.clear();
       CommandLine cli = withOutput("call");
       var _ = cli.parseArgs(); // picocli runs a command only below one that was parsed

@@ -151,24 +151,24 @@ final class ValueCommands {
     }
 
     private void readRedisOptions() {
-      for (Iterator<String> words = redisOptions.iterator(); words.hasNext(); ) {
-        String word = words.next();
-        switch (word.toLowerCase(Locale.ROOT)) {
+      for (Iterator<String> arguments = redisOptions.iterator(); arguments.hasNext(); ) {
+        String argument = arguments.next();
+        switch (argument.toLowerCase(Locale.ROOT)) {
           case "nx" -> ifAbsent = true;
           case "xx" -> ifExists = true;
           case "keepttl" -> expire("keep");
-          case "ex" -> expire(number(word, words) + "s");
-          case "px" -> expire(number(word, words) + "ms");
+          case "ex" -> expire(number(argument, arguments) + "s");
+          case "px" -> expire(number(argument, arguments) + "ms");
           default ->
               throw usageError(
                   "%s follows the value: put a value with spaces in quotes"
-                      .formatted(TerminalText.word(word)));
+                      .formatted(TerminalText.word(argument)));
         }
       }
     }
 
-    private String number(String option, Iterator<String> words) {
-      String number = words.hasNext() ? words.next() : "";
+    private String number(String option, Iterator<String> arguments) {
+      String number = arguments.hasNext() ? arguments.next() : "";
       if (!number.matches("\\d+")) {
         throw usageError(option + " needs a whole number; --ttl takes times such as 2h");
       }

@@ -3,7 +3,7 @@ package dev.memdi.cli.local;
 import com.typesafe.config.ConfigUtil;
 import dev.memdi.access.FirstAdmin;
 import dev.memdi.cli.client.ClusterCa;
-import dev.memdi.cli.client.NodeSignIn;
+import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.config.TextFile;
 import dev.memdi.tls.CertificateAuthority;
 import java.io.IOException;
@@ -97,7 +97,7 @@ record LocalSecurity(Path directory) {
         .formatted(
             ClusterCa.VARIABLE,
             LocalNode.quote(ca().toAbsolutePath().normalize().toString()),
-            NodeSignIn.SECRET,
+            NodeAuthentication.SECRET,
             LocalNode.quote(secret().toString()));
   }
 

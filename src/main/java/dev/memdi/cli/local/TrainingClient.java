@@ -24,10 +24,10 @@ final class TrainingClient implements Closeable {
     static Pipeline ofCommands(List<String> commands) {
       StringBuilder text = new StringBuilder();
       for (String command : commands) {
-        String[] words = command.split(" ", -1);
-        text.append('*').append(words.length).append("\r\n");
-        for (String word : words) {
-          text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
+        String[] arguments = command.split(" ", -1);
+        text.append('*').append(arguments.length).append("\r\n");
+        for (String argument : arguments) {
+          text.append('$').append(argument.length()).append("\r\n").append(argument).append("\r\n");
         }
       }
       return new Pipeline(Bytes.utf8(text.toString()), commands.size());

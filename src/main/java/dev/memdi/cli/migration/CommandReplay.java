@@ -1,6 +1,6 @@
 package dev.memdi.cli.migration;
 
-import static dev.memdi.rdb.PieceCommands.words;
+import static dev.memdi.rdb.PieceCommands.arguments;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
@@ -109,7 +109,7 @@ final class CommandReplay implements RdbListener {
   @Override
   public void aux(Bytes name, Bytes value) {
     switch (name.utf8()) {
-      case "lua" -> add(0, words("SCRIPT", "LOAD", value));
+      case "lua" -> add(0, arguments("SCRIPT", "LOAD", value));
       case ActiveTimes.FIELD -> activeTimes.add(value);
       case "repl-stream-db" -> selected = (int) number(value);
       default -> {}
@@ -118,7 +118,7 @@ final class CommandReplay implements RdbListener {
 
   @Override
   public void library(Bytes code) {
-    add(0, words("FUNCTION", "LOAD", "REPLACE", code));
+    add(0, arguments("FUNCTION", "LOAD", "REPLACE", code));
   }
 
   @Override
@@ -154,11 +154,11 @@ final class CommandReplay implements RdbListener {
       delete(key.database(), key.name());
       isNew = false;
     }
-    for (List<Bytes> words : PieceCommands.of(key.name(), activeTimes.applyTo(piece))) {
-      if (upper(words.getFirst()).equals("HPEXPIREAT")) {
-        expireFields(key.database(), words, "PXAT");
+    for (List<Bytes> arguments : PieceCommands.of(key.name(), activeTimes.applyTo(piece))) {
+      if (upper(arguments.getFirst()).equals("HPEXPIREAT")) {
+        expireFields(key.database(), arguments, "PXAT");
       } else {
-        add(key.database(), words);
+        add(key.database(), arguments);
       }
     }
   }
@@ -167,12 +167,12 @@ final class CommandReplay implements RdbListener {
   public void endOfKey() {
     activeTimes.clear();
     if (needsTtl) {
-      add(key.database(), words("PEXPIREAT", key.name(), deadline(key.expiresAt())));
+      add(key.database(), arguments("PEXPIREAT", key.name(), deadline(key.expiresAt())));
     }
   }
 
-  void command(List<Bytes> words) throws IOException {
-    String name = upper(words.getFirst());
+  void command(List<Bytes> arguments) throws IOException {
+    String name = upper(arguments.getFirst());
     List<List<Bytes>> queued = transaction;
     if (name.equals("MULTI")) {
       transaction = new ArrayList<>();
@@ -182,12 +182,12 @@ final class CommandReplay implements RdbListener {
         command(each);
       }
     } else if (queued != null) {
-      queued.add(words);
+      queued.add(arguments);
     } else if (!IGNORED.contains(name)) {
       try {
-        run(name, words);
+        run(name, arguments);
       } catch (IndexOutOfBoundsException e) {
-        throw new ImportException("the command %s lacks arguments".formatted(words));
+        throw new ImportException("the command %s lacks arguments".formatted(arguments));
       }
     }
   }
@@ -215,7 +215,7 @@ final class CommandReplay implements RdbListener {
     switch (name) {
       case "FLUSHALL" -> target.clear(scope);
       case "FLUSHDB" -> target.clear(scope.in(selected));
-      case "MOVE" -> add(selected, crosses ? words("DEL", in.get(1)) : in);
+      case "MOVE" -> add(selected, crosses ? arguments("DEL", in.get(1)) : in);
       case "FUNCTION" -> changeFunctions(in);
       case "XGROUP" -> changeGroup(in);
       case "DEL", "UNLINK" -> in.stream().skip(1).forEach(it -> delete(selected, it));
@@ -228,7 +228,7 @@ final class CommandReplay implements RdbListener {
         setAll(in.subList(2, Math.max(2, end)), ttlOption(in.subList(end, in.size())));
       }
       case "EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT" ->
-          add(selected, words("PEXPIREAT", in.get(1), deadline(unit(name), in.get(2))));
+          add(selected, arguments("PEXPIREAT", in.get(1), deadline(unit(name), in.get(2))));
       case "HEXPIRE", "HPEXPIRE", "HEXPIREAT", "HPEXPIREAT" ->
           expireFields(selected, optionsFirst(in, "FIELDS", 3, 1), unit(name.substring(1)));
       case "HSETEX" -> setFields(optionsFirst(in, "FIELDS", 2, 2));
@@ -265,7 +265,7 @@ final class CommandReplay implements RdbListener {
       add(selected, in);
     } while (upper(in.get(1)).equals("DELCONSUMER")
         && target.finds(
-            step(selected, words("XPENDING", in.subList(2, 4), "-", "+", 1, in.get(4)))));
+            step(selected, arguments("XPENDING", in.subList(2, 4), "-", "+", 1, in.get(4)))));
   }
 
   /** Redis 8 also takes options behind a counted list, whose items have {@code width} arguments. */
@@ -273,7 +273,7 @@ final class CommandReplay implements RdbListener {
     int start = indexOf(list, in, from);
     int end = start + 2 + width * Math.clamp(number(in.get(start + 1)), 0, in.size());
     var _ = in.get(end - 1); // throws if items are missing
-    return words(in.subList(0, start), in.subList(end, in.size()), in.subList(start, end));
+    return arguments(in.subList(0, start), in.subList(end, in.size()), in.subList(start, end));
   }
 
   private void setAll(List<Bytes> pairs, List<?> ttl) {
@@ -286,7 +286,7 @@ final class CommandReplay implements RdbListener {
     if (ttl.isEmpty()) {
       target.add(new Step.Make(Operation.Set.of(stored(database, name), value)));
     } else {
-      add(database, words("SET", name, value, ttl));
+      add(database, arguments("SET", name, value, ttl));
     }
   }
 
@@ -296,7 +296,7 @@ final class CommandReplay implements RdbListener {
 
   private void expireFields(long database, List<Bytes> in, String unit) {
     long at = Math.min(deadline(unit, in.get(2)), Piece.Field.LATEST);
-    add(database, words("HPEXPIREAT", in.get(1), at, in.subList(3, in.size())));
+    add(database, arguments("HPEXPIREAT", in.get(1), at, in.subList(3, in.size())));
   }
 
   /** {@code HSETEX} of Redis 8 and Valkey 9, without its conditions and with a held deadline. */
@@ -306,7 +306,7 @@ final class CommandReplay implements RdbListener {
     if (ttl.size() == 2) {
       ttl = List.of("PXAT", Math.min((Long) ttl.get(1), Piece.Field.LATEST));
     }
-    add(selected, words("HSETEX", in.get(1), ttl, in.subList(at, in.size())));
+    add(selected, arguments("HSETEX", in.get(1), ttl, in.subList(at, in.size())));
   }
 
   /** Since Redis 8.2 trimming may name what happens to pending entries. memdi always keeps them. */
@@ -350,10 +350,10 @@ final class CommandReplay implements RdbListener {
     return (command.startsWith("P") ? "PX" : "EX") + (command.endsWith("AT") ? "AT" : "");
   }
 
-  private long deadline(String unit, Bytes word) {
-    long most = Long.MAX_VALUE / 2000;
+  private long deadline(String unit, Bytes argument) {
+    long max = Long.MAX_VALUE / 2000;
     long millis =
-        unit.startsWith("P") ? number(word) : 1000 * Math.clamp(number(word), -most, most);
+        unit.startsWith("P") ? number(argument) : 1000 * Math.clamp(number(argument), -max, max);
     return deadline(unit.endsWith("AT") ? millis : System.currentTimeMillis() + millis);
   }
 
@@ -362,23 +362,23 @@ final class CommandReplay implements RdbListener {
     return holds ? ExpiryHold.held(millis) : Math.max(1, millis);
   }
 
-  private void add(long database, List<Bytes> words) {
+  private void add(long database, List<Bytes> arguments) {
     try {
-      var _ = stored(database, words.get(Math.min(1, words.size() - 1)));
-      Step step = step((int) database, words);
+      var _ = stored(database, arguments.get(Math.min(1, arguments.size() - 1)));
+      Step step = step((int) database, arguments);
       if (!(step instanceof Step.Call(_, boolean changes)) || changes) {
         target.add(step);
       }
     } catch (CommandException e) {
-      throw unsupported(words, String.valueOf(e.getMessage()));
+      throw unsupported(arguments, String.valueOf(e.getMessage()));
     }
   }
 
-  private static ImportException unsupported(List<Bytes> words, String why) {
+  private static ImportException unsupported(List<Bytes> arguments, String why) {
     return new ImportException(
         "cannot replay the command %s: %s. Import a snapshot from after it (BGSAVE or BGREWRITEAOF)"
             .formatted(
-                words.stream().limit(2).map(Bytes::toString).collect(Collectors.joining(" ")),
+                arguments.stream().limit(2).map(Bytes::toString).collect(Collectors.joining(" ")),
                 why));
   }
 
@@ -397,29 +397,29 @@ final class CommandReplay implements RdbListener {
   }
 
   /** The node sets the time and the seed. */
-  static Step step(int database, List<Bytes> words) {
-    return ScriptCommand.of(words)
-        .<Step>map(script -> script.step(words, new CommandContext.InShard(database, 0, 0)))
-        .orElseGet(() -> DataCommands.step(words, database, 0, 0));
+  static Step step(int database, List<Bytes> arguments) {
+    return ScriptCommand.of(arguments)
+        .<Step>map(script -> script.step(arguments, new CommandContext.InShard(database, 0, 0)))
+        .orElseGet(() -> DataCommands.step(arguments, database, 0, 0));
   }
 
   /** Returns the number of arguments if the option is not among them. */
-  private static int indexOf(String option, List<Bytes> words, int from) {
-    return IntStream.range(from, words.size())
-        .filter(at -> upper(words.get(at)).equals(option))
+  private static int indexOf(String option, List<Bytes> arguments, int from) {
+    return IntStream.range(from, arguments.size())
+        .filter(at -> upper(arguments.get(at)).equals(option))
         .findFirst()
-        .orElse(words.size());
+        .orElse(arguments.size());
   }
 
-  static String upper(Bytes word) {
-    return word.utf8().toUpperCase(Locale.ROOT);
+  static String upper(Bytes argument) {
+    return argument.utf8().toUpperCase(Locale.ROOT);
   }
 
-  static long number(Bytes word) {
+  static long number(Bytes argument) {
     try {
-      return Long.parseLong(word.utf8());
+      return Long.parseLong(argument.utf8());
     } catch (NumberFormatException e) {
-      throw new ImportException("a command has '%s' in place of a number".formatted(word));
+      throw new ImportException("a command has '%s' in place of a number".formatted(argument));
     }
   }
 }

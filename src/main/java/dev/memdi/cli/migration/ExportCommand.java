@@ -3,7 +3,7 @@ package dev.memdi.cli.migration;
 import dev.memdi.api.Keyspace;
 import dev.memdi.cli.backup.BackupWriter;
 import dev.memdi.cli.client.ClusterCa;
-import dev.memdi.cli.client.NodeSignIn;
+import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.terminal.ProgressPrinter;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Writes the keys and functions of a keyspace into an RDB file, which Redis loads. The cluster keeps serving. The file holds a keyspace with leaders at one point in time.",
       "",
-      NodeSignIn.HELP + " An export takes the role operator.",
+      NodeAuthentication.HELP + " An export takes the role operator.",
       "",
       ClusterCa.HELP
     },

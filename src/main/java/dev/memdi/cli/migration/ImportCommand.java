@@ -1,13 +1,13 @@
 package dev.memdi.cli.migration;
 
-import static dev.memdi.rdb.PieceCommands.words;
+import static dev.memdi.rdb.PieceCommands.arguments;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.cli.client.ClusterCa;
 import dev.memdi.cli.client.CommandEnvironment;
+import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeClient;
-import dev.memdi.cli.client.NodeSignIn;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.migration.RedisConnection.Server;
@@ -51,7 +51,7 @@ import picocli.CommandLine.Spec;
       "",
       "Set REDISCLI_AUTH in the environment to the password of Redis, and SENTINEL_AUTH if a Sentinel has another one.",
       "",
-      NodeSignIn.HELP + " An import takes the roles writer and operator.",
+      NodeAuthentication.HELP + " An import takes the roles writer and operator.",
       "",
       ClusterCa.HELP
     },
@@ -254,7 +254,10 @@ public final class ImportCommand implements Callable<Integer> {
   private RedisTopology topology(Server server, KeyScope scope) {
     Server sentinel =
         new Server(
-            server.host(), server.port(), server.tls(), signIn("", variable("SENTINEL_AUTH")));
+            server.host(),
+            server.port(),
+            server.tls(),
+            authenticate("", variable("SENTINEL_AUTH")));
     return RedisTopology.find(server, new RedisTopology.Sentinel(sentinel, primary), scope);
   }
 
@@ -378,13 +381,13 @@ public final class ImportCommand implements Callable<Integer> {
         url.group(1) == null
             ? Optional.empty()
             : Optional.of(new RedisConnection.Tls(OutgoingTls.of(ca, certificate, key), tlsName)),
-        signIn(user, password));
+        authenticate(user, password));
   }
 
-  private static List<Bytes> signIn(String user, String password) {
+  private static List<Bytes> authenticate(String user, String password) {
     return user.isEmpty()
-        ? words(password.isEmpty() ? List.of() : password)
-        : words(user, password);
+        ? arguments(password.isEmpty() ? List.of() : password)
+        : arguments(user, password);
   }
 
   private String variable(String name) {

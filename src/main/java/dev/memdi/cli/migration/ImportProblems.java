@@ -8,7 +8,7 @@ import java.util.TreeSet;
 
 /** Collects the lines of one error message. Beyond the first hundred it only counts them. */
 final class ImportProblems {
-  private static final int MOST_LINES = 100;
+  private static final int MAX_LINES = 100;
 
   private final Set<String> lines = new TreeSet<>();
   private long more;
@@ -22,7 +22,7 @@ final class ImportProblems {
   }
 
   void add(String line) {
-    if (lines.size() < MOST_LINES) {
+    if (lines.size() < MAX_LINES) {
       lines.add(line);
     } else {
       more++;

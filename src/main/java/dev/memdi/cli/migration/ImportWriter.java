@@ -47,8 +47,8 @@ import java.util.stream.Stream;
  * shards. Then it is one transaction.
  */
 final class ImportWriter {
-  private static final int MOST_STEPS = 16_384;
-  private static final int MOST_BYTES = 4 << 20;
+  private static final int MAX_STEPS = 16_384;
+  private static final int MAX_BYTES = 4 << 20;
   private static final int ALL = -1; // in place of a shard
 
   /** Steps, with the values of their shards' markers afterwards. An absent marker is empty. */
@@ -111,7 +111,7 @@ final class ImportWriter {
 
   void add(Step step) {
     int size = OperationSize.of(step);
-    if (batch.size() == MOST_STEPS || bytes + size > MOST_BYTES) {
+    if (batch.size() == MAX_STEPS || bytes + size > MAX_BYTES) {
       send();
     }
     batch.add(step);

@@ -1,6 +1,6 @@
 package dev.memdi.cli.migration;
 
-import static dev.memdi.rdb.PieceCommands.words;
+import static dev.memdi.rdb.PieceCommands.arguments;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
@@ -75,7 +75,7 @@ final class ImportedKeyspace implements ImportTarget {
       writer.takeOver();
       clear(scope); // before new markers, which need free memory
       if (scope.equals(KeyScope.ALL)) {
-        writer.add(CommandReplay.step(0, words("FUNCTION", "FLUSH")));
+        writer.add(CommandReplay.step(0, arguments("FUNCTION", "FLUSH")));
       }
       existing = Existing.REFUSED;
     }
@@ -212,7 +212,7 @@ final class ImportedKeyspace implements ImportTarget {
             _ -> {
               Result result =
                   writer.read(
-                      CommandReplay.step(database, words(kind + "PEXPIRETIME", name, field)));
+                      CommandReplay.step(database, arguments(kind + "PEXPIRETIME", name, field)));
               ReplyValue reply = ((Result.Replied) result).value();
               ReplyValue only =
                   reply instanceof ReplyValue.Aggregate all ? all.elements().getFirst() : reply;
@@ -222,7 +222,7 @@ final class ImportedKeyspace implements ImportTarget {
             });
     add(
         CommandReplay.step(
-            database, words(kind + "PEXPIREAT", name, time + left - ExpiryHold.SHIFT, field)));
+            database, arguments(kind + "PEXPIREAT", name, time + left - ExpiryHold.SHIFT, field)));
   }
 
   /** Notes that the import is complete, so that no later one takes its keys for leftovers. */

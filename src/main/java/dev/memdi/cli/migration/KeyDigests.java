@@ -1,6 +1,6 @@
 package dev.memdi.cli.migration;
 
-import static dev.memdi.rdb.PieceCommands.words;
+import static dev.memdi.rdb.PieceCommands.arguments;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.command.hyperloglog.HyperLogLog;
@@ -115,14 +115,14 @@ final class KeyDigests implements RdbListener {
   }
 
   private long hash(Object... parts) {
-    update(scratch, words(parts));
+    update(scratch, arguments(parts));
     return ByteBuffer.wrap(scratch.digest()).getLong();
   }
 
-  private static void update(MessageDigest digest, List<Bytes> words) {
-    for (Bytes word : words) {
-      digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(word.length()).array());
-      digest.update(word.array());
+  private static void update(MessageDigest digest, List<Bytes> arguments) {
+    for (Bytes argument : arguments) {
+      digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(argument.length()).array());
+      digest.update(argument.array());
     }
   }
 

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /** A target that writes nothing, and finds the keys and values that memdi would refuse. */
 final class LimitCheck implements ImportTarget {
-  private static final int MOST_TRACKED = 10_000;
+  private static final int MAX_TRACKED = 10_000;
 
   /** An upper bound of what the keyspace can hold, and the setting that causes it. */
   record Room(String name, long keys, long bytes) {}
@@ -63,7 +63,7 @@ final class LimitCheck implements ImportTarget {
             default -> 0;
           };
       if ((size > limits.value() || Database.name(key).length() > limits.key())
-          && refused.size() < MOST_TRACKED) {
+          && refused.size() < MAX_TRACKED) {
         refused.merge(key, size, Math::max);
       }
     }
@@ -101,19 +101,19 @@ final class LimitCheck implements ImportTarget {
     lengths.clear();
   }
 
-  private long largestValue(Key key, List<Bytes> words, long before) {
-    return switch (CommandReplay.upper(words.getFirst())) {
-      case "SET" -> track(key, words.get(2).length());
-      case "APPEND" -> track(key, before + words.get(2).length());
+  private long largestValue(Key key, List<Bytes> arguments, long before) {
+    return switch (CommandReplay.upper(arguments.getFirst())) {
+      case "SET" -> track(key, arguments.get(2).length());
+      case "APPEND" -> track(key, before + arguments.get(2).length());
       case "PEXPIREAT" -> track(key, before);
-      case "SETBIT" -> CommandReplay.number(words.get(2)) / Byte.SIZE + 1;
-      case "SETRANGE" -> CommandReplay.number(words.get(2)) + words.get(3).length();
-      default -> words.stream().mapToLong(Bytes::length).max().orElseThrow();
+      case "SETBIT" -> CommandReplay.number(arguments.get(2)) / Byte.SIZE + 1;
+      case "SETRANGE" -> CommandReplay.number(arguments.get(2)) + arguments.get(3).length();
+      default -> arguments.stream().mapToLong(Bytes::length).max().orElseThrow();
     };
   }
 
   private long track(Key key, long length) {
-    if (lengths.size() == MOST_TRACKED) {
+    if (lengths.size() == MAX_TRACKED) {
       var _ = lengths.pollFirstEntry(); // the one that was written longest ago
     }
     lengths.put(key, length);

@@ -57,7 +57,7 @@ record MovedUser(String name, UserRules rules, List<String> losses) {
   String text() {
     int count = rules.hashes().size();
     List<String> words = new ArrayList<>(rules.flags());
-    words.addAll(rules.rights());
+    words.addAll(rules.permissions());
     if (!words.contains("nopass")) {
       words.add(count == 1 ? "(1 password)" : "(%d passwords)".formatted(count));
     }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 final class RedisConfReader {
   private static final int LARGEST_FILE = 16 << 20;
-  private static final int MOST_FILES = 1000;
+  private static final int MAX_FILES = 1000;
   private static final int DEEPEST_INCLUDE = 16;
 
   private final RedisSetup setup;
@@ -100,8 +100,8 @@ final class RedisConfReader {
   private List<String> lines(Path file) throws IOException {
     if (Files.isDirectory(file)) {
       throw new ImportException(file + " is a directory: name a redis.conf or an ACL file");
-    } else if (setup.sources.size() == MOST_FILES) {
-      throw new ImportException("more than %d files are included".formatted(MOST_FILES));
+    } else if (setup.sources.size() == MAX_FILES) {
+      throw new ImportException("more than %d files are included".formatted(MAX_FILES));
     }
     byte[] bytes;
     try (InputStream in = Files.newInputStream(file)) {

@@ -1,6 +1,6 @@
 package dev.memdi.cli.migration;
 
-import static dev.memdi.rdb.PieceCommands.words;
+import static dev.memdi.rdb.PieceCommands.arguments;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.cli.client.NodeUrl;
@@ -131,13 +131,13 @@ final class RedisConnection implements Closeable {
   }
 
   List<Bytes> call(Object... parts) throws IOException {
-    send(List.of(words(parts)));
+    send(List.of(arguments(parts)));
     return in.reply();
   }
 
   /** Returns an empty reply if the server lacks or forbids the command. */
   List<Bytes> callIfAllowed(Object... parts) throws IOException {
-    send(List.of(words(parts)));
+    send(List.of(arguments(parts)));
     return replyIfAllowed();
   }
 

@@ -1,6 +1,6 @@
 package dev.memdi.cli.migration;
 
-import static dev.memdi.rdb.PieceCommands.words;
+import static dev.memdi.rdb.PieceCommands.arguments;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.cli.migration.RedisConnection.Server;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class RedisFollower implements Closeable {
   private static final Duration PAUSE = Duration.ofMillis(250);
   private static final Duration PATIENCE = Duration.ofMinutes(5);
-  private static final int MOST_COPIES = 3;
+  private static final int MAX_COPIES = 3;
   private static final Bytes SENTINEL_CHANNEL = Bytes.utf8("__sentinel__:hello");
 
   private final RedisSource source;
@@ -106,10 +106,10 @@ final class RedisFollower implements Closeable {
     }
     if (hasCopy && !answer[1].equals(id)) {
       throw source.restarted();
-    } else if (++copies > MOST_COPIES) {
+    } else if (++copies > MAX_COPIES) {
       throw new ImportException(
           "the link to Redis broke %d times: raise its repl-backlog-size and client-output-buffer-limit for replicas"
-              .formatted(MOST_COPIES));
+              .formatted(MAX_COPIES));
     }
     id = answer[1];
     offset = Long.parseLong(answer[2]);
@@ -154,7 +154,7 @@ final class RedisFollower implements Closeable {
   private void acknowledge(RedisConnection link) {
     try {
       while (true) {
-        link.send(List.of(words("REPLCONF", "ACK", committed)));
+        link.send(List.of(arguments("REPLCONF", "ACK", committed)));
         Thread.sleep(PAUSE);
       }
     } catch (IOException | InterruptedException e) {
@@ -175,9 +175,9 @@ final class RedisFollower implements Closeable {
     long goal = Math.min(upTo, end);
     for (int count = 1; offset < goal; count++) {
       long start = in.position();
-      List<Bytes> words = in.command();
-      hasSentinel |= words.size() > 1 && words.get(1).equals(SENTINEL_CHANNEL);
-      replay.command(words);
+      List<Bytes> arguments = in.command();
+      hasSentinel |= arguments.size() > 1 && arguments.get(1).equals(SENTINEL_CHANNEL);
+      replay.command(arguments);
       offset += in.position() - start;
       lastRound = System.nanoTime();
       if (count % 1024 == 0) {

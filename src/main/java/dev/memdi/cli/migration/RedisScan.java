@@ -1,6 +1,6 @@
 package dev.memdi.cli.migration;
 
-import static dev.memdi.rdb.PieceCommands.words;
+import static dev.memdi.rdb.PieceCommands.arguments;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.rdb.RdbKey;
@@ -22,7 +22,7 @@ record RedisScan(RedisSource source, RedisConnection redis, RdbListener listener
   private static final int PAGE = 250;
   private static final long IN_FLIGHT_BYTES = 64 << 10;
   private static final long LONGEST_READ_MILLIS = 86_400_000;
-  private static final int MOST_DATABASES = 1024; // a proxy may accept any SELECT
+  private static final int MAX_DATABASES = 1024; // a proxy may accept any SELECT
 
   private interface PageVisitor {
     void visit(List<Bytes> keys) throws IOException;
@@ -63,7 +63,7 @@ record RedisScan(RedisSource source, RedisConnection redis, RdbListener listener
 
   private void countDeadlines(List<Bytes> keys, Map<Long, Long> deadlines) throws IOException {
     long now = System.currentTimeMillis();
-    redis.send(keys.stream().map(it -> words("PTTL", it)).toList());
+    redis.send(keys.stream().map(it -> arguments("PTTL", it)).toList());
     for (int left = keys.size(); left > 0; left--) {
       long ttl = CommandReplay.number(redis.in().reply().getFirst());
       deadlines.merge(
@@ -78,7 +78,7 @@ record RedisScan(RedisSource source, RedisConnection redis, RdbListener listener
         redis.describe().keySet().stream().filter(it -> it.matches("db\\d+")).toList();
     IntStream all =
         listed.isEmpty()
-            ? IntStream.range(0, MOST_DATABASES)
+            ? IntStream.range(0, MAX_DATABASES)
             : listed.stream().mapToInt(it -> Integer.parseInt(it.substring("db".length())));
     return all.filter(listener::wants).sorted().toArray();
   }
@@ -101,7 +101,7 @@ record RedisScan(RedisSource source, RedisConnection redis, RdbListener listener
   }
 
   private void readPage(int database, List<Bytes> keys) throws IOException {
-    redis.send(keys.stream().map(it -> words("MEMORY", "USAGE", it, "SAMPLES", 0)).toList());
+    redis.send(keys.stream().map(it -> arguments("MEMORY", "USAGE", it, "SAMPLES", 0)).toList());
     long[] sizes = new long[keys.size()];
     for (int at = 0; at < sizes.length; at++) {
       List<Bytes> size = redis.replyIfAllowed();
@@ -114,7 +114,8 @@ record RedisScan(RedisSource source, RedisConnection redis, RdbListener listener
         bytes += sizes[to++];
       }
       if (from == 0 || bytes > IN_FLIGHT_BYTES) {
-        source.requireRoom(redis.describe(), bytes, ImportProblems.key(database, keys.get(from)));
+        source.requireCapacity(
+            redis.describe(), bytes, ImportProblems.key(database, keys.get(from)));
       }
       dump(database, keys.subList(from, to));
       from = to;
@@ -123,7 +124,9 @@ record RedisScan(RedisSource source, RedisConnection redis, RdbListener listener
 
   private void dump(int database, List<Bytes> keys) throws IOException {
     redis.send(
-        keys.stream().flatMap(it -> Stream.of(words("PTTL", it), words("DUMP", it))).toList());
+        keys.stream()
+            .flatMap(it -> Stream.of(arguments("PTTL", it), arguments("DUMP", it)))
+            .toList());
     long now = System.currentTimeMillis();
     for (Bytes key : keys) {
       long ttl = CommandReplay.number(redis.in().reply().getFirst());

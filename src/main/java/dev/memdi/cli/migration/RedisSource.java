@@ -126,7 +126,7 @@ final class RedisSource {
     boolean createsBacklog = "0".equals(info.get("repl_backlog_active"));
     long backlog = createsBacklog ? number(info, "repl_backlog_size") : 0;
     if (!isFollowedCache() || backlog > USUAL_BACKLOG) {
-      requireRoom(info, backlog, "a snapshot");
+      requireCapacity(info, backlog, "a snapshot");
     }
     try {
       return Long.parseLong(redis.psync("?", -1)[2]);
@@ -164,7 +164,7 @@ final class RedisSource {
   }
 
   /** Throws if that many more bytes would make a primary evict keys, or begin to refuse writes. */
-  void requireRoom(Map<String, String> info, long bytes, String what) {
+  void requireCapacity(Map<String, String> info, long bytes, String what) {
     long limit = number(info, "maxmemory");
     long free = limit - number(info, "used_memory") + number(info, "mem_not_counted_for_evict");
     long needed = OVERHEAD + bytes + bytes / 4; // its allocator rounds sizes up

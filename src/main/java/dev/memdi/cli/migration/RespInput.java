@@ -11,7 +11,7 @@ import java.util.List;
 /** Reads version 2 of the Redis protocol, and the RDB files within it. Not thread-safe. */
 final class RespInput extends InputStream {
   private static final int LONGEST_LINE = 64 << 10;
-  private static final int LONGEST_WORD = 512 << 20;
+  private static final int LONGEST_ARGUMENT = 512 << 20;
 
   /** An error reply. */
   static final class ErrorReply extends IOException {
@@ -92,20 +92,20 @@ final class RespInput extends InputStream {
   }
 
   List<Bytes> command() throws IOException {
-    List<Bytes> words = new ArrayList<>();
+    List<Bytes> arguments = new ArrayList<>();
     try {
       for (long left = number('*', line(), 1, Integer.MAX_VALUE); left > 0; left--) {
-        words.add(bulk(line()));
+        arguments.add(bulk(line()));
       }
-      return words;
+      return arguments;
     } catch (EOFException | SocketException e) {
       throw e;
     } catch (IOException e) {
       throw new IOException(
           e.getMessage()
-              + (words.size() < 2
+              + (arguments.size() < 2
                   ? ""
-                  : ", in %s of key '%s'".formatted(words.get(0), words.get(1))),
+                  : ", in %s of key '%s'".formatted(arguments.get(0), arguments.get(1))),
           e);
     }
   }
@@ -125,7 +125,7 @@ final class RespInput extends InputStream {
   }
 
   private Bytes bulk(String head) throws IOException {
-    byte[] bytes = readNBytes((int) number('$', head, 0, LONGEST_WORD)); // grows as they arrive
+    byte[] bytes = readNBytes((int) number('$', head, 0, LONGEST_ARGUMENT)); // grows as they arrive
     int first = read();
     int second = read();
     if (second < 0) {
@@ -136,10 +136,10 @@ final class RespInput extends InputStream {
     return Bytes.wrap(bytes);
   }
 
-  private static long number(char kind, String line, long least, long most) throws IOException {
+  private static long number(char kind, String line, long min, long max) throws IOException {
     try {
       long number = Long.parseLong(line, 1, line.length(), 10);
-      if (line.charAt(0) == kind && number >= least && number <= most) {
+      if (line.charAt(0) == kind && number >= min && number <= max) {
         return number;
       }
     } catch (NumberFormatException e) {

@@ -20,7 +20,7 @@ final class ServerImport {
    * No state of Redis proves that its clients have stopped. The comparison watches for their
    * writes, but that of a few keys is too short.
    */
-  private static final Duration LEAST_WATCH = Duration.ofMillis(250);
+  private static final Duration MIN_WATCH = Duration.ofMillis(250);
 
   /** A write that is delayed, as by a failover of memdi, gets a later deadline. */
   private static final Duration TTL_TOLERANCE = Duration.ofMinutes(1);
@@ -74,7 +74,7 @@ final class ServerImport {
       target.begin();
       String amount = follows() ? follow(target, untilIdle) : readInto(target, "copying");
       long writes = clientWrites();
-      Thread.sleep(LEAST_WATCH);
+      Thread.sleep(MIN_WATCH);
       requireQuiet(writes);
       for (int at = 0; at < sources.size(); at++) {
         long offset =

@@ -172,7 +172,7 @@ final class SettingsApplier {
     UsersJson.Entry there = existing.get(user.name());
     return there != null
         && there.flags().equals(user.rules().flags())
-        && there.rules().equals(user.rules().rights());
+        && there.rules().equals(user.rules().permissions());
   }
 
   /** It never opens a cluster further, and never takes a password away. */
@@ -180,7 +180,7 @@ final class SettingsApplier {
     UsersJson.Entry there = existing.get(UserRules.DEFAULT);
     UserRules initial = UserRules.initial(UserRules.DEFAULT);
     return there == null
-        || (there.flags().equals(initial.flags()) && there.rules().equals(initial.rights()))
+        || (there.flags().equals(initial.flags()) && there.rules().equals(initial.permissions()))
         || (!there.flags().equals(List.of("on")) && !user.rules().isOpen());
   }
 

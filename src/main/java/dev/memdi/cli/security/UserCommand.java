@@ -212,11 +212,11 @@ public final class UserCommand extends CommandGroup {
   }
 
   /** Standard output has the secret alone, for scripts. */
-  private void explain(String name, boolean hasNoRights, boolean isNew) {
+  private void explain(String name, boolean hasNoPermissions, boolean isNew) {
     PrintWriter err = spec.commandLine().getErr();
     Path path = file.toAbsolutePath().normalize();
     err.println("Added user " + name + " to " + path + ".");
-    if (hasNoRights) {
+    if (hasNoPermissions) {
       err.println(
           "It has no role and may do nothing: remove it, and add it with --role or --grant.");
     }

@@ -82,10 +82,10 @@ final class G1Heap implements IdleHeap.Heap, MarkingPacer.Heap {
   }
 
   @Override
-  public long mark(int mostFreePercent) {
+  public long mark(int maxFreePercent) {
     long begun = System.nanoTime();
-    int least = percent(MIN_FREE);
-    collect(least, Math.max(least, Math.min(mostFreePercent, percent(MAX_FREE))));
+    int min = percent(MIN_FREE);
+    collect(min, Math.max(min, Math.min(maxFreePercent, percent(MAX_FREE))));
     return System.nanoTime() - begun;
   }
 
@@ -102,18 +102,18 @@ final class G1Heap implements IdleHeap.Heap, MarkingPacer.Heap {
   /**
    * Returns after the concurrent GC cycle, which resizes the heap until that much of it is free.
    */
-  private void collect(int leastPercent, int mostPercent) {
-    int least = percent(MIN_FREE);
-    int most = percent(MAX_FREE);
+  private void collect(int minPercent, int maxPercent) {
+    int min = percent(MIN_FREE);
+    int max = percent(MAX_FREE);
     setPercent(MIN_FREE, 0); // it must never exceed the maximum
-    setPercent(MAX_FREE, mostPercent);
-    setPercent(MIN_FREE, leastPercent);
+    setPercent(MAX_FREE, maxPercent);
+    setPercent(MIN_FREE, minPercent);
     try {
       System.gc();
     } finally {
       setPercent(MIN_FREE, 0);
-      setPercent(MAX_FREE, most);
-      setPercent(MIN_FREE, least);
+      setPercent(MAX_FREE, max);
+      setPercent(MIN_FREE, min);
     }
   }
 

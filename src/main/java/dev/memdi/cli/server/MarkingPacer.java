@@ -7,7 +7,7 @@ package dev.memdi.cli.server;
  */
 final class MarkingPacer {
   /** A small heap would be marked all the time for little gain. */
-  private static final long LEAST_GROWTH = 48 << 20;
+  private static final long MIN_GROWTH = 48 << 20;
 
   /** The time between two concurrent GC cycles, as a multiple of the time of the first. */
   private static final int REST = 4;
@@ -15,7 +15,7 @@ final class MarkingPacer {
   /** With less free memory, G1 would begin the next concurrent GC cycle at once. */
   private static final int FREE_PERCENT = 30;
 
-  private static final long LEAST_FREE = 160 << 20;
+  private static final long MIN_FREE = 160 << 20;
 
   /** The old generation of this process. */
   interface Heap {
@@ -25,7 +25,7 @@ final class MarkingPacer {
      * Finds the garbage, which the next young collections remove, and shrinks the heap to that
      * share of free memory. Returns the nanoseconds.
      */
-    long mark(int mostFreePercent);
+    long mark(int maxFreePercent);
   }
 
   private final Heap heap;
@@ -42,13 +42,13 @@ final class MarkingPacer {
   void check(long nowNanos) {
     long used = heap.oldBytes();
     liveBytes = Math.min(liveBytes, used);
-    if (used - liveBytes > Math.max(LEAST_GROWTH, liveBytes / 5) && nowNanos - restsUntil >= 0) {
-      restsUntil = nowNanos + (1 + REST) * heap.mark(mostFreePercent(used));
+    if (used - liveBytes > Math.max(MIN_GROWTH, liveBytes / 5) && nowNanos - restsUntil >= 0) {
+      restsUntil = nowNanos + (1 + REST) * heap.mark(maxFreePercent(used));
       liveBytes = heap.oldBytes();
     }
   }
 
-  private static int mostFreePercent(long usedBytes) {
-    return (int) Math.max(FREE_PERCENT, 100 * LEAST_FREE / (usedBytes + LEAST_FREE));
+  private static int maxFreePercent(long usedBytes) {
+    return (int) Math.max(FREE_PERCENT, 100 * MIN_FREE / (usedBytes + MIN_FREE));
   }
 }

@@ -40,8 +40,8 @@ public record Identity(
   /** The identity of a directory with the data of an earlier release. */
   public static final Identity INHERITED = new Identity("", "", Version.FIRST, "", true, List.of());
 
-  private static final int MOST_KNOWN = 256;
-  private static final int MOST_OF_A_NAME = 3;
+  private static final int MAX_KNOWN = 256;
+  private static final int MAX_OF_A_NAME = 3;
 
   /**
    * Grows while a node writes to its directory, so that a copy falls behind.
@@ -142,9 +142,9 @@ public record Identity(
     List<Known> all = new ArrayList<>(known);
     all.removeIf(each -> each.directory().equals(news.directory()));
     List<Known> sameName = all.stream().filter(each -> each.node().equals(news.node())).toList();
-    if (sameName.size() >= MOST_OF_A_NAME) {
+    if (sameName.size() >= MAX_OF_A_NAME) {
       all.remove(sameName.getFirst());
-    } else if (all.size() >= MOST_KNOWN) {
+    } else if (all.size() >= MAX_KNOWN) {
       all.removeFirst();
     }
     all.add(news);

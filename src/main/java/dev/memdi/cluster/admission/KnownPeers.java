@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * same.
  */
 final class KnownPeers {
-  private static final int MOST = 2_000;
+  private static final int MAX = 2_000;
 
   private final NodeId self;
   private final AdmissionRules rules;
@@ -49,7 +49,7 @@ final class KnownPeers {
     if (earlier != null && !earlier.equals(process) && view.node(earlier).isEmpty()) {
       forget(earlier);
     }
-    if (heard.size() > MOST) {
+    if (heard.size() > MAX) {
       forget(heard.firstEntry().getKey());
     }
   }

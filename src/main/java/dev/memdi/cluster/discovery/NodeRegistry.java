@@ -28,7 +28,7 @@ public final class NodeRegistry {
   /** The number of missed reports after which a node is removed. */
   private static final int MISSED = 3;
 
-  private static final int MOST = 10_000;
+  private static final int MAX = 10_000;
 
   /**
    * One node.
@@ -56,10 +56,10 @@ public final class NodeRegistry {
 
   /** Adds a node or confirms it. Returns false if there are too many. */
   public synchronized boolean report(Entry entry, Duration now) {
-    if (entries.size() >= MOST) {
+    if (entries.size() >= MAX) {
       removeSilent(now);
     }
-    if (entries.size() >= MOST && !entries.containsKey(entry.address())) {
+    if (entries.size() >= MAX && !entries.containsKey(entry.address())) {
       return false;
     }
     Duration every = entry.cluster().isPresent() ? MEMBER_REPORTS_EVERY : SEARCHING_REPORTS_EVERY;

@@ -25,10 +25,10 @@ final class PeerQueue {
   /** Fits an ordinary frame of the transport. */
   private static final int BATCH_BYTES = 160 << 10;
 
-  private static final long FIRST_REPEAT_MILLIS = 250;
+  private static final long FIRST_RETRY_MILLIS = 250;
 
   /** A large batch is resent only when even a slow network would have carried it. */
-  private static final long LEAST_BYTES_PER_MILLI = 4000;
+  private static final long MIN_BYTES_PER_MILLI = 4000;
 
   /** A note with its position among all that this node has sent. A question ends its batch. */
   record Queued(PeerNote note, long position, long since, boolean isQuestion) {}
@@ -39,7 +39,7 @@ final class PeerQueue {
   private List<Queued> batch = List.of(); // the head of the queue, if that is in flight
   private long batchBytes;
   private long sentAt;
-  private long repeatAt;
+  private long retryAt;
   private boolean lags;
 
   void add(Queued queued) {
@@ -53,7 +53,7 @@ final class PeerQueue {
   }
 
   /** While the node does not lag, the senders of notes wait, and that limits the queue. */
-  boolean hasRoomFor(PeerNote note, long now) {
+  boolean hasCapacityFor(PeerNote note, long now) {
     return isSilentFor(STUCK_MILLIS, now)
         ? bytes <= FULL_BYTES
         : !lags || note.isPaced() || unpacedBytes <= 2 * FULL_BYTES;
@@ -61,15 +61,14 @@ final class PeerQueue {
 
   /** The notes to send now: a new batch, or one that is overdue. Null if there are none. */
   @Nullable List<PeerNote> toSend(long now) {
-    if (queue.isEmpty() || (!batch.isEmpty() && now < repeatAt)) {
+    if (queue.isEmpty() || (!batch.isEmpty() && now < retryAt)) {
       return null;
     }
     boolean isNew = batch.isEmpty();
     if (isNew) {
       beginBatch(now);
     }
-    repeatAt =
-        now + (isNew ? FIRST_REPEAT_MILLIS : WAIT_MILLIS) + batchBytes / LEAST_BYTES_PER_MILLI;
+    retryAt = now + (isNew ? FIRST_RETRY_MILLIS : WAIT_MILLIS) + batchBytes / MIN_BYTES_PER_MILLI;
     List<PeerNote> notes = new ArrayList<>(batch.size());
     batch.forEach(queued -> notes.add(queued.note));
     return notes;

@@ -174,7 +174,7 @@ public final class Peers {
     if (peer == null) {
       return false;
     }
-    if (!peer.queue.hasRoomFor(note, network.millis())) {
+    if (!peer.queue.hasCapacityFor(note, network.millis())) {
       if (!peer.hasMissedNotes) {
         LOG.warn("dropping published messages for node {} until it answers in time", to.name());
       }

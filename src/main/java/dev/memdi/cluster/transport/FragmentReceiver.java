@@ -97,7 +97,7 @@ final class FragmentReceiver {
           length,
           header.from().path().address());
       end(arrival);
-    } else if (hasRoom(arrival) && !waitsForHeap(arrival)) {
+    } else if (hasCapacity(arrival) && !waitsForHeap(arrival)) {
       arrival.message = new byte[length];
     }
     return arrival;
@@ -107,7 +107,7 @@ final class FragmentReceiver {
    * Small and large messages each have a part of the heap, so that neither kind blocks the other.
    * Within a kind, they take turns. Large ones get less, since each causes further large copies.
    */
-  private boolean hasRoom(Arrival arrival) {
+  private boolean hasCapacity(Arrival arrival) {
     long held = 0;
     boolean isEarlier = true;
     for (Arrival other : arrivals.values()) {

@@ -23,7 +23,7 @@ final class FragmentSender {
   static final int SILENT_TICKS = 20;
 
   /** Further messages to one actor are dropped, as in the queue of Pekko's remoting. */
-  private static final int MOST_QUEUED = 256;
+  private static final int MAX_QUEUED = 256;
 
   record Send(ActorRef<?> to, Object message, int sizeEstimate)
       implements LargeMessageReceiver.Command {}
@@ -72,7 +72,7 @@ final class FragmentSender {
     Deque<Send> queued = queues.get(send.to.path());
     if (queued == null) {
       begin(send, new ArrayDeque<>());
-    } else if (queued.size() < MOST_QUEUED) {
+    } else if (queued.size() < MAX_QUEUED) {
       queued.add(send);
     } else {
       host.count(send.to, -send.sizeEstimate);

@@ -52,8 +52,8 @@ public final class MessageSender {
    * The approximate size of the messages that are in flight to that actor in fragments. Above 0
    * also for an actor of this node, while such a message arrives.
    */
-  public long bytesUnderWay(ActorRef<?> to) {
-    return transfers.bytesUnderWay(to);
+  public long bytesInFlight(ActorRef<?> to) {
+    return transfers.bytesInFlight(to);
   }
 
   /** Builds a large message on another thread, and sends it. It counts as in flight from now on. */
@@ -91,7 +91,7 @@ public final class MessageSender {
     boolean remote = node.hasGlobalScope();
     if (remote && sizeEstimate > largestOrdinary) {
       boolean inFragments = // also if it would overtake another large message
-          sizeEstimate > FragmentSender.WINDOW * largestOrdinary || bytesUnderWay(to) > 0;
+          sizeEstimate > FragmentSender.WINDOW * largestOrdinary || bytesInFlight(to) > 0;
       if (!(inFragments && transfers.send(to, message, sizeEstimate))
           && !relays.send(to, message, sizeEstimate, true)) {
         LargeMessageReceiver.at(node, resolver)

@@ -67,8 +67,8 @@ public final class Transfers implements Extension {
     return true;
   }
 
-  /** See {@link MessageSender#bytesUnderWay}. */
-  public long bytesUnderWay(ActorRef<?> to) {
+  /** See {@link MessageSender#bytesInFlight}. */
+  public long bytesInFlight(ActorRef<?> to) {
     return bytesByReceiver.isEmpty() ? 0 : bytesByReceiver.getOrDefault(to.path(), 0L);
   }
 

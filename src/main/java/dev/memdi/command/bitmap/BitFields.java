@@ -2,10 +2,10 @@ package dev.memdi.command.bitmap;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
 import dev.memdi.command.Numbers;
-import dev.memdi.command.Words;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -48,12 +48,12 @@ final class BitFields {
       return signed ? (bits << unused) >> unused : (bits << unused) >>> unused;
     }
 
-    long most() {
+    long max() {
       return (1L << (signed ? width - 1 : width)) - 1;
     }
 
-    long least() {
-      return signed ? ~most() : 0;
+    long min() {
+      return signed ? ~max() : 0;
     }
   }
 
@@ -74,7 +74,7 @@ final class BitFields {
         if (overflow == Overflow.SAT) {
           // Redis reads the value for an unsigned field as unsigned, so it is never too small.
           boolean tooLarge = argument > 0 || (verb == Verb.SET && !field.signed);
-          after = tooLarge ? field.most() : field.least();
+          after = tooLarge ? field.max() : field.min();
         }
       }
       bitmap.set(field.offset, field.width, after);
@@ -82,15 +82,15 @@ final class BitFields {
     }
   }
 
-  static ReplyValue edit(Words in, Keys keys) {
+  static ReplyValue edit(Arguments in, Keys keys) {
     return run(in, keys, true);
   }
 
-  static ReplyValue read(Words in, Keys keys) {
+  static ReplyValue read(Arguments in, Keys keys) {
     return run(in, keys, false);
   }
 
-  private static ReplyValue run(Words in, Keys keys, boolean mayWrite) {
+  private static ReplyValue run(Arguments in, Keys keys, boolean mayWrite) {
     List<Access> accesses = parse(in);
     long end = 0;
     for (Access access : accesses) {
@@ -109,7 +109,7 @@ final class BitFields {
     return ReplyValue.array(replies);
   }
 
-  private static List<Access> parse(Words in) {
+  private static List<Access> parse(Arguments in) {
     List<Access> accesses = new ArrayList<>();
     Overflow overflow = Overflow.WRAP;
     for (int at = 2; at < in.size(); ) {
@@ -127,7 +127,7 @@ final class BitFields {
       if (next > in.size()) {
         throw CommandException.syntax();
       }
-      Field field = Field.of(in.word(at + 1), in.word(at + 2));
+      Field field = Field.of(in.argument(at + 1), in.argument(at + 2));
       accesses.add(new Access(verb, field, verb == Verb.GET ? 0 : in.integer(at + 3), overflow));
       at = next;
     }

@@ -9,11 +9,11 @@ import static dev.memdi.command.KeySpec.Access.WRITE;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
-import dev.memdi.command.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -36,8 +36,8 @@ public final class BitmapCommands {
         read("bitfield_ro", -2, BitFields::read, "Reads integers within a string").fast());
   }
 
-  private static ReplyValue set(Words in, Keys keys) {
-    long offset = Bitmap.offset(in.word(2), 1);
+  private static ReplyValue set(Arguments in, Keys keys) {
+    long offset = Bitmap.offset(in.argument(2), 1);
     long bit = in.integer(3, 0, 1, "ERR bit is not an integer or out of range");
     Bitmap bitmap = new Bitmap(keys, in.key(1));
     long before = bitmap.get(offset, 1);
@@ -47,15 +47,15 @@ public final class BitmapCommands {
     return ReplyValue.integer(before);
   }
 
-  private static ReplyValue get(Words in, Keys keys) {
-    long offset = Bitmap.offset(in.word(2), 1);
+  private static ReplyValue get(Arguments in, Keys keys) {
+    long offset = Bitmap.offset(in.argument(2), 1);
     return ReplyValue.integer(new Bitmap(keys, in.key(1)).get(offset, 1));
   }
 
   /** Inclusive positions in units of that many bits. Negative ones count from the end. */
   private record Range(long start, long end, int unit) {
     /** Parses the arguments from a position on, which may end early. */
-    static Range of(Words in, int at) {
+    static Range of(Arguments in, int at) {
       if (in.size() > at + 3) {
         throw CommandException.syntax();
       }
@@ -82,7 +82,7 @@ public final class BitmapCommands {
     }
   }
 
-  private static ReplyValue count(Words in, Keys keys) {
+  private static ReplyValue count(Arguments in, Keys keys) {
     if (in.size() == 3) {
       throw CommandException.syntax();
     }
@@ -92,7 +92,7 @@ public final class BitmapCommands {
     return ReplyValue.integer(reversed ? 0 : bitmap.count(range.from(bitmap), range.to(bitmap)));
   }
 
-  private static ReplyValue find(Words in, Keys keys) {
+  private static ReplyValue find(Arguments in, Keys keys) {
     long bit = in.integer(2);
     if (bit != 0 && bit != 1) {
       throw new CommandException("ERR The bit argument must be 1 or 0.");
@@ -108,7 +108,7 @@ public final class BitmapCommands {
     return ReplyValue.integer(bitmap.find(bit, from, includesPadding ? to + 1 : to));
   }
 
-  private static ReplyValue combine(Words in, Keys keys) {
+  private static ReplyValue combine(Arguments in, Keys keys) {
     String name = in.option(1);
     if (!BitOperations.exists(name, keys.allowsLargeData())) {
       throw CommandException.syntax();

@@ -6,11 +6,11 @@ import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
 import dev.memdi.command.PieceConverter;
-import dev.memdi.command.Words;
 import dev.memdi.command.hash.HashConverter;
 import dev.memdi.command.key.Ttl;
 import dev.memdi.command.key.TtlUnit;
@@ -44,7 +44,7 @@ public final class DumpCommands {
             .since(Feature.DUMPS));
   }
 
-  private static ReplyValue dump(Words in, Keys keys) {
+  private static ReplyValue dump(Arguments in, Keys keys) {
     Key key = in.key(1);
     return keys.exists(key)
         ? ReplyValue.bulk(
@@ -53,7 +53,7 @@ public final class DumpCommands {
         : ReplyValue.NULL;
   }
 
-  private static void pieces(Words in, Keys keys, Key key, Consumer<Piece> visitor) {
+  private static void pieces(Arguments in, Keys keys, Key key, Consumer<Piece> visitor) {
     CollectionType type = keys.collectionType(key);
     if (type == null) {
       visitor.accept(new Piece.Text(Objects.requireNonNull(keys.string(key)), true, true));
@@ -74,7 +74,7 @@ public final class DumpCommands {
     };
   }
 
-  private static ReplyValue restore(Words in, Keys keys) {
+  private static ReplyValue restore(Arguments in, Keys keys) {
     boolean replaces = false;
     boolean isAbsolute = false;
     String usage = ""; // IDLETIME and FREQ exclude each other
@@ -85,7 +85,7 @@ public final class DumpCommands {
         case "REPLACE" -> replaces = true;
         case "ABSTTL" -> isAbsolute = true;
         case "IDLETIME", "FREQ" -> {
-          usage = Words.exclusive(option, usage);
+          usage = Arguments.exclusive(option, usage);
           amount = in.integer(++at);
           checkUsage(option, amount);
         }
@@ -99,7 +99,7 @@ public final class DumpCommands {
     if (in.integer(2) < 0) {
       throw new CommandException("ERR Invalid TTL value, must be >= 0");
     }
-    Bytes payload = in.word(3);
+    Bytes payload = in.argument(3);
     if (!RdbReader.isIntact(payload)) {
       throw new CommandException("ERR DUMP payload version or checksum are wrong");
     }

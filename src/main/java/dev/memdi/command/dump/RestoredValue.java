@@ -4,10 +4,10 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
-import dev.memdi.command.Words;
 import dev.memdi.command.list.ListView;
 import dev.memdi.command.sortedset.Scored;
 import dev.memdi.command.sortedset.ScoredList;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the value of a payload, which then replaces the key with one event. */
 final class RestoredValue implements RdbListener {
-  private final Words in;
+  private final Arguments in;
   private final Keys keys;
   private final Key key;
   private final boolean hasExpired;
@@ -36,7 +36,7 @@ final class RestoredValue implements RdbListener {
   private @Nullable StreamPieces stream;
   private boolean isEmpty = true;
 
-  private RestoredValue(Words in, Keys keys, boolean hasExpired) {
+  private RestoredValue(Arguments in, Keys keys, boolean hasExpired) {
     this.in = in;
     this.keys = keys;
     this.key = in.key(1);
@@ -44,12 +44,12 @@ final class RestoredValue implements RdbListener {
   }
 
   /** If the key has expired, it only checks the payload and deletes the old value. */
-  static void restore(Words in, Keys keys, Bytes payload, boolean hasExpired) {
+  static void restore(Arguments in, Keys keys, Bytes payload, boolean hasExpired) {
     try {
       RestoredValue value = new RestoredValue(in, keys, hasExpired);
       // Deleted entries of a stream and the like are never stored, so they count as they expand.
       LongConsumer decompressed = keys.allowsLargeData() ? bytes -> keys.hold(1, bytes) : null;
-      RdbReader.readIntactDump(payload, in.word(1), decompressed, value);
+      RdbReader.readIntactDump(payload, in.argument(1), decompressed, value);
     } catch (IOException bad) {
       throw CommandException.badData(
           bad instanceof RdbException located ? located.reason() : bad.toString());

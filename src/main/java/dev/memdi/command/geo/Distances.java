@@ -1,15 +1,15 @@
 package dev.memdi.command.geo;
 
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.Words;
 import java.math.BigDecimal;
 
 /** The units and the printed form of distances. */
 final class Distances {
   private Distances() {}
 
-  static double metersPerUnit(Words in, int at) {
+  static double metersPerUnit(Arguments in, int at) {
     return switch (in.option(at)) {
       case "M" -> 1;
       case "KM" -> 1000;

@@ -4,11 +4,11 @@ import static dev.memdi.command.DataCommand.read;
 import static dev.memdi.command.DataCommand.write;
 
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
-import dev.memdi.command.Words;
 import dev.memdi.command.sortedset.AddOptions;
 import dev.memdi.command.sortedset.Scored;
 import dev.memdi.command.sortedset.SortedSetView;
@@ -72,15 +72,15 @@ public final class GeoCommands {
             "The same as GEORADIUSBYMEMBER, without STORE"));
   }
 
-  private static ReplyValue add(Words in, Keys keys) {
+  private static ReplyValue add(Arguments in, Keys keys) {
     AddOptions options = new AddOptions(in, false);
-    int words = in.size() - options.end();
-    if (words == 0 || words % 3 != 0 || options.hasNxAndXx()) {
+    int arguments = in.size() - options.end();
+    if (arguments == 0 || arguments % 3 != 0 || options.hasNxAndXx()) {
       throw CommandException.syntax();
     }
     List<Scored> members = new ArrayList<>();
     for (int at = options.end(); at < in.size(); at += 3) {
-      members.add(new Scored(in.word(at + 2), (double) Place.parse(in, at).score()));
+      members.add(new Scored(in.argument(at + 2), (double) Place.parse(in, at).score()));
     }
     return options.add(new SortedSetView(keys, in.key(1)), members);
   }
@@ -91,21 +91,21 @@ public final class GeoCommands {
       SortedSetView set = new SortedSetView(keys, in.key(1));
       List<ReplyValue> items = new ArrayList<>();
       for (int at = 2; at < in.size(); at++) {
-        double score = set.score(in.word(at));
+        double score = set.score(in.argument(at));
         items.add(Double.isNaN(score) ? missing : text.apply(Place.of(score)));
       }
       return ReplyValue.array(items);
     };
   }
 
-  private static ReplyValue distance(Words in, Keys keys) {
+  private static ReplyValue distance(Arguments in, Keys keys) {
     if (in.size() > 5) {
       throw CommandException.syntax();
     }
     double unit = in.size() == 5 ? Distances.metersPerUnit(in, 4) : 1;
     SortedSetView set = new SortedSetView(keys, in.key(1));
-    double first = set.score(in.word(2));
-    double second = set.score(in.word(3));
+    double first = set.score(in.argument(2));
+    double second = set.score(in.argument(3));
     return Double.isNaN(first) || Double.isNaN(second)
         ? ReplyValue.NULL
         : Distances.reply(Place.of(first).metersTo(Place.of(second)) / unit);

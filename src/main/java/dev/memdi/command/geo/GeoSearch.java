@@ -4,12 +4,12 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
 import dev.memdi.command.Sorting;
-import dev.memdi.command.Words;
 import dev.memdi.command.sortedset.Scored;
 import dev.memdi.command.sortedset.ScoredList;
 import dev.memdi.command.sortedset.SortedSetView;
@@ -25,7 +25,7 @@ final class GeoSearch {
 
   private static final int DETAILS_WORK = 2;
 
-  private final Words in;
+  private final Arguments in;
   private final Keys keys;
   private final SortedSetView set;
   private final ScoredList hits = new ScoredList();
@@ -44,7 +44,7 @@ final class GeoSearch {
   private int target; // the position of the key to store in; 0 if there is none
   private boolean storesDistance;
 
-  private GeoSearch(Words in, Keys keys, int source) {
+  private GeoSearch(Arguments in, Keys keys, int source) {
     this.in = in;
     this.keys = keys;
     this.set = new SortedSetView(keys, in.key(source));
@@ -74,11 +74,11 @@ final class GeoSearch {
   static KeySpec radiusKeys(int options) {
     return KeySpec.at(1, KeySpec.Access.READ)
         .then(
-            KeySpec.movable(words -> {
+            KeySpec.movable(arguments -> {
               List<KeySpec.Use> last = List.of();
               int at = options;
-              while (at < words.size()) {
-                if (isStore(words, at++)) {
+              while (at < arguments.size()) {
+                if (isStore(arguments, at++)) {
                   last = List.of(new KeySpec.Use(at++, KeySpec.Access.WRITE));
                 }
               }
@@ -86,14 +86,14 @@ final class GeoSearch {
             }));
   }
 
-  private static boolean isStore(List<Bytes> words, int at) {
-    String option = Words.latin1(words.get(at));
-    return at + 1 < words.size()
+  private static boolean isStore(List<Bytes> arguments, int at) {
+    String option = Arguments.latin1(arguments.get(at));
+    return at + 1 < arguments.size()
         && (option.equalsIgnoreCase("STORE") || option.equalsIgnoreCase("STOREDIST"));
   }
 
   /** {@code GEOSEARCH} and {@code GEOSEARCHSTORE}. */
-  static ReplyValue search(Words in, Keys keys, boolean stores) {
+  static ReplyValue search(Arguments in, Keys keys, boolean stores) {
     int at = stores ? 2 : 1;
     GeoSearch search = new GeoSearch(in, keys, at++);
     search.target = stores ? 1 : 0;
@@ -104,7 +104,10 @@ final class GeoSearch {
     if (search.from.isEmpty() || search.by.isEmpty()) {
       String choice = search.from.isEmpty() ? "FROMMEMBER or FROMLONLAT" : "BYRADIUS and BYBOX";
       throw new CommandException(
-          "ERR exactly one of " + choice + " can be specified for " + Words.latin1(in.word(0)));
+          "ERR exactly one of "
+              + choice
+              + " can be specified for "
+              + Arguments.latin1(in.argument(0)));
     }
     return search.run(Cause.GEOSEARCHSTORE);
   }
@@ -120,11 +123,11 @@ final class GeoSearch {
       return at + 1;
     }
     if ((option.equals("FROMMEMBER") && left >= 1) || (option.equals("FROMLONLAT") && left >= 2)) {
-      from = Words.exclusive(option, from);
+      from = Arguments.exclusive(option, from);
       return option.equals("FROMMEMBER") ? fromMember(at + 1) : fromPlace(at + 1);
     }
     if ((option.equals("BYRADIUS") && left >= 2) || (option.equals("BYBOX") && left >= 3)) {
-      by = Words.exclusive(option, by);
+      by = Arguments.exclusive(option, by);
       return option.equals("BYBOX") ? byBox(at + 1) : byRadius(at + 1);
     }
     return option(at);
@@ -157,7 +160,7 @@ final class GeoSearch {
 
   private int fromMember(int at) {
     if (set.exists()) {
-      double score = set.score(in.word(at));
+      double score = set.score(in.argument(at));
       if (Double.isNaN(score)) {
         throw new CommandException("ERR could not decode requested zset member");
       }
@@ -229,11 +232,11 @@ final class GeoSearch {
   }
 
   /** Fills {@link #hits}, and returns their distances. */
-  private double[] find(long most) {
+  private double[] find(long max) {
     SearchArea area = new SearchArea(centre, by.equals("BYBOX"), halfWidth, halfHeight);
     DoubleStream.Builder distances = DoubleStream.builder();
     for (SearchArea.Cells cells : area.cells()) {
-      if (hits.size() == most) {
+      if (hits.size() == max) {
         break;
       }
       set.scan(
@@ -246,7 +249,7 @@ final class GeoSearch {
               hits.add(each);
               distances.add(meters);
             }
-            return hits.size() < most;
+            return hits.size() < max;
           });
     }
     return distances.build().toArray();

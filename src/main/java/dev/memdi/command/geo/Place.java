@@ -2,9 +2,9 @@ package dev.memdi.command.geo;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Doubles;
-import dev.memdi.command.Words;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 
@@ -13,8 +13,8 @@ import java.math.RoundingMode;
  * as in Redis. The eastern and the northern edge have a column and a row of their own, 2^26.
  */
 record Place(double longitude, double latitude) {
-  static final double MOST_LONGITUDE = 180;
-  static final double MOST_LATITUDE = 85.05112878;
+  static final double MAX_LONGITUDE = 180;
+  static final double MAX_LATITUDE = 85.05112878;
   static final double EARTH_RADIUS_METERS = 6372797.560856;
   static final int BITS = 26;
 
@@ -24,10 +24,10 @@ record Place(double longitude, double latitude) {
   private static final String ALPHABET = "0123456789bcdefghjkmnpqrstuvwxyz";
 
   /** Parses a longitude and the latitude behind it. */
-  static Place parse(Words in, int at) {
+  static Place parse(Arguments in, int at) {
     double longitude = in.real(at);
     double latitude = in.real(at + 1);
-    if (Math.abs(longitude) > MOST_LONGITUDE || Math.abs(latitude) > MOST_LATITUDE) {
+    if (Math.abs(longitude) > MAX_LONGITUDE || Math.abs(latitude) > MAX_LATITUDE) {
       throw new CommandException(
           "ERR invalid longitude,latitude pair " + inError(longitude) + "," + inError(latitude));
     }
@@ -37,13 +37,13 @@ record Place(double longitude, double latitude) {
   /** The centre of a score's cell. */
   static Place of(double score) {
     return new Place(
-        centre(Long.compress((long) score, ~ROW_BITS), MOST_LONGITUDE),
-        centre(Long.compress((long) score, ROW_BITS), MOST_LATITUDE));
+        centre(Long.compress((long) score, ~ROW_BITS), MAX_LONGITUDE),
+        centre(Long.compress((long) score, ROW_BITS), MAX_LATITUDE));
   }
 
-  /** The column or the row of a coordinate from {@code -most} to {@code most}. */
-  static long index(double degrees, double most) {
-    return (long) ((Math.clamp(degrees, -most, most) + most) / (2 * most) * STEPS);
+  /** The column or the row of a coordinate from {@code -max} to {@code max}. */
+  static long index(double degrees, double max) {
+    return (long) ((Math.clamp(degrees, -max, max) + max) / (2 * max) * STEPS);
   }
 
   static long cell(long column, long row) {
@@ -55,12 +55,12 @@ record Place(double longitude, double latitude) {
   }
 
   long score() {
-    return cell(index(longitude, MOST_LONGITUDE), index(latitude, MOST_LATITUDE));
+    return cell(index(longitude, MAX_LONGITUDE), index(latitude, MAX_LATITUDE));
   }
 
   /** The standard geohash, whose latitudes reach the poles. Redis fills its last letter with 0. */
   String geohash() {
-    long bits = cell(index(longitude, MOST_LONGITUDE), index(latitude, 90));
+    long bits = cell(index(longitude, MAX_LONGITUDE), index(latitude, 90));
     StringBuilder text = new StringBuilder();
     for (int shift = 2 * BITS - 5; shift >= 0; shift -= 5) {
       text.append(ALPHABET.charAt((int) (bits >>> shift) & 31));
@@ -104,9 +104,9 @@ record Place(double longitude, double latitude) {
     return new BigDecimal(number).setScale(decimals, RoundingMode.HALF_EVEN);
   }
 
-  private static double centre(long index, double most) {
-    double low = -most + (double) index / STEPS * (2 * most);
-    double high = -most + (double) (index + 1) / STEPS * (2 * most);
-    return Math.clamp((low + high) / 2, -most, most);
+  private static double centre(long index, double max) {
+    double low = -max + (double) index / STEPS * (2 * max);
+    double high = -max + (double) (index + 1) / STEPS * (2 * max);
+    return Math.clamp((low + high) / 2, -max, max);
   }
 }

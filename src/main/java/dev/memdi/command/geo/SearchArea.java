@@ -1,8 +1,8 @@
 package dev.memdi.command.geo;
 
 import static dev.memdi.command.geo.Place.EARTH_RADIUS_METERS;
-import static dev.memdi.command.geo.Place.MOST_LATITUDE;
-import static dev.memdi.command.geo.Place.MOST_LONGITUDE;
+import static dev.memdi.command.geo.Place.MAX_LATITUDE;
+import static dev.memdi.command.geo.Place.MAX_LONGITUDE;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,13 +18,13 @@ import java.util.TreeSet;
  */
 record SearchArea(Place centre, boolean isBox, double halfWidth, double halfHeight) {
   /** More cells fit the area better, but each costs a search in the tree. */
-  private static final int MOST_CELLS = 16;
+  private static final int MAX_CELLS = 16;
 
   /** In degrees; more than all rounding errors. */
   private static final double MARGIN = 1e-6;
 
   /** Above this, an arcsine is too sensitive to rounding. */
-  private static final double MOST_SINE = 0.999;
+  private static final double MAX_SINE = 0.999;
 
   /** The scores from {@code min} on and below {@code max}. */
   record Cells(long min, long max) {}
@@ -55,10 +55,10 @@ record SearchArea(Place centre, boolean isBox, double halfWidth, double halfHeig
   /** Ranges of scores that do not overlap. Those in the centre's hemisphere come first. */
   List<Cells> cells() {
     double height = StrictMath.toDegrees(halfHeight / EARTH_RADIUS_METERS) + MARGIN;
-    Band rows = Band.of(centre.latitude() - height, centre.latitude() + height, MOST_LATITUDE);
+    Band rows = Band.of(centre.latitude() - height, centre.latitude() + height, MAX_LATITUDE);
     List<Band> columns = columns(longitudes(Math.abs(centre.latitude()) + height) + MARGIN);
     int shift = 1; // the bounds of smaller cells at 180 degrees do not fit into a double
-    while (rows.count(shift) * count(columns, shift) > MOST_CELLS) {
+    while (rows.count(shift) * count(columns, shift) > MAX_CELLS) {
       shift++;
     }
     long hemisphere = centre.score() & (1L << (2 * Place.BITS - 1));
@@ -82,12 +82,12 @@ record SearchArea(Place centre, boolean isBox, double halfWidth, double halfHeig
   /** The degrees that the area reaches to the east and to the west, up to its highest latitude. */
   private double longitudes(double highest) {
     double angle = halfWidth / EARTH_RADIUS_METERS / (isBox ? 2 : 1);
-    double latitude = isBox ? Math.min(highest, MOST_LATITUDE) : centre.latitude();
+    double latitude = isBox ? Math.min(highest, MAX_LATITUDE) : centre.latitude();
     double sine =
         StrictMath.sin(Math.min(angle, Math.PI / 2)) / StrictMath.cos(Place.radians(latitude));
     // A circle that contains a pole has a sine of at least 1.
-    return sine > MOST_SINE
-        ? MOST_LONGITUDE
+    return sine > MAX_SINE
+        ? MAX_LONGITUDE
         : StrictMath.toDegrees(StrictMath.asin(sine)) * (isBox ? 2 : 1);
   }
 
@@ -95,12 +95,12 @@ record SearchArea(Place centre, boolean isBox, double halfWidth, double halfHeig
   private List<Band> columns(double reach) {
     double west = centre.longitude() - reach;
     double east = centre.longitude() + reach;
-    Band near = Band.of(west, east, MOST_LONGITUDE);
-    if (west > -MOST_LONGITUDE && east < MOST_LONGITUDE) {
+    Band near = Band.of(west, east, MAX_LONGITUDE);
+    if (west > -MAX_LONGITUDE && east < MAX_LONGITUDE) {
       return List.of(near);
     }
-    double turn = west <= -MOST_LONGITUDE ? 360 : -360;
-    return List.of(near, Band.of(west + turn, east + turn, MOST_LONGITUDE));
+    double turn = west <= -MAX_LONGITUDE ? 360 : -360;
+    return List.of(near, Band.of(west + turn, east + turn, MAX_LONGITUDE));
   }
 
   private static long count(List<Band> bands, int shift) {

@@ -8,11 +8,11 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
-import dev.memdi.command.Words;
 import dev.memdi.rdb.Piece;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class FieldTtlCommands {
    * @param earliest the next moment of the shard, whose clock may be ahead of the command's
    */
   record Deadline(long at, long earliest, boolean isPast) {
-    static Deadline parse(Words in, int position, Keys keys, long unit, boolean absolute) {
+    static Deadline parse(Arguments in, int position, Keys keys, long unit, boolean absolute) {
       long given = in.integer(position);
       if (given < 0) {
         throw new CommandException("ERR invalid expire time, must be >= 0");
@@ -86,7 +86,7 @@ public final class FieldTtlCommands {
     return read(name, -5, action, "Returns " + what + "; -1: no TTL, -2: no such field").fast();
   }
 
-  private static ReplyValue expire(Words in, Keys keys, long unit, boolean absolute) {
+  private static ReplyValue expire(Arguments in, Keys keys, long unit, boolean absolute) {
     CollectionView hash = keys.collection(in.key(1), CollectionType.HASH);
     Deadline deadline = Deadline.parse(in, 2, keys, unit, absolute);
     LongPredicate condition =
@@ -116,7 +116,7 @@ public final class FieldTtlCommands {
     return ReplyValue.array(replies);
   }
 
-  private static ReplyValue ttl(Words in, Keys keys, long unit, boolean absolute) {
+  private static ReplyValue ttl(Arguments in, Keys keys, long unit, boolean absolute) {
     CollectionView hash = keys.collection(in.key(1), CollectionType.HASH);
     long zero = absolute ? keys.shardTimeAt(in.epochMillis()) - in.epochMillis() : keys.shardTime();
     return ReplyValue.array(
@@ -129,7 +129,7 @@ public final class FieldTtlCommands {
             }));
   }
 
-  private static ReplyValue persist(Words in, Keys keys) {
+  private static ReplyValue persist(Arguments in, Keys keys) {
     CollectionView hash = keys.collection(in.key(1), CollectionType.HASH);
     List<ReplyValue> replies =
         each(hash, fields(in), field -> removeTtl(hash, field) ? CHANGED : NO_TTL);
@@ -163,12 +163,12 @@ public final class FieldTtlCommands {
     return replies;
   }
 
-  static List<Bytes> fields(Words in) {
+  static List<Bytes> fields(Arguments in) {
     return fields(in, 2, "ERR Number of fields must be a positive integer");
   }
 
   /** Parses {@code FIELDS count field...}. */
-  private static List<Bytes> fields(Words in, int at, String badCount) {
+  private static List<Bytes> fields(Arguments in, int at, String badCount) {
     if (!in.option(at).equals("FIELDS")) {
       throw new CommandException(
           "ERR Mandatory argument FIELDS is missing or not at the right position");

@@ -5,11 +5,11 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
-import dev.memdi.command.Words;
 import dev.memdi.command.hash.FieldTtlCommands.Deadline;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ final class FieldValueCommands {
         .toList();
   }
 
-  private static ReplyValue getAndDelete(Words in, Keys keys) {
+  private static ReplyValue getAndDelete(Arguments in, Keys keys) {
     CollectionView hash = keys.collection(in.key(1), CollectionType.HASH);
     return get(
         hash,
@@ -56,7 +56,7 @@ final class FieldValueCommands {
         });
   }
 
-  private static ReplyValue getAndExpire(Words in, Keys keys) {
+  private static ReplyValue getAndExpire(Arguments in, Keys keys) {
     CollectionView hash = keys.collection(in.key(1), CollectionType.HASH);
     Options options = new Options(in, keys, false);
     Deadline deadline = options.deadline;
@@ -95,7 +95,7 @@ final class FieldValueCommands {
     return ReplyValue.array(values);
   }
 
-  private static ReplyValue set(Words in, Keys keys) {
+  private static ReplyValue set(Arguments in, Keys keys) {
     Options options = new Options(in, keys, true);
     CollectionView hash = keys.collection(in.key(1), CollectionType.HASH);
     List<Bytes> pairs = options.items;
@@ -133,7 +133,7 @@ final class FieldValueCommands {
     /** Without a deadline, the option is {@code PERSIST} or {@code KEEPTTL}. */
     boolean hasTtlOption;
 
-    Options(Words in, Keys keys, boolean sets) {
+    Options(Arguments in, Keys keys, boolean sets) {
       String untimed = sets ? "KEEPTTL" : "PERSIST";
       for (int at = 2; at < in.size(); ) {
         String option = in.option(at++);
@@ -155,13 +155,13 @@ final class FieldValueCommands {
           check(condition.isEmpty(), "Only one of FXX or FNX arguments can be specified");
           condition = option;
         } else {
-          throw new CommandException("ERR unknown argument: " + in.word(at - 1));
+          throw new CommandException("ERR unknown argument: " + in.argument(at - 1));
         }
       }
       check(!items.isEmpty(), "missing FIELDS argument");
     }
 
-    private void readItems(Words in, int at, int width) {
+    private void readItems(Arguments in, int at, int width) {
       check(items.isEmpty(), "FIELDS keyword specified multiple times");
       if (at == in.size()) {
         throw CommandException.arity(in.command());

@@ -12,13 +12,13 @@ import dev.memdi.api.ElementQuery;
 import dev.memdi.api.PackedList;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CollectionCall;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Planner;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
-import dev.memdi.command.Words;
 import dev.memdi.command.string.NumberCommands;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -116,7 +116,7 @@ public final class HashCommands {
   }
 
   private static StepPlan hsetnx(CollectionCall hash) {
-    Element field = new Element(hash.in().word(2), hash.in().word(3));
+    Element field = new Element(hash.in().argument(2), hash.in().argument(3));
     return hash.count(new ElementEdit.Put(List.of(field), false));
   }
 
@@ -133,13 +133,13 @@ public final class HashCommands {
   }
 
   private static ElementEdit put(CollectionCall hash) {
-    Words in = hash.in();
+    Arguments in = hash.in();
     if (in.size() % 2 != 0) {
       throw CommandException.arity(in.command());
     }
     List<Element> fields = new ArrayList<>();
     for (int i = 2; i < in.size(); i += 2) {
-      fields.add(new Element(in.word(i), in.word(i + 1)));
+      fields.add(new Element(in.argument(i), in.argument(i + 1)));
     }
     return new ElementEdit.Put(fields, true);
   }
@@ -163,7 +163,7 @@ public final class HashCommands {
 
   private static StepPlan increase(CollectionCall hash) {
     return hash.edit(
-        new ElementEdit.Increase(hash.in().word(2), hash.in().integer(3)),
+        new ElementEdit.Increase(hash.in().argument(2), hash.in().integer(3)),
         answers -> {
           if (answers.refusal(0).filter(Refusal.NotAnInteger.class::isInstance).isPresent()) {
             throw new CommandException("ERR hash value is not an integer");
@@ -173,9 +173,10 @@ public final class HashCommands {
   }
 
   private static StepPlan increaseDecimal(CollectionCall hash) {
-    BigDecimal delta = NumberCommands.increment(hash.in().word(3), "ERR value is NaN or Infinity");
+    BigDecimal delta =
+        NumberCommands.increment(hash.in().argument(3), "ERR value is NaN or Infinity");
     return hash.edit(
-        new ElementEdit.IncreaseDecimal(hash.in().word(2), delta),
+        new ElementEdit.IncreaseDecimal(hash.in().argument(2), delta),
         answers ->
             ReplyValue.bulk(
                 NumberCommands.decimalSum(

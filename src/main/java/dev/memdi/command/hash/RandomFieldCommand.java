@@ -3,11 +3,11 @@ package dev.memdi.command.hash;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
-import dev.memdi.command.Words;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,7 +21,7 @@ public final class RandomFieldCommand {
             "hrandfield", -2, RandomFieldCommand::run, "Returns random fields of a hash"));
   }
 
-  private static ReplyValue run(Words in, Keys keys) {
+  private static ReplyValue run(Arguments in, Keys keys) {
     long count = in.size() > 2 ? in.negatable(2) : 1;
     boolean withValues = in.size() == 4 && in.option(3).equals("WITHVALUES");
     if (in.size() > 3 && !withValues) {

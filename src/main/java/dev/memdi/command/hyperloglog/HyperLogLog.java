@@ -32,9 +32,9 @@ public final class HyperLogLog {
   static final int DENSE_BYTES = HEADER + REGISTERS * WIDTH / Byte.SIZE;
 
   /** The default of Redis' {@code hll-sparse-max-bytes}. */
-  private static final int MOST_SPARSE_BYTES = 3000;
+  private static final int MAX_SPARSE_BYTES = 3000;
 
-  private static final int MOST_SPARSE_VALUE = 32;
+  private static final int MAX_SPARSE_VALUE = 32;
   private static final int LONGEST_SHORT_ZEROS = 64;
   private static final int LONGEST_VALUES = 4;
 
@@ -122,7 +122,7 @@ public final class HyperLogLog {
     boolean raises = value > get(register);
     if (raises) {
       set(register, value);
-      sparse &= value <= MOST_SPARSE_VALUE;
+      sparse &= value <= MAX_SPARSE_VALUE;
     }
     return raises;
   }
@@ -142,8 +142,8 @@ public final class HyperLogLog {
   Bytes encode() {
     data.putLong(COUNT_AT, data.getLong(COUNT_AT) | Long.MIN_VALUE);
     if (sparse) {
-      ByteBuffer runs = ByteBuffer.allocate(MOST_SPARSE_BYTES + 2).put(data.array(), 0, HEADER);
-      for (int next = 0; next < REGISTERS && runs.position() <= MOST_SPARSE_BYTES; ) {
+      ByteBuffer runs = ByteBuffer.allocate(MAX_SPARSE_BYTES + 2).put(data.array(), 0, HEADER);
+      for (int next = 0; next < REGISTERS && runs.position() <= MAX_SPARSE_BYTES; ) {
         int start = next++;
         int value = get(start);
         int end = value == 0 ? REGISTERS : Math.min(REGISTERS, start + LONGEST_VALUES);
@@ -152,7 +152,7 @@ public final class HyperLogLog {
         }
         putRun(runs, value, next - start);
       }
-      if (runs.position() <= MOST_SPARSE_BYTES) {
+      if (runs.position() <= MAX_SPARSE_BYTES) {
         return Bytes.wrap(Arrays.copyOf(runs.array(), runs.position()));
       }
     }

@@ -9,11 +9,11 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
 import dev.memdi.command.StringView;
-import dev.memdi.command.Words;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -41,12 +41,12 @@ public final class HyperLogLogCommands {
             .denyOom());
   }
 
-  private static ReplyValue add(Words in, Keys keys) {
+  private static ReplyValue add(Arguments in, Keys keys) {
     Bytes stored = keys.string(in.key(1));
     HyperLogLog sketch = new HyperLogLog(stored);
     boolean changed = stored == null;
     for (int at = 2; at < in.size(); at++) {
-      changed |= sketch.add(in.word(at));
+      changed |= sketch.add(in.argument(at));
     }
     if (changed) {
       save(keys, in.key(1), stored, sketch.encode());
@@ -74,16 +74,16 @@ public final class HyperLogLogCommands {
     keys.editString(key, length, patches, Cause.PFADD);
   }
 
-  private static ReplyValue count(Words in, Keys keys) {
+  private static ReplyValue count(Arguments in, Keys keys) {
     return ReplyValue.integer(union(in, keys).count());
   }
 
-  private static ReplyValue merge(Words in, Keys keys) {
+  private static ReplyValue merge(Arguments in, Keys keys) {
     keys.setString(in.key(1), union(in, keys).encode(), true, Cause.PFADD);
     return ReplyValue.OK;
   }
 
-  private static HyperLogLog union(Words in, Keys keys) {
+  private static HyperLogLog union(Arguments in, Keys keys) {
     HyperLogLog union = new HyperLogLog(keys.string(in.key(1)));
     for (int at = 2; at < in.size(); at++) {
       Bytes stored = keys.string(in.key(at));

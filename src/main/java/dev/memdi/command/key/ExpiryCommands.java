@@ -7,11 +7,11 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
-import dev.memdi.command.Words;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -75,18 +75,18 @@ public final class ExpiryCommands {
             .fast());
   }
 
-  private static StepPlan retime(Words in, Ttl ttl) {
+  private static StepPlan retime(Arguments in, Ttl ttl) {
     return StepPlan.one(
         ttl.exactly(new Step.Retime(in.key(1), Optional.of(ttl.left()), when(in)), in),
         StepAnswers::oneIfHeld);
   }
 
-  private static Step.When when(Words in) {
+  private static Step.When when(Arguments in) {
     Set<String> options = new LinkedHashSet<>();
     for (int at = 3; at < in.size(); at++) {
       String option = in.option(at);
       if (!List.of("NX", "XX", "GT", "LT").contains(option)) {
-        throw new CommandException("ERR Unsupported option " + in.word(at).utf8());
+        throw new CommandException("ERR Unsupported option " + in.argument(at).utf8());
       }
       options.add(option);
     }
@@ -109,12 +109,12 @@ public final class ExpiryCommands {
     return options.contains("XX") ? Step.When.SOME : Step.When.ALWAYS;
   }
 
-  private static StepPlan persist(Words in) {
+  private static StepPlan persist(Arguments in) {
     return StepPlan.one(
         new Step.Retime(in.key(1), Optional.empty(), Step.When.SOME), StepAnswers::oneIfHeld);
   }
 
-  private static StepPlan ttl(Words in, TtlUnit unit, boolean absolute) {
+  private static StepPlan ttl(Arguments in, TtlUnit unit, boolean absolute) {
     Step peek = new Step.Peek(in.key(1));
     long asked = in.epochMillis();
     // The exact answer comes through the log, which a client that reads locally does not want.

@@ -15,12 +15,12 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
-import dev.memdi.command.Words;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -78,16 +78,16 @@ public final class KeyCommands {
             .fast());
   }
 
-  private static StepPlan del(Words in) {
+  private static StepPlan del(Arguments in) {
     return count(in, key -> new Step.Make(Operation.Delete.of(key)), StepAnswers::deleted);
   }
 
-  private static StepPlan exists(Words in) {
+  private static StepPlan exists(Arguments in) {
     return count(in, Step.Peek::new, StepAnswers::found);
   }
 
   /** Asking for the size of a hash counts as a use of any key, and reads no value. */
-  private static StepPlan touch(Words in) {
+  private static StepPlan touch(Arguments in) {
     if (!in.context().has(Feature.TRANSACTIONS)) { // no use is recorded without leaders
       return exists(in);
     }
@@ -104,7 +104,7 @@ public final class KeyCommands {
   }
 
   private static StepPlan count(
-      Words in, Function<Key, Step> step, BiPredicate<StepAnswers, Integer> counts) {
+      Arguments in, Function<Key, Step> step, BiPredicate<StepAnswers, Integer> counts) {
     List<Step> steps = in.keys(1).stream().map(step).toList();
     return new StepPlan(
         steps,
@@ -115,7 +115,7 @@ public final class KeyCommands {
         });
   }
 
-  private static StepPlan type(Words in) {
+  private static StepPlan type(Arguments in) {
     return StepPlan.one(
         new Step.Peek(in.key(1)),
         answers ->
@@ -128,7 +128,7 @@ public final class KeyCommands {
     return found.isEmpty() ? "string" : found.utf8();
   }
 
-  private static StepPlan rename(Words in) {
+  private static StepPlan rename(Arguments in) {
     return StepPlan.one(
         move(in, true),
         answers -> {
@@ -139,7 +139,7 @@ public final class KeyCommands {
         });
   }
 
-  private static StepPlan renamenx(Words in) {
+  private static StepPlan renamenx(Arguments in) {
     return StepPlan.one(
         move(in, false),
         answers -> {
@@ -150,22 +150,22 @@ public final class KeyCommands {
         });
   }
 
-  private static Step move(Words in, boolean replace) {
+  private static Step move(Arguments in, boolean replace) {
     Key from = in.key(1);
     Key to = in.key(2);
     in.context().requireTogether(List.of(from, to));
     return new Step.Copy(from, to, true, replace);
   }
 
-  private static StepPlan moveToDatabase(Words in) {
+  private static StepPlan moveToDatabase(Arguments in) {
     if (in.context().redirects()) {
       throw CommandException.inClusterMode("MOVE");
     }
-    Key to = in.context().keyOf(in.database(2, "MOVE"), in.word(1));
+    Key to = in.context().keyOf(in.database(2, "MOVE"), in.argument(1));
     return transfer(in, new Step.Copy(in.key(1), to, true, false));
   }
 
-  private static StepPlan copy(Words in) {
+  private static StepPlan copy(Arguments in) {
     int database = in.context().database();
     boolean replace = false;
     int at = 3;
@@ -180,11 +180,11 @@ public final class KeyCommands {
       }
       at++;
     }
-    Key to = in.context().keyOf(database, in.word(2));
+    Key to = in.context().keyOf(database, in.argument(2));
     return transfer(in, new Step.Copy(in.key(1), to, false, replace));
   }
 
-  private static StepPlan transfer(Words in, Step.Copy copy) {
+  private static StepPlan transfer(Arguments in, Step.Copy copy) {
     if (copy.from().equals(copy.to())) {
       throw new CommandException("ERR source and destination objects are the same");
     }
@@ -192,15 +192,16 @@ public final class KeyCommands {
     return StepPlan.one(copy, StepAnswers::oneIfHeld);
   }
 
-  private static StepPlan cas(Words in) {
+  private static StepPlan cas(Arguments in) {
     Step step =
         new Step.Make(
-            new Operation.Set(in.key(1), in.word(3), Expiry.KEEP, new Condition.Holds(in.word(2))));
+            new Operation.Set(
+                in.key(1), in.argument(3), Expiry.KEEP, new Condition.Holds(in.argument(2))));
     return StepPlan.one(step, StepAnswers::oneIfHeld);
   }
 
-  private static StepPlan delifeq(Words in) {
-    Step step = new Step.Make(new Operation.Delete(in.key(1), new Condition.Holds(in.word(2))));
+  private static StepPlan delifeq(Arguments in) {
+    Step step = new Step.Make(new Operation.Delete(in.key(1), new Condition.Holds(in.argument(2))));
     return StepPlan.one(step, StepAnswers::oneIfHeld);
   }
 }

@@ -11,6 +11,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Doubles;
@@ -20,7 +21,6 @@ import dev.memdi.command.PartReader;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.StringView;
-import dev.memdi.command.Words;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,7 +51,7 @@ public final class MemoryCommands {
             .keys(KeySpec.at(2, KeySpec.Access.READ)));
   }
 
-  private static ReplyValue usageInShard(Words in, Keys keys) {
+  private static ReplyValue usageInShard(Arguments in, Keys keys) {
     StepPlan plan = usage(in);
     Key key = in.key(2);
     StringView string = keys.collectionType(key) == null ? keys.stringView(key) : null;
@@ -92,7 +92,7 @@ public final class MemoryCommands {
         .sum();
   }
 
-  private static StepPlan usage(Words in) {
+  private static StepPlan usage(Arguments in) {
     for (int at = 3; at < in.size(); at += 2) {
       boolean samples = in.option(at).equals("SAMPLES") && at + 1 < in.size();
       if (!samples || in.integer(at + 1) < 0) {

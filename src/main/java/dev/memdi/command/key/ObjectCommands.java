@@ -7,6 +7,7 @@ import dev.memdi.api.CollectionType;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
@@ -15,7 +16,6 @@ import dev.memdi.command.Numbers;
 import dev.memdi.command.PartReader;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.StringView;
-import dev.memdi.command.Words;
 import java.util.List;
 import java.util.function.Function;
 
@@ -58,7 +58,7 @@ public final class ObjectCommands {
             "Returns the logarithmic access count of a key; needs an LFU eviction policy"));
   }
 
-  private static StepPlan encoding(Words in) {
+  private static StepPlan encoding(Arguments in) {
     return ofKey(in, ObjectCommands::encodingOfLarge);
   }
 
@@ -73,7 +73,7 @@ public final class ObjectCommands {
         });
   }
 
-  private static ReplyValue encodingInShard(Words in, Keys keys) {
+  private static ReplyValue encodingInShard(Arguments in, Keys keys) {
     CollectionType type = keys.collectionType(in.key(2));
     if (type != null) {
       return encodingOfLarge(type.text());
@@ -101,7 +101,7 @@ public final class ObjectCommands {
   }
 
   /** Replies to the type of an existing key, or with null. */
-  private static StepPlan ofKey(Words in, Function<String, ReplyValue> reply) {
+  private static StepPlan ofKey(Arguments in, Function<String, ReplyValue> reply) {
     return StepPlan.one(
         new Step.Peek(in.key(2)),
         answers ->

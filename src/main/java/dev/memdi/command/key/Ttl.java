@@ -2,8 +2,8 @@ package dev.memdi.command.key;
 
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.Words;
 import java.time.Duration;
 import java.util.OptionalLong;
 
@@ -16,7 +16,7 @@ public record Ttl(Duration left, OptionalLong from) {
   /**
    * Parses the option {@code EX}, {@code PX}, {@code EXAT} or {@code PXAT} and the next argument.
    */
-  public static Ttl ofOption(Words in, int at) {
+  public static Ttl ofOption(Arguments in, int at) {
     return switch (in.option(at)) {
       case "EX" -> TtlUnit.SECONDS.fromNow(in, at + 1);
       case "PX" -> TtlUnit.MILLIS.fromNow(in, at + 1);
@@ -27,7 +27,7 @@ public record Ttl(Duration left, OptionalLong from) {
   }
 
   /** Lets the TTL in {@code step} end exactly at the named time, if the keyspace can do that. */
-  public Step exactly(Step step, Words in) {
+  public Step exactly(Step step, Arguments in) {
     return from.isPresent() && in.context().has(Feature.EXACT_EXPIRY)
         ? new Step.AsOf(from.getAsLong(), step)
         : step;

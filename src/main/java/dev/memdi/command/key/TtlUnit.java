@@ -1,7 +1,7 @@
 package dev.memdi.command.key;
 
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.Words;
 import java.time.Duration;
 import java.util.OptionalLong;
 
@@ -23,7 +23,7 @@ public enum TtlUnit {
   }
 
   /** Parses a TTL, which must be positive. */
-  public Ttl fromNow(Words in, int at) {
+  public Ttl fromNow(Arguments in, int at) {
     if (in.integer(at) <= 0) {
       throw invalid(in);
     }
@@ -31,7 +31,7 @@ public enum TtlUnit {
   }
 
   /** Parses a TTL, which may be zero or negative. */
-  public Ttl anyFromNow(Words in, int at) {
+  public Ttl anyFromNow(Arguments in, int at) {
     long ttl = inMillis(in, at);
     long now = in.epochMillis();
     if (ttl > Long.MAX_VALUE - now) {
@@ -41,7 +41,7 @@ public enum TtlUnit {
   }
 
   /** Parses a positive Unix time; returns the time until then. */
-  public Ttl untilPositive(Words in, int at) {
+  public Ttl untilPositive(Arguments in, int at) {
     if (in.integer(at) <= 0) {
       throw invalid(in);
     }
@@ -49,14 +49,14 @@ public enum TtlUnit {
   }
 
   /** Parses any Unix time; returns the time until then. */
-  public Ttl until(Words in, int at) {
+  public Ttl until(Arguments in, int at) {
     long moment = inMillis(in, at);
     long now = in.epochMillis();
     long left = moment < 0 ? moment : Math.min(moment, LATEST) - now;
     return new Ttl(Duration.ofMillis(left), OptionalLong.of(now));
   }
 
-  private long inMillis(Words in, int at) {
+  private long inMillis(Arguments in, int at) {
     long number = in.integer(at);
     if (number > Long.MAX_VALUE / millis || number < Long.MIN_VALUE / millis) {
       throw invalid(in);
@@ -69,7 +69,7 @@ public enum TtlUnit {
     return inMillis / millis + (2 * (inMillis % millis) >= millis ? 1 : 0);
   }
 
-  private static CommandException invalid(Words in) {
+  private static CommandException invalid(Arguments in) {
     return new CommandException("ERR invalid expire time in '" + in.command() + "' command");
   }
 }

@@ -9,10 +9,10 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.Element;
 import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
-import dev.memdi.command.Words;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -57,16 +57,16 @@ public final class ListCommands {
             "LDELIFEQ key index value: removes the element at an index if it has the value"));
   }
 
-  private static ReplyValue changeIfEqual(Words in, Keys keys) {
+  private static ReplyValue changeIfEqual(Arguments in, Keys keys) {
     long asked = in.integer(2);
     ListView list = new ListView(keys, in.key(1));
     long index = indexIn(list.size(), asked);
     Element element = index < 0 ? null : list.at(index);
-    if (element == null || !element.value().equals(in.word(3))) {
+    if (element == null || !element.value().equals(in.argument(3))) {
       return ReplyValue.flag(false);
     }
     if (in.size() > 4) {
-      list.set(element, in.word(4));
+      list.set(element, in.argument(4));
       list.changed(Cause.LSET);
     } else {
       list.remove(element);
@@ -79,7 +79,7 @@ public final class ListCommands {
     return write(name, -3, (in, keys) -> push(in, keys, left, creates), summary).denyOom().fast();
   }
 
-  private static ReplyValue push(Words in, Keys keys, boolean left, boolean creates) {
+  private static ReplyValue push(Arguments in, Keys keys, boolean left, boolean creates) {
     ListView list = new ListView(keys, in.key(1));
     if (creates || list.exists()) {
       list.push(left, in.all().subList(2, in.size()));
@@ -88,17 +88,17 @@ public final class ListCommands {
     return ReplyValue.integer(list.size());
   }
 
-  private static ReplyValue length(Words in, Keys keys) {
+  private static ReplyValue length(Arguments in, Keys keys) {
     return ReplyValue.integer(new ListView(keys, in.key(1)).size());
   }
 
-  private static ReplyValue index(Words in, Keys keys) {
+  private static ReplyValue index(Arguments in, Keys keys) {
     ListView list = new ListView(keys, in.key(1));
     long index = list.exists() ? indexIn(list.size(), in.integer(2)) : -1;
     return index < 0 ? ReplyValue.NULL : ReplyValue.bulk(list.at(index).value());
   }
 
-  private static ReplyValue set(Words in, Keys keys) {
+  private static ReplyValue set(Arguments in, Keys keys) {
     ListView list = new ListView(keys, in.key(1));
     if (!list.exists()) {
       throw CommandException.noSuchKey();
@@ -107,7 +107,7 @@ public final class ListCommands {
     if (index < 0) {
       throw new CommandException("ERR index out of range");
     }
-    list.set(list.at(index), in.word(3));
+    list.set(list.at(index), in.argument(3));
     list.changed(Cause.LSET);
     return ReplyValue.OK;
   }
@@ -117,7 +117,7 @@ public final class ListCommands {
     return index < 0 ? size + index : index < size ? index : -1;
   }
 
-  private static ReplyValue range(Words in, Keys keys) {
+  private static ReplyValue range(Arguments in, Keys keys) {
     long start = in.integer(2);
     long stop = in.integer(3);
     ListView list = new ListView(keys, in.key(1));
@@ -125,7 +125,7 @@ public final class ListCommands {
     return reply(list.range(span.start, span.count));
   }
 
-  private static ReplyValue trim(Words in, Keys keys) {
+  private static ReplyValue trim(Arguments in, Keys keys) {
     long start = in.integer(2);
     long stop = in.integer(3);
     ListView list = new ListView(keys, in.key(1));
@@ -148,25 +148,26 @@ public final class ListCommands {
     }
   }
 
-  private static ReplyValue insert(Words in, Keys keys) {
+  private static ReplyValue insert(Arguments in, Keys keys) {
     boolean before = in.option(2).equals("BEFORE");
     if (!before && !in.option(2).equals("AFTER")) {
       throw CommandException.syntax();
     }
     ListView list = new ListView(keys, in.key(1));
-    List<Element> pivot = matches(keys, list, in.word(3), false, 1);
+    List<Element> pivot = matches(keys, list, in.argument(3), false, 1);
     if (pivot.isEmpty()) {
       return ReplyValue.integer(list.exists() ? -1 : 0);
     }
-    list.insert(pivot.getFirst(), before, in.word(4));
+    list.insert(pivot.getFirst(), before, in.argument(4));
     list.changed(Cause.LINSERT);
     return ReplyValue.integer(list.size());
   }
 
-  private static ReplyValue remove(Words in, Keys keys) {
+  private static ReplyValue remove(Arguments in, Keys keys) {
     long count = in.integer(2);
     ListView list = new ListView(keys, in.key(1));
-    List<Element> found = matches(keys, list, in.word(3), count < 0, count < 0 ? -count : count);
+    List<Element> found =
+        matches(keys, list, in.argument(3), count < 0, count < 0 ? -count : count);
     if (!found.isEmpty()) {
       found.forEach(list::remove);
       list.changed(Cause.LREM);
@@ -174,19 +175,16 @@ public final class ListCommands {
     return ReplyValue.integer(found.size());
   }
 
-  /** The first {@code most} elements with a value, or all unless {@code most} is positive. */
+  /** The first {@code max} elements with a value, or all unless {@code max} is positive. */
   private static List<Element> matches(
-      Keys keys, ListView list, Bytes value, boolean backward, long most) {
+      Keys keys, ListView list, Bytes value, boolean backward, long max) {
     List<Element> found = new PackedList<>();
     list.search(
-        keys,
-        value,
-        backward,
-        match -> match == null || (found.add(match) && found.size() != most));
+        keys, value, backward, match -> match == null || (found.add(match) && found.size() != max));
     return found;
   }
 
-  private static ReplyValue find(Words in, Keys keys) {
+  private static ReplyValue find(Arguments in, Keys keys) {
     long rank = 1;
     long count = -1;
     long reach = 0;
@@ -202,14 +200,19 @@ public final class ListCommands {
     }
     List<ReplyValue> found =
         indexes(
-            keys, new ListView(keys, in.key(1)), in.word(2), rank, count < 0 ? 1 : count, reach);
+            keys,
+            new ListView(keys, in.key(1)),
+            in.argument(2),
+            rank,
+            count < 0 ? 1 : count,
+            reach);
     if (count >= 0) {
       return ReplyValue.array(found);
     }
     return found.isEmpty() ? ReplyValue.NULL : found.getFirst();
   }
 
-  private static long rank(Words in, int at) {
+  private static long rank(Arguments in, int at) {
     long rank = in.negatable(at);
     if (rank == 0) {
       throw new CommandException(

@@ -8,12 +8,12 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
 import dev.memdi.command.WaitRule;
-import dev.memdi.command.Words;
 import java.util.List;
 
 /** Commands that take elements from an end of a list, such as {@code LPOP} and {@code BLMOVE}. */
@@ -57,7 +57,7 @@ final class ListPopCommands {
         .denyOom();
   }
 
-  private static ReplyValue pop(Words in, Keys keys, boolean left) {
+  private static ReplyValue pop(Arguments in, Keys keys, boolean left) {
     if (in.size() > 3) {
       throw CommandException.arity(in.command());
     }
@@ -70,18 +70,18 @@ final class ListPopCommands {
     return list.exists() ? popMany(list, left, count) : ReplyValue.NULL_ARRAY;
   }
 
-  private static ReplyValue blockingPop(Words in, Keys keys, boolean left) {
+  private static ReplyValue blockingPop(Arguments in, Keys keys, boolean left) {
     long timeout = in.timeout(in.size() - 1);
     for (int at = 1; at < in.size() - 1; at++) {
       ListView list = new ListView(keys, in.key(at));
       if (list.exists()) {
-        return ReplyValue.array(ReplyValue.bulk(in.word(at)), popOne(list, left));
+        return ReplyValue.array(ReplyValue.bulk(in.argument(at)), popOne(list, left));
       }
     }
     return keys.block(ReplyValue.NULL_ARRAY, timeout, in.all());
   }
 
-  private static ReplyValue popAny(Words in, Keys keys, boolean waits) {
+  private static ReplyValue popAny(Arguments in, Keys keys, boolean waits) {
     int first = waits ? 3 : 2;
     long lists = in.integer(first - 1, 1, Long.MAX_VALUE, "ERR numkeys should be greater than 0");
     int end = first + (int) Math.min(lists, in.size());
@@ -96,13 +96,13 @@ final class ListPopCommands {
     for (int at = first; at < end; at++) {
       ListView list = new ListView(keys, in.key(at));
       if (list.exists()) {
-        return ReplyValue.array(ReplyValue.bulk(in.word(at)), popMany(list, left, count));
+        return ReplyValue.array(ReplyValue.bulk(in.argument(at)), popMany(list, left, count));
       }
     }
     return waits ? keys.block(ReplyValue.NULL_ARRAY, timeout, in.all()) : ReplyValue.NULL_ARRAY;
   }
 
-  private static ReplyValue move(Words in, Keys keys, boolean namesEnds, boolean waits) {
+  private static ReplyValue move(Arguments in, Keys keys, boolean namesEnds, boolean waits) {
     boolean fromLeft = namesEnds && isLeft(in, 3);
     boolean toLeft = !namesEnds || isLeft(in, 4);
     long timeout = waits ? in.timeout(in.size() - 1) : 0;
@@ -132,7 +132,7 @@ final class ListPopCommands {
     return ListCommands.reply(values);
   }
 
-  private static boolean isLeft(Words in, int at) {
+  private static boolean isLeft(Arguments in, int at) {
     return switch (in.option(at)) {
       case "LEFT" -> true;
       case "RIGHT" -> false;

@@ -145,7 +145,7 @@ public final class ListView {
     }
     long position = position(behind.name());
     List<Element> moved = new ArrayList<>();
-    long step = findRoom(behind.name(), moved);
+    long step = findGap(behind.name(), moved);
     moved.forEach(this::remove);
     position = next(position, -step);
     values.put(name(position), value);
@@ -156,7 +156,7 @@ public final class ListView {
   }
 
   /** Collects the elements before a name that must move, and returns their new distance. */
-  private long findRoom(Bytes behind, List<Element> moved) {
+  private long findGap(Bytes behind, List<Element> moved) {
     long end = position(behind);
     long[] step = {GAP};
     values.scan(

@@ -13,11 +13,11 @@ public final class CommandSteps {
   private CommandSteps() {}
 
   /** The step that carries the arguments to where they run. Throws {@link CommandException}. */
-  public static Step step(List<Bytes> words, int database, long epochMillis, long seed) {
-    Optional<ScriptCommand> script = ScriptCommand.of(words);
+  public static Step step(List<Bytes> arguments, int database, long epochMillis, long seed) {
+    Optional<ScriptCommand> script = ScriptCommand.of(arguments);
     return script.isPresent()
-        ? script.get().step(words, new CommandContext.InShard(database, epochMillis, seed))
-        : DataCommands.step(words, database, epochMillis, seed);
+        ? script.get().step(arguments, new CommandContext.InShard(database, epochMillis, seed))
+        : DataCommands.step(arguments, database, epochMillis, seed);
   }
 
   /**

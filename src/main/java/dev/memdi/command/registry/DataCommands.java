@@ -9,10 +9,10 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
-import dev.memdi.command.Words;
 import dev.memdi.command.bitmap.BitmapCommands;
 import dev.memdi.command.dump.DumpCommands;
 import dev.memdi.command.geo.GeoCommands;
@@ -105,30 +105,31 @@ public final class DataCommands {
   /**
    * The command of a request, which a shard runs. Throws {@link CommandException} if there is none.
    */
-  public static DataCommand of(List<Bytes> words) {
-    DataCommand found = find(words);
+  public static DataCommand of(List<Bytes> arguments) {
+    DataCommand found = find(arguments);
     if (found == null || found.action() instanceof ScanCommands.Paged) {
-      throw new CommandException("ERR unknown command '%s'".formatted(words.getFirst()));
+      throw new CommandException("ERR unknown command '%s'".formatted(arguments.getFirst()));
     }
     return found;
   }
 
   /** Like {@link #of}, but it also finds the scans and flushes; null if there is none. */
-  public static @Nullable DataCommand find(List<Bytes> words) {
-    DataCommand found = NAMED.get(words.getFirst());
+  public static @Nullable DataCommand find(List<Bytes> arguments) {
+    DataCommand found = NAMED.get(arguments.getFirst());
     if (found != null) {
       return found;
     }
-    String name = Words.lower(words.getFirst());
+    String name = Arguments.lower(arguments.getFirst());
     found = NAMED.get(Bytes.utf8(name));
-    return found == null && words.size() > 1
-        ? NAMED.get(Bytes.utf8(name + "|" + Words.lower(words.get(1))))
+    return found == null && arguments.size() > 1
+        ? NAMED.get(Bytes.utf8(name + "|" + Arguments.lower(arguments.get(1))))
         : found;
   }
 
   /** The operation that runs a command in its shard. Throws {@link CommandException}. */
-  public static Operation operation(List<Bytes> words, int database, long epochMillis, long seed) {
-    return operation(step(words, database, epochMillis, seed));
+  public static Operation operation(
+      List<Bytes> arguments, int database, long epochMillis, long seed) {
+    return operation(step(arguments, database, epochMillis, seed));
   }
 
   public static Operation operation(Step.Call step) {
@@ -138,11 +139,11 @@ public final class DataCommands {
   }
 
   /** The step that runs a command. Throws {@link CommandException}. */
-  public static Step.Call step(List<Bytes> words, int database, long epochMillis, long seed) {
-    if (words.isEmpty()) {
+  public static Step.Call step(List<Bytes> arguments, int database, long epochMillis, long seed) {
+    if (arguments.isEmpty()) {
       throw new CommandException("ERR a command needs at least its name");
     }
-    return of(words).step(words, database, epochMillis, seed);
+    return of(arguments).step(arguments, database, epochMillis, seed);
   }
 
   /** The outcome of an {@link #operation}, with a {@link Result.Replied} if it is done. */

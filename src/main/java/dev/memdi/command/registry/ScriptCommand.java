@@ -4,11 +4,11 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Step;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
-import dev.memdi.command.Words;
 import dev.memdi.command.scan.ScanCommands;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -66,7 +66,7 @@ public enum ScriptCommand {
 
   public static final String NOT_BUSY = "NOTBUSY No scripts in execution right now.";
 
-  private static final int LONGEST_WORD = 16;
+  private static final int LONGEST_ARGUMENT = 16;
   private static final KeySpec DECLARED = KeySpec.counted(2, KeySpec.Access.READ_WRITE);
   private static final KeySpec DECLARED_READ = KeySpec.counted(2, KeySpec.Access.READ);
   private static final Map<String, ScriptCommand> NAMED = new LinkedHashMap<>();
@@ -116,15 +116,15 @@ public enum ScriptCommand {
     };
   }
 
-  public static Optional<ScriptCommand> of(List<Bytes> words) {
-    ScriptCommand usual = words.isEmpty() ? null : AS_WRITTEN.get(words.getFirst());
-    return usual == null ? inAnyCase(words) : Optional.of(usual);
+  public static Optional<ScriptCommand> of(List<Bytes> arguments) {
+    ScriptCommand usual = arguments.isEmpty() ? null : AS_WRITTEN.get(arguments.getFirst());
+    return usual == null ? inAnyCase(arguments) : Optional.of(usual);
   }
 
-  private static Optional<ScriptCommand> inAnyCase(List<Bytes> words) {
-    String name = lower(words, 0);
+  private static Optional<ScriptCommand> inAnyCase(List<Bytes> arguments) {
+    String name = lower(arguments, 0);
     boolean isParent = name.equals("script") || name.equals("function");
-    return Optional.ofNullable(NAMED.get(isParent ? name + "|" + lower(words, 1) : name))
+    return Optional.ofNullable(NAMED.get(isParent ? name + "|" + lower(arguments, 1) : name))
         .filter(command -> isParent || command.word.indexOf('|') < 0);
   }
 
@@ -163,21 +163,21 @@ public enum ScriptCommand {
         : Optional.empty();
   }
 
-  private static String lower(List<Bytes> words, int at) {
-    return at >= words.size() || words.get(at).length() > LONGEST_WORD
+  private static String lower(List<Bytes> arguments, int at) {
+    return at >= arguments.size() || arguments.get(at).length() > LONGEST_ARGUMENT
         ? ""
-        : Words.lower(words.get(at));
+        : Arguments.lower(arguments.get(at));
   }
 
   /** Throws {@link CommandException} for a wrong number of arguments. */
-  public void checkArity(List<Bytes> words) {
-    if (arity >= 0 ? words.size() != arity : words.size() < -arity) {
+  public void checkArity(List<Bytes> arguments) {
+    if (arity >= 0 ? arguments.size() != arity : arguments.size() < -arity) {
       throw CommandException.arity(word);
     }
   }
 
   /** Throws {@link CommandException} unless the arguments are those of a flush. */
-  public void checkFlush(Words in) {
+  public void checkFlush(Arguments in) {
     if (this == FUNCTION_FLUSH && in.size() > 3) {
       throw CommandException.badSubcommand(in);
     }
@@ -189,14 +189,14 @@ public enum ScriptCommand {
   }
 
   /** Throws {@link CommandException}. The coordinator checks the rest of the arguments. */
-  public Step.Script step(List<Bytes> words, CommandContext context) {
-    checkArity(words);
+  public Step.Script step(List<Bytes> arguments, CommandContext context) {
+    checkArity(arguments);
     int database = context.database();
     List<Key> keys = new ArrayList<>();
-    for (KeySpec.Use use : keys().find(words)) {
-      keys.add(context.keyOf(database, words.get(use.position())));
+    for (KeySpec.Use use : keys().find(arguments)) {
+      keys.add(context.keyOf(database, arguments.get(use.position())));
     }
-    return new Step.Script(words, keys, database, context.epochMillis(), context.seed());
+    return new Step.Script(arguments, keys, database, context.epochMillis(), context.seed());
   }
 
   /** Whether a step runs a script or a function. */

@@ -1,10 +1,10 @@
 package dev.memdi.command.scan;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
 import dev.memdi.command.OwnRefusals;
-import dev.memdi.command.Words;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -150,7 +150,7 @@ public final class Cursors {
    * an unknown cursor.
    */
   public Optional<Bytes> resolve(Bytes cursor) {
-    String text = Words.latin1(cursor);
+    String text = Arguments.latin1(cursor);
     if (!text.matches("[0-9]{1,20}")) {
       throw new CommandException("ERR invalid cursor");
     }

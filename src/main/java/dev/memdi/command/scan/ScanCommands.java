@@ -7,13 +7,13 @@ import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.DataCommand.Trait;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
 import dev.memdi.command.StepPlan;
-import dev.memdi.command.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +27,7 @@ public final class ScanCommands {
   /** An action that needs {@link KeyPages}. Its arguments never go to a shard. */
   public sealed interface Paged extends DataCommand.Action {
     @Override
-    default ReplyValue run(Words in, Keys keys) {
+    default ReplyValue run(Arguments in, Keys keys) {
       throw new IllegalStateException("no shard runs " + in.command());
     }
   }
@@ -35,13 +35,13 @@ public final class ScanCommands {
   /** A command on all keys. */
   public non-sealed interface OfKeys extends Paged {
     /** Checks the arguments, and returns the work. That ends with {@link KeyPages#reply}. */
-    Runnable plan(Words in, KeyPages pages);
+    Runnable plan(Arguments in, KeyPages pages);
   }
 
   /** A command that reads one page of a collection. */
   public record OfElements(CollectionType type) implements Paged {
-    public StepPlan plan(Words in, KeyPages pages) {
-      Optional<Bytes> after = pages.cursors().resolve(in.word(2));
+    public StepPlan plan(Arguments in, KeyPages pages) {
+      Optional<Bytes> after = pages.cursors().resolve(in.argument(2));
       ScanOptions options = ScanOptions.parse(in, 3);
       return StepPlan.one(
           options.page(in.key(1), type, after, pages.largestPage()),
@@ -53,11 +53,11 @@ public final class ScanCommands {
   private static final int SAMPLE = 64;
   private static final String OF_USER = " that the user may read and write";
 
-  private final Words in;
+  private final Arguments in;
   private final KeyPages pages;
   private final int database;
 
-  private ScanCommands(Words in, KeyPages pages) {
+  private ScanCommands(Arguments in, KeyPages pages) {
     this.in = in;
     this.pages = pages;
     this.database = in.context().database();
@@ -118,7 +118,7 @@ public final class ScanCommands {
   }
 
   private Runnable scan() {
-    Optional<Key> after = pages.cursors().resolve(in.word(1)).map(Key::new);
+    Optional<Key> after = pages.cursors().resolve(in.argument(1)).map(Key::new);
     ScanOptions options = ScanOptions.parse(in, 2);
     Bytes prefix = prefixOf(options.match());
     int limit = (int) Math.min(options.count(), pages.largestPage());
@@ -146,7 +146,7 @@ public final class ScanCommands {
   }
 
   private Runnable keys() {
-    Glob glob = Glob.of(in.word(1));
+    Glob glob = Glob.of(in.argument(1));
     List<Range> range = List.of(new Range(database, prefixOf(glob)));
     KeyList found = new KeyList(pages.replyBytes());
     Visitor collect =

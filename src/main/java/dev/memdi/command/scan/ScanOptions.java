@@ -8,9 +8,9 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.StepAnswers;
-import dev.memdi.command.Words;
 import dev.memdi.command.set.IntegerOrder;
 import dev.memdi.command.sortedset.Scores;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ public record ScanOptions(Glob match, long count, String type, boolean withValue
    * Parses the arguments from {@code from} on. Only {@code SCAN} takes a type, and {@code HSCAN}
    * {@code NOVALUES}.
    */
-  public static ScanOptions parse(Words in, int from) {
+  public static ScanOptions parse(Arguments in, int from) {
     Glob match = Glob.of(Bytes.utf8("*"));
     long count = USUAL_COUNT;
     String type = "";
@@ -51,11 +51,11 @@ public record ScanOptions(Glob match, long count, String type, boolean withValue
       }
       String option = at + 1 < in.size() ? in.option(at) : "";
       if (option.equals("MATCH")) {
-        match = Glob.of(in.word(at + 1));
+        match = Glob.of(in.argument(at + 1));
       } else if (option.equals("COUNT") && in.integer(at + 1) > 0) {
         count = in.integer(at + 1);
       } else if (option.equals("TYPE") && in.command().equals("scan")) {
-        type = in.word(at + 1).utf8();
+        type = in.argument(at + 1).utf8();
       } else {
         throw CommandException.syntax();
       }
@@ -64,15 +64,15 @@ public record ScanOptions(Glob match, long count, String type, boolean withValue
     return new ScanOptions(match, count, type, withValues);
   }
 
-  /** The step that reads a page of at most {@code most} elements. */
-  public Step page(Key key, CollectionType kind, Optional<Bytes> after, int most) {
+  /** The step that reads a page of at most {@code max} elements. */
+  public Step page(Key key, CollectionType kind, Optional<Bytes> after, int max) {
     boolean mayBeIntegers = kind == CollectionType.SET && after.isEmpty();
-    int limit = limit(mayBeIntegers ? IntegerOrder.MOST_MEMBERS : SMALL, most);
+    int limit = limit(mayBeIntegers ? IntegerOrder.MAX_MEMBERS : SMALL, max);
     return new Step.Inspect(new Operation.Elements(key, kind, new ElementQuery.Page(after, limit)));
   }
 
-  private int limit(int least, int most) {
-    return (int) Math.min(Math.max(count, least), most);
+  private int limit(int min, int max) {
+    return (int) Math.min(Math.max(count, min), max);
   }
 
   /** The reply to a {@link #page}. */
@@ -111,7 +111,7 @@ public record ScanOptions(Glob match, long count, String type, boolean withValue
     }
     boolean areIntegers =
         kind == CollectionType.SET
-            && all.size() <= IntegerOrder.MOST_MEMBERS
+            && all.size() <= IntegerOrder.MAX_MEMBERS
             && all.stream().allMatch(member -> IntegerOrder.isInteger(member.name()));
     return areIntegers ? Comparator.comparing(Element::name, IntegerOrder.NUMERIC) : null;
   }

@@ -13,7 +13,7 @@ import java.util.List;
  */
 public final class IntegerOrder {
   /** Redis' default of {@code set-max-intset-entries}. */
-  public static final int MOST_MEMBERS = 512;
+  public static final int MAX_MEMBERS = 512;
 
   /** The order of members that are all integers. */
   public static final Comparator<Bytes> NUMERIC =
@@ -32,7 +32,7 @@ public final class IntegerOrder {
   /** The reply of a command in Redis' order. */
   public static ReplyValue of(DataCommand command, List<Bytes> words, ReplyValue reply) {
     if (!(reply instanceof ReplyValue.Aggregate(ReplyValue.Shape shape, List<ReplyValue> items))
-        || items.size() > MOST_MEMBERS
+        || items.size() > MAX_MEMBERS
         || !concerns(command)
         || (command.name().equals("srandmember") && words.getLast().at(0) == '-')) {
       return reply;

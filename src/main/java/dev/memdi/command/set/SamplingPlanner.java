@@ -4,11 +4,11 @@ import dev.memdi.api.CollectionType;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
 import dev.memdi.command.Planner;
 import dev.memdi.command.StepPlan;
-import dev.memdi.command.Words;
 
 /**
  * Bounds {@code SPOP} and {@code SRANDMEMBER}, whose steps are limited only by the size of their
@@ -32,7 +32,7 @@ record SamplingPlanner(DataCommand usual) implements Planner {
   }
 
   @Override
-  public StepPlan plan(Words in) {
+  public StepPlan plan(Arguments in) {
     StepPlan plan = ((Planner) usual.action()).plan(in);
     if (!isLarge(in) || !in.context().has(Feature.COMMANDS)) {
       return plan;
@@ -42,7 +42,7 @@ record SamplingPlanner(DataCommand usual) implements Planner {
   }
 
   @Override
-  public ReplyValue run(Words in, Keys keys) {
+  public ReplyValue run(Arguments in, Keys keys) {
     StepPlan plan = ((Planner) usual.action()).plan(in);
     if (isLarge(in)) {
       long count = Math.max(in.integer(2), -Integer.MAX_VALUE);
@@ -53,7 +53,7 @@ record SamplingPlanner(DataCommand usual) implements Planner {
   }
 
   /** The usual planner has checked the arguments. */
-  private static boolean isLarge(Words in) {
+  private static boolean isLarge(Arguments in) {
     return in.size() == 3 && Math.abs(in.integer(2)) > LARGE_COUNT;
   }
 }

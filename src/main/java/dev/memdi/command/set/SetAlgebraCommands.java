@@ -9,6 +9,7 @@ import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
 import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CollectionView.Part;
 import dev.memdi.command.CommandException;
@@ -16,7 +17,6 @@ import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
 import dev.memdi.command.PartAlgebra;
-import dev.memdi.command.Words;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -76,7 +76,7 @@ public final class SetAlgebraCommands {
         .denyOom();
   }
 
-  private static ReplyValue count(Words in, Keys keys) {
+  private static ReplyValue count(Arguments in, Keys keys) {
     long sets = in.integer(1, 1, Long.MAX_VALUE, "ERR numkeys should be greater than 0");
     if (sets > in.size() - 2) {
       throw new CommandException("ERR Number of keys can't be greater than number of args");
@@ -92,13 +92,13 @@ public final class SetAlgebraCommands {
     return ReplyValue.integer(intersection(sets(in, keys, 2, end), limit).size());
   }
 
-  private static ReplyValue move(Words in, Keys keys) {
+  private static ReplyValue move(Arguments in, Keys keys) {
     CollectionView source = keys.collection(in.key(1), CollectionType.SET);
     if (!source.exists()) {
       return ReplyValue.flag(false);
     }
     CollectionView target = keys.collection(in.key(2), CollectionType.SET);
-    Bytes member = in.word(3);
+    Bytes member = in.argument(3);
     boolean found = source.part(0).get(member) != null;
     if (found && !in.key(1).equals(in.key(2))) {
       source.part(0).remove(member);
@@ -112,7 +112,7 @@ public final class SetAlgebraCommands {
   }
 
   /** Opens all sets first, since a key of another type is an error whatever the result is. */
-  private static List<Part> sets(Words in, Keys keys, int from, int to) {
+  private static List<Part> sets(Arguments in, Keys keys, int from, int to) {
     List<Part> sets = new ArrayList<>();
     for (int at = from; at < to; at++) {
       sets.add(keys.collection(in.key(at), CollectionType.SET).part(0));

@@ -4,8 +4,8 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.Keys;
-import dev.memdi.command.Words;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,22 +18,22 @@ record KeyPattern(@Nullable Bytes prefix, Bytes suffix, @Nullable Bytes field) {
   private static final Bytes ELEMENT = Bytes.utf8("#");
   private static final int BYTES_PER_UNIT = 256;
 
-  static KeyPattern of(Bytes word) {
-    String text = Words.latin1(word);
+  static KeyPattern of(Bytes argument) {
+    String text = Arguments.latin1(argument);
     int star = text.indexOf('*');
     if (star < 0) {
-      return new KeyPattern(null, word, null);
+      return new KeyPattern(null, argument, null);
     }
     int arrow = text.indexOf("->", star);
     boolean hasField = arrow >= 0 && arrow + 2 < text.length();
     return new KeyPattern(
-        part(word, 0, star),
-        part(word, star + 1, hasField ? arrow : word.length()),
-        hasField ? part(word, arrow + 2, word.length()) : null);
+        part(argument, 0, star),
+        part(argument, star + 1, hasField ? arrow : argument.length()),
+        hasField ? part(argument, arrow + 2, argument.length()) : null);
   }
 
-  private static Bytes part(Bytes word, int from, int to) {
-    return Bytes.copyOf(word.array(), from, to);
+  private static Bytes part(Bytes argument, int from, int to) {
+    return Bytes.copyOf(argument.array(), from, to);
   }
 
   /** The value for an element; null if it is missing or its key has another type. */

@@ -7,6 +7,7 @@ import dev.memdi.api.Element;
 import dev.memdi.api.Key;
 import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -16,7 +17,6 @@ import dev.memdi.command.KeySpec.Access;
 import dev.memdi.command.KeySpec.Use;
 import dev.memdi.command.Keys;
 import dev.memdi.command.Sorting;
-import dev.memdi.command.Words;
 import dev.memdi.command.list.ListView;
 import dev.memdi.command.sortedset.SortedSetView;
 import java.util.ArrayList;
@@ -64,10 +64,10 @@ public final class SortCommand implements DataCommand.ReadsByPattern {
     int store; // a position; 0 if there is none
     boolean valid = true;
 
-    Options(List<Bytes> words) {
-      for (int at = 2; valid && at < words.size(); at++) {
-        String name = Words.latin1(words.get(at)).toUpperCase(Locale.ROOT);
-        int left = words.size() - at - 1;
+    Options(List<Bytes> arguments) {
+      for (int at = 2; valid && at < arguments.size(); at++) {
+        String name = Arguments.latin1(arguments.get(at)).toUpperCase(Locale.ROOT);
+        int left = arguments.size() - at - 1;
         switch (name) {
           case "ASC", "DESC" -> descending = name.equals("DESC");
           case "ALPHA" -> alpha = true;
@@ -77,9 +77,9 @@ public final class SortCommand implements DataCommand.ReadsByPattern {
           }
           case String _ when name.equals("STORE") && left >= 1 && mayStore -> store = ++at;
           case String _ when name.equals("GET") && left >= 1 ->
-              gets.add(KeyPattern.of(words.get(++at)));
+              gets.add(KeyPattern.of(arguments.get(++at)));
           case String _ when name.equals("BY") && left >= 1 -> {
-            by = KeyPattern.of(words.get(++at));
+            by = KeyPattern.of(arguments.get(++at));
             sorts &= by.prefix() != null;
           }
           default -> valid = false;
@@ -88,25 +88,25 @@ public final class SortCommand implements DataCommand.ReadsByPattern {
     }
   }
 
-  private List<Use> uses(List<Bytes> words) {
-    if (words.size() < 2) {
+  private List<Use> uses(List<Bytes> arguments) {
+    if (arguments.size() < 2) {
       return List.of();
     }
     Use source = new Use(1, Access.READ);
-    int store = new Options(words).store;
+    int store = new Options(arguments).store;
     return store == 0 ? List.of(source) : List.of(source, new Use(store, Access.WRITE));
   }
 
   @Override
-  public List<Bytes> prefixes(List<Bytes> words) {
-    Options options = new Options(words);
+  public List<Bytes> prefixes(List<Bytes> arguments) {
+    Options options = new Options(arguments);
     return Stream.concat(Stream.ofNullable(options.by), options.gets.stream())
         .flatMap(pattern -> Stream.ofNullable(pattern.prefix()))
         .toList();
   }
 
   @Override
-  public ReplyValue run(Words in, Keys keys) {
+  public ReplyValue run(Arguments in, Keys keys) {
     Options options = new Options(in.all());
     long offset = 0;
     long count = -1;
@@ -153,7 +153,8 @@ public final class SortCommand implements DataCommand.ReadsByPattern {
     }
   }
 
-  private static List<Bytes> select(Words in, Keys keys, Options options, long offset, long count) {
+  private static List<Bytes> select(
+      Arguments in, Keys keys, Options options, long offset, long count) {
     Key key = in.key(1);
     CollectionType type = keys.collectionType(key);
     if (type != CollectionType.SET && type != CollectionType.SORTED_SET) {
@@ -180,7 +181,7 @@ public final class SortCommand implements DataCommand.ReadsByPattern {
   /**
    * The indexes in ascending order. Equal elements come as stored, in the direction of the sort.
    */
-  private static int[] order(List<Bytes> elements, Options options, Words in, Keys keys) {
+  private static int[] order(List<Bytes> elements, Options options, Arguments in, Keys keys) {
     int[] order = Sorting.indexes(elements.size());
     if (options.descending) {
       Arrays.setAll(order, at -> order.length - 1 - at);

@@ -3,11 +3,11 @@ package dev.memdi.command.sortedset;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Doubles;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
-import dev.memdi.command.Words;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,23 +25,25 @@ public final class AddOptions {
   private int end = 2;
 
   /** Reads the options behind the key. {@code GEOADD} has none that concern scores. */
-  public AddOptions(Words in, boolean aboutScores) {
-    while (end < in.size() && mayBeOption(in.word(end)) && accept(in.option(end), aboutScores)) {
+  public AddOptions(Arguments in, boolean aboutScores) {
+    while (end < in.size()
+        && mayBeOption(in.argument(end))
+        && accept(in.option(end), aboutScores)) {
       end++;
     }
   }
 
-  private static boolean increments(List<Bytes> words) {
-    for (int at = 2; at < words.size() && mayBeOption(words.get(at)); at++) {
-      if (Words.latin1(words.get(at)).equalsIgnoreCase("INCR")) {
+  private static boolean increments(List<Bytes> arguments) {
+    for (int at = 2; at < arguments.size() && mayBeOption(arguments.get(at)); at++) {
+      if (Arguments.latin1(arguments.get(at)).equalsIgnoreCase("INCR")) {
         return true;
       }
     }
     return false;
   }
 
-  private static boolean mayBeOption(Bytes word) {
-    return !word.isEmpty() && word.at(0) > '9';
+  private static boolean mayBeOption(Bytes argument) {
+    return !argument.isEmpty() && argument.at(0) > '9';
   }
 
   private boolean accept(String option, boolean aboutScores) {
@@ -68,19 +70,19 @@ public final class AddOptions {
     return onlyNew && onlyExisting;
   }
 
-  static ReplyValue zadd(Words in, Keys keys, boolean increments) {
+  static ReplyValue zadd(Arguments in, Keys keys, boolean increments) {
     AddOptions options = new AddOptions(in, true);
     options.increments |= increments;
     options.check(in.size() - options.end);
     List<Scored> members = new ArrayList<>((in.size() - options.end) / 2);
     for (int at = options.end; at < in.size(); at += 2) {
-      members.add(new Scored(in.word(at + 1), in.real(at)));
+      members.add(new Scored(in.argument(at + 1), in.real(at)));
     }
     return options.add(new SortedSetView(keys, in.key(1)), members);
   }
 
-  private void check(int words) {
-    if (words == 0 || words % 2 != 0) {
+  private void check(int arguments) {
+    if (arguments == 0 || arguments % 2 != 0) {
       throw CommandException.syntax();
     }
     if (hasNxAndXx()) {
@@ -90,7 +92,7 @@ public final class AddOptions {
       throw new CommandException(
           "ERR GT, LT, and/or NX options at the same time are not compatible");
     }
-    if (increments && words > 2) {
+    if (increments && arguments > 2) {
       throw new CommandException("ERR INCR option supports a single increment-element pair");
     }
   }

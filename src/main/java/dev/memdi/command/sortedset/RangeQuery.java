@@ -3,10 +3,10 @@ package dev.memdi.command.sortedset;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
-import dev.memdi.command.Words;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ final class RangeQuery {
     }
   }
 
-  private final Words in;
+  private final Arguments in;
   private final int source;
   private By by;
   private boolean reverse;
@@ -33,7 +33,7 @@ final class RangeQuery {
   private long limit = -1;
 
   /** If {@code fixed} is null, options choose the kind of bounds and the direction. */
-  private RangeQuery(Words in, int source, @Nullable By fixed, boolean reversed) {
+  private RangeQuery(Arguments in, int source, @Nullable By fixed, boolean reversed) {
     this.in = in;
     this.source = source;
     this.by = fixed == null ? By.RANK : fixed;
@@ -73,7 +73,7 @@ final class RangeQuery {
     };
   }
 
-  static ReplyValue store(Words in, Keys keys) {
+  static ReplyValue store(Arguments in, Keys keys) {
     List<Scored> found = new RangeQuery(in, 2, null, false).find(keys);
     return SortedSetView.store(keys, in.key(1), found, Cause.ZRANGESTORE);
   }
@@ -85,7 +85,7 @@ final class RangeQuery {
       return new SortedSetView(keys, in.key(source)).range(start, stop, reverse);
     }
     MemberRange range =
-        by.range(in.word(source + (reverse ? 2 : 1)), in.word(source + (reverse ? 1 : 2)));
+        by.range(in.argument(source + (reverse ? 2 : 1)), in.argument(source + (reverse ? 1 : 2)));
     return new SortedSetView(keys, in.key(source))
         .range(range, reverse, offset, limit < 0 ? Long.MAX_VALUE : limit);
   }

@@ -5,12 +5,12 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
 import dev.memdi.command.PartAlgebra;
 import dev.memdi.command.Sorting;
-import dev.memdi.command.Words;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -30,14 +30,14 @@ final class ScoreAlgebra {
       this.cause = cause;
     }
 
-    ReplyValue read(Words in, Keys keys) {
+    ReplyValue read(Arguments in, Keys keys) {
       ScoreAlgebra algebra = new ScoreAlgebra(in, keys, this, Output.MEMBERS);
       ScoredList found = algebra.members();
       keys.spend(found.size());
       return Scored.reply(found.in(found.byScore(found.byName())), algebra.withScores);
     }
 
-    ReplyValue store(Words in, Keys keys) {
+    ReplyValue store(Arguments in, Keys keys) {
       ScoreAlgebra algebra = new ScoreAlgebra(in, keys, this, Output.KEY);
       List<Scored> found =
           this == UNION && !keys.allowsLargeData() ? algebra.unionInOldOrder() : algebra.members();
@@ -78,7 +78,7 @@ final class ScoreAlgebra {
   private boolean withScores;
   private long limit;
 
-  private ScoreAlgebra(Words in, Keys keys, Operator operator, Output output) {
+  private ScoreAlgebra(Arguments in, Keys keys, Operator operator, Output output) {
     this.operator = operator;
     int at = output == Output.KEY ? 2 : 1;
     long count = in.integer(at++);
@@ -106,13 +106,13 @@ final class ScoreAlgebra {
   }
 
   /** {@code ZINTERCARD}. */
-  static ReplyValue count(Words in, Keys keys) {
+  static ReplyValue count(Arguments in, Keys keys) {
     return ReplyValue.integer(
         new ScoreAlgebra(in, keys, Operator.INTERSECTION, Output.COUNT).members().size());
   }
 
   /** Returns the position of the next option. */
-  private int option(Words in, int at, Output output) {
+  private int option(Arguments in, int at, Output output) {
     String option = in.option(at);
     boolean combines = operator != Operator.DIFFERENCE && output != Output.COUNT;
     if (option.equals("WEIGHTS") && combines && at + sources.size() < in.size()) {

@@ -3,10 +3,10 @@ package dev.memdi.command.sortedset;
 import dev.memdi.api.Cause;
 import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Doubles;
 import dev.memdi.command.Keys;
-import dev.memdi.command.Words;
 import java.util.List;
 
 /** The commands that take the members with the lowest or the highest scores. */
@@ -14,7 +14,7 @@ final class ScorePops {
   private ScorePops() {}
 
   /** {@code ZPOPMIN} and {@code ZPOPMAX}. */
-  static ReplyValue pop(Words in, Keys keys, boolean highest) {
+  static ReplyValue pop(Arguments in, Keys keys, boolean highest) {
     if (in.size() > 3) {
       throw CommandException.syntax();
     }
@@ -23,13 +23,13 @@ final class ScorePops {
   }
 
   /** {@code BZPOPMIN} and {@code BZPOPMAX}. */
-  static ReplyValue popOrBlock(Words in, Keys keys, boolean highest) {
+  static ReplyValue popOrBlock(Arguments in, Keys keys, boolean highest) {
     long timeout = in.timeout(in.size() - 1);
     for (int at = 1; at < in.size() - 1; at++) {
       List<Scored> taken = take(in, keys, at, 1, highest);
       if (!taken.isEmpty()) {
         return ReplyValue.array(
-            ReplyValue.bulk(in.word(at)),
+            ReplyValue.bulk(in.argument(at)),
             ReplyValue.bulk(taken.getFirst().member()),
             Doubles.reply(taken.getFirst().score()));
       }
@@ -38,7 +38,7 @@ final class ScorePops {
   }
 
   /** {@code ZMPOP} and {@code BZMPOP}. */
-  static ReplyValue popMany(Words in, Keys keys, boolean blocks) {
+  static ReplyValue popMany(Arguments in, Keys keys, boolean blocks) {
     int first = blocks ? 3 : 2;
     long sources = in.integer(first - 1, 1, Long.MAX_VALUE, "ERR numkeys should be greater than 0");
     int end = first + (int) Math.min(sources, in.size());
@@ -57,13 +57,13 @@ final class ScorePops {
       List<Scored> taken = take(in, keys, at, count, highest);
       if (!taken.isEmpty()) {
         return ReplyValue.array(
-            ReplyValue.bulk(in.word(at)), ReplyValue.array(PackedList.of(taken, Scored::pair)));
+            ReplyValue.bulk(in.argument(at)), ReplyValue.array(PackedList.of(taken, Scored::pair)));
       }
     }
     return blocks ? keys.block(ReplyValue.NULL_ARRAY, timeout, in.all()) : ReplyValue.NULL_ARRAY;
   }
 
-  private static List<Scored> take(Words in, Keys keys, int key, long count, boolean highest) {
+  private static List<Scored> take(Arguments in, Keys keys, int key, long count, boolean highest) {
     SortedSetView set = new SortedSetView(keys, in.key(key));
     List<Scored> taken = set.pop(count, highest);
     if (!taken.isEmpty()) {

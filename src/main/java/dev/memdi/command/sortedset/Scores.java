@@ -22,7 +22,7 @@ public final class Scores {
   private static final int ZERO = 0x80;
   private static final int SHORT_CODES = 118;
   private static final int HUGE = 125;
-  private static final double LEAST_HUGE = 0x1p53;
+  private static final double MIN_HUGE = 0x1p53;
 
   private Scores() {}
 
@@ -34,7 +34,7 @@ public final class Scores {
   /** The stored form of a score, which must not be NaN. */
   static Bytes encode(double score) {
     double magnitude = Math.abs(score);
-    boolean huge = magnitude >= LEAST_HUGE;
+    boolean huge = magnitude >= MIN_HUGE;
     long whole = huge ? 0 : (long) magnitude;
     long fraction = bits(magnitude) - bits((double) whole);
     long code = 2 * whole + (fraction == 0 ? 0 : 1);

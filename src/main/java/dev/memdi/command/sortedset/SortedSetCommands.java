@@ -11,13 +11,13 @@ import static dev.memdi.command.sortedset.RangeQuery.reading;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Doubles;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
 import dev.memdi.command.WaitRule;
-import dev.memdi.command.Words;
 import dev.memdi.command.sortedset.RangeQuery.By;
 import dev.memdi.command.sortedset.ScoreAlgebra.Operator;
 import java.util.List;
@@ -188,15 +188,15 @@ public final class SortedSetCommands {
             .denyOom());
   }
 
-  private static ReplyValue size(Words in, Keys keys) {
+  private static ReplyValue size(Arguments in, Keys keys) {
     return ReplyValue.integer(new SortedSetView(keys, in.key(1)).size());
   }
 
-  private static ReplyValue score(Words in, Keys keys) {
-    return scoreOrNull(new SortedSetView(keys, in.key(1)).score(in.word(2)));
+  private static ReplyValue score(Arguments in, Keys keys) {
+    return scoreOrNull(new SortedSetView(keys, in.key(1)).score(in.argument(2)));
   }
 
-  private static ReplyValue scores(Words in, Keys keys) {
+  private static ReplyValue scores(Arguments in, Keys keys) {
     SortedSetView set = new SortedSetView(keys, in.key(1));
     return ReplyValue.array(
         in.all().stream().skip(2).map(member -> scoreOrNull(set.score(member))).toList());
@@ -206,22 +206,22 @@ public final class SortedSetCommands {
     return Double.isNaN(score) ? ReplyValue.NULL : Doubles.reply(score);
   }
 
-  private static ReplyValue rank(Words in, Keys keys, boolean reverse) {
+  private static ReplyValue rank(Arguments in, Keys keys, boolean reverse) {
     if (in.size() > 4) {
       throw CommandException.arity(in.command());
     }
     boolean withScore = endsWith(in, "WITHSCORE");
     SortedSetView set = new SortedSetView(keys, in.key(1));
-    double score = set.score(in.word(2));
+    double score = set.score(in.argument(2));
     if (Double.isNaN(score)) {
       return withScore ? ReplyValue.NULL_ARRAY : ReplyValue.NULL;
     }
-    long below = set.rank(new Scored(in.word(2), score));
+    long below = set.rank(new Scored(in.argument(2), score));
     ReplyValue rank = ReplyValue.integer(reverse ? set.size() - 1 - below : below);
     return withScore ? ReplyValue.array(rank, Doubles.reply(score)) : rank;
   }
 
-  private static ReplyValue random(Words in, Keys keys) {
+  private static ReplyValue random(Arguments in, Keys keys) {
     long count = in.size() == 2 ? 1 : in.negatable(2);
     boolean withScores = endsWith(in, "WITHSCORES");
     if (withScores && Math.abs(count) > Long.MAX_VALUE / 2) {
@@ -235,7 +235,7 @@ public final class SortedSetCommands {
   }
 
   /** Whether there is a third argument. It must be this option, and the last one. */
-  private static boolean endsWith(Words in, String option) {
+  private static boolean endsWith(Arguments in, String option) {
     if (in.size() > 4 || (in.size() == 4 && !in.option(3).equals(option))) {
       throw CommandException.syntax();
     }
@@ -244,21 +244,21 @@ public final class SortedSetCommands {
 
   private static DataCommand.Action counting(By by) {
     return (in, keys) -> {
-      MemberRange range = by.range(in.word(2), in.word(3));
+      MemberRange range = by.range(in.argument(2), in.argument(3));
       return ReplyValue.integer(new SortedSetView(keys, in.key(1)).count(range));
     };
   }
 
-  private static ReplyValue remove(Words in, Keys keys) {
+  private static ReplyValue remove(Arguments in, Keys keys) {
     SortedSetView set = new SortedSetView(keys, in.key(1));
     long count = 0;
     for (int at = 2; at < in.size(); at++) {
-      count += set.remove(in.word(at)) ? 1 : 0;
+      count += set.remove(in.argument(at)) ? 1 : 0;
     }
     return removed(set, count, Cause.ZREM);
   }
 
-  private static ReplyValue removeRanks(Words in, Keys keys) {
+  private static ReplyValue removeRanks(Arguments in, Keys keys) {
     long start = in.integer(2);
     long stop = in.integer(3);
     SortedSetView set = new SortedSetView(keys, in.key(1));
@@ -267,7 +267,7 @@ public final class SortedSetCommands {
 
   private static DataCommand.Action removing(By by, Cause cause) {
     return (in, keys) -> {
-      MemberRange range = by.range(in.word(2), in.word(3));
+      MemberRange range = by.range(in.argument(2), in.argument(3));
       SortedSetView set = new SortedSetView(keys, in.key(1));
       return removed(set, set.removeRange(range), cause);
     };

@@ -3,10 +3,10 @@ package dev.memdi.command.stream;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.Element;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CollectionView.Part;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
-import dev.memdi.command.Words;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -103,22 +103,23 @@ final class ConsumerGroup {
   }
 
   /** The group of a command whose first arguments are the key and the group. */
-  static ConsumerGroup of(Words in, Keys keys) {
-    ConsumerGroup group = find(new StreamView(keys, in.key(1)), in.word(2));
+  static ConsumerGroup of(Arguments in, Keys keys) {
+    ConsumerGroup group = find(new StreamView(keys, in.key(1)), in.argument(2));
     if (group == null) {
       throw new CommandException(
-          "NOGROUP No such key '%s' or consumer group '%s'".formatted(in.word(1), in.word(2)));
+          "NOGROUP No such key '%s' or consumer group '%s'"
+              .formatted(in.argument(1), in.argument(2)));
     }
     return group;
   }
 
   /** The group of a subcommand whose first arguments are the stream's key and the group. */
-  static ConsumerGroup ofSubcommand(Words in, StreamView stream) {
-    ConsumerGroup group = find(stream, in.word(3));
+  static ConsumerGroup ofSubcommand(Arguments in, StreamView stream) {
+    ConsumerGroup group = find(stream, in.argument(3));
     if (group == null) {
       throw new CommandException(
           "NOGROUP No such consumer group '%s' for key name '%s'"
-              .formatted(in.word(3), in.word(2)));
+              .formatted(in.argument(3), in.argument(2)));
     }
     return group;
   }
@@ -296,15 +297,15 @@ final class ConsumerGroup {
 
   /**
    * Removes a consumer with its pending entries. If they must be removed one by one and are more
-   * than {@code most}, it only removes the oldest of them, and returns false.
+   * than {@code max}, it only removes the oldest of them, and returns false.
    */
-  boolean remove(Consumer consumer, int most) {
+  boolean remove(Consumer consumer, int max) {
     Bytes from = prefix(consumer.number).done();
     Bytes to = prefix(consumer.number + 1).done();
     if (consumer.pending == pending) {
       stream.part(PENDING).removeRange(prefix().done(), end());
     } else {
-      List<EntryId> ids = owned(consumer, EntryId.MIN, most);
+      List<EntryId> ids = owned(consumer, EntryId.MIN, max);
       for (EntryId id : ids) {
         stream.part(PENDING).remove(prefix().id(id).done());
       }
@@ -346,10 +347,10 @@ final class ConsumerGroup {
     }
   }
 
-  /** The IDs of at most {@code most} pending entries of a consumer; that number is positive. */
-  List<EntryId> owned(Consumer consumer, EntryId start, long most) {
+  /** The IDs of at most {@code max} pending entries of a consumer; that number is positive. */
+  List<EntryId> owned(Consumer consumer, EntryId start, long max) {
     List<EntryId> ids = new ArrayList<>();
-    scanOwned(consumer, start, EntryId.MAX, id -> ids.add(id) && ids.size() < most);
+    scanOwned(consumer, start, EntryId.MAX, id -> ids.add(id) && ids.size() < max);
     return ids;
   }
 

@@ -2,11 +2,11 @@ package dev.memdi.command.stream;
 
 import dev.memdi.api.Cause;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
-import dev.memdi.command.Words;
 import dev.memdi.command.stream.ConsumerGroup.Consumer;
 import java.util.List;
 
@@ -52,23 +52,23 @@ final class ConsumerGroupCommands {
         .keys(KeySpec.at(2, KeySpec.Access.WRITE));
   }
 
-  private static ReplyValue create(Words in, Keys keys) {
+  private static ReplyValue create(Arguments in, Keys keys) {
     Options options = options(in, true);
     StreamView stream = options.createsStream ? new StreamView(keys, in.key(2)) : stream(in, keys);
     if (in.size() > 8) {
       throw CommandException.badSubcommand(in);
     }
-    EntryId id = EntryId.is(in.word(4), '$') ? stream.header.last : EntryId.of(in.word(4));
-    if (ConsumerGroup.find(stream, in.word(3)) != null) {
+    EntryId id = EntryId.is(in.argument(4), '$') ? stream.header.last : EntryId.of(in.argument(4));
+    if (ConsumerGroup.find(stream, in.argument(3)) != null) {
       throw new CommandException("BUSYGROUP Consumer Group name already exists");
     }
-    ConsumerGroup group = ConsumerGroup.create(stream, in.word(3));
+    ConsumerGroup group = ConsumerGroup.create(stream, in.argument(3));
     group.moveTo(id, options.entriesRead);
     group.changed(Cause.XGROUP_CREATE);
     return ReplyValue.OK;
   }
 
-  private static ReplyValue setId(Words in, Keys keys) {
+  private static ReplyValue setId(Arguments in, Keys keys) {
     Options options = options(in, false);
     StreamView stream = stream(in, keys);
     ConsumerGroup group = ConsumerGroup.ofSubcommand(in, stream);
@@ -76,13 +76,13 @@ final class ConsumerGroupCommands {
       throw CommandException.badSubcommand(in);
     }
     EntryId id =
-        EntryId.is(in.word(4), '$') ? stream.header.last : EntryId.orExtreme(in.word(4), 0);
+        EntryId.is(in.argument(4), '$') ? stream.header.last : EntryId.orExtreme(in.argument(4), 0);
     group.moveTo(id, options.entriesRead);
     group.changed(Cause.XGROUP_SETID);
     return ReplyValue.OK;
   }
 
-  private static Options options(Words in, boolean mayCreate) {
+  private static Options options(Arguments in, boolean mayCreate) {
     boolean createsStream = false;
     long entriesRead = StreamHeader.UNKNOWN;
     for (int at = 5; at < in.size(); at++) {
@@ -101,26 +101,26 @@ final class ConsumerGroupCommands {
     return new Options(createsStream, entriesRead);
   }
 
-  private static ReplyValue destroy(Words in, Keys keys) {
-    ConsumerGroup group = ConsumerGroup.find(stream(in, keys), in.word(3));
+  private static ReplyValue destroy(Arguments in, Keys keys) {
+    ConsumerGroup group = ConsumerGroup.find(stream(in, keys), in.argument(3));
     if (group != null) {
       group.destroy();
     }
     return ReplyValue.flag(group != null);
   }
 
-  private static ReplyValue createConsumer(Words in, Keys keys) {
+  private static ReplyValue createConsumer(Arguments in, Keys keys) {
     ConsumerGroup group = ConsumerGroup.ofSubcommand(in, stream(in, keys));
-    boolean isNew = group.consumer(in.word(4)) == null;
+    boolean isNew = group.consumer(in.argument(4)) == null;
     if (isNew) {
-      var _ = group.seen(in.word(4), in.epochMillis());
+      var _ = group.seen(in.argument(4), in.epochMillis());
     }
     return ReplyValue.flag(isNew);
   }
 
-  private static ReplyValue deleteConsumer(Words in, Keys keys) {
+  private static ReplyValue deleteConsumer(Arguments in, Keys keys) {
     ConsumerGroup group = ConsumerGroup.ofSubcommand(in, stream(in, keys));
-    Consumer consumer = group.consumer(in.word(4));
+    Consumer consumer = group.consumer(in.argument(4));
     long before = group.pendingCount();
     if (consumer != null) {
       boolean isGone =
@@ -130,7 +130,7 @@ final class ConsumerGroupCommands {
     return ReplyValue.integer(before - group.pendingCount());
   }
 
-  private static StreamView stream(Words in, Keys keys) {
+  private static StreamView stream(Arguments in, Keys keys) {
     StreamView stream = new StreamView(keys, in.key(2));
     if (!stream.exists()) {
       throw new CommandException(

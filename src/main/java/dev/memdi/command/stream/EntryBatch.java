@@ -16,7 +16,7 @@ final class EntryBatch {
   private static final long OLD_BYTES = 8 << 20;
 
   private final List<ReplyValue> entries = new PackedList<>();
-  private long room;
+  private long remaining;
   private long bytesLeft;
 
   /**
@@ -24,13 +24,13 @@ final class EntryBatch {
    * @param shares the number of batches in the reply
    */
   EntryBatch(Keys keys, long count, int shares) {
-    this.room = keys.allowsLargeData() ? count : Math.clamp(OLD_ENTRIES / shares, 1, count);
+    this.remaining = keys.allowsLargeData() ? count : Math.clamp(OLD_ENTRIES / shares, 1, count);
     this.bytesLeft = keys.allowsLargeData() ? Long.MAX_VALUE : Math.max(1, OLD_BYTES / shares);
   }
 
   /** The number of entries that may still be added. */
   long room() {
-    return bytesLeft > 0 ? room : 0;
+    return bytesLeft > 0 ? remaining : 0;
   }
 
   void add(ReplyValue entry) {
@@ -40,7 +40,7 @@ final class EntryBatch {
 
   /** Counts what was read and is not in this batch. */
   void charge(int count, long bytes) {
-    room -= count;
+    remaining -= count;
     bytesLeft -= bytes;
   }
 

@@ -4,10 +4,10 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
-import dev.memdi.command.Words;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -36,13 +36,13 @@ final class EntryDeletion {
             DataCommand.write(
                 "xackdel",
                 -6,
-                (in, keys) -> new EntryDeletion(in, keys, 3).run(keys, in.word(2)),
+                (in, keys) -> new EntryDeletion(in, keys, 3).run(keys, in.argument(2)),
                 "Acknowledges pending entries of a group and deletes them" + options))
         .map(row -> row.fast().since(Feature.REDIS_8))
         .toList();
   }
 
-  private EntryDeletion(Words in, Keys keys, int from) {
+  private EntryDeletion(Arguments in, Keys keys, int from) {
     stream = new StreamView(keys, in.key(1));
     for (int at = from; at < in.size(); ) {
       String option = in.option(at++);

@@ -2,8 +2,8 @@ package dev.memdi.command.stream;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.Words;
 import dev.memdi.rdb.StreamId;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,33 +17,33 @@ record EntryId(long millis, long sequence) {
   private static final int LONGEST = 127;
 
   /** Parses {@code 5-1} or {@code 5}, which is {@code 5-0}. */
-  static EntryId of(Bytes word) {
-    return valid(parse(word, 0, word.length(), 0));
+  static EntryId of(Bytes argument) {
+    return valid(parse(argument, 0, argument.length(), 0));
   }
 
   /** Parses all arguments from that position on. */
-  static List<EntryId> allOf(Words in, int from) {
+  static List<EntryId> allOf(Arguments in, int from) {
     List<EntryId> ids = new ArrayList<>();
     for (int at = from; at < in.size(); at++) {
-      ids.add(of(in.word(at)));
+      ids.add(of(in.argument(at)));
     }
     return ids;
   }
 
   /** Parses an ID, {@code -} or {@code +}. */
-  static EntryId orExtreme(Bytes word, long missingSequence) {
-    if (is(word, '-')) {
+  static EntryId orExtreme(Bytes argument, long missingSequence) {
+    if (is(argument, '-')) {
       return MIN;
     }
-    return is(word, '+') ? MAX : valid(parse(word, 0, word.length(), missingSequence));
+    return is(argument, '+') ? MAX : valid(parse(argument, 0, argument.length(), missingSequence));
   }
 
   /** The first ID of an interval. A parenthesis excludes the ID behind it. */
-  static EntryId start(Bytes word) {
-    if (!isExclusive(word)) {
-      return orExtreme(word, 0);
+  static EntryId start(Bytes argument) {
+    if (!isExclusive(argument)) {
+      return orExtreme(argument, 0);
     }
-    EntryId id = valid(parse(word, 1, word.length(), 0));
+    EntryId id = valid(parse(argument, 1, argument.length(), 0));
     if (id.equals(MAX)) {
       throw new CommandException("ERR invalid start ID for the interval");
     }
@@ -51,11 +51,11 @@ record EntryId(long millis, long sequence) {
   }
 
   /** The last ID of an interval. */
-  static EntryId end(Bytes word) {
-    if (!isExclusive(word)) {
-      return orExtreme(word, -1);
+  static EntryId end(Bytes argument) {
+    if (!isExclusive(argument)) {
+      return orExtreme(argument, -1);
     }
-    EntryId id = valid(parse(word, 1, word.length(), -1));
+    EntryId id = valid(parse(argument, 1, argument.length(), -1));
     if (id.equals(MIN)) {
       throw new CommandException("ERR invalid end ID for the interval");
     }
@@ -63,11 +63,11 @@ record EntryId(long millis, long sequence) {
   }
 
   /** Parses a part of an argument; null if that is no ID. */
-  static @Nullable EntryId parse(Bytes word, int from, int to, long missingSequence) {
+  static @Nullable EntryId parse(Bytes argument, int from, int to, long missingSequence) {
     if (to - from > LONGEST) {
       return null;
     }
-    String text = Words.latin1(word);
+    String text = Arguments.latin1(argument);
     int dash = text.indexOf('-', from, to);
     try {
       return new EntryId(
@@ -86,12 +86,12 @@ record EntryId(long millis, long sequence) {
   }
 
   /** Whether the argument is a symbol such as {@code $}. */
-  static boolean is(Bytes word, char symbol) {
-    return word.length() == 1 && word.at(0) == symbol;
+  static boolean is(Bytes argument, char symbol) {
+    return argument.length() == 1 && argument.at(0) == symbol;
   }
 
-  private static boolean isExclusive(Bytes word) {
-    return word.length() > 1 && word.at(0) == '(';
+  private static boolean isExclusive(Bytes argument) {
+    return argument.length() > 1 && argument.at(0) == '(';
   }
 
   /** The ID after this one, which must not be {@link #MAX}. */

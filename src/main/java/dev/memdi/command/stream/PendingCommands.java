@@ -4,10 +4,10 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.Element;
 import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
-import dev.memdi.command.Words;
 import dev.memdi.command.stream.ConsumerGroup.Consumer;
 import dev.memdi.command.stream.ConsumerGroup.Pending;
 import java.util.ArrayList;
@@ -65,8 +65,8 @@ final class PendingCommands {
             .fast());
   }
 
-  private static ReplyValue acknowledge(Words in, Keys keys) {
-    ConsumerGroup group = ConsumerGroup.find(new StreamView(keys, in.key(1)), in.word(2));
+  private static ReplyValue acknowledge(Arguments in, Keys keys) {
+    ConsumerGroup group = ConsumerGroup.find(new StreamView(keys, in.key(1)), in.argument(2));
     long count = 0;
     if (group != null) {
       for (EntryId id : EntryId.allOf(in, 3)) {
@@ -79,7 +79,7 @@ final class PendingCommands {
     return ReplyValue.integer(count);
   }
 
-  private static ReplyValue pending(Words in, Keys keys) {
+  private static ReplyValue pending(Arguments in, Keys keys) {
     if (in.size() == 3) {
       return summary(ConsumerGroup.of(in, keys));
     }
@@ -87,13 +87,13 @@ final class PendingCommands {
       throw CommandException.syntax();
     }
     int at = in.option(3).equals("IDLE") ? 5 : 3;
-    long leastIdle = at == 5 ? in.integer(4) : 0;
+    long minIdle = at == 5 ? in.integer(4) : 0;
     long count = in.integer(at + 2);
-    EntryId start = EntryId.start(in.word(at));
-    EntryId end = EntryId.end(in.word(at + 1));
+    EntryId start = EntryId.start(in.argument(at));
+    EntryId end = EntryId.end(in.argument(at + 1));
     ConsumerGroup group = ConsumerGroup.of(in, keys);
     boolean isOfAll = at + 3 == in.size();
-    Consumer consumer = isOfAll ? null : group.consumer(in.word(at + 3));
+    Consumer consumer = isOfAll ? null : group.consumer(in.argument(at + 3));
     List<ReplyValue> found = new PackedList<>();
     if (count > 0 && (isOfAll || consumer != null)) {
       group.scanPending(
@@ -102,7 +102,7 @@ final class PendingCommands {
           end,
           entry -> {
             long idle = entry.idle(in.epochMillis());
-            if (idle >= leastIdle) {
+            if (idle >= minIdle) {
               found.add(
                   ReplyValue.array(
                       entry.id().reply(),
@@ -136,12 +136,12 @@ final class PendingCommands {
         ReplyValue.array(owners));
   }
 
-  private static ReplyValue claim(Words in, Keys keys) {
+  private static ReplyValue claim(Arguments in, Keys keys) {
     ConsumerGroup group = ConsumerGroup.of(in, keys);
-    long leastIdle = number(in, 4, "min-idle-time");
+    long minIdle = number(in, 4, "min-idle-time");
     List<EntryId> ids = new ArrayList<>();
     for (int at = 5; at < in.size(); at++) {
-      EntryId id = EntryId.parse(in.word(at), 0, in.word(at).length(), 0);
+      EntryId id = EntryId.parse(in.argument(at), 0, in.argument(at).length(), 0);
       if (id == null) {
         break;
       }
@@ -151,14 +151,14 @@ final class PendingCommands {
     if (options.lastDelivered.isAfter(group.lastDelivered())) {
       group.moveTo(options.lastDelivered, group.read());
     }
-    Consumer consumer = group.seen(in.word(3), in.epochMillis());
+    Consumer consumer = group.seen(in.argument(3), in.epochMillis());
     List<ReplyValue> claimed = new PackedList<>();
     for (EntryId id : ids) {
       Element entry = group.stream().get(id);
       Pending pending = group.pending(id);
       if (entry == null) {
         group.acknowledge(id);
-      } else if (pending == null ? options.isForced : pending.idle(in.epochMillis()) >= leastIdle) {
+      } else if (pending == null ? options.isForced : pending.idle(in.epochMillis()) >= minIdle) {
         long before = pending == null ? 1 : pending.deliveries();
         claimed.add(options.claim.take(group, consumer, entry, before));
       }
@@ -167,7 +167,7 @@ final class PendingCommands {
     return ReplyValue.array(claimed);
   }
 
-  private static ClaimOptions claimOptions(Words in, int from) {
+  private static ClaimOptions claimOptions(Arguments in, int from) {
     long now = in.epochMillis();
     long time = now;
     long deliveries = -1;
@@ -188,9 +188,10 @@ final class PendingCommands {
       } else if (hasArgument && option.equals("RETRYCOUNT")) {
         deliveries = number(in, ++at, "RETRYCOUNT option");
       } else if (hasArgument && option.equals("LASTID")) {
-        last = EntryId.of(in.word(++at));
+        last = EntryId.of(in.argument(++at));
       } else {
-        throw new CommandException("ERR Unrecognized XCLAIM option '%s'".formatted(in.word(at)));
+        throw new CommandException(
+            "ERR Unrecognized XCLAIM option '%s'".formatted(in.argument(at)));
       }
     }
     // The client has another clock, so an impossible time is no error.
@@ -198,9 +199,9 @@ final class PendingCommands {
     return new ClaimOptions(new Claim(onlyIds, deliveredAt, deliveries), isForced, last);
   }
 
-  private static ReplyValue autoClaim(Words in, Keys keys) {
-    long leastIdle = number(in, 4, "min-idle-time");
-    EntryId start = EntryId.start(in.word(5));
+  private static ReplyValue autoClaim(Arguments in, Keys keys) {
+    long minIdle = number(in, 4, "min-idle-time");
+    EntryId start = EntryId.start(in.argument(5));
     long count = DEFAULT_CLAIMS;
     boolean onlyIds = false;
     for (int at = 6; at < in.size(); at++) {
@@ -211,7 +212,7 @@ final class PendingCommands {
       }
     }
     ConsumerGroup group = ConsumerGroup.of(in, keys);
-    Consumer consumer = group.seen(in.word(3), in.epochMillis());
+    Consumer consumer = group.seen(in.argument(3), in.epochMillis());
     Claim claim = new Claim(onlyIds, in.epochMillis(), -1);
     EntryBatch claimed = new EntryBatch(keys, count, 1);
     List<ReplyValue> deleted = new PackedList<>();
@@ -226,7 +227,7 @@ final class PendingCommands {
         deleted.add(id.reply());
         claimed.charge(1, 0);
       } else {
-        boolean isIdle = next.idle(in.epochMillis()) >= leastIdle;
+        boolean isIdle = next.idle(in.epochMillis()) >= minIdle;
         if (isIdle) {
           claimed.add(claim.take(group, consumer, entry, next.deliveries()));
         }
@@ -239,7 +240,7 @@ final class PendingCommands {
     return ReplyValue.array(cursor.reply(), claimed.reply(), ReplyValue.array(deleted));
   }
 
-  private static long number(Words in, int at, String what) {
+  private static long number(Arguments in, int at, String what) {
     String error = "ERR Invalid " + what + " argument for " + in.option(0);
     return in.integer(at, Long.MIN_VALUE, Long.MAX_VALUE, error);
   }

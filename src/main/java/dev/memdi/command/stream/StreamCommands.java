@@ -6,10 +6,10 @@ import static dev.memdi.command.DataCommand.write;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
-import dev.memdi.command.Words;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,11 +64,11 @@ public final class StreamCommands {
         .toList();
   }
 
-  private static ReplyValue add(Words in, Keys keys) {
+  private static ReplyValue add(Arguments in, Keys keys) {
     Trimming trimming = new Trimming();
     boolean creates = true;
     int at = 2;
-    while (at < in.size() && !EntryId.is(in.word(at), '*')) {
+    while (at < in.size() && !EntryId.is(in.argument(at), '*')) {
       int next = trimming.read(in, at);
       if (next > at) {
         at = next;
@@ -79,14 +79,14 @@ public final class StreamCommands {
         break;
       }
     }
-    Bytes word = at < in.size() ? in.word(at) : null;
-    EntryId given = word == null || EntryId.is(word, '*') ? null : givenId(word);
+    Bytes argument = at < in.size() ? in.argument(at) : null;
+    EntryId given = argument == null || EntryId.is(argument, '*') ? null : givenId(argument);
     trimming.check(false);
     int fields = in.size() - at - 1;
-    if (word == null || fields < 2 || fields % 2 != 0) {
+    if (argument == null || fields < 2 || fields % 2 != 0) {
       throw CommandException.arity(in.command());
     }
-    boolean isWhole = word.at(word.length() - 1) != '*';
+    boolean isWhole = argument.at(argument.length() - 1) != '*';
     if (isWhole && EntryId.MIN.equals(given)) {
       throw new CommandException("ERR The ID specified in XADD must be greater than 0-0");
     }
@@ -105,11 +105,11 @@ public final class StreamCommands {
   }
 
   /** Parses an ID. {@code 5-*} gives {@code 5-0}. */
-  private static EntryId givenId(Bytes word) {
-    int dash = word.length() - 2;
+  private static EntryId givenId(Bytes argument) {
+    int dash = argument.length() - 2;
     boolean isOpen =
-        dash > 0 && word.at(dash + 1) == '*' && Words.latin1(word).indexOf('-') == dash;
-    return isOpen ? EntryId.valid(EntryId.parse(word, 0, dash, 0)) : EntryId.of(word);
+        dash > 0 && argument.at(dash + 1) == '*' && Arguments.latin1(argument).indexOf('-') == dash;
+    return isOpen ? EntryId.valid(EntryId.parse(argument, 0, dash, 0)) : EntryId.of(argument);
   }
 
   private static EntryId newId(EntryId last, @Nullable EntryId given, boolean isWhole, long now) {
@@ -132,13 +132,13 @@ public final class StreamCommands {
     return id;
   }
 
-  private static ReplyValue length(Words in, Keys keys) {
+  private static ReplyValue length(Arguments in, Keys keys) {
     return ReplyValue.integer(new StreamView(keys, in.key(1)).header.length);
   }
 
-  private static ReplyValue range(Words in, Keys keys, boolean backward) {
-    EntryId start = EntryId.start(in.word(backward ? 3 : 2));
-    EntryId end = EntryId.end(in.word(backward ? 2 : 3));
+  private static ReplyValue range(Arguments in, Keys keys, boolean backward) {
+    EntryId start = EntryId.start(in.argument(backward ? 3 : 2));
+    EntryId end = EntryId.end(in.argument(backward ? 2 : 3));
     long count = Long.MAX_VALUE;
     for (int at = 4; at < in.size(); at += 2) {
       if (!in.option(at).equals("COUNT")) {
@@ -152,7 +152,7 @@ public final class StreamCommands {
         : ReplyValue.array(stream.range(start, end, backward, count));
   }
 
-  private static ReplyValue delete(Words in, Keys keys) {
+  private static ReplyValue delete(Arguments in, Keys keys) {
     StreamView stream = new StreamView(keys, in.key(1));
     long deleted = 0;
     if (stream.exists()) {
@@ -166,7 +166,7 @@ public final class StreamCommands {
     return ReplyValue.integer(deleted);
   }
 
-  private static ReplyValue trim(Words in, Keys keys) {
+  private static ReplyValue trim(Arguments in, Keys keys) {
     Trimming trimming = new Trimming();
     for (int at = 2; at < in.size(); ) {
       int next = trimming.read(in, at);
@@ -184,8 +184,8 @@ public final class StreamCommands {
     return ReplyValue.integer(trimmed);
   }
 
-  private static ReplyValue setId(Words in, Keys keys) {
-    EntryId id = EntryId.of(in.word(2));
+  private static ReplyValue setId(Arguments in, Keys keys) {
+    EntryId id = EntryId.of(in.argument(2));
     long added = -1;
     EntryId deleted = EntryId.MIN;
     for (int at = 3; at < in.size(); at += 2) {
@@ -197,7 +197,7 @@ public final class StreamCommands {
           }
         }
         case "MAXDELETEDID" -> {
-          deleted = EntryId.of(in.word(at + 1));
+          deleted = EntryId.of(in.argument(at + 1));
           checkNotBefore(id, deleted, "the provided max_deleted_entry_id");
         }
         default -> throw CommandException.syntax();
@@ -220,8 +220,8 @@ public final class StreamCommands {
     return ReplyValue.OK;
   }
 
-  private static void checkNotBefore(EntryId id, EntryId least, String what) {
-    if (least.isAfter(id)) {
+  private static void checkNotBefore(EntryId id, EntryId min, String what) {
+    if (min.isAfter(id)) {
       throw new CommandException("ERR The ID specified in XSETID is smaller than " + what);
     }
   }

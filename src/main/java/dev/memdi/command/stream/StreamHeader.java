@@ -13,8 +13,8 @@ final class StreamHeader {
   static final long UNKNOWN = -1;
 
   // Each XADD writes the header, so it must stay small.
-  private static final int MOST_SCHEMAS = 8;
-  private static final int MOST_SCHEMA_BYTES = 512;
+  private static final int MAX_SCHEMAS = 8;
+  private static final int MAX_SCHEMA_BYTES = 512;
 
   private final List<Bytes> schemas = new ArrayList<>();
   long length;
@@ -85,7 +85,7 @@ final class StreamHeader {
       }
       bytes += schemas.get(i).length();
     }
-    if (schemas.size() == MOST_SCHEMAS || bytes > MOST_SCHEMA_BYTES) {
+    if (schemas.size() == MAX_SCHEMAS || bytes > MAX_SCHEMA_BYTES) {
       return 0;
     }
     schemas.add(schema);

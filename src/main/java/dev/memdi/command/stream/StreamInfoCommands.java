@@ -2,11 +2,11 @@ package dev.memdi.command.stream;
 
 import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
-import dev.memdi.command.Words;
 import dev.memdi.command.stream.ConsumerGroup.Consumer;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +53,7 @@ final class StreamInfoCommands {
         .keys(KeySpec.at(2, KeySpec.Access.READ));
   }
 
-  private static ReplyValue describe(Words in, Keys keys) {
+  private static ReplyValue describe(Arguments in, Keys keys) {
     StreamView stream = StreamView.existing(keys, in.key(2));
     // There is no radix tree. Clients expect its fields, so they count the blocks of trimming.
     long blocks = Math.ceilDiv(stream.header.length, Trimming.BLOCK);
@@ -91,7 +91,7 @@ final class StreamInfoCommands {
   }
 
   /** Parses {@code FULL [COUNT n]}. */
-  private static long fullCount(Words in) {
+  private static long fullCount(Arguments in) {
     boolean hasCount = in.size() == 6 && in.option(4).equals("COUNT");
     if (!in.option(3).equals("FULL") || !(hasCount || in.size() == 4)) {
       throw CommandException.badSubcommand(in);
@@ -139,7 +139,7 @@ final class StreamInfoCommands {
     return ReplyValue.array(found);
   }
 
-  private static ReplyValue groups(Words in, Keys keys) {
+  private static ReplyValue groups(Arguments in, Keys keys) {
     StreamView stream = StreamView.existing(keys, in.key(2));
     keys.spend(WORK_PER_DESCRIPTION * stream.header.groups);
     List<ReplyValue> groups = new ArrayList<>();
@@ -163,7 +163,7 @@ final class StreamInfoCommands {
         .with("lag", group.lag());
   }
 
-  private static ReplyValue consumers(Words in, Keys keys) {
+  private static ReplyValue consumers(Arguments in, Keys keys) {
     ConsumerGroup group = ConsumerGroup.ofSubcommand(in, StreamView.existing(keys, in.key(2)));
     keys.spend(WORK_PER_DESCRIPTION * group.consumerCount());
     long now = in.epochMillis();

@@ -6,11 +6,11 @@ import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
-import dev.memdi.command.Words;
 import dev.memdi.command.stream.ConsumerGroup.Consumer;
 import dev.memdi.command.stream.ConsumerGroup.Pending;
 import dev.memdi.rdb.Piece;
@@ -114,7 +114,7 @@ public final class StreamPieces {
     return group;
   }
 
-  private static ReplyValue restore(Words in, Keys keys) {
+  private static ReplyValue restore(Arguments in, Keys keys) {
     Piece piece =
         switch (in.option(2)) {
           case "COUNTERS" -> new Piece.Counters(id(in, 3), in.count(4), id(in, 5));
@@ -123,12 +123,12 @@ public final class StreamPieces {
             for (int at = 4; at < in.size(); at += 3) {
               all.add(new Piece.Delivery(id(in, at), in.count(at + 1), in.count(at + 2)));
             }
-            yield new Piece.Pending(in.word(3), all);
+            yield new Piece.Pending(in.argument(3), all);
           }
           case "CONSUMER" ->
               new Piece.Consumer(
-                  in.word(3),
-                  in.word(4),
+                  in.argument(3),
+                  in.argument(4),
                   in.count(5),
                   Math.max(ConsumerGroup.NEVER, in.integer(6)),
                   EntryId.allOf(in, 7).stream().map(EntryId::toRdb).toList());
@@ -147,8 +147,8 @@ public final class StreamPieces {
     }
   }
 
-  private static StreamId id(Words in, int at) {
-    return EntryId.of(in.word(at)).toRdb();
+  private static StreamId id(Arguments in, int at) {
+    return EntryId.of(in.argument(at)).toRdb();
   }
 
   private static EntryId inner(StreamId id) {

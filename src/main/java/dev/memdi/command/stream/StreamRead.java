@@ -6,12 +6,12 @@ import dev.memdi.api.Element;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
 import dev.memdi.command.WaitRule;
-import dev.memdi.command.Words;
 import dev.memdi.command.stream.ConsumerGroup.Consumer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class StreamRead {
   private static final long NO_BLOCK = -1;
 
-  private final Words in;
+  private final Arguments in;
   private final Keys keys;
   private final boolean isOfGroup;
   private final List<ReplyValue> found = new ArrayList<>(); // keys and their entries in turn
@@ -36,7 +36,7 @@ final class StreamRead {
   private int keysAt;
   private int streams;
 
-  private StreamRead(Words in, Keys keys, boolean isOfGroup) {
+  private StreamRead(Arguments in, Keys keys, boolean isOfGroup) {
     this.in = in;
     this.keys = keys;
     this.isOfGroup = isOfGroup;
@@ -52,27 +52,27 @@ final class StreamRead {
                 -4,
                 new WithoutGroup(),
                 "Returns the entries of streams after given IDs; COUNT, BLOCK")
-            .keys(KeySpec.movable(words -> findKeys(words, KeySpec.Access.READ)))
+            .keys(KeySpec.movable(arguments -> findKeys(arguments, KeySpec.Access.READ)))
             .blocking(new StreamWait(false)),
         DataCommand.update(
                 "xreadgroup",
                 -7,
                 (in, keys) -> new StreamRead(in, keys, true).readInGroup(),
                 "Delivers new or pending entries to a consumer of a group; COUNT, BLOCK, NOACK")
-            .keys(KeySpec.movable(words -> findKeys(words, KeySpec.Access.READ_WRITE)))
+            .keys(KeySpec.movable(arguments -> findKeys(arguments, KeySpec.Access.READ_WRITE)))
             .blocking(new StreamWait(true)));
   }
 
   private static final class WithoutGroup implements DataCommand.Action {
     @Override
-    public ReplyValue run(Words in, Keys keys) {
+    public ReplyValue run(Arguments in, Keys keys) {
       return new StreamRead(in, keys, false).read();
     }
 
     @Override
-    public Feature featureOf(List<Bytes> words) {
-      int streams = findKeys(words, KeySpec.Access.READ).size();
-      List<Bytes> ids = words.subList(words.size() - streams, words.size());
+    public Feature featureOf(List<Bytes> arguments) {
+      int streams = findKeys(arguments, KeySpec.Access.READ).size();
+      List<Bytes> ids = arguments.subList(arguments.size() - streams, arguments.size());
       return ids.stream().anyMatch(id -> EntryId.is(id, '+'))
           ? Feature.LAST_ENTRY_READS
           : Feature.COMMANDS;
@@ -82,14 +82,14 @@ final class StreamRead {
   private record StreamWait(boolean isOfGroup) implements WaitRule {
 
     @Override
-    public Object kind(List<Bytes> words) {
+    public Object kind(List<Bytes> arguments) {
       // without a group, each reader has its own position
-      return isOfGroup ? wordsAfter("GROUP", words) : ALONE.kind(words);
+      return isOfGroup ? argumentsAfter("GROUP", arguments) : ALONE.kind(arguments);
     }
 
     @Override
-    public boolean mayWait(List<Bytes> words) {
-      return !wordsAfter("BLOCK", words).isEmpty();
+    public boolean mayWait(List<Bytes> arguments) {
+      return !argumentsAfter("BLOCK", arguments).isEmpty();
     }
 
     @Override
@@ -97,12 +97,13 @@ final class StreamRead {
       return isOfGroup;
     }
 
-    private static List<Bytes> wordsAfter(String option, List<Bytes> words) {
+    private static List<Bytes> argumentsAfter(String option, List<Bytes> arguments) {
       List<Bytes> found = new ArrayList<>();
-      for (int at = 2; at < words.size(); at++) {
-        Bytes word = words.get(at - 1);
-        if (word.length() == option.length() && Words.latin1(word).equalsIgnoreCase(option)) {
-          found.add(words.get(at));
+      for (int at = 2; at < arguments.size(); at++) {
+        Bytes argument = arguments.get(at - 1);
+        if (argument.length() == option.length()
+            && Arguments.latin1(argument).equalsIgnoreCase(option)) {
+          found.add(arguments.get(at));
         }
       }
       return found;
@@ -110,13 +111,13 @@ final class StreamRead {
   }
 
   /** Steps over the options with their arguments, since a name may be {@code streams} too. */
-  private static List<KeySpec.Use> findKeys(List<Bytes> words, KeySpec.Access access) {
-    for (int at = 1; at < words.size(); at++) {
-      switch (Words.latin1(words.get(at)).toUpperCase(Locale.ROOT)) {
+  private static List<KeySpec.Use> findKeys(List<Bytes> arguments, KeySpec.Access access) {
+    for (int at = 1; at < arguments.size(); at++) {
+      switch (Arguments.latin1(arguments.get(at)).toUpperCase(Locale.ROOT)) {
         case "COUNT", "BLOCK" -> at++;
         case "GROUP" -> at += 2;
         case "STREAMS" -> {
-          int rest = words.size() - at - 1;
+          int rest = arguments.size() - at - 1;
           return rest % 2 == 0 ? KeySpec.uses(at + 1, at + rest / 2, 1, access) : List.of();
         }
         default -> {}
@@ -138,7 +139,7 @@ final class StreamRead {
         yield at + 2;
       }
       case "GROUP" -> {
-        var _ = in.word(at + 2);
+        var _ = in.argument(at + 2);
         checkIsOfGroup("GROUP");
         groupAt = at + 1;
         yield at + 3;
@@ -149,7 +150,7 @@ final class StreamRead {
         yield at + 1;
       }
       case "STREAMS" -> {
-        var _ = in.word(at + 1);
+        var _ = in.argument(at + 1);
         keysAt = at + 1;
         streams = (in.size() - keysAt) / 2;
         if ((in.size() - keysAt) % 2 != 0) {
@@ -188,20 +189,20 @@ final class StreamRead {
     List<Bytes> retry = new ArrayList<>(in.all());
     for (int at = keysAt; at < keysAt + streams; at++) {
       StreamView stream = new StreamView(keys, in.key(at));
-      Bytes word = in.word(at + streams);
-      if (EntryId.is(word, '>')) {
+      Bytes argument = in.argument(at + streams);
+      if (EntryId.is(argument, '>')) {
         throw new CommandException(
             "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.");
       }
-      if (EntryId.is(word, '$')) {
+      if (EntryId.is(argument, '$')) {
         retry.set(at + streams, stream.header.last.word());
         continue;
       }
       EntryBatch batch = new EntryBatch(keys, count, streams);
-      if (EntryId.is(word, '+')) {
+      if (EntryId.is(argument, '+')) {
         addLast(stream, batch);
       } else {
-        var _ = collect(stream, EntryId.of(word), batch);
+        var _ = collect(stream, EntryId.of(argument), batch);
       }
       if (!batch.isEmpty()) {
         answer(at, batch);
@@ -231,8 +232,8 @@ final class StreamRead {
     for (int at = keysAt; at < keysAt + streams; at++) {
       int keyAt = at;
       ConsumerGroup group = groups.computeIfAbsent(in.key(at), _ -> group(keyAt));
-      EntryId after = historyStart(in.word(at + streams));
-      Consumer consumer = group.seen(in.word(groupAt + 1), in.epochMillis());
+      EntryId after = historyStart(in.argument(at + streams));
+      Consumer consumer = group.seen(in.argument(groupAt + 1), in.epochMillis());
       EntryBatch batch = new EntryBatch(keys, count, streams);
       if (after == null) {
         deliverNew(group, consumer, batch);
@@ -248,25 +249,26 @@ final class StreamRead {
   }
 
   private ConsumerGroup group(int keyAt) {
-    ConsumerGroup group = ConsumerGroup.find(new StreamView(keys, in.key(keyAt)), in.word(groupAt));
+    ConsumerGroup group =
+        ConsumerGroup.find(new StreamView(keys, in.key(keyAt)), in.argument(groupAt));
     if (group == null) {
       throw new CommandException(
           "NOGROUP No such key '%s' or consumer group '%s' in XREADGROUP with GROUP option"
-              .formatted(in.word(keyAt), in.word(groupAt)));
+              .formatted(in.argument(keyAt), in.argument(groupAt)));
     }
     return group;
   }
 
   /** The ID after which pending entries are wanted; null if new entries are. */
-  private static @Nullable EntryId historyStart(Bytes word) {
-    if (EntryId.is(word, '$') || EntryId.is(word, '+')) {
+  private static @Nullable EntryId historyStart(Bytes argument) {
+    if (EntryId.is(argument, '$') || EntryId.is(argument, '+')) {
       throw new CommandException(
           ("ERR The %1$s ID is meaningless in the context of XREADGROUP: you want to read the"
                   + " history of this consumer by specifying a proper ID, or use the > ID to get"
                   + " new messages. The %1$s ID would just return an empty result set.")
-              .formatted(word.utf8()));
+              .formatted(argument.utf8()));
     }
-    return EntryId.is(word, '>') ? null : EntryId.of(word);
+    return EntryId.is(argument, '>') ? null : EntryId.of(argument);
   }
 
   private void deliverNew(ConsumerGroup group, Consumer consumer, EntryBatch batch) {
@@ -314,7 +316,7 @@ final class StreamRead {
   }
 
   private void answer(int keyAt, EntryBatch batch) {
-    found.add(ReplyValue.bulk(in.word(keyAt)));
+    found.add(ReplyValue.bulk(in.argument(keyAt)));
     found.add(batch.reply());
   }
 

@@ -1,7 +1,7 @@
 package dev.memdi.command.stream;
 
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.Words;
 import org.jspecify.annotations.Nullable;
 
 /** The options {@code MAXLEN}, {@code MINID} and {@code LIMIT} of one command. */
@@ -18,7 +18,7 @@ final class Trimming {
   private boolean isApproximate;
 
   /** Reads an option. Returns the position after it, or {@code at} if there is none. */
-  int read(Words in, int at) {
+  int read(Arguments in, int at) {
     if (at + 1 >= in.size()) {
       return at;
     }
@@ -36,18 +36,18 @@ final class Trimming {
     }
     int threshold = at + 1;
     if (threshold + 1 < in.size()) {
-      isApproximate = EntryId.is(in.word(threshold), '~');
-      threshold += isApproximate || EntryId.is(in.word(threshold), '=') ? 1 : 0;
+      isApproximate = EntryId.is(in.argument(threshold), '~');
+      threshold += isApproximate || EntryId.is(in.argument(threshold), '=') ? 1 : 0;
     }
     if (option.equals("MAXLEN")) {
       maxLength = notNegative(in, threshold, option);
     } else {
-      minId = EntryId.of(in.word(threshold));
+      minId = EntryId.of(in.argument(threshold));
     }
     return threshold + 1;
   }
 
-  private static long notNegative(Words in, int at, String option) {
+  private static long notNegative(Arguments in, int at, String option) {
     long number = in.integer(at);
     if (number < 0) {
       throw new CommandException("ERR The " + option + " argument must be >= 0.");

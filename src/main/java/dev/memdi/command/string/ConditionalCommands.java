@@ -7,6 +7,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
@@ -14,7 +15,6 @@ import dev.memdi.command.Keys;
 import dev.memdi.command.Numbers;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
-import dev.memdi.command.Words;
 import dev.memdi.command.key.Ttl;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -38,19 +38,19 @@ final class ConditionalCommands {
   static DataCommand delex() {
     String summary = "Deletes a key; IFEQ value, IFNE value, IFDEQ digest, IFDNE digest";
     return DataCommand.write("delex", -2, ConditionalCommands::delete, summary)
-        .keys(KeySpec.written(words -> words.size() > 2))
+        .keys(KeySpec.written(arguments -> arguments.size() > 2))
         .fast()
         .since(Feature.REDIS_8);
   }
 
-  private static List<KeySpec.Use> countedPairs(List<Bytes> words) {
-    long count = words.size() > 1 ? Numbers.integer(words.get(1)).orElse(0L) : 0;
-    return count > 0 && count <= (words.size() - 2) / 2
+  private static List<KeySpec.Use> countedPairs(List<Bytes> arguments) {
+    long count = arguments.size() > 1 ? Numbers.integer(arguments.get(1)).orElse(0L) : 0;
+    return count > 0 && count <= (arguments.size() - 2) / 2
         ? KeySpec.uses(2, 2 * (int) count, 2, KeySpec.Access.WRITE)
         : List.of();
   }
 
-  private static ReplyValue set(Words in, Keys keys) {
+  private static ReplyValue set(Arguments in, Keys keys) {
     long end = 2 + 2 * in.integer(1, 1, Integer.MAX_VALUE, "ERR invalid numkeys value");
     if (end > in.size()) {
       throw new CommandException("ERR wrong number of key-value pairs");
@@ -61,10 +61,10 @@ final class ConditionalCommands {
     for (int at = (int) end; at < in.size(); ) {
       String option = in.option(at++);
       switch (option) {
-        case "NX", "XX" -> condition = Words.exclusive(option, condition);
-        case "KEEPTTL" -> expiry = Words.exclusive(option, expiry);
+        case "NX", "XX" -> condition = Arguments.exclusive(option, condition);
+        case "KEEPTTL" -> expiry = Arguments.exclusive(option, expiry);
         case "EX", "PX", "EXAT", "PXAT" -> {
-          expiry = Words.exclusive(option, expiry);
+          expiry = Arguments.exclusive(option, expiry);
           ttlAt = at++ - 1;
         }
         default -> throw CommandException.syntax();
@@ -79,14 +79,14 @@ final class ConditionalCommands {
         return ReplyValue.integer(0);
       }
       Step set =
-          new Step.Make(SetCommand.change(key, in.word(at + 1), ttl, keeps, Condition.ALWAYS));
+          new Step.Make(SetCommand.change(key, in.argument(at + 1), ttl, keeps, Condition.ALWAYS));
       steps.add(ttl.map(it -> it.exactly(set, in)).orElse(set));
     }
     var _ = new StepPlan(steps, StepAnswers::ok).runOn(keys);
     return ReplyValue.integer(1);
   }
 
-  private static ReplyValue delete(Words in, Keys keys) {
+  private static ReplyValue delete(Arguments in, Keys keys) {
     if (in.size() != 2 && in.size() != 4) {
       throw CommandException.arity(in.command());
     }
@@ -95,16 +95,16 @@ final class ConditionalCommands {
     return ReplyValue.integer(deletes && keys.delete(key) ? 1 : 0);
   }
 
-  private static boolean holds(Words in, Keys keys, Key key) {
+  private static boolean holds(Arguments in, Keys keys, Key key) {
     if (keys.collectionType(key) != null) {
       throw new CommandException("ERR Key should be of string type if conditions are specified");
     }
     Bytes value = Objects.requireNonNull(keys.string(key));
     return switch (in.option(2)) {
-      case "IFEQ" -> in.word(3).equals(value);
-      case "IFNE" -> !in.word(3).equals(value);
-      case "IFDEQ" -> hasDigest(value, in.word(3));
-      case "IFDNE" -> !hasDigest(value, in.word(3));
+      case "IFEQ" -> in.argument(3).equals(value);
+      case "IFNE" -> !in.argument(3).equals(value);
+      case "IFDEQ" -> hasDigest(value, in.argument(3));
+      case "IFDNE" -> !hasDigest(value, in.argument(3));
       default ->
           throw new CommandException("ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
     };
@@ -116,6 +116,6 @@ final class ConditionalCommands {
     if (digest.length() != actual.length()) {
       throw new CommandException("ERR must be exactly 16 hexadecimal characters");
     }
-    return actual.equalsIgnoreCase(Words.latin1(digest));
+    return actual.equalsIgnoreCase(Arguments.latin1(digest));
   }
 }

@@ -8,13 +8,13 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.RefusalKind;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Doubles;
 import dev.memdi.command.Numbers;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
-import dev.memdi.command.Words;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +45,7 @@ public final class NumberCommands {
             .fast());
   }
 
-  private static StepPlan add(Words in, long delta) {
+  private static StepPlan add(Arguments in, long delta) {
     return StepPlan.one(
         new Step.Make(new Operation.Increment(in.key(1), delta)), NumberCommands::integerSum);
   }
@@ -54,7 +54,7 @@ public final class NumberCommands {
     return ReplyValue.integer(Long.parseLong(answers.updated(0).utf8()));
   }
 
-  private static StepPlan decrby(Words in) {
+  private static StepPlan decrby(Arguments in) {
     long delta = in.integer(2);
     if (delta == Long.MIN_VALUE) {
       throw new CommandException("ERR decrement would overflow");
@@ -62,18 +62,18 @@ public final class NumberCommands {
     return add(in, -delta);
   }
 
-  private static StepPlan incrbyfloat(Words in) {
-    BigDecimal delta = increment(in.word(2), NOT_FINITE);
+  private static StepPlan incrbyfloat(Arguments in) {
+    BigDecimal delta = increment(in.argument(2), NOT_FINITE);
     return StepPlan.one(
         new Step.AddDecimal(in.key(1), delta),
         answers -> ReplyValue.bulk(decimalSum(answers, NumberCommands::notAFloat)));
   }
 
   /** Parses a decimal increment. Redis has an error of its own for an infinite one. */
-  public static BigDecimal increment(Bytes word, String ifInfinite) {
-    return Numbers.decimal(word)
+  public static BigDecimal increment(Bytes argument, String ifInfinite) {
+    return Numbers.decimal(argument)
         .orElseThrow(() ->
-            Double.isInfinite(Doubles.parse(word))
+            Double.isInfinite(Doubles.parse(argument))
                 ? new CommandException(ifInfinite)
                 : notAFloat());
   }

@@ -7,11 +7,11 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
-import dev.memdi.command.Words;
 import dev.memdi.command.key.Ttl;
 import java.util.List;
 import java.util.Optional;
@@ -20,24 +20,25 @@ import java.util.Optional;
 final class SetCommand {
   /** {@code GET} returns the value, and {@code IFEQ} lets a client guess it. */
   static final KeySpec KEY =
-      KeySpec.written(words ->
-          words.stream()
+      KeySpec.written(arguments ->
+          arguments.stream()
               .skip(3)
-              .map(Words::latin1)
-              .anyMatch(word -> word.equalsIgnoreCase("GET") || word.equalsIgnoreCase("IFEQ")));
+              .map(Arguments::latin1)
+              .anyMatch(argument ->
+                  argument.equalsIgnoreCase("GET") || argument.equalsIgnoreCase("IFEQ")));
 
-  private final Words in;
+  private final Arguments in;
   private Condition condition = Condition.ALWAYS;
   private boolean conditional;
   private boolean answersBefore;
   private boolean keeps;
   private Optional<Ttl> ttl = Optional.empty();
 
-  private SetCommand(Words in) {
+  private SetCommand(Arguments in) {
     this.in = in;
   }
 
-  static StepPlan plan(Words in) {
+  static StepPlan plan(Arguments in) {
     SetCommand set = new SetCommand(in);
     int at = 3;
     while (at < in.size()) {
@@ -68,7 +69,7 @@ final class SetCommand {
       throw CommandException.syntax();
     }
     if (in.option(at).equals("IFEQ")) {
-      when(new Condition.Holds(in.word(at + 1)));
+      when(new Condition.Holds(in.argument(at + 1)));
     } else {
       Ttl wanted = Ttl.ofOption(in, at);
       onlyOneExpiry();
@@ -93,7 +94,7 @@ final class SetCommand {
 
   private StepPlan plan() {
     Key key = in.key(1);
-    Step set = new Step.Make(change(key, in.word(2), ttl, keeps, condition));
+    Step set = new Step.Make(change(key, in.argument(2), ttl, keeps, condition));
     if (answersBefore) {
       return new StepPlan(
           List.of(new Step.Look(key), timed(in.onString(set))), StepAnswers::previousValue);

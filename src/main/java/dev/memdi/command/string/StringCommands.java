@@ -14,6 +14,7 @@ import dev.memdi.api.RefusalKind;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
@@ -22,7 +23,6 @@ import dev.memdi.command.PartReader;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.StringView;
-import dev.memdi.command.Words;
 import dev.memdi.command.key.Ttl;
 import dev.memdi.command.key.TtlUnit;
 import java.util.ArrayList;
@@ -83,7 +83,7 @@ public final class StringCommands {
         write(
                 "append",
                 3,
-                in -> splice(in, Step.Splice.END, in.word(2)),
+                in -> splice(in, Step.Splice.END, in.argument(2)),
                 "Appends bytes to a value")
             .denyOom()
             .fast(),
@@ -98,37 +98,39 @@ public final class StringCommands {
             .denyOom());
   }
 
-  private static StepPlan get(Words in) {
+  private static StepPlan get(Arguments in) {
     return StepPlan.one(new Step.Look(in.key(1)), answers -> answers.value(0));
   }
 
-  private static StepPlan setnx(Words in) {
+  private static StepPlan setnx(Arguments in) {
     Step step =
-        new Step.Make(new Operation.Set(in.key(1), in.word(2), Expiry.NEVER, Condition.ABSENT));
+        new Step.Make(new Operation.Set(in.key(1), in.argument(2), Expiry.NEVER, Condition.ABSENT));
     return StepPlan.one(step, StepAnswers::oneIfHeld);
   }
 
-  private static StepPlan setex(Words in, TtlUnit unit) {
+  private static StepPlan setex(Arguments in, TtlUnit unit) {
     Expiry expiry = new Expiry.After(unit.fromNow(in, 2).left());
-    Step step = new Step.Make(new Operation.Set(in.key(1), in.word(3), expiry, Condition.ALWAYS));
+    Step step =
+        new Step.Make(new Operation.Set(in.key(1), in.argument(3), expiry, Condition.ALWAYS));
     return StepPlan.one(step, StepAnswers::ok);
   }
 
-  private static StepPlan getset(Words in) {
+  private static StepPlan getset(Arguments in) {
     Key key = in.key(1);
     List<Step> steps =
-        List.of(new Step.Look(key), in.onString(new Step.Make(Operation.Set.of(key, in.word(2)))));
+        List.of(
+            new Step.Look(key), in.onString(new Step.Make(Operation.Set.of(key, in.argument(2)))));
     return new StepPlan(steps, StringCommands::before);
   }
 
-  private static StepPlan getdel(Words in) {
+  private static StepPlan getdel(Arguments in) {
     Key key = in.key(1);
     List<Step> steps =
         List.of(new Step.Look(key), in.onString(new Step.Make(Operation.Delete.of(key))));
     return new StepPlan(steps, StringCommands::before);
   }
 
-  private static StepPlan getex(Words in) {
+  private static StepPlan getex(Arguments in) {
     Key key = in.key(1);
     Step.Look look = new Step.Look(key);
     if (in.size() == 2) {
@@ -153,7 +155,7 @@ public final class StringCommands {
     return answers.value(0);
   }
 
-  private static StepPlan mget(Words in) {
+  private static StepPlan mget(Arguments in) {
     List<Step> steps = new ArrayList<>();
     in.keys(1).forEach(key -> steps.add(new Step.Look(key)));
     return new StepPlan(
@@ -166,7 +168,7 @@ public final class StringCommands {
   }
 
   /** Sets several keys; shard by shard where they can't be used together. */
-  private static StepPlan mset(Words in) {
+  private static StepPlan mset(Arguments in) {
     Map<Integer, List<Operation.Change>> shards = new TreeMap<>();
     boolean together = in.context().allowsAnyKeys();
     for (Operation.Set set : pairs(in)) {
@@ -174,7 +176,7 @@ public final class StringCommands {
       shards.computeIfAbsent(shard, _ -> new ArrayList<>()).add(set);
     }
     if (shards.size() > 1) {
-      in.context().requireRoom(); // check first, or some shards would execute their part
+      in.context().requireCapacity(); // check first, or some shards would execute their part
     }
     List<Step> steps = shards.values().stream().map(StringCommands::batched).toList();
     return new StepPlan(steps, StepAnswers::ok);
@@ -186,7 +188,7 @@ public final class StringCommands {
         : new Step.Together(new Operation.Batch(List.of(), changes));
   }
 
-  private static StepPlan msetnx(Words in) {
+  private static StepPlan msetnx(Arguments in) {
     List<Operation.Set> sets = pairs(in);
     List<Key> keys = sets.stream().map(Operation.Set::key).toList();
     in.context().requireTogether(keys);
@@ -196,18 +198,18 @@ public final class StringCommands {
     return StepPlan.one(step, StepAnswers::oneIfHeld);
   }
 
-  private static List<Operation.Set> pairs(Words in) {
+  private static List<Operation.Set> pairs(Arguments in) {
     if (in.size() % 2 == 0) {
       throw CommandException.arity(in.command());
     }
     List<Operation.Set> sets = new ArrayList<>();
     for (int i = 1; i < in.size(); i += 2) {
-      sets.add(Operation.Set.of(in.key(i), in.word(i + 1)));
+      sets.add(Operation.Set.of(in.key(i), in.argument(i + 1)));
     }
     return sets;
   }
 
-  private static StepPlan splice(Words in, long offset, Bytes bytes) {
+  private static StepPlan splice(Arguments in, long offset, Bytes bytes) {
     return StepPlan.one(new Step.Splice(in.key(1), offset, bytes), StringCommands::splicedLength);
   }
 
@@ -221,20 +223,20 @@ public final class StringCommands {
     return ReplyValue.integer(answers.counted(0));
   }
 
-  private static StepPlan setrange(Words in) {
+  private static StepPlan setrange(Arguments in) {
     long offset = in.integer(2);
     if (offset < 0) {
       throw new CommandException("ERR offset is out of range");
     }
-    return splice(in, offset, in.word(3));
+    return splice(in, offset, in.argument(3));
   }
 
-  private static StepPlan strlen(Words in) {
+  private static StepPlan strlen(Arguments in) {
     return StepPlan.one(
         new Step.Look(in.key(1)), answers -> ReplyValue.integer(valueOf(answers).length()));
   }
 
-  private static ReplyValue strlenInShard(Words in, Keys keys) {
+  private static ReplyValue strlenInShard(Arguments in, Keys keys) {
     StringView string = keys.stringView(in.key(1));
     return ReplyValue.integer(string == null ? 0 : string.length());
   }
@@ -243,7 +245,7 @@ public final class StringCommands {
     return answers.result(0) instanceof Result.Found found ? found.value() : Bytes.EMPTY;
   }
 
-  private static StepPlan getrange(Words in) {
+  private static StepPlan getrange(Arguments in) {
     long start = in.integer(2);
     long end = in.integer(3);
     return StepPlan.one(
@@ -255,7 +257,7 @@ public final class StringCommands {
         });
   }
 
-  private static ReplyValue getrangeInShard(Words in, Keys keys) {
+  private static ReplyValue getrangeInShard(Arguments in, Keys keys) {
     long start = in.integer(2);
     long end = in.integer(3);
     StringView string = keys.stringView(in.key(1));

@@ -3,11 +3,11 @@ package dev.memdi.command.string;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
-import dev.memdi.command.Words;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -43,7 +43,7 @@ public final class SubsequenceCommand {
             .keys(KeySpec.range(1, 2, 1, KeySpec.Access.READ)));
   }
 
-  private static ReplyValue run(Words in, Keys keys) {
+  private static ReplyValue run(Arguments in, Keys keys) {
     byte[] first = string(keys, in.key(1));
     byte[] second = string(keys, in.key(2));
     boolean wantsLength = false;

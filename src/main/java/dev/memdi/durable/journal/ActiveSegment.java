@@ -54,7 +54,7 @@ final class ActiveSegment {
     forced = place;
   }
 
-  boolean hasRoomFor(long bytes) {
+  boolean hasCapacityFor(long bytes) {
     return end() + bytes <= capacity;
   }
 

@@ -35,8 +35,8 @@ final class Appender {
     return broken != null;
   }
 
-  boolean hasRoomFor(long bytes) {
-    return active != null && active.hasRoomFor(bytes);
+  boolean hasCapacityFor(long bytes) {
+    return active != null && active.hasCapacityFor(bytes);
   }
 
   /** Bytes that were confirmed but are not synced yet. */

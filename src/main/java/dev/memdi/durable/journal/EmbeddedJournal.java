@@ -43,13 +43,13 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
       boolean compression,
       String writerDispatcher,
       String readerDispatcher) {
-    private static final long LEAST_SEGMENT = 4 * 1024;
+    private static final long MIN_SEGMENT = 4 * 1024;
 
     static Settings from(Config config) {
       long segmentBytes = config.getBytes("segment-bytes");
-      if (segmentBytes < LEAST_SEGMENT) {
+      if (segmentBytes < MIN_SEGMENT) {
         throw new ConfigException.BadValue(
-            config.origin(), "segment-bytes", "is less than " + LEAST_SEGMENT);
+            config.origin(), "segment-bytes", "is less than " + MIN_SEGMENT);
       }
       return new Settings(
           Path.of(config.getString("directory")),

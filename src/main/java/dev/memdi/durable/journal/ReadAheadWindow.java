@@ -19,11 +19,11 @@ final class ReadAheadWindow {
     this(source, salt, PIECE);
   }
 
-  /** Creates one that reads at most {@code most} bytes at once. */
-  ReadAheadWindow(Source source, long salt, int most) throws IOException {
+  /** Creates one that reads at most {@code max} bytes at once. */
+  ReadAheadWindow(Source source, long salt, int max) throws IOException {
     this.source = source;
     this.salt = salt;
-    this.bytes = new byte[(int) Math.min(most, source.size() + 1)];
+    this.bytes = new byte[(int) Math.min(max, source.size() + 1)];
   }
 
   /** The intact header at that offset, or null. */

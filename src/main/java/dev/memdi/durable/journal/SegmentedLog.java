@@ -105,7 +105,7 @@ final class SegmentedLog {
               return;
             }
             long needed = appender.needed(request);
-            if (needed > 0 && !appender.hasRoomFor(needed)) {
+            if (needed > 0 && !appender.hasCapacityFor(needed)) {
               appender.roll(needed, this::forced, this::compress, this::proceed, this::fail);
               return;
             }

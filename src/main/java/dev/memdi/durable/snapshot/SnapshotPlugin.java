@@ -48,7 +48,7 @@ public final class SnapshotPlugin extends SnapshotStore {
   private final SnapshotCodec codec =
       new SnapshotCodec(
           SerializationExtension.get(context().system()), DiskSetup.stamps(context().system()));
-  private final Set<Job<?, ?>> underWay = new LinkedHashSet<>();
+  private final Set<Job<?, ?>> inFlight = new LinkedHashSet<>();
 
   /** They wait for a save of their log: a replica that restarts must find what it began to save. */
   private final Set<Job<?, ?>> heldLoads = new LinkedHashSet<>();
@@ -74,7 +74,7 @@ public final class SnapshotPlugin extends SnapshotStore {
   @Override
   public void postStop() {
     var reason = new IllegalStateException("the snapshot store was stopped");
-    for (Job<?, ?> job : List.copyOf(underWay)) {
+    for (Job<?, ?> job : List.copyOf(inFlight)) {
       fail(job, reason);
     }
   }
@@ -140,7 +140,7 @@ public final class SnapshotPlugin extends SnapshotStore {
     Promise<R> promise = Futures.promise();
     try {
       Job<T, R> job = new Job<>(persistenceId, work.apply(files()), result, promise);
-      underWay.add(job);
+      inFlight.add(job);
       if (job.work instanceof SnapshotLoad && isSaving(persistenceId)) {
         heldLoads.add(job);
       } else {
@@ -153,7 +153,7 @@ public final class SnapshotPlugin extends SnapshotStore {
   }
 
   private <T, R> void step(Job<T, R> job) {
-    if (!underWay.contains(job)) {
+    if (!inFlight.contains(job)) {
       return; // it has failed in the meantime
     }
     try {
@@ -166,7 +166,7 @@ public final class SnapshotPlugin extends SnapshotStore {
         }
         case SnapshotWork.Done<T>(T value) -> {
           R result = job.result.apply(value);
-          underWay.remove(job);
+          inFlight.remove(job);
           job.promise.success(result);
           resumeLoads();
         }
@@ -177,7 +177,7 @@ public final class SnapshotPlugin extends SnapshotStore {
   }
 
   private void fail(Job<?, ?> job, Throwable reason) {
-    if (underWay.remove(job)) {
+    if (inFlight.remove(job)) {
       job.work.abandon(reason);
       job.promise.failure(reason);
       resumeLoads();
@@ -185,7 +185,7 @@ public final class SnapshotPlugin extends SnapshotStore {
   }
 
   private boolean isSaving(String persistenceId) {
-    return underWay.stream()
+    return inFlight.stream()
         .anyMatch(
             job -> job.work instanceof SnapshotSave && job.persistenceId.equals(persistenceId));
   }

@@ -69,7 +69,7 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
   }
 
   private Next<SnapshotName> create() throws IOException {
-    leaveRoom();
+    keepSpaceFree();
     disk.delete(name.unfinishedFile()); // left by an attempt that could not be cleaned up
     file = disk.create(name.unfinishedFile(), 0);
     created = true;
@@ -80,7 +80,7 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
   }
 
   private Next<SnapshotName> write(DiskFile open, SnapshotWriter to) throws IOException {
-    leaveRoom();
+    keepSpaceFree();
     int count = snapshot.about().chunks().orElse(0);
     for (long end = to.position() + settings.sliceBytes();
         chunks.isPresent() && nextChunk < count && to.position() < end;
@@ -102,7 +102,7 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
    * Fails if the disk is almost full. A snapshot can wait, but the log on the same disk can't, and
    * the node fails without space for it.
    */
-  private void leaveRoom() throws IOException {
+  private void keepSpaceFree() throws IOException {
     long usable = disk.usableBytes();
     if (usable < settings.keepFree()) {
       throw new IOException(

@@ -1,6 +1,6 @@
 package dev.memdi.edge.http;
 
-import dev.memdi.access.HeaderSignIn;
+import dev.memdi.access.HeaderAuthentication;
 import dev.memdi.edge.http.route.GuardedServices;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.server.HttpDispatcher;
@@ -18,9 +18,9 @@ public final class MountedRoutes {
   private static final String REPLACED = "%EF%BF%BD";
 
   private final HttpDispatcher dispatcher;
-  private final HeaderSignIn<GuardedServices> callers;
+  private final HeaderAuthentication<GuardedServices> callers;
 
-  MountedRoutes(HttpDispatcher dispatcher, HeaderSignIn<GuardedServices> callers) {
+  MountedRoutes(HttpDispatcher dispatcher, HeaderAuthentication<GuardedServices> callers) {
     this.dispatcher = dispatcher;
     this.callers = callers;
   }

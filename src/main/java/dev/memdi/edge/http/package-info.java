@@ -16,7 +16,7 @@
  * which may also serve its channel. So a handler must not block; longer work runs on {@code
  * HttpBackend.executor}.
  *
- * <p>{@code HeaderSignIn} identifies the caller of a request. The route then gets a {@code
+ * <p>{@code HeaderAuthentication} identifies the caller of a request. The route then gets a {@code
  * GuardedServices}, which does only what this caller may do.
  *
  * <p>On shutdown, the server drains ({@code ServerDrain}) and then terminates ({@code

@@ -244,7 +244,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     idleSeconds = 0;
-    pipeline().pops().clientGoesOn();
+    pipeline().pops().clientContinues();
     ByteBuf more = (ByteBuf) message;
     try {
       if (gracefulClose().dropsInput()) {

@@ -57,7 +57,7 @@ final class LocalConnections implements RedisGateway.Server {
             .channel(LocalServerChannel.class)
             .childHandler(
                 new Connection(
-                    backend, _ -> GuardedNode.signedIn(node, caller), keyspace, database))
+                    backend, _ -> GuardedNode.authenticated(node, caller), keyspace, database))
             .bind(LocalAddress.ANY);
     ChannelPromise connected = client.newPromise();
     connected.addListener(ChannelFutureListener.CLOSE_ON_FAILURE);

@@ -142,7 +142,7 @@ final class PopReplies {
   }
 
   /** More requests have arrived. */
-  void clientGoesOn() {
+  void clientContinues() {
     settleSent(Delivery.RECEIVED);
   }
 

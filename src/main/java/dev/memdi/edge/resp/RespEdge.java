@@ -364,13 +364,13 @@ public final class RespEdge {
   }
 
   /** A script does not know its keyspace, so that is only certain if there is no other. */
-  private String infoForScript(List<Bytes> words, boolean detailed) {
+  private String infoForScript(List<Bytes> arguments, boolean detailed) {
     Keyspaces all = node.routers().keyspaces();
     Optional<Keyspace> only =
         all.inOrder().size() == 1 ? Optional.of(all.inOrder().getFirst()) : Optional.empty();
     return InfoSections.text(
         new InfoSections(backend, only, all.shards(), false)
-            .sections(detailed, InfoSections.wantedBy(words)));
+            .sections(detailed, InfoSections.wantedBy(arguments)));
   }
 
   private void eachSecond(ActorSystem<?> system) {
@@ -436,7 +436,7 @@ public final class RespEdge {
 
   private boolean isFull() {
     return backend.clients().open().size() >= backend.clients().limit()
-        || !OpenFiles.OF_PROCESS.haveRoomForClient();
+        || !OpenFiles.OF_PROCESS.haveCapacityForClient();
   }
 
   private void accept(Channel channel, RespBackend served) {

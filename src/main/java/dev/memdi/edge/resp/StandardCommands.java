@@ -6,6 +6,7 @@ import dev.memdi.edge.resp.command.data.ScriptCommandRows;
 import dev.memdi.edge.resp.command.data.VersionCommands;
 import dev.memdi.edge.resp.command.memdi.MemdiCommands;
 import dev.memdi.edge.resp.command.server.AclCommands;
+import dev.memdi.edge.resp.command.server.AuthenticationCommands;
 import dev.memdi.edge.resp.command.server.ClientCommands;
 import dev.memdi.edge.resp.command.server.ClusterCommands;
 import dev.memdi.edge.resp.command.server.CommandCommands;
@@ -16,7 +17,6 @@ import dev.memdi.edge.resp.command.server.PubSubCommands;
 import dev.memdi.edge.resp.command.server.SaveCommand;
 import dev.memdi.edge.resp.command.server.SentinelCommands;
 import dev.memdi.edge.resp.command.server.ServerCommands;
-import dev.memdi.edge.resp.command.server.SignInCommands;
 import dev.memdi.edge.resp.command.server.TrackingCommands;
 import dev.memdi.edge.resp.command.server.TransactionCommands;
 import dev.memdi.edge.resp.command.server.WaitCommands;
@@ -40,7 +40,7 @@ public final class StandardCommands {
 
   private StandardCommands() {
     add(ConnectionCommands.rows(), "connection", Category.CONNECTION);
-    add(SignInCommands.rows(), "connection", Category.CONNECTION);
+    add(AuthenticationCommands.rows(), "connection", Category.CONNECTION);
     add(ClientCommands.rows(), "connection", Category.CONNECTION);
     add(TrackingCommands.rows(), "connection", Category.CONNECTION);
     add(ServerCommands.rows(), "server");

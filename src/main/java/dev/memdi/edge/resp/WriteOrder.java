@@ -40,7 +40,7 @@ final class WriteOrder {
    *
    * @param allDone whether all earlier commands of the batch have their replies
    */
-  boolean admits(Command command, List<Bytes> words, boolean allDone) {
+  boolean admits(Command command, List<Bytes> arguments, boolean allDone) {
     hasMessages |= command.isIn(Category.PUBSUB);
     if (hasMessages && command.isIn(Category.SCRIPTING)) {
       return false; // its messages, from another node, might overtake them
@@ -55,11 +55,11 @@ final class WriteOrder {
       return true;
     }
     if (!mayFeedWorkers(command)) {
-      unplaced.add(new Call(command, words, client, backend));
+      unplaced.add(new Call(command, arguments, client, backend));
       return true;
     }
     return (unplaced.isEmpty() && shards.isEmpty())
-        || !overtakes(new Call(command, words, client, backend));
+        || !overtakes(new Call(command, arguments, client, backend));
   }
 
   private static boolean mayFeedWorkers(Command command) {
@@ -84,7 +84,7 @@ final class WriteOrder {
     BitSet found = new BitSet();
     for (KeySpec.Use use : call.command().keys().find(call.words())) {
       // a name has the same shard in each database
-      found.set(call.shardOf(new Key(call.word(use.position()))));
+      found.set(call.shardOf(new Key(call.argument(use.position()))));
     }
     return found;
   }

@@ -33,7 +33,7 @@ final class RocksSettings implements AutoCloseable {
 
   private final LRUCache cache;
   private final WriteBufferManager memtables;
-  private final long mostPinned;
+  private final long maxPinned;
   private final BloomFilter filter = new BloomFilter(10);
   private final Options options = new Options();
 
@@ -44,7 +44,7 @@ final class RocksSettings implements AutoCloseable {
     // The cache shrinks by what the memtables take. RocksDB's own limit on them is too weak: writes
     // continue while flushes queue up. With its stalls, they would wait for idle stores forever.
     memtables = new WriteBufferManager(memoryBytes, cache, false);
-    mostPinned = memoryBytes / 2;
+    maxPinned = memoryBytes / 2;
     options
         .setStatistics(counters)
         .setWriteBufferManager(memtables)
@@ -75,7 +75,7 @@ final class RocksSettings implements AutoCloseable {
 
   /** Whether memtables, and the little else that can't be evicted, take half of the memory. */
   boolean isShortOfMemory() {
-    return cache.getPinnedUsage() > mostPinned;
+    return cache.getPinnedUsage() > maxPinned;
   }
 
   EngineStatistics statistics(long pendingCompactionBytes) {

@@ -28,7 +28,7 @@ final class RocksStore implements EngineStore {
   private static final int BATCH_BYTES = 1 << 20;
 
   /** A store may keep this much in its memtable, however short the memory is. */
-  private static final int LEAST_FLUSH_BYTES = 128 << 10;
+  private static final int MIN_FLUSH_BYTES = 128 << 10;
 
   private static final int ROW_OVERHEAD = 32;
 
@@ -174,7 +174,7 @@ final class RocksStore implements EngineStore {
     db.write(unlogged, batch);
     batch.clear();
     unflushedBytes += bytes;
-    if (unflushedBytes >= LEAST_FLUSH_BYTES && settings.isShortOfMemory()) {
+    if (unflushedBytes >= MIN_FLUSH_BYTES && settings.isShortOfMemory()) {
       flush();
     }
   }

@@ -45,10 +45,10 @@ import java.util.function.Consumer;
  * data of the partition are gone since: see {@link DecisionSecrets}.
  */
 public final class ConditionalWrites {
-  private static final int MOST_AT_ONCE = 100;
+  private static final int MAX_AT_ONCE = 100;
 
   /** Beyond it, a quorum has to have the latest writes before there are more. */
-  private static final long MOST_BYTES = 8 << 20;
+  private static final long MAX_BYTES = 8 << 20;
 
   private final LocalReplica replica;
   private final PartitionNodes nodes;
@@ -106,9 +106,9 @@ public final class ConditionalWrites {
   }
 
   private void next() {
-    boolean isBehind = known.filter(last -> unheldBytes(last) > MOST_BYTES).isPresent();
+    boolean isBehind = known.filter(last -> unheldBytes(last) > MAX_BYTES).isPresent();
     if (round.isEmpty() && !queue.isEmpty() && !isBehind) {
-      while (!queue.isEmpty() && round.size() < MOST_AT_ONCE) {
+      while (!queue.isEmpty() && round.size() < MAX_AT_ONCE) {
         round.add(queue.remove());
       }
       attempt();

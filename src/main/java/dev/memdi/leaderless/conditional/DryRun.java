@@ -62,8 +62,8 @@ final class DryRun {
     this.stamp = lastStamp;
     this.now = now;
     this.siblings = siblings;
-    this.bounds = new WriteBounds(KeyOperations.MOST_BYTES, KeyOperations.MOST_BYTES, room);
-    this.elements = new DryRunElements(state, keys, KeyOperations.MOST_BYTES);
+    this.bounds = new WriteBounds(KeyOperations.MAX_BYTES, KeyOperations.MAX_BYTES, room);
+    this.elements = new DryRunElements(state, keys, KeyOperations.MAX_BYTES);
   }
 
   /** The outcome of a write, and whether it changes anything. */
@@ -116,7 +116,7 @@ final class DryRun {
         ? Optional.of(
             Refusal.Invalid.needsLeader(
                 "a transaction that watches, lists, copies or removes some of more than %d elements"
-                    .formatted(DryRunElements.MOST)))
+                    .formatted(DryRunElements.MAX)))
         : Optional.empty();
   }
 

@@ -35,12 +35,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class DryRunElements {
   /** The maximum number of elements of one collection that fit into the sequencer's value. */
-  static final int MOST = 10_000;
+  static final int MAX = 10_000;
 
   private final PartitionState state;
   private final KeyTable table;
   private final DetachedKeys keys;
-  private final long mostBytes;
+  private final long maxBytes;
   private final Map<ElementId, Optional<Bytes>> before = new LinkedHashMap<>();
   private final Map<ElementId, Optional<Bytes>> now = new HashMap<>();
   private final Set<Key> whole = new TreeSet<>(); // all of their elements are here
@@ -49,11 +49,11 @@ final class DryRunElements {
   /**
    * @param keys where the writes are executed
    */
-  DryRunElements(PartitionState state, DetachedKeys keys, long mostBytes) {
+  DryRunElements(PartitionState state, DetachedKeys keys, long maxBytes) {
     this.state = state;
     this.table = state.table();
     this.keys = keys;
-    this.mostBytes = mostBytes;
+    this.maxBytes = maxBytes;
   }
 
   /**
@@ -67,7 +67,7 @@ final class DryRunElements {
     List<Key> rows = new ArrayList<>();
     for (CollectionType type : CollectionType.values()) {
       if (!shown.equals(Optional.of(type))) {
-        rows.addAll(ElementCells.rows(table.contents(), key, type, MOST + 1));
+        rows.addAll(ElementCells.rows(table.contents(), key, type, MAX + 1));
       }
     }
     if (!rows.isEmpty()) {
@@ -77,7 +77,7 @@ final class DryRunElements {
 
   /** Whether a change of the key would have to delete too many elements that do not show. */
   boolean hidesTooMany(Key key) {
-    return hidden.getOrDefault(key, List.of()).size() > MOST;
+    return hidden.getOrDefault(key, List.of()).size() > MAX;
   }
 
   /** Copies an element. Its key has to be there already. */
@@ -110,8 +110,8 @@ final class DryRunElements {
       return true;
     }
     ElementReader reader = ElementCells.reader(table, key, type);
-    if (reader.count() > MOST
-        || !(reader.read(new ElementQuery.All(true), mostBytes, mostBytes)
+    if (reader.count() > MAX
+        || !(reader.read(new ElementQuery.All(true), maxBytes, maxBytes)
             instanceof Result.Elements(List<Element> all, _))) {
       return false;
     }
@@ -141,14 +141,14 @@ final class DryRunElements {
   Result take(Key key, CollectionType type, ElementQuery.Sample sample) {
     ElementReader reader = ElementCells.reader(table, key, type);
     int gone = gone(key, type);
-    if (Math.min((long) gone + sample.count(), reader.count()) > MOST) {
+    if (Math.min((long) gone + sample.count(), reader.count()) > MAX) {
       return new Result.Failed(
           new Refusal.Invalid(
-              "a leaderless keyspace hands out at most %d members at once".formatted(MOST)));
+              "a leaderless keyspace hands out at most %d members at once".formatted(MAX)));
     }
-    int count = Math.min(sample.count(), MOST) + gone;
+    int count = Math.min(sample.count(), MAX) + gone;
     Result found =
-        reader.read(new ElementQuery.Sample(sample.seed(), count, true), mostBytes, mostBytes);
+        reader.read(new ElementQuery.Sample(sample.seed(), count, true), maxBytes, maxBytes);
     if (!(found instanceof Result.Elements(List<Element> elements, _))) {
       return found;
     }

@@ -25,19 +25,19 @@ final class CollectionDeletions {
   private final PartitionState state;
   private final KeyTable table;
   private final KeyContexts contexts;
-  private final LongSupplier mostBytes;
+  private final LongSupplier maxBytes;
   private final TreeMap<Dot, Put> states = new TreeMap<>();
   private long bytes;
 
   /**
-   * @param mostBytes beyond it the oldest deletions are forgotten, and replicas that lack them need
+   * @param maxBytes beyond it the oldest deletions are forgotten, and replicas that lack them need
    *     a full sync
    */
-  CollectionDeletions(PartitionState state, KeyContexts contexts, LongSupplier mostBytes) {
+  CollectionDeletions(PartitionState state, KeyContexts contexts, LongSupplier maxBytes) {
     this.state = state;
     this.table = state.table();
     this.contexts = contexts;
-    this.mostBytes = mostBytes;
+    this.maxBytes = maxBytes;
   }
 
   /**
@@ -48,7 +48,7 @@ final class CollectionDeletions {
   boolean delete(Key row, Set<Key> others) {
     Key collection = TableKeys.collection(row);
     long left = others.stream().mapToLong(key -> state.item(key, DotSet.NONE).bytes()).sum();
-    if (left > PartitionState.MOST_BYTES || contexts.divide(collection, row)) {
+    if (left > PartitionState.MAX_BYTES || contexts.divide(collection, row)) {
       return false;
     }
     table.removeElements(collection, (key, _) -> !others.contains(key));
@@ -86,7 +86,7 @@ final class CollectionDeletions {
   }
 
   private void shrink() {
-    while (bytes > mostBytes.getAsLong()) {
+    while (bytes > maxBytes.getAsLong()) {
       bytes -= bytes(states.pollFirstEntry().getValue());
     }
   }

@@ -62,15 +62,15 @@ public final class FullSync {
     view.release();
   }
 
-  /** The next page, of about {@code most} keys. */
-  public Page next(int most) {
+  /** The next page, of about {@code max} keys. */
+  public Page next(int max) {
     List<Put.Item> items = new ArrayList<>();
     boolean[] more = {false};
     long[] bytes = {0};
     view.scan(
         after,
         (key, versions) -> {
-          boolean isFull = items.size() >= most || bytes[0] >= PartitionState.MOST_BYTES;
+          boolean isFull = items.size() >= max || bytes[0] >= PartitionState.MAX_BYTES;
           more[0] = isFull && !isDivided(items, key);
           if (!more[0]) {
             takeAbsent(open.headMap(key, false), items);

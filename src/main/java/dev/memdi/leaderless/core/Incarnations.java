@@ -16,7 +16,7 @@ public record Incarnations(Map<String, List<Long>> processes) {
 
   private static final long STEP = 0x9E3779B97F4A7C15L;
   private static final long BACK = inverse(STEP);
-  private static final long MOST_STEPS = 1L << 32;
+  private static final long MAX_STEPS = 1L << 32;
 
   /** The writer that follows a reset in the same process. */
   static long next(long writer) {
@@ -35,7 +35,7 @@ public record Incarnations(Map<String, List<Long>> processes) {
   /** Whether a writer equals an earlier one, or follows it in the same process. */
   private static boolean follows(long writer, long earlier) {
     long steps = (writer - earlier) * BACK;
-    return steps >= 0 && steps < MOST_STEPS;
+    return steps >= 0 && steps < MAX_STEPS;
   }
 
   /** Whether a writer will write no more, since its process is not in the cluster. */

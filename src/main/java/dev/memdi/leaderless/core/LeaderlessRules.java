@@ -198,8 +198,8 @@ public interface LeaderlessRules {
   }
 
   /** Up to this many elements of a collection are deleted by one write each. */
-  default int deletedOneByOne(int most) {
-    return most;
+  default int deletedOneByOne(int max) {
+    return max;
   }
 
   /** The transport takes messages up to about this many bytes. Larger ones are sent in slices. */

@@ -17,21 +17,21 @@ public final class MissedKeys {
   private final Iterator<Map.Entry<Key, DotSet>> deletions; // of collections, a message for each
   private final Iterator<Map.Entry<Key, DotSet>>
       keys; // their causal contexts may include the deletions
-  private final long mostBytes;
+  private final long maxBytes;
   private DotSet later;
 
   /**
    * @param keys each with all of its writes that are missing, in the order of the first ones
-   * @param mostBytes the size at which a piece ends
+   * @param maxBytes the size at which a piece ends
    */
-  MissedKeys(PartitionState state, Map<Key, DotSet> keys, DotSet missing, long mostBytes) {
+  MissedKeys(PartitionState state, Map<Key, DotSet> keys, DotSet missing, long maxBytes) {
     this.state = state;
     this.deletions =
         keys.entrySet().stream().filter(each -> TableKeys.isDeletion(each.getKey())).iterator();
     this.keys =
         keys.entrySet().stream().filter(each -> !TableKeys.isDeletion(each.getKey())).iterator();
     this.later = missing;
-    this.mostBytes = mostBytes;
+    this.maxBytes = maxBytes;
   }
 
   public boolean isOver() {
@@ -48,7 +48,7 @@ public final class MissedKeys {
     List<Put.Item> items = new ArrayList<>();
     DotSet brings = DotSet.NONE;
     long bytes = 0;
-    while (keys.hasNext() && items.size() < limit && bytes < mostBytes) {
+    while (keys.hasNext() && items.size() < limit && bytes < maxBytes) {
       Map.Entry<Key, DotSet> next = keys.next();
       items.add(state.item(next.getKey(), next.getValue()));
       brings = brings.union(next.getValue());

@@ -74,10 +74,8 @@ public record Page(
     return inOrder;
   }
 
-  /**
-   * The start of this page, if the whole would change more than {@code most} keys that it lacks.
-   */
-  Optional<Page> firstPart(KeyTable table, LeaderlessRules rules, int most) {
+  /** The start of this page, if the whole would change more than {@code max} keys that it lacks. */
+  Optional<Page> firstPart(KeyTable table, LeaderlessRules rules, int max) {
     Map<Key, Put.Item> sent = byKey();
     List<Key> end = new ArrayList<>(1);
     long[] changed = {0};
@@ -89,7 +87,7 @@ public record Page(
           Key key = item.key();
           boolean isUndivided =
               TableKeys.isElement(key) && sent.containsKey(TableKeys.collection(key));
-          return ++changed[0] <= most || isUndivided || !end.add(key);
+          return ++changed[0] <= max || isUndivided || !end.add(key);
         });
     return end.stream()
         .findFirst()

@@ -34,7 +34,7 @@ import java.util.stream.Gatherers;
  */
 public final class PartitionState {
   /** The size of the keys at which a message ends. */
-  static final long MOST_BYTES = 128 << 10;
+  static final long MAX_BYTES = 128 << 10;
 
   private static final long LARGEST_MESSAGE = 33 << 20;
   private static final int ONE_BY_ONE = 100;
@@ -285,7 +285,7 @@ public final class PartitionState {
       }
     });
     if (puts.isEmpty() || !items.isEmpty()) { // their causal contexts may include the deletions
-      puts.addAll(Put.divided(versionVector, items, rules.sentAtOnce(MOST_BYTES)));
+      puts.addAll(Put.divided(versionVector, items, rules.sentAtOnce(MAX_BYTES)));
     }
     return puts;
   }
@@ -333,7 +333,7 @@ public final class PartitionState {
         .keysOf(missing)
         .filter(deletions::areKnown)
         .or(() -> rules.syncsAllIfForgotten() ? Optional.empty() : Optional.of(Map.of()))
-        .map(keys -> new MissedKeys(this, keys, missing, rules.sentAtOnce(MOST_BYTES)));
+        .map(keys -> new MissedKeys(this, keys, missing, rules.sentAtOnce(MAX_BYTES)));
   }
 
   /**

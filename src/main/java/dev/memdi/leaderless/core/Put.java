@@ -35,14 +35,14 @@ public record Put(DotSet versionVector, List<Item> items) {
   }
 
   /**
-   * Splits items into messages of about {@code most} bytes, at least one. The oldest writes come
+   * Splits items into messages of about {@code max} bytes, at least one. The oldest writes come
    * first, and a message's vector omits the later ones. So a replica that merges them in order gets
    * no gaps and no open context.
    */
-  static List<Put> divided(DotSet versionVector, List<Item> items, long most) {
+  static List<Put> divided(DotSet versionVector, List<Item> items, long max) {
     List<Item> inOrder = new ArrayList<>(items);
     inOrder.sort(Comparator.comparing(item -> item.brings().first()));
-    List<Put> puts = cut(versionVector, inOrder, most);
+    List<Put> puts = cut(versionVector, inOrder, max);
     DotSet later = DotSet.NONE;
     for (int i = puts.size() - 1; i > 0; i--) {
       later = later.union(puts.get(i).brings());
@@ -51,12 +51,12 @@ public record Put(DotSet versionVector, List<Item> items) {
     return puts;
   }
 
-  private static List<Put> cut(DotSet versionVector, List<Item> items, long most) {
+  private static List<Put> cut(DotSet versionVector, List<Item> items, long max) {
     List<Put> puts = new ArrayList<>();
     int from = 0;
     long bytes = 0;
     for (int at = 0; at < items.size(); at++) {
-      if (bytes >= most) {
+      if (bytes >= max) {
         puts.add(new Put(versionVector, items.subList(from, at)));
         from = at;
         bytes = 0;

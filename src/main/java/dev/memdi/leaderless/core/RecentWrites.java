@@ -88,12 +88,12 @@ final class RecentWrites {
     }
   }
 
-  private final LongSupplier mostBytes;
+  private final LongSupplier maxBytes;
   private final Map<Long, Written> byWriter = new HashMap<>();
   private long bytes;
 
-  RecentWrites(LongSupplier mostBytes) {
-    this.mostBytes = mostBytes;
+  RecentWrites(LongSupplier maxBytes) {
+    this.maxBytes = maxBytes;
   }
 
   private static long bytes(Key key) {
@@ -109,7 +109,7 @@ final class RecentWrites {
   }
 
   private void shrink() {
-    while (bytes > mostBytes.getAsLong()) {
+    while (bytes > maxBytes.getAsLong()) {
       forgetOldest();
     }
   }

@@ -35,9 +35,10 @@ record EngineCells(OrderedCells keys, OrderedCells sizes, OrderedCells elements)
 
   @Override
   public void scan(byte[] from, byte @Nullable [] to, BPlusTree.Visitor visitor) {
-    boolean[] goesOn = {true};
+    boolean[] continues = {true};
     BPlusTree.Visitor noting =
-        row -> goesOn[0] = (to == null || Cell.compare(row.cell(), to) < 0) && visitor.visit(row);
+        row ->
+            continues[0] = (to == null || Cell.compare(row.cell(), to) < 0) && visitor.visit(row);
     byte[] rest = TableKeys.ELEMENTS.array();
     Key first = new Key(Bytes.wrap(from));
     if (TableKeys.isElement(first)) {
@@ -49,13 +50,13 @@ record EngineCells(OrderedCells keys, OrderedCells sizes, OrderedCells elements)
     } else {
       keys.scan(from, to, noting);
     }
-    if (goesOn[0] && (to == null || !isOneCollection(first, to))) {
+    if (continues[0] && (to == null || !isOneCollection(first, to))) {
       sizes.scan(
           rest,
           to,
           size -> {
             scanElements(size, size.key().array(), noting);
-            return goesOn[0];
+            return continues[0];
           });
     }
   }

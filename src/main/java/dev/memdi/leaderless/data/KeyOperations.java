@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 /** Executes operations on one replica of a partition. */
 public final class KeyOperations {
   /** All values of a key have to fit into one message. */
-  public static final long MOST_BYTES = 32 << 20;
+  public static final long MAX_BYTES = 32 << 20;
 
   private final PartitionState state;
   private final KeyTable table;
@@ -247,7 +247,7 @@ public final class KeyOperations {
       List<Version> beside = new ArrayList<>(table.get(row));
       beside.removeIf(version -> version.isCounter() || replaced.writes().contains(version.dot()));
       long bytes = beside.stream().mapToLong(version -> version.value().length()).sum();
-      if (beside.size() >= Siblings.MOST || bytes + set.value().length() > MOST_BYTES) {
+      if (beside.size() >= Siblings.MOST || bytes + set.value().length() > MAX_BYTES) {
         return new Result.Failed(Refusal.Invalid.siblings(set.key(), beside.size()));
       }
     }

@@ -130,8 +130,8 @@ public final class LocalReplica {
   }
 
   /** Whether these states would add open context to a replica in an engine that has too much. */
-  public boolean lacksRoomFor(Put put) {
-    return log.isPresent() && log.get().lacksRoomFor(put);
+  public boolean lacksCapacityFor(Put put) {
+    return log.isPresent() && log.get().lacksCapacityFor(put);
   }
 
   /** Whether the log needs a {@link PartitionLogMessage.Continue} soon. */

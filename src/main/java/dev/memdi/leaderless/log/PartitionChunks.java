@@ -14,7 +14,7 @@ import dev.memdi.leaderless.wire.StatesCodec;
  * Each is made when the snapshot is written, so the partition does not wait for that.
  */
 public final class PartitionChunks implements Chunked.Chunks {
-  private static final int MOST_KEYS = 10_000;
+  private static final int MAX_KEYS = 10_000;
 
   private final FullSync counted;
   private final FullSync written;
@@ -31,7 +31,7 @@ public final class PartitionChunks implements Chunked.Chunks {
   @Override
   public int count() {
     while (!counted.isOver()) {
-      counted.next(MOST_KEYS);
+      counted.next(MAX_KEYS);
       count++;
     }
     return count;
@@ -41,7 +41,7 @@ public final class PartitionChunks implements Chunked.Chunks {
   public Bytes chunk(int number) {
     if (number == made) {
       ByteWriter out = new ByteWriter();
-      StatesCodec.write(written.next(MOST_KEYS), out);
+      StatesCodec.write(written.next(MAX_KEYS), out);
       last = out.toBytes();
       made++;
     } else if (number != made - 1) {

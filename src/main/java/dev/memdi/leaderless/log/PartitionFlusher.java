@@ -20,7 +20,7 @@ public final class PartitionFlusher {
   private static final int PIECE_BYTES = 128 << 10;
 
   /** The limit of the delta and of open context, in sizes at which a snapshot is due. */
-  private static final int MOST_DELTAS = 3;
+  private static final int MAX_DELTAS = 3;
 
   private final PartitionStorage.InEngine engine;
   private final Executor worker;
@@ -90,12 +90,12 @@ public final class PartitionFlusher {
   }
 
   boolean isFarBehind() {
-    return rows().deltaBytes() > MOST_DELTAS * engine.deltaBytes().getAsLong();
+    return rows().deltaBytes() > MAX_DELTAS * engine.deltaBytes().getAsLong();
   }
 
   /** During a full sync, each key that is written before its page arrives has open context. */
-  boolean lacksRoomFor(Put put, PartitionState state) {
-    return state.openContextBytes() > MOST_DELTAS * engine.deltaBytes().getAsLong()
+  boolean lacksCapacityFor(Put put, PartitionState state) {
+    return state.openContextBytes() > MAX_DELTAS * engine.deltaBytes().getAsLong()
         && !state.versionVector().union(put.brings()).containsAll(put.versionVector());
   }
 

@@ -36,7 +36,7 @@ public final class PartitionLog {
   /**
    * The maximum number of pages of a full sync that wait for the log of a partition in an engine.
    */
-  private static final int MOST_UNSAVED = 64;
+  private static final int MAX_UNSAVED = 64;
 
   private final PartitionStorage storage;
   private final PartitionState state;
@@ -122,11 +122,11 @@ public final class PartitionLog {
   /** Whether the heap has too much that waits for a storage engine. */
   boolean isCongested() {
     return flusher.isPresent()
-        && (flusher.get().isFarBehind() || unsaved.size() + unwritten.size() > MOST_UNSAVED);
+        && (flusher.get().isFarBehind() || unsaved.size() + unwritten.size() > MAX_UNSAVED);
   }
 
-  boolean lacksRoomFor(Put put) {
-    return flusher.isPresent() && flusher.get().lacksRoomFor(put, state);
+  boolean lacksCapacityFor(Put put) {
+    return flusher.isPresent() && flusher.get().lacksCapacityFor(put, state);
   }
 
   /** Whether a snapshot has failed that a storage engine waits for. */

@@ -20,7 +20,7 @@ import java.util.TreeSet;
  * again.
  */
 final class MessageSlices {
-  private static final int MOST_SLICE = 1 << 20;
+  private static final int MAX_SLICE = 1 << 20;
 
   private static final class Outgoing {
     private final long number;
@@ -75,7 +75,7 @@ final class MessageSlices {
   }
 
   private PartitionMessage slice(Outgoing of) {
-    int size = (int) Math.min(largest, MOST_SLICE);
+    int size = (int) Math.min(largest, MAX_SLICE);
     int end = (int) Math.min(of.message.length, (long) of.next + size);
     Bytes slice = Bytes.copyOf(of.message, of.next, end);
     return new PartitionMessage.Slice(self, of.number, of.message.length, of.next, slice);

@@ -137,7 +137,7 @@ public final class QuorumReads {
       return;
     }
     List<Key> first = targets.subList(0, Math.min(atOnce, targets.size()));
-    Runnable goOn =
+    Runnable proceed =
         () -> getTargets(targets.subList(first.size(), targets.size()), atOnce, deadline, whenRead);
     begin(
         Consistency.QUORUM,
@@ -150,7 +150,7 @@ public final class QuorumReads {
           } else if (failure.isPresent() && !isTooLarge) {
             whenRead.accept(failure);
           } else { // siblings that no message can hold must stay deletable
-            getElements(first, deadline, goOn, whenRead);
+            getElements(first, deadline, proceed, whenRead);
           }
         });
   }

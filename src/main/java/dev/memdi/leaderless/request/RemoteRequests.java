@@ -34,7 +34,7 @@ public final class RemoteRequests {
   private final String self;
   private final PartitionNodes nodes;
   private final Clock clock;
-  private final long mostBytes;
+  private final long maxBytes;
   private final ForwardedRequests forwarded;
   private final List<CoordinatedRequest> queued = new ArrayList<>(); // until there is a target
   private final Map<Long, Poll> polls = new TreeMap<>();
@@ -43,14 +43,14 @@ public final class RemoteRequests {
   private long lastPoll;
 
   /**
-   * @param mostBytes the size of the unanswered requests above which more are refused
+   * @param maxBytes the size of the unanswered requests above which more are refused
    */
   public RemoteRequests(
-      NodeId self, PartitionNodes nodes, LeaderlessRules rules, Clock clock, long mostBytes) {
+      NodeId self, PartitionNodes nodes, LeaderlessRules rules, Clock clock, long maxBytes) {
     this.self = self.name();
     this.nodes = nodes;
     this.clock = clock;
-    this.mostBytes = mostBytes;
+    this.maxBytes = maxBytes;
     this.forwarded = new ForwardedRequests(self.incarnation(), rules);
     this.lastPoll = self.incarnation();
   }
@@ -59,7 +59,7 @@ public final class RemoteRequests {
     long deadline = clock.nanos() + request.timeout().toNanos();
     CoordinatedRequest pending =
         new CoordinatedRequest(request, RequestKind.of(request), deadline, whenDone, unreserved);
-    if (queuedBytes + forwarded.bytes() > mostBytes) {
+    if (queuedBytes + forwarded.bytes() > maxBytes) {
       pending.refuse(new Refusal.Busy("the queue for nodes that have not answered"));
     } else {
       route(pending);

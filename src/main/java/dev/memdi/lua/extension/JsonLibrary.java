@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code cjson}: its table, and the functions that read and change its settings. */
 final class JsonLibrary {
-  private static final int MOST = Integer.MAX_VALUE;
+  private static final int MAX = Integer.MAX_VALUE;
   private static final int BYTES_OF_INSTANCE = 1024;
 
   private interface Body {
@@ -60,13 +60,13 @@ final class JsonLibrary {
     all.put(
         "encode_max_depth",
         (_, args, s) -> {
-          s.encodeDepth = integer(upTo(1, args), 1, s.encodeDepth, 1, MOST);
+          s.encodeDepth = integer(upTo(1, args), 1, s.encodeDepth, 1, MAX);
           return (double) s.encodeDepth;
         });
     all.put(
         "decode_max_depth",
         (_, args, s) -> {
-          s.decodeDepth = integer(upTo(1, args), 1, s.decodeDepth, 1, MOST);
+          s.decodeDepth = integer(upTo(1, args), 1, s.decodeDepth, 1, MAX);
           return (double) s.decodeDepth;
         });
     all.put(
@@ -85,8 +85,8 @@ final class JsonLibrary {
 
   private static Object sparseArray(LuaState lua, LuaArgs args, JsonSettings settings) {
     settings.convertsSparse = flag(upTo(3, args), settings.convertsSparse);
-    settings.sparseRatio = integer(args, 2, settings.sparseRatio, 0, MOST);
-    settings.sparseSafe = integer(args, 3, settings.sparseSafe, 0, MOST);
+    settings.sparseRatio = integer(args, 2, settings.sparseRatio, 0, MAX);
+    settings.sparseSafe = integer(args, 3, settings.sparseSafe, 0, MAX);
     lua.allocateValues(3);
     return new Object[] {
       settings.convertsSparse, (double) settings.sparseRatio, (double) settings.sparseSafe
@@ -122,10 +122,10 @@ final class JsonLibrary {
     return args;
   }
 
-  private static int integer(LuaArgs args, int index, int ifNil, int least, int most) {
+  private static int integer(LuaArgs args, int index, int ifNil, int min, int max) {
     int value = (int) args.integer(index, ifNil);
-    if (value < least || value > most) {
-      throw args.error(1, "expected integer between " + least + " and " + most);
+    if (value < min || value > max) {
+      throw args.error(1, "expected integer between " + min + " and " + max);
     }
     return value;
   }

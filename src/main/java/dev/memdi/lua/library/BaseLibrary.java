@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The global functions. */
 final class BaseLibrary {
-  private static final int MOST_FAILURES_OF_HANDLER = 200;
+  private static final int MAX_FAILURES_OF_HANDLER = 200;
 
   private BaseLibrary() {}
 
@@ -77,7 +77,7 @@ final class BaseLibrary {
     } catch (LuaError e) {
       problem = e.value();
     }
-    for (int i = 0; i < MOST_FAILURES_OF_HANDLER && handler instanceof LuaFunction; i++) {
+    for (int i = 0; i < MAX_FAILURES_OF_HANDLER && handler instanceof LuaFunction; i++) {
       try {
         return LuaValues.several(false, LuaValues.first(lua.call(handler, problem)));
       } catch (LuaError e) {

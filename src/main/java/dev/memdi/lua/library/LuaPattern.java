@@ -9,8 +9,8 @@ import java.util.Arrays;
  * part of a pattern is an error only when the match gets there.
  */
 final class LuaPattern {
-  private static final int MOST_CAPTURES = 32;
-  private static final int MOST_DEPTH = 500;
+  private static final int MAX_CAPTURES = 32;
+  private static final int MAX_DEPTH = 500;
   private static final int NO_MATCH = -1;
 
   /** Stand for the end of a capture. */
@@ -122,10 +122,10 @@ final class LuaPattern {
 
   /** Where the match of the rest of the pattern ends in the text. */
   private int match(int textStart, int patternStart, int depth) {
-    if (depth > MOST_DEPTH) {
+    if (depth > MAX_DEPTH) {
       throw new LuaLimitException(
           LuaLimitException.Kind.DEPTH,
-          "the pattern has more than " + MOST_DEPTH + " repetitions: use a shorter one");
+          "the pattern has more than " + MAX_DEPTH + " repetitions: use a shorter one");
     }
     int at = textStart;
     int item = patternStart;
@@ -165,13 +165,13 @@ final class LuaPattern {
   }
 
   private int longest(int at, int item, int quantifier, int depth) {
-    int least = pattern.charAt(quantifier) == '+' ? 1 : 0;
-    int most = pattern.charAt(quantifier) == '?' ? 1 : Integer.MAX_VALUE;
+    int min = pattern.charAt(quantifier) == '+' ? 1 : 0;
+    int max = pattern.charAt(quantifier) == '?' ? 1 : Integer.MAX_VALUE;
     int count = 0;
-    while (count < most && accepts(at + count, item, quantifier)) {
+    while (count < max && accepts(at + count, item, quantifier)) {
       count++;
     }
-    for (; count >= least; count--) {
+    for (; count >= min; count--) {
       int found = match(at + count, quantifier + 1, depth + 1);
       if (found != NO_MATCH) {
         return found;
@@ -190,7 +190,7 @@ final class LuaPattern {
   }
 
   private int openCapture(int at, int item, int depth) {
-    if (captureCount == MOST_CAPTURES) {
+    if (captureCount == MAX_CAPTURES) {
       throw lua.error("too many captures");
     }
     if (2 * captureCount == bounds.length) {

@@ -107,12 +107,12 @@ final class MathLibrary {
     if (args.count() > 2) {
       throw lua.error("wrong number of arguments");
     }
-    int least = args.count() == 1 ? 1 : (int) args.integer(1);
+    int min = args.count() == 1 ? 1 : (int) args.integer(1);
     int greatest = (int) args.integer(args.count());
-    if (least > greatest) {
+    if (min > greatest) {
       throw args.error(args.count(), "interval is empty");
     }
-    return Math.floor(fraction * (greatest - (double) least + 1)) + least;
+    return Math.floor(fraction * (greatest - (double) min + 1)) + min;
   }
 
   private static Object seed(LuaState lua, LuaArgs args) {

@@ -156,7 +156,7 @@ final class StringLibrary {
   private static Object replace(LuaState lua, LuaArgs args) {
     String text = args.string(1);
     LuaPattern matcher = new LuaPattern(lua, text, args.string(2), true);
-    int most = (int) args.integer(4, text.length() + 1L);
+    int max = (int) args.integer(4, text.length() + 1L);
     Object with = args.get(3);
     String template = lua.toText(with);
     if (template == null && !(with instanceof LuaTable || with instanceof LuaFunction)) {
@@ -165,7 +165,7 @@ final class StringLibrary {
     LuaBuffer out = new LuaBuffer(lua);
     int copied = 0;
     int count = 0;
-    for (int from = 0; count < most && matcher.find(from); count++) {
+    for (int from = 0; count < max && matcher.find(from); count++) {
       out.append(text, copied, matcher.start());
       if (template != null) {
         expand(template, matcher, out);

@@ -59,7 +59,7 @@ public record EmbeddedBackend(
   /** The node's own queues serve the calls that wait, in the order of their arrival. */
   @Override
   public Runnable call(
-      List<Bytes> words,
+      List<Bytes> arguments,
       boolean reads,
       Function<Operation, Request> options,
       Consumer<Outcome> whenDone) {
@@ -73,7 +73,7 @@ public record EmbeddedBackend(
         CommandSubmission.submit(
             router,
             /* database= */ 0,
-            words,
+            arguments,
             System.currentTimeMillis(),
             seed,
             options,

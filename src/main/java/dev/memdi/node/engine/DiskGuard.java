@@ -17,8 +17,8 @@ public final class DiskGuard {
   /** The next measurement comes before a writer of this speed could reach the reserve. */
   private static final long BYTES_PER_MILLI = 2 << 20;
 
-  private static final long LEAST_MILLIS = 50;
-  private static final long MOST_MILLIS = 1000;
+  private static final long MIN_MILLIS = 50;
+  private static final long MAX_MILLIS = 1000;
 
   private DiskGuard() {}
 
@@ -56,11 +56,11 @@ public final class DiskGuard {
       StorageMeters meters) {
     File disk = new File(live.get().node().storage().data()); // reports 0 if it fails
     // below keep-free no snapshot is saved, so nothing would be flushed, not even a deletion
-    long least = 2 * system.settings().config().getBytes("memdi-snapshot-store.keep-free");
+    long min = 2 * system.settings().config().getBytes("memdi-snapshot-store.keep-free");
     try {
       while (true) {
         long free = disk.getUsableSpace();
-        long reserve = Math.max(least, live.get().engines().diskReserve().of(disk.getTotalSpace()));
+        long reserve = Math.max(min, live.get().engines().diskReserve().of(disk.getTotalSpace()));
         Duration pause = judge(board.memory(), free, reserve);
         board.measured(engines.memoryBytes(), free, reserve);
         meters.show(engines.statistics());
@@ -75,7 +75,6 @@ public final class DiskGuard {
   static Duration judge(DataMemory memory, long free, long reserve) {
     long left = free - memory.deltaBytes() - reserve;
     memory.diskIsFull(left < 0);
-    return Duration.ofMillis(
-        Math.clamp(Math.abs(left / BYTES_PER_MILLI), LEAST_MILLIS, MOST_MILLIS));
+    return Duration.ofMillis(Math.clamp(Math.abs(left / BYTES_PER_MILLI), MIN_MILLIS, MAX_MILLIS));
   }
 }

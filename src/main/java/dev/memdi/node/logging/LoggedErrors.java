@@ -17,7 +17,7 @@ import org.slf4j.Marker;
  */
 public final class LoggedErrors extends TurboFilter {
   /** Causes may form a cycle. */
-  private static final int MOST_CAUSES = 16;
+  private static final int MAX_CAUSES = 16;
 
   private final Consumer<Throwable> found;
 
@@ -41,7 +41,7 @@ public final class LoggedErrors extends TurboFilter {
       @Nullable Throwable cause) {
     Object next =
         cause != null || parts == null || parts.length == 0 ? cause : parts[parts.length - 1];
-    for (int i = 0; i < MOST_CAUSES && next instanceof Throwable thrown; i++) {
+    for (int i = 0; i < MAX_CAUSES && next instanceof Throwable thrown; i++) {
       if (thrown instanceof OutOfMemoryError) {
         found.accept(thrown);
       }

@@ -61,7 +61,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
   private final int expect;
   private final List<ActorRef<PartitionCommand>> partitions;
   private final Router router;
-  private final Set<Key> underWay = new HashSet<>();
+  private final Set<Key> inProgress = new HashSet<>();
   private ClusterCatalog catalog = ClusterCatalog.NONE;
   private ClusterView view = ClusterView.EMPTY;
 
@@ -119,7 +119,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
         }
       }
       case Move move -> move(move);
-      case Answered(Key key) -> underWay.remove(key);
+      case Answered(Key key) -> inProgress.remove(key);
       case TryAgain _ -> tellPartitions();
     }
     return this;
@@ -174,7 +174,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
 
   /** Chooses the first assignment, unless another node does. */
   private void begin(List<List<String>> targets) {
-    if (catalog.size() < expect || !isThere() || !underWay.add(key(0))) {
+    if (catalog.size() < expect || !isThere() || !inProgress.add(key(0))) {
       return;
     }
     List<Operation.Change> changes = new ArrayList<>();
@@ -204,7 +204,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
   private void move(Move move) {
     Key key = key(move.partition());
     boolean knowsLevel = !view.nodes().isEmpty(); // the target depends on it
-    if (knowsLevel && catalog.ageOf(key) == move.now().epoch() && underWay.add(key)) {
+    if (knowsLevel && catalog.ageOf(key) == move.now().epoch() && inProgress.add(key)) {
       CatalogEntry entry =
           PartitionEntries.with(
               catalog.entry(key), move.next().nodes(), move.next().former(), move.next().after());

@@ -15,7 +15,7 @@ final class PartitionBudget {
   private static final int RESERVED = 4;
 
   /** Smaller deltas would cost more in snapshots than they save. */
-  private static final long LEAST_DELTA = 128 << 10;
+  private static final long MIN_DELTA = 128 << 10;
 
   private record Amounts(long recentBytes, long historyBytes, long logBytes, long deltaBytes) {}
 
@@ -91,6 +91,6 @@ final class PartitionBudget {
         settings.limits().beside(settings.raft().snapshot().memoryLogBytes(), partitions, 8),
         settings.limits().beside(settings.store().historyBytes(), partitions, 8),
         settings.raft().within(settings.limits(), partitions).snapshot().logBytes(),
-        Math.clamp(LEAST_DELTA, settings.limits().beside(delta, partitions, 4), delta));
+        Math.clamp(MIN_DELTA, settings.limits().beside(delta, partitions, 4), delta));
   }
 }

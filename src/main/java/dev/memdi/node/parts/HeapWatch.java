@@ -55,7 +55,7 @@ public final class HeapWatch implements NotificationListener {
     boolean concurrent = collectsConcurrently();
     guard.start(clock::nanos, concurrent ? watch::collectUnlessRecent : () -> {});
     if (concurrent) { // else garbage would delay each large message
-      Transfers.of(system).receiveIf(watch::hasRoomForCopies);
+      Transfers.of(system).receiveIf(watch::hasMemoryForCopies);
     }
     for (Object collector : ManagementFactory.getGarbageCollectorMXBeans()) {
       if (collector instanceof NotificationEmitter emitter) {
@@ -118,7 +118,7 @@ public final class HeapWatch implements NotificationListener {
     return outsideEden().mapToLong(pool -> pool.getUsage().getUsed()).sum();
   }
 
-  private boolean hasRoomForCopies(long bytes) {
+  private boolean hasMemoryForCopies(long bytes) {
     boolean fits =
         usedNow() + (MessageCopies.AT_ONCE + 1) * bytes <= Runtime.getRuntime().maxMemory();
     if (!fits) {

@@ -15,7 +15,7 @@ public final class SystemClock implements Clock {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   /** More than a slewed wall clock gains between two readings. */
-  static final long LEAST_PAUSE_NANOS = 5 * NANOS_PER_MILLI;
+  static final long MIN_PAUSE_NANOS = 5 * NANOS_PER_MILLI;
 
   /** More than the error from rounding to milliseconds and reading the clocks one by one. */
   private static final long BLUR_NANOS = 2 * NANOS_PER_MILLI;
@@ -56,7 +56,7 @@ public final class SystemClock implements Clock {
     long gained = ahead - before.nanos;
     if (Math.abs(gained) > BLUR_NANOS && wasReadAtOnce(now)) {
       // If this fails, another thread has recorded the same jump.
-      boolean leapt = gained >= LEAST_PAUSE_NANOS;
+      boolean leapt = gained >= MIN_PAUSE_NANOS;
       lead.compareAndSet(before, new Lead(ahead, leapt ? now : before.leaptAt));
     }
     return now;

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  */
 final class MoveRate implements LongSupplier {
   /** The share of the configured rate that is always left, so that each move ends. */
-  static final double LEAST = 1.0 / 16;
+  static final double MIN = 1.0 / 16;
 
   private static final double BUSY = 0.9;
   private static final long BETWEEN_LOOKS = TimeUnit.SECONDS.toNanos(1);
@@ -38,7 +38,7 @@ final class MoveRate implements LongSupplier {
     long now = clock.nanos();
     if (now - lookedAt >= BETWEEN_LOOKS) {
       lookedAt = now;
-      share = cpuLoad.getAsDouble() > BUSY ? Math.max(LEAST, share / 2) : Math.min(1, share * 1.5);
+      share = cpuLoad.getAsDouble() > BUSY ? Math.max(MIN, share / 2) : Math.min(1, share * 1.5);
     }
     return Math.max(1, (long) (configured.getAsLong() * share));
   }

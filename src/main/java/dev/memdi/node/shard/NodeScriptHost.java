@@ -34,8 +34,8 @@ record NodeScriptHost(
     AtomicLong shared)
     implements ScriptHost {
   @Override
-  public Optional<? extends CommandInfo> command(List<Bytes> words) {
-    return StandardCommands.table().find(words);
+  public Optional<? extends CommandInfo> command(List<Bytes> arguments) {
+    return StandardCommands.table().find(arguments);
   }
 
   @Override
@@ -54,8 +54,8 @@ record NodeScriptHost(
   }
 
   @Override
-  public Optional<String> info(List<Bytes> words, boolean detailed) {
-    return statistics.info().map(source -> source.text(words, detailed));
+  public Optional<String> info(List<Bytes> arguments, boolean detailed) {
+    return statistics.info().map(source -> source.text(arguments, detailed));
   }
 
   @Override

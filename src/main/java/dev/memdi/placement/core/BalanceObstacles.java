@@ -18,7 +18,7 @@ final class BalanceObstacles {
     this.situation = situation;
     this.receivers =
         situation.nodes.values().stream()
-            .filter(node -> node.isOpen() && node.hasRoomFor(Space.NONE))
+            .filter(node -> node.isOpen() && node.hasCapacityFor(Space.NONE))
             .toList();
   }
 
@@ -51,7 +51,7 @@ final class BalanceObstacles {
   }
 
   private static boolean canTake(PlacedShard shard, PlacedNode node) {
-    return !shard.assigned().contains(node.name()) && node.hasRoomFor(shard.size());
+    return !shard.assigned().contains(node.name()) && node.hasCapacityFor(shard.size());
   }
 
   private boolean isBadForZones(PlacedShard shard, PlacedNode giver, PlacedNode receiver) {
@@ -88,7 +88,7 @@ final class BalanceObstacles {
     for (PlacedShard shard : situation.shards) {
       for (String name : shard.assigned()) {
         PlacedNode giver = situation.nodes.get(name);
-        if (giver != null && isHeldUp(situation, shard, giver)) {
+        if (giver != null && isBlocked(situation, shard, giver)) {
           obstacles.addAll(situation.rules.reported(shard.number(), name, Cause.ZONES_FULL));
           break;
         }
@@ -98,7 +98,7 @@ final class BalanceObstacles {
   }
 
   /** Whether nodes in better zones could take the replica if one of them had free capacity. */
-  private static boolean isHeldUp(Situation situation, PlacedShard shard, PlacedNode giver) {
+  private static boolean isBlocked(Situation situation, PlacedShard shard, PlacedNode giver) {
     int besideGiver = situation.inZone(giver.node.zone(), shard.assigned()) - 1;
     if (besideGiver == 0) {
       return false;
@@ -109,7 +109,7 @@ final class BalanceObstacles {
           && !node.node.zone().equals(giver.node.zone())
           && situation.inZone(node.node.zone(), shard.assigned()) < besideGiver
           && !shard.assigned().contains(node.name())) {
-        if (node.hasRoomFor(shard.size())) {
+        if (node.hasCapacityFor(shard.size())) {
           return false;
         }
         isOneThere = true;

@@ -42,11 +42,10 @@ final class HoldConditions {
     if (holders.stream().noneMatch(PlacedNode::isOverdue)) {
       return Optional.empty();
     }
-    int most = mostAtOnce(holders);
-    if (situation.rules.isPanic(most, holders.size())) {
+    int max = maxAtOnce(holders);
+    if (situation.rules.isPanic(max, holders.size())) {
       return hold(
-          Cause.PANIC,
-          "%d of %d nodes fell silent within a minute".formatted(most, holders.size()));
+          Cause.PANIC, "%d of %d nodes fell silent within a minute".formatted(max, holders.size()));
     }
     List<String> zones = holders.stream().map(node -> node.node.zone()).distinct().toList();
     for (String zone : zones) {
@@ -54,7 +53,7 @@ final class HoldConditions {
           holders.stream().filter(node -> node.node.zone().equals(zone)).toList();
       // A zone with one node is that node, and its death is an ordinary one.
       if (inZone.size() > 1
-          && mostAtOnce(inZone) == inZone.size()
+          && maxAtOnce(inZone) == inZone.size()
           && situation.rules.isPanic(inZone.size(), inZone.size())) {
         return hold(
             Cause.PANIC, "all %d nodes of zone %s fell silent".formatted(inZone.size(), zone));
@@ -64,21 +63,21 @@ final class HoldConditions {
   }
 
   /** The largest number of nodes that fell silent within one minute and still are. */
-  private static int mostAtOnce(Collection<PlacedNode> nodes) {
+  private static int maxAtOnce(Collection<PlacedNode> nodes) {
     List<PlacedNode> silent =
         nodes.stream()
             .filter(PlacedNode::isOverdue)
             .sorted(Comparator.comparingLong(node -> node.quietMillis))
             .toList();
-    int most = 0;
+    int max = 0;
     int first = 0;
     for (int last = 0; last < silent.size(); last++) {
       while (silent.get(last).quietMillis - silent.get(first).quietMillis > AT_ONCE_MILLIS) {
         first++;
       }
-      most = Math.max(most, last - first + 1);
+      max = Math.max(max, last - first + 1);
     }
-    return most;
+    return max;
   }
 
   private static Optional<Decision> hold(Cause cause, String detail) {

@@ -132,7 +132,7 @@ final class PlacedNode {
         .fillOf(node.capacity());
   }
 
-  boolean hasRoomFor(Space more) {
+  boolean hasCapacityFor(Space more) {
     Space occupied = rules.occupied(assignedSpace, reported, arriving).plus(more);
     return occupied.fillOf(node.capacity()) < rules.fullestReceiver();
   }

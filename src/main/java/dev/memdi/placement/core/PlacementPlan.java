@@ -41,7 +41,7 @@ public final class PlacementPlan {
     if (missing.first().isPresent()) {
       return missing.first().get();
     }
-    if (missing.isWaiting() || situation.underWay.contains(Reason.COPIES)) {
+    if (missing.isWaiting() || situation.inProgress.contains(Reason.COPIES)) {
       return moving("missing replicas are being restored", obstacles);
     }
     Replacements drains = Replacements.ofDrains(situation);
@@ -53,7 +53,7 @@ public final class PlacementPlan {
     if (drained.isPresent()) {
       return drained.get();
     }
-    if (drains.isWaiting() || situation.underWay.contains(Reason.DRAIN)) {
+    if (drains.isWaiting() || situation.inProgress.contains(Reason.DRAIN)) {
       return moving("nodes are being drained", obstacles);
     }
     if (!rules.mayBalance(situation.unreported)) {
@@ -74,7 +74,7 @@ public final class PlacementPlan {
       if (move.isPresent()) {
         return move.get();
       }
-      if (situation.underWay.contains(reason)) {
+      if (situation.inProgress.contains(reason)) {
         return moving("replicas are being moved", obstacles);
       }
     }

@@ -43,7 +43,7 @@ public interface PlacementRules {
    * By how many bytes the receiver must stay below the giver in any case. A part of the mean is
    * next to nothing where there is little data.
    */
-  default long leastGap() {
+  default long minGap() {
     return 32 << 20;
   }
 

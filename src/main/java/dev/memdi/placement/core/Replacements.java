@@ -163,7 +163,7 @@ final class Replacements {
       }
       if (shard.hasStalledOn(node.name())) {
         cause = Cause.STALLED;
-      } else if (!shard.isVoter(node.name()) && !node.hasRoomFor(shard.size())) {
+      } else if (!shard.isVoter(node.name()) && !node.hasCapacityFor(shard.size())) {
         cause = Cause.NO_ROOM;
       } else if (best.isEmpty() || order.compare(node, best.get()) < 0) {
         best = Optional.of(node);

@@ -19,7 +19,7 @@ final class Situation {
   final List<PlacedShard> shards = new ArrayList<>();
 
   /** The reasons of the moves that get further. */
-  final Set<Reason> underWay = EnumSet.noneOf(Reason.class);
+  final Set<Reason> inProgress = EnumSet.noneOf(Reason.class);
 
   /** The number of shards of which this balancer has no report. */
   int unreported;
@@ -78,7 +78,7 @@ final class Situation {
     shards.add(placed);
     unreported += told.isPresent() ? 0 : 1;
     Optional<Reason> copying = placed.underWay();
-    copying.ifPresent(underWay::add);
+    copying.ifPresent(inProgress::add);
     List<String> voters = heard.map(one -> one.report.voters()).orElse(List.of());
     for (String holder : rules.holders(shard.assignment(), voters)) {
       PlacedNode node = nodes.get(holder);

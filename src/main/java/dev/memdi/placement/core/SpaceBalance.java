@@ -106,7 +106,7 @@ final class SpaceBalance {
                     : shard.assigned().size() + besideGiver - besideReceiver - receiver.fill();
             default -> besideReceiver > besideGiver ? 0 : gainOfSpace(shard, giver, receiver);
           };
-      if (gain > bestGain && receiver.hasRoomFor(shard.size())) {
+      if (gain > bestGain && receiver.hasCapacityFor(shard.size())) {
         best = Optional.of(situation.move(shard, giver.name(), receiver.name(), reason));
         bestGain = gain;
       }
@@ -125,7 +125,7 @@ final class SpaceBalance {
   /** By how much the sum of the squares of both fills falls; 0 if the move is not worth it. */
   private double gainOfSpace(PlacedShard shard, PlacedNode giver, PlacedNode receiver) {
     Space size = shard.size();
-    long gap = situation.rules.leastGap();
+    long gap = situation.rules.minGap();
     Space more = size.plus(new Space(size.memory() > 0 ? gap : 0, size.disk() > 0 ? gap : 0));
     double before = giver.fill();
     double after = receiver.fillWith(size);

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /** Finds the zones whose loss would leave a shard or a partition without a majority. */
 public final class ZoneLoss {
-  private static final int MOST_NAMED = 10;
+  private static final int MAX_NAMED = 10;
 
   /** The minimum number of replicas, and the fewest zones, of which a majority outlasts one. */
   private static final int ENOUGH = 3;
@@ -72,7 +72,7 @@ public final class ZoneLoss {
                     lost.stream()
                         .map(each -> advice(each, outside))
                         .distinct()
-                        .limit(MOST_NAMED)
+                        .limit(MAX_NAMED)
                         .collect(Collectors.joining(". "))));
       }
     }
@@ -92,13 +92,13 @@ public final class ZoneLoss {
     if (wanted == 0) {
       return "Even out the nodes over the zones, or set copies = 3 for " + quorum.keyspace();
     }
-    int mostInZone = (wanted - 1) / 2;
-    if (mostInZone * usableInZones.size() < wanted) {
+    int maxInZone = (wanted - 1) / 2;
+    if (maxInZone * usableInZones.size() < wanted) {
       return quorum.kind().equals("partition")
           ? "Set copies to 3 or 5 for " + quorum.keyspace()
           : "Set memdi.cluster.replicas to 3 or 5";
     }
-    if (usableInZones.stream().mapToLong(nodes -> Math.min(nodes, mostInZone)).sum() < wanted) {
+    if (usableInZones.stream().mapToLong(nodes -> Math.min(nodes, maxInZone)).sum() < wanted) {
       return "Add nodes with data to the smaller zones";
     }
     return "Wait for replicas to move. If this lasts, look for full or dead nodes: memdi nodes";
@@ -120,7 +120,7 @@ public final class ZoneLoss {
 
   /** The first few names, with commas. */
   public static String listed(Collection<String> names) {
-    return names.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
-        + (names.size() > MOST_NAMED ? ", …" : "");
+    return names.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
+        + (names.size() > MAX_NAMED ? ", …" : "");
   }
 }

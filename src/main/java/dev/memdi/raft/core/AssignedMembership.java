@@ -109,7 +109,7 @@ record AssignedMembership(
   private Stream<Member> surplus() {
     return members(true)
         .filter(voter -> !isAssigned(voter))
-        .filter(voter -> MembershipPlan.canGoOnWithout(voter.id(), core, leader, now));
+        .filter(voter -> MembershipPlan.canContinueWithout(voter.id(), core, leader, now));
   }
 
   private boolean isComplete() {

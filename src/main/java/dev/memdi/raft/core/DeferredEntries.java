@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeferredEntries {
   /** A larger batch would save little more. */
-  private static final long MOST_BYTES = 32 << 10;
+  private static final long MAX_BYTES = 32 << 10;
 
   /**
    * Smaller differences of round trips are noise. A node's shards should choose the same follower.
@@ -41,7 +41,7 @@ final class DeferredEntries {
       if (chosen.contains(peer.getKey())
           || !(progress.mode() instanceof Progress.Mode.Streaming streaming)
           || !s.configuration().isVoter(peer.getKey())
-          || s.log.bytesAfter(progress.next() - 1) >= MOST_BYTES) {
+          || s.log.bytesAfter(progress.next() - 1) >= MAX_BYTES) {
         LeaderReplication.send(s, peer.getKey(), false);
       } else if (!streaming.deferred()) {
         s.progress(

@@ -91,7 +91,7 @@ final class LeaderReplication {
     if (!s.leads()) {
       return;
     }
-    Snapshotting.repeatUnanswered(s);
+    Snapshotting.resendUnanswered(s);
     sendToAll(s, true);
   }
 

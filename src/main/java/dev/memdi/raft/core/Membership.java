@@ -71,7 +71,7 @@ final class Membership {
 
   /** If the remaining voters can't commit the removal, the shard would have no leader. */
   private static boolean leavesMajority(StepBuilder s, MembershipChange.Remove remove) {
-    return canGoOn(s.log.configuration().with(remove), s.self, s.leader(), s.parameters, s.now);
+    return canContinue(s.log.configuration().with(remove), s.self, s.leader(), s.parameters, s.now);
   }
 
   /**
@@ -79,7 +79,7 @@ final class Membership {
    * ago. A new leader has no answers yet. The cluster's view is no substitute, because it may show
    * a dead member as alive for some time.
    */
-  static boolean canGoOn(
+  static boolean canContinue(
       Configuration members, NodeId self, Role.Leader leader, Parameters parameters, long now) {
     return members.majority(id -> {
       Progress progress = leader.peers().get(id);

@@ -63,7 +63,7 @@ public final class MembershipPlan {
     for (Member member : configuration.members()) {
       if (isUnwanted(view, unwanted, member.id())) {
         boolean last = configuration.voterCount() == 1 && member.voter();
-        if (last || !canGoOnWithout(member.id(), core, leader, now)) {
+        if (last || !canContinueWithout(member.id(), core, leader, now)) {
           continue;
         }
         return member.id().equals(core.self())
@@ -128,7 +128,7 @@ public final class MembershipPlan {
     for (Member member : core.log().configuration().members()) {
       if (isGone(view, member)
           && isSilent(core, leader, member.id(), now)
-          && canGoOnWithout(member.id(), core, leader, now)) {
+          && canContinueWithout(member.id(), core, leader, now)) {
         return change(new MembershipChange.Remove(member.id(), false));
       }
     }
@@ -164,9 +164,9 @@ public final class MembershipPlan {
             && unwanted.stream().anyMatch(id -> id.name().equals(member.name())));
   }
 
-  static boolean canGoOnWithout(NodeId id, RaftCore core, Role.Leader leader, long now) {
+  static boolean canContinueWithout(NodeId id, RaftCore core, Role.Leader leader, long now) {
     Configuration rest = core.log().configuration().with(new MembershipChange.Remove(id, false));
-    return Membership.canGoOn(rest, core.self(), leader, core.parameters(), now);
+    return Membership.canContinue(rest, core.self(), leader, core.parameters(), now);
   }
 
   /**

@@ -36,7 +36,7 @@ public record Parameters(
   private static final long NANOS_PER_BYTE = 250; // 4 MB/s
 
   /** Larger entries travel in fragments, and {@link Input.InTransit} reports on them. */
-  private static final long MOST_BYTES = 32 << 20;
+  private static final long MAX_BYTES = 32 << 20;
 
   /** How long a follower may take to store a snapshot before the leader gives up. */
   public long storingNanos() {
@@ -53,6 +53,6 @@ public record Parameters(
    * Large messages use a separate stream, so heartbeats may overtake them.
    */
   public long overdueNanos(long bytes) {
-    return leaseNanos / 4 + Math.min(bytes, MOST_BYTES) * NANOS_PER_BYTE;
+    return leaseNanos / 4 + Math.min(bytes, MAX_BYTES) * NANOS_PER_BYTE;
   }
 }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  */
 public final class ReplicaIdentity {
   /** More than a replica is ever created in one run of a process. */
-  private static final long MOST_IN_A_PROCESS = 1L << 24;
+  private static final long MAX_IN_A_PROCESS = 1L << 24;
 
   private static final Comparator<NodeId> BY_AGE =
       (one, other) -> Long.signum(one.incarnation() - other.incarnation());
@@ -31,7 +31,7 @@ public final class ReplicaIdentity {
   /** Whether a replica took this identity in the run of that process. */
   public static boolean isOf(NodeId process, NodeId identity) {
     long later = identity.incarnation() - process.incarnation();
-    return later >= 0 && later < MOST_IN_A_PROCESS && identity.name().equals(process.name());
+    return later >= 0 && later < MAX_IN_A_PROCESS && identity.name().equals(process.name());
   }
 
   /** Whether both are of the same process, and this one is later than the other. */

@@ -12,7 +12,7 @@ public interface RevisionRules {
   long PER_MILLI = 1000;
 
   /** Far more writes than an async log may have in memory only. */
-  long MOST_UNFLUSHED = 1 << 24;
+  long MAX_UNFLUSHED = 1 << 24;
 
   /** A leader that was cut off steps down long before. */
   long LONGEST_SILENCE_MILLIS = 60_000;
@@ -27,7 +27,7 @@ public interface RevisionRules {
    */
   default long termSkipsTo(long floor, long lastIndex, long silentMillis, boolean lossy) {
     long lost =
-        Math.min(silentMillis, LONGEST_SILENCE_MILLIS) * PER_MILLI + (lossy ? MOST_UNFLUSHED : 0);
+        Math.min(silentMillis, LONGEST_SILENCE_MILLIS) * PER_MILLI + (lossy ? MAX_UNFLUSHED : 0);
     return Math.min(Math.max(floor, lastIndex + lost), Revision.HIGHEST_FLOOR.index());
   }
 }

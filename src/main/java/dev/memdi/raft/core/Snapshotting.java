@@ -92,7 +92,7 @@ final class Snapshotting {
    * Sends chunks again that were not answered within a lease, because they were lost. A silent
    * member gets none, so that neither a snapshot nor the log after it is kept for it.
    */
-  static void repeatUnanswered(StepBuilder s) {
+  static void resendUnanswered(StepBuilder s) {
     for (NodeId peer : List.copyOf(s.leader().peers().keySet())) {
       Progress progress = s.progress(peer);
       if (!(progress.mode() instanceof Progress.Mode.Installing installing)) {

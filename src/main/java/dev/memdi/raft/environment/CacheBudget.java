@@ -27,7 +27,7 @@ public final class CacheBudget {
       long readerBytes) {}
 
   /** Smaller deltas would cost more in snapshots than they save. */
-  private static final long LEAST_DELTA = 256 << 10;
+  private static final long MIN_DELTA = 256 << 10;
 
   private static final int NO_SHARD = -1;
 
@@ -101,7 +101,7 @@ public final class CacheBudget {
 
   private Share share(int replicas) {
     RaftSettings.Snapshot log = raft.within(limits, replicas).snapshot();
-    long delta = Math.max(LEAST_DELTA, limits.beside(log.logBytes(), replicas, 4));
+    long delta = Math.max(MIN_DELTA, limits.beside(log.logBytes(), replicas, 4));
     return new Share(
         log,
         new RaftSettings.Snapshot(

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogRetention implements EntryRetention {
   /** A member that lacks less after its snapshot gets that at once. */
-  private static final long LEAST_BYTES = 64 << 10;
+  private static final long MIN_BYTES = 64 << 10;
 
   /** The hold grows to two election timeouts at most. */
-  private static final int MOST_DOUBLINGS = 3;
+  private static final int MAX_DOUBLINGS = 3;
 
   /** Well below the time after which the balancer cancels a move without progress. */
   private static final long LONGEST_WAIT_NANOS = TimeUnit.MINUTES.toNanos(5);
@@ -178,7 +178,7 @@ public final class LogRetention implements EntryRetention {
     long own = caches.share().log().memoryLogBytes();
     double mayLack = Math.max((double) own, quarter());
     if (installing.remove(id)) {
-      if (lacks <= LEAST_BYTES) {
+      if (lacks <= MIN_BYTES) {
         overruns = 0;
       } else if (catchingUp.putIfAbsent(id, new Allowance()) == null) {
         catchingUp.get(id).progressed(member.match(), Math.max((double) lacks, mayLack), now);
@@ -207,7 +207,7 @@ public final class LogRetention implements EntryRetention {
     }
     allowance.stuck |= now - allowance.progressAt > PATIENCE * core.parameters().quorumNanos();
     if (!allowance.stuck && kept > Math.max(allowance.bytes + quarter(), 4 * quarter())) {
-      overruns = Math.min(overruns + 1, MOST_DOUBLINGS);
+      overruns = Math.min(overruns + 1, MAX_DOUBLINGS);
       allowance.stuck = true; // so that this counts once
       return false;
     } else if (!allowance.stuck) {

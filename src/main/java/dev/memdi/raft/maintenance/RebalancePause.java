@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class RebalancePause {
   private static final long SOON_NANOS = TimeUnit.MINUTES.toNanos(5);
-  private static final int MOST_DOUBLINGS = 6;
+  private static final int MAX_DOUBLINGS = 6;
 
   private Optional<NodeId> target = Optional.empty();
   private long transferredAt = RaftCore.NEVER;
@@ -26,7 +26,7 @@ final class RebalancePause {
 
   /** The leader transfers its leadership to that node now. */
   void transferred(NodeId preferred, long now) {
-    doublings = Math.min(doublings(preferred, now) + 1, MOST_DOUBLINGS);
+    doublings = Math.min(doublings(preferred, now) + 1, MAX_DOUBLINGS);
     target = Optional.of(preferred);
     transferredAt = now;
   }

@@ -24,7 +24,7 @@ public final class OfferedEntries implements KeyUses.Match {
       new OfferedEntries(SafetyRules.RAFT, 0, 0, 0, List.of());
 
   /** Beyond this, it is cheaper to wait than to look for the keys. */
-  private static final long MOST_BYTES = 16 << 10;
+  private static final long MAX_BYTES = 16 << 10;
 
   private static final int FILTER_BITS = 4096;
 
@@ -52,7 +52,7 @@ public final class OfferedEntries implements KeyUses.Match {
       return this;
     }
     List<KeyFilter> next = new ArrayList<>();
-    if (core.log().bytesAfter(core.commit()) <= MOST_BYTES) {
+    if (core.log().bytesAfter(core.commit()) <= MAX_BYTES) {
       for (KeyFilter known : filters) {
         if (known.entry.first() > core.commit()) {
           next.add(known);

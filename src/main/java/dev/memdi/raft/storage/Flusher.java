@@ -21,7 +21,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 public final class Flusher {
   /** A snapshot is due at this size of the log or of the delta, unless the log's limit is lower. */
-  private static final long MOST_BYTES = 16 << 20;
+  private static final long MAX_BYTES = 16 << 20;
 
   private static final long RETRY_NANOS = 1_000_000_000;
 
@@ -63,7 +63,7 @@ public final class Flusher {
 
   /** The size of the log or of the delta at which a snapshot is due. */
   public static long limit(RaftSettings.Snapshot limits) {
-    return Math.min(MOST_BYTES, limits.logBytes());
+    return Math.min(MAX_BYTES, limits.logBytes());
   }
 
   /** Whether no snapshot should begin now: its delta would repeat one that is in progress. */

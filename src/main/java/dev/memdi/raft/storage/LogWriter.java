@@ -25,13 +25,13 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** Writes a replica's changes to its log, in order, one batch at a time. */
 public final class LogWriter {
   /** Up to this size, the entries of an old log are written again, instead of a snapshot. */
-  private static final long MOST_REWRITTEN = 4 << 20;
+  private static final long MAX_REWRITTEN = 4 << 20;
 
   /** The replay of a longer log would take more time than a snapshot at a stop. */
-  private static final long MOST_REPLAYED = 4 << 20;
+  private static final long MAX_REPLAYED = 4 << 20;
 
   /** The snapshots of a node with more data would not end within its stop. */
-  private static final long MOST_SAVED_AT_STOP = 512 << 20;
+  private static final long MAX_SAVED_AT_STOP = 512 << 20;
 
   /** See {@link #copiesLargeEntries}. */
   private static final long LARGE_TAIL = 4 << 20;
@@ -137,8 +137,8 @@ public final class LogWriter {
   public void settle(boolean storeIsBusy) {
     stopping = true;
     boolean paysOff =
-        memory.used() <= MOST_SAVED_AT_STOP
-            && writeAhead.isSnapshotDue(MOST_REPLAYED, Long.MAX_VALUE);
+        memory.used() <= MAX_SAVED_AT_STOP
+            && writeAhead.isSnapshotDue(MAX_REPLAYED, Long.MAX_VALUE);
     savesAtStop = !storeIsBusy && (flusher.isPresent() || paysOff);
     owesLastSnapshot = savesAtStop;
     capturing &= !storeIsBusy;
@@ -198,11 +198,11 @@ public final class LogWriter {
    * @param applied the index that the snapshot would have
    */
   public boolean wantsSnapshot(RaftSettings.Snapshot limits, long applied) {
-    long most = flusher.isPresent() ? Flusher.limit(limits) : limits.logBytes();
+    long max = flusher.isPresent() ? Flusher.limit(limits) : limits.logBytes();
     boolean anySize = isOld(limits) || (flusher.isPresent() && flusher.get().isDue(limits));
     boolean wants =
         !capturing
-            && writeAhead.isSnapshotDue(anySize ? -1 : most, limits.logEntries())
+            && writeAhead.isSnapshotDue(anySize ? -1 : max, limits.logEntries())
             && !copiesLargeEntries(core.log(), applied)
             && (flusher.isEmpty() || !(isSaving() || flusher.get().isBusy(clock.nanos())));
     if (wants) {
@@ -248,7 +248,7 @@ public final class LogWriter {
     DurableState state =
         core.rules().kept(DurableState.of(created, core, index.getAsLong(), exposed));
     // if the log in memory was compacted further, it lacks some of these entries
-    if (state.log().baseIndex() != index.getAsLong() || state.log().bytes() > MOST_REWRITTEN) {
+    if (state.log().baseIndex() != index.getAsLong() || state.log().bytes() > MAX_REWRITTEN) {
       return false;
     }
     writeAhead.rewrite(state.changesSinceCompaction(), core);

@@ -80,7 +80,7 @@ public final class WriteAhead {
   private long lastTicket;
   private long bytesSinceSnapshot;
   private long entriesSinceSnapshot;
-  private boolean underWay;
+  private boolean isSnapshotting;
   private final Optional<Lag> lag;
   private long inFlightBytes;
   private long inFlightSince;
@@ -153,9 +153,9 @@ public final class WriteAhead {
         && waiting.stream().noneMatch(open -> open.forced);
   }
 
-  private boolean lagsTooFar(Lag most, long now) {
-    return waitingBytes() + inFlightBytes > most.bytes()
-        || (inFlight.isPresent() && now - inFlightSince > most.nanos());
+  private boolean lagsTooFar(Lag max, long now) {
+    return waitingBytes() + inFlightBytes > max.bytes()
+        || (inFlight.isPresent() && now - inFlightSince > max.nanos());
   }
 
   /** Whether all changes are confirmed. Snapshots that no effect waits for don't count. */
@@ -168,7 +168,7 @@ public final class WriteAhead {
     Open open = open();
     seal(open, core);
     add(snapshot, false, open, core);
-    underWay = true;
+    isSnapshotting = true;
   }
 
   /**
@@ -226,7 +226,7 @@ public final class WriteAhead {
    * progress.
    */
   boolean isSnapshotDue(long bytes, long entries) {
-    return !underWay && (bytesSinceSnapshot > bytes || entriesSinceSnapshot > entries);
+    return !isSnapshotting && (bytesSinceSnapshot > bytes || entriesSinceSnapshot > entries);
   }
 
   /** Returns the next batch to write, if no other is in flight. It then counts as in flight. */
@@ -261,7 +261,7 @@ public final class WriteAhead {
   /** The batch with that ticket, if its effects may be executed because its snapshot is stored. */
   Optional<Batch> snapshotSaved(long ticket) {
     Optional<Batch> awaiting = take(ticket, true);
-    underWay &= awaiting.isPresent();
+    isSnapshotting &= awaiting.isPresent();
     return awaiting;
   }
 
@@ -271,7 +271,7 @@ public final class WriteAhead {
    * @return whether the replica can continue without it
    */
   boolean snapshotFailed(long ticket) {
-    underWay = false;
+    isSnapshotting = false;
     return inFlight.filter(batch -> batch.ticket() == ticket).isEmpty();
   }
 

@@ -294,12 +294,12 @@ public final class CommandBatch {
     } else {
       answered = submitted;
     }
-    boolean goesOn = isPaused() && !mustPause && !(pauses && unsentBytes >= ClientMemory.SMALL);
-    if (!goesOn) {
+    boolean continues = isPaused() && !mustPause && !(pauses && unsentBytes >= ClientMemory.SMALL);
+    if (!continues) {
       unsentBytes = 0;
       whenDone.run();
     }
-    return goesOn;
+    return continues;
   }
 
   private boolean isLastRoundDone() {

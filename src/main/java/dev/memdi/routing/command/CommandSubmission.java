@@ -51,20 +51,20 @@ public final class CommandSubmission {
   public static Optional<BlockingCall> submit(
       Router router,
       int database,
-      List<Bytes> words,
+      List<Bytes> arguments,
       long epochMillis,
       long seed,
       Function<Operation, Request> options,
-      int mostKeys,
+      int maxKeys,
       Recipient recipient,
       Consumer<Outcome> whenDone) {
     Step step;
     try {
-      step = CommandSteps.step(words, database, epochMillis, seed);
-      checkKeys(step.keys().size(), mostKeys);
+      step = CommandSteps.step(arguments, database, epochMillis, seed);
+      checkKeys(step.keys().size(), maxKeys);
       if (router.keyspace().isLeaderless()) {
         var command = new LeaderlessCommand(router, step.keys(), epochMillis, seed);
-        command.submit(command.checkedPlan(words), options, recipient.pacing(), whenDone);
+        command.submit(command.checkedPlan(arguments), options, recipient.pacing(), whenDone);
         return Optional.empty();
       }
     } catch (CommandException e) {
@@ -103,9 +103,9 @@ public final class CommandSubmission {
     };
   }
 
-  private static void checkKeys(int keys, int most) {
-    if (keys > most) {
-      throw CommandException.own("the command has %d keys, and may have %d".formatted(keys, most));
+  private static void checkKeys(int keys, int max) {
+    if (keys > max) {
+      throw CommandException.own("the command has %d keys, and may have %d".formatted(keys, max));
     }
   }
 

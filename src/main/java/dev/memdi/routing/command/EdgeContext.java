@@ -7,13 +7,13 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.Planner;
 import dev.memdi.command.StepPlan;
-import dev.memdi.command.Words;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.Router;
@@ -27,15 +27,15 @@ public interface EdgeContext extends CommandContext {
    * The steps of a command in this keyspace, and its reply. Throws {@link CommandException}. The
    * caller has checked the number of arguments.
    */
-  default StepPlan plan(DataCommand command, List<Bytes> words) {
+  default StepPlan plan(DataCommand command, List<Bytes> arguments) {
     if (command.action() instanceof Planner planner && planner.sendsSteps(this)) {
-      return planner.plan(new Words(command.name(), words, this));
+      return planner.plan(new Arguments(command.name(), arguments, this));
     }
-    Step.Call step = command.step(words, database(), epochMillis(), seed());
+    Step.Call step = command.step(arguments, database(), epochMillis(), seed());
     if (router().keyspace().isLeaderless()) {
       throw new CommandException(FeatureCheck.CANNOT_MERGE);
     }
-    require(command.feature().and(command.action().featureOf(words)));
+    require(command.feature().and(command.action().featureOf(arguments)));
     if (!allowsAnyKeys()) {
       requireTogether(step.keys());
       requirePatternsInSlot(step.call());

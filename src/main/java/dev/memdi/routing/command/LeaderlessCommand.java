@@ -38,7 +38,7 @@ record LeaderlessCommand(Router router, List<Key> keys, long epochMillis, long s
   }
 
   @Override
-  public void requireRoom() {
+  public void requireCapacity() {
     CommandException.throwIf(router.lackOfRoom(keys.stream().mapToInt(router::shardOf)));
   }
 
@@ -48,11 +48,11 @@ record LeaderlessCommand(Router router, List<Key> keys, long epochMillis, long s
   }
 
   /** Throws {@link CommandException} if the keyspace or the caller can't run the command. */
-  StepPlan checkedPlan(List<Bytes> words) {
-    if (ScriptCommand.of(words).isPresent()) {
+  StepPlan checkedPlan(List<Bytes> arguments) {
+    if (ScriptCommand.of(arguments).isPresent()) {
       throw new CommandException(FeatureCheck.CANNOT_MERGE);
     }
-    StepPlan plan = plan(DataCommands.of(words), words);
+    StepPlan plan = plan(DataCommands.of(arguments), arguments);
     if (router instanceof GuardedRouter guard) { // no shard does its part of a denied command
       CommandException.throwIf(guard.refuse(plan.steps()));
     }

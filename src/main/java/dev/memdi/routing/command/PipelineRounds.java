@@ -39,7 +39,7 @@ final class PipelineRounds {
   static final int EACH_SHARD = -2;
 
   /** Up to this many write rounds are cheaper than a coordinator, which also takes three. */
-  private static final int MOST_WRITE_ROUNDS = 3;
+  private static final int MAX_WRITE_ROUNDS = 3;
 
   private static final Outcome AFTER_UNKNOWN =
       new Outcome.Refused(
@@ -94,28 +94,30 @@ final class PipelineRounds {
   }
 
   /** Whether a command uses a key's LRU or LFU data, which a coordinator does not have. */
-  private static boolean concernsUseOfKey(List<Bytes> words) {
-    DataCommand command = DataCommands.of(words);
+  private static boolean concernsUseOfKey(List<Bytes> arguments) {
+    DataCommand command = DataCommands.of(arguments);
     return command.action() instanceof DataCommand.AsksLeader
         || (command.name().equals("restore")
-            && words.stream().skip(4).anyMatch(word -> word.utf8().matches("(?i)idletime|freq")));
+            && arguments.stream()
+                .skip(4)
+                .anyMatch(argument -> argument.utf8().matches("(?i)idletime|freq")));
   }
 
-  /** The round that begins with the command {@code first}, and ends at {@code most} or before. */
-  Round next(int first, int most) {
+  /** The round that begins with the command {@code first}, and ends at {@code max} or before. */
+  Round next(int first, int max) {
     int nextAlone = alone.nextSetBit(first);
-    int limit = nextAlone < 0 ? most : Math.clamp(nextAlone, first + 1, most);
+    int limit = nextAlone < 0 ? max : Math.clamp(nextAlone, first + 1, max);
     Round round = inTurn(first, limit);
     if (round.reads || round.end == limit || apart) {
       return round;
     }
     int writeRounds = 1;
-    for (int at = round.end; at < limit && writeRounds <= MOST_WRITE_ROUNDS; ) {
+    for (int at = round.end; at < limit && writeRounds <= MAX_WRITE_ROUNDS; ) {
       Round later = inTurn(at, limit);
       writeRounds += later.reads ? 0 : 1;
       at = later.end;
     }
-    if (writeRounds <= MOST_WRITE_ROUNDS || !mayJoinWrites()) {
+    if (writeRounds <= MAX_WRITE_ROUNDS || !mayJoinWrites()) {
       return round;
     }
     int end = limit;

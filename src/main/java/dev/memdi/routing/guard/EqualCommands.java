@@ -31,7 +31,7 @@ final class EqualCommands {
       case Operation.Count _ -> Stream.of("dbsize");
       case Operation.Elements read -> Stream.of(of(read.type(), read.query()));
       case Operation.UnchangedSince _ -> Stream.of("watch");
-      case Operation.Call call -> ofWords(call.call().words());
+      case Operation.Call call -> ofArguments(call.call().words());
       case Operation.Set _, SetRun _ -> Stream.of("set");
       case Operation.SetMany _ -> Stream.of("mset");
       case Operation.Delete _ -> Stream.of("del");
@@ -47,7 +47,7 @@ final class EqualCommands {
 
   private static Stream<String> of(Step step) {
     return switch (step) {
-      case Step.Call call -> ofWords(call.call().words());
+      case Step.Call call -> ofArguments(call.call().words());
       case Step.Script script ->
           Stream.of(
               ScriptCommand.plainOf(script)
@@ -69,8 +69,8 @@ final class EqualCommands {
   }
 
   /** An unknown command needs no permission, since its execution fails anyway. */
-  private static Stream<String> ofWords(List<Bytes> words) {
-    DataCommand command = words.isEmpty() ? null : DataCommands.find(words);
+  private static Stream<String> ofArguments(List<Bytes> arguments) {
+    DataCommand command = arguments.isEmpty() ? null : DataCommands.find(arguments);
     return command == null ? Stream.empty() : Stream.of(command.name());
   }
 

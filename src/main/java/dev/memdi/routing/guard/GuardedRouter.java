@@ -2,7 +2,7 @@ package dev.memdi.routing.guard;
 
 import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
-import dev.memdi.access.CommandRights;
+import dev.memdi.access.CommandPermissions;
 import dev.memdi.access.Grants;
 import dev.memdi.access.PrefixMatcher;
 import dev.memdi.access.Prefixes;
@@ -40,7 +40,7 @@ import dev.memdi.routing.OutcomeCollector.Part;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.Submission;
-import dev.memdi.routing.guard.KeyRights.Denial;
+import dev.memdi.routing.guard.PermittedKeys.Denial;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +66,7 @@ public final class GuardedRouter implements NodeRouter {
   private final Supplier<Limits> limits;
   private final boolean allDatabases;
   private final boolean checksCommands;
-  private volatile KeyRights last;
+  private volatile PermittedKeys last;
 
   /** {@code limits} returns the limits in force; they can change while the node runs. */
   public GuardedRouter(Router router, Caller caller, AuditLog audit, Supplier<Limits> limits) {
@@ -86,7 +86,7 @@ public final class GuardedRouter implements NodeRouter {
     this.caller = caller;
     this.audit = audit;
     this.limits = limits;
-    this.last = KeyRights.of(caller.user(), router.keyspace().name(), audit.includesWrites());
+    this.last = PermittedKeys.of(caller.user(), router.keyspace().name(), audit.includesWrites());
   }
 
   /** Returns a guard of the same keyspace for another caller. */
@@ -108,12 +108,12 @@ public final class GuardedRouter implements NodeRouter {
   }
 
   /** Refuses an operation if the caller may not run the equivalent Redis command. */
-  private @Nullable Refusal forbidden(KeyRights rights, Operation operation) {
-    return checksCommands ? deniedCommand(rights, operation) : null;
+  private @Nullable Refusal forbidden(PermittedKeys permissions, Operation operation) {
+    return checksCommands ? deniedCommand(permissions, operation) : null;
   }
 
-  private @Nullable Refusal deniedCommand(KeyRights rights, Operation operation) {
-    CommandRights commands = rights.user().grants().commands();
+  private @Nullable Refusal deniedCommand(PermittedKeys permissions, Operation operation) {
+    CommandPermissions commands = permissions.user().grants().commands();
     if (commands.allowAll()) {
       return null;
     }
@@ -123,7 +123,7 @@ public final class GuardedRouter implements NodeRouter {
       return null;
     }
     audit.record(caller, denied, "", AuditLog.Outcome.DENIED);
-    return Refusal.Invalid.denied(rights.user().lacksCommand(denied));
+    return Refusal.Invalid.denied(permissions.user().lacksCommand(denied));
   }
 
   /** Freezes and backups have their own entry points, which check the caller's permissions. */
@@ -146,8 +146,8 @@ public final class GuardedRouter implements NodeRouter {
   }
 
   /** Watches and replica reads reveal values, so they need the permission for {@code GET}. */
-  private boolean seesValues(KeyRights rights) {
-    return !checksCommands || rights.user().grants().commands().allow("get");
+  private boolean seesValues(PermittedKeys permissions) {
+    return !checksCommands || permissions.user().grants().commands().allow("get");
   }
 
   /** The refusal for a key or a value that nobody may use here. */
@@ -163,11 +163,11 @@ public final class GuardedRouter implements NodeRouter {
 
   /** The caller's current permissions. The list of users may change at any time. */
   @SuppressWarnings("ReferenceEquality") // fast, and a needless change does no harm
-  private KeyRights rights() {
-    KeyRights known = last;
+  private PermittedKeys permissions() {
+    PermittedKeys known = last;
     User user = caller.user();
     if (known.user() != user) {
-      known = KeyRights.of(user, keyspace().name(), audit.includesWrites());
+      known = PermittedKeys.of(user, keyspace().name(), audit.includesWrites());
       last = known;
     }
     return known;
@@ -182,8 +182,10 @@ public final class GuardedRouter implements NodeRouter {
     if (tooLarge != null) {
       return Optional.of(tooLarge);
     }
-    KeyRights rights = rights();
-    return rights.areUnlimited() ? Optional.empty() : refusal(rights, rights.refuse(steps));
+    PermittedKeys permissions = permissions();
+    return permissions.areUnlimited()
+        ? Optional.empty()
+        : refusal(permissions, permissions.refuse(steps));
   }
 
   /**
@@ -196,8 +198,8 @@ public final class GuardedRouter implements NodeRouter {
         || (checksCommands && !caller.user().grants().commands().allow("set"))) {
       return null;
     }
-    KeyRights rights = rights();
-    boolean writesAll = rights.write().isAll();
+    PermittedKeys permissions = permissions();
+    boolean writesAll = permissions.write().isAll();
     Limits inForce = limits.get();
     for (int i = 0; i < sets.count(); i++) {
       boolean mayBeReserved =
@@ -205,7 +207,7 @@ public final class GuardedRouter implements NodeRouter {
       if (sets.nameLength(i) > inForce.key()
           || sets.valueLength(i) > inForce.value()
           || (mayBeReserved && sets.name(i).startsWith(Database.MARK))
-          || !(writesAll || rights.writable().matches(sets.name(i)))) {
+          || !(writesAll || permissions.writable().matches(sets.name(i)))) {
         return null;
       }
     }
@@ -214,35 +216,35 @@ public final class GuardedRouter implements NodeRouter {
 
   /** Why the caller may read no key that starts with {@code prefix}; empty if it may read some. */
   public Optional<Refusal> refuseAll(Bytes prefix) {
-    KeyRights rights = rights();
-    return refusal(rights, rights.refuse(new Operation.Count(prefix)))
-        .or(() -> Optional.ofNullable(forbidden(rights, new Operation.Get(new Key(prefix)))));
+    PermittedKeys permissions = permissions();
+    return refusal(permissions, permissions.refuse(new Operation.Count(prefix)))
+        .or(() -> Optional.ofNullable(forbidden(permissions, new Operation.Get(new Key(prefix)))));
   }
 
   /** Why the caller may not read a key; empty if it may. */
   public Optional<Refusal> refuseRead(Key key) {
-    KeyRights rights = rights();
+    PermittedKeys permissions = permissions();
     return Optional.ofNullable(unfit(new Operation.Get(key), limits.get()))
-        .or(() -> refusal(rights, rights.refuse(new Operation.Get(key))))
-        .or(() -> Optional.ofNullable(forbidden(rights, new Operation.Get(key))));
+        .or(() -> refusal(permissions, permissions.refuse(new Operation.Get(key))))
+        .or(() -> Optional.ofNullable(forbidden(permissions, new Operation.Get(key))));
   }
 
   /** Whether the caller may read a key. Unlike {@link #refuse}, it records nothing. */
   public boolean reads(Key key) {
-    return rights().readable().matches(Database.name(key));
+    return permissions().readable().matches(Database.name(key));
   }
 
   /** Whether a Redis command that lists or counts the keys with this prefix finds none. */
   public boolean hidesAll(Bytes prefix) {
-    KeyRights rights = rights();
-    return rights.user().grants().areRedisRules()
-        && rights.read().within(Database.name(new Key(prefix))).isEmpty();
+    PermittedKeys permissions = permissions();
+    return permissions.user().grants().areRedisRules()
+        && permissions.read().within(Database.name(new Key(prefix))).isEmpty();
   }
 
   /** The keys that the caller may both read and write. */
   public Prefixes changeable() {
-    KeyRights rights = rights();
-    return rights.write().flushable(rights.read());
+    PermittedKeys permissions = permissions();
+    return permissions.write().flushable(permissions.read());
   }
 
   /** Returns a callback that writes the outcome of a flush, which begins now, to the audit log. */
@@ -253,13 +255,13 @@ public final class GuardedRouter implements NodeRouter {
     return outcome -> audit.record(now, command, target, outcome);
   }
 
-  private Optional<Refusal> refusal(KeyRights rights, Optional<Denial> denial) {
+  private Optional<Refusal> refusal(PermittedKeys permissions, Optional<Denial> denial) {
     return denial.map(denied -> {
-      if (rights.user().isWaiting()) {
+      if (permissions.user().isWaiting()) {
         return User.NOT_KNOWN_YET;
       }
       audit.record(caller, denied.verb().word(), denied.wholeTarget(), AuditLog.Outcome.DENIED);
-      return rights.user().denied(denied.verb(), denied.target());
+      return permissions.user().denied(denied.verb(), denied.target());
     });
   }
 
@@ -277,11 +279,11 @@ public final class GuardedRouter implements NodeRouter {
     Operation operation = call.request().operation();
     Supplier<Optional<Refusal>> denial =
         () -> {
-          KeyRights rights = rights();
-          Refusal forbidden = deniedCommand(rights, operation);
-          return forbidden != null || rights.areUnlimited()
+          PermittedKeys permissions = permissions();
+          Refusal forbidden = deniedCommand(permissions, operation);
+          return forbidden != null || permissions.areUnlimited()
               ? Optional.ofNullable(forbidden)
-              : refusal(rights, rights.refuse(operation));
+              : refusal(permissions, permissions.refuse(operation));
         };
     Refusal invalid = refuseControl(operation);
     invalid = invalid != null ? invalid : SizeCheck.operation(operation, limits.get());
@@ -315,16 +317,18 @@ public final class GuardedRouter implements NodeRouter {
   }
 
   private void checkAndSend(Submission asked, Consumer<Submission> execution) {
-    KeyRights rights = rights();
+    PermittedKeys permissions = permissions();
     boolean hasScript = ScriptGuard.hasScript(asked.operation());
     Submission checked =
-        hasScript ? asked.with(ScriptGuard.withRights(asked.request(), rights, level())) : asked;
+        hasScript
+            ? asked.with(ScriptGuard.withPermissions(asked.request(), permissions, level()))
+            : asked;
     Operation operation = checked.operation();
     Refusal refusal = refuseControl(asked.operation());
     refusal = refusal != null ? refusal : unfit(operation, limits.get());
-    refusal = refusal != null ? refusal : forbidden(rights, operation);
-    if (refusal == null && !rights.areUnlimited()) {
-      refusal = refusal(rights, rights.refuse(operation)).orElse(null);
+    refusal = refusal != null ? refusal : forbidden(permissions, operation);
+    if (refusal == null && !permissions.areUnlimited()) {
+      refusal = refusal(permissions, permissions.refuse(operation)).orElse(null);
     }
     if (refusal != null) {
       asked.refuse(refusal);
@@ -336,11 +340,12 @@ public final class GuardedRouter implements NodeRouter {
               new AuditedWrite(
                   write, keyspace().name(), caller.asOfNow(), audit, asked.whenDone()));
     }
-    List<Operation> narrowed = rights.areUnlimited() ? List.of() : rights.narrow(operation);
+    List<Operation> narrowed =
+        permissions.areUnlimited() ? List.of() : permissions.narrow(operation);
     if (narrowed.isEmpty()) {
       execution.accept(checked);
     } else {
-      readAll(execution, checked, narrowed, rights.read());
+      readAll(execution, checked, narrowed, permissions.read());
     }
   }
 
@@ -366,26 +371,26 @@ public final class GuardedRouter implements NodeRouter {
     if (glance == null) {
       return null;
     }
-    KeyRights rights = rights();
-    Glance allowed = rights.areUnlimited() ? glance : withRights(glance, rights);
+    PermittedKeys permissions = permissions();
+    Glance allowed = permissions.areUnlimited() ? glance : withPermissions(glance, permissions);
     Limits inForce = limits.get();
     return read -> {
       Refusal unfit = unfit(read, inForce);
-      unfit = unfit != null ? unfit : forbidden(rights, read);
+      unfit = unfit != null ? unfit : forbidden(permissions, read);
       return unfit == null ? allowed.read(read) : new Outcome.Refused(unfit);
     };
   }
 
-  private Glance withRights(Glance glance, KeyRights rights) {
-    PrefixMatcher readable = rights.readable();
+  private Glance withPermissions(Glance glance, PermittedKeys permissions) {
+    PrefixMatcher readable = permissions.readable();
     return read -> {
       if (read instanceof Operation.Get get && readable.matches(Database.name(get.key()))) {
         return glance.read(read); // fast path for most reads
       }
-      if (!rights.narrow(read).isEmpty()) {
+      if (!permissions.narrow(read).isEmpty()) {
         return null; // only submit can narrow a scan
       }
-      Optional<Refusal> refusal = refusal(rights, rights.refuse(read));
+      Optional<Refusal> refusal = refusal(permissions, permissions.refuse(read));
       return refusal.isPresent() ? new Outcome.Refused(refusal.get()) : glance.read(read);
     };
   }
@@ -438,8 +443,8 @@ public final class GuardedRouter implements NodeRouter {
         prefix,
         from,
         changes -> {
-          KeyRights rights = rights();
-          Prefixes readable = seesValues(rights) ? rights.read() : Prefixes.NONE;
+          PermittedKeys permissions = permissions();
+          Prefixes readable = seesValues(permissions) ? permissions.read() : Prefixes.NONE;
           whenDone.accept(readable.isAll() ? changes : narrowed(changes, readable));
         });
   }
@@ -459,7 +464,7 @@ public final class GuardedRouter implements NodeRouter {
   @Override
   public void copies(
       Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {
-    if (reads(key) && seesValues(rights())) {
+    if (reads(key) && seesValues(permissions())) {
       router.copies(key, voters, needed, timeout, whenDone);
     } else {
       whenDone.accept(new Copies(0, List.of()));
@@ -471,7 +476,7 @@ public final class GuardedRouter implements NodeRouter {
   public void raise(
       int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
     Grants grants = caller.user().grants();
-    boolean allowed = rights().write().isAll() && grants.commands().allow("restore");
+    boolean allowed = permissions().write().isAll() && grants.commands().allow("restore");
     record("raise-revisions", shard, allowed);
     if (allowed) {
       router.raise(shard, floor, timeout, whenDone);

@@ -22,15 +22,15 @@ final class ScriptGuard {
    * Applies the permissions. While older nodes remain, a numbered write gets no audit report: its
    * client may retry at such a node, which would return the stored outcome with the report in it.
    */
-  static Operation withRights(Request request, KeyRights rights, int level) {
+  static Operation withPermissions(Request request, PermittedKeys permissions, int level) {
     Step.Script.Allowed allowed =
         request.number().isPresent() && !Feature.SCRIPT_REPORTS.isIn(level)
-            ? ScriptTerms.withoutReport(rights.allowed())
-            : rights.allowed();
+            ? ScriptTerms.withoutReport(permissions.allowed())
+            : permissions.allowed();
     return switch (request.operation()) {
-      case Operation.Steps steps -> withRights(steps, allowed);
+      case Operation.Steps steps -> withPermissions(steps, allowed);
       case Operation.Exec(var steps, boolean needsRevisions) when !allHave(steps, allowed) ->
-          new Operation.Exec(withRights(steps, allowed), needsRevisions);
+          new Operation.Exec(withPermissions(steps, allowed), needsRevisions);
       default -> request.operation();
     };
   }
@@ -53,7 +53,8 @@ final class ScriptGuard {
     return true;
   }
 
-  private static Operation.Steps withRights(Operation.Steps steps, Step.Script.Allowed allowed) {
+  private static Operation.Steps withPermissions(
+      Operation.Steps steps, Step.Script.Allowed allowed) {
     return new Operation.Steps(
         steps.checks(),
         steps.steps().stream()

@@ -150,7 +150,7 @@ public final class SizeCheck {
   }
 
   private static @Nullable Refusal checks(List<Operation.Check> checks, Limits limits) {
-    return first(checks, limits, (check, most) -> key(check.key(), most));
+    return first(checks, limits, (check, max) -> key(check.key(), max));
   }
 
   private static @Nullable Refusal key(Key key, Limits limits) {

@@ -51,7 +51,7 @@ public final class InputBudget {
         return false;
       }
       long others = held.get() - own;
-      return others > limit || (request > 0 && lacksRoomForCopies(others));
+      return others > limit || (request > 0 && lacksMemoryForCopies(others));
     }
   }
 
@@ -80,7 +80,7 @@ public final class InputBudget {
    * Whether the copies of large requests would exceed the heap. Reservations serialize large
    * writes, so only the largest counts, with two more copies for the writes of other nodes.
    */
-  private boolean lacksRoomForCopies(long others) {
+  private boolean lacksMemoryForCopies(long others) {
     long inFlight = writes.inFlight();
     long largest = large.stream().mapToLong(part -> part.request).max().orElse(0);
     long copies = Math.max((MessageCopies.AT_ONCE + 1) * largest, writes.copies());

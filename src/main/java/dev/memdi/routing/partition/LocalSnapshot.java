@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
  */
 final class LocalSnapshot implements ShardCopy {
   /** The maximum number of open snapshots, since each may grow to the size of the partition. */
-  static final int MOST = 4;
+  static final int MAX = 4;
 
   private static final Duration IDLE = Duration.ofSeconds(30);
   private static final Duration LONGEST = Duration.ofHours(1);

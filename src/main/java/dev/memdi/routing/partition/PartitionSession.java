@@ -100,7 +100,7 @@ public final class PartitionSession {
           new ScannedSnapshot((request, whenDone) ->
               self.tell(new ShardSession.Submit(new Submission(request, whenDone)))));
     }
-    if (openSnapshots.incrementAndGet() > LocalSnapshot.MOST) {
+    if (openSnapshots.incrementAndGet() > LocalSnapshot.MAX) {
       openSnapshots.decrementAndGet();
       copy.get().release();
       return new ShardCopy.Opening.Refused(new Refusal.Busy("the list of open snapshots"));

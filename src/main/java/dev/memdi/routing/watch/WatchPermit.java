@@ -38,7 +38,7 @@ public final class WatchPermit {
    * filtered by other permissions lacks changes, even if the original permissions are restored.
    */
   @SuppressWarnings("ReferenceEquality") // fast, and a needless comparison does no harm
-  public boolean hasSameRights() {
+  public boolean hasSamePermissions() {
     User now = caller.user();
     if (now != last) {
       if (!readable(now).equals(first)) {

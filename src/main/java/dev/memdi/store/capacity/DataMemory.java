@@ -223,17 +223,17 @@ public final class DataMemory {
 
   /** False if no shard is full. Cheap enough for each request. */
   public boolean mayBeFull() {
-    long least = smallest;
-    return (least >= 0 && used.get() >= least) || diskFullHere || othersAreFull;
+    long min = smallest;
+    return (min >= 0 && used.get() >= min) || diskFullHere || othersAreFull;
   }
 
   /**
    * Whether the largest command could take the shard's data far beyond the limit. By default it may
    * use two thirds of that.
    */
-  public boolean hasLittleRoom(int shard) {
-    long least = smallest;
-    return least >= 0 && used.get() > least - least / 3 && stores(shard).isEmpty();
+  public boolean hasLittleCapacity(int shard) {
+    long min = smallest;
+    return min >= 0 && used.get() > min - min / 3 && stores(shard).isEmpty();
   }
 
   /** What this node's data lack of the smallest limit. */

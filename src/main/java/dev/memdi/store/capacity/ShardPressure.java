@@ -143,11 +143,11 @@ public final class ShardPressure implements Evictor.Demand {
    * The keyspace's other shards that can free memory. One on other nodes than the full one can't.
    */
   private Set<Integer> rivals(double fill) {
-    double least = Math.min(fill, 1) * 0.99;
-    Set<Integer> rivals = memory.onFullNodesWith(shard, least * OF_MEMORY);
+    double min = Math.min(fill, 1) * 0.99;
+    Set<Integer> rivals = memory.onFullNodesWith(shard, min * OF_MEMORY);
     rivals.removeIf(other -> !use.has(other) || use.replicas().contains(other));
     for (int other : use.replicas()) {
-      if (fill(other) >= least) {
+      if (fill(other) >= min) {
         rivals.add(other);
       }
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * concurrent update fails, and its caller retries it by {@link #touch}.
  */
 final class AccessTable {
-  private static final int FEWEST_PLACES = 32;
+  private static final int MIN_PLACES = 32;
   private static final int CANDIDATES = 16;
 
   /** What the bits mean. */
@@ -23,13 +23,13 @@ final class AccessTable {
   }
 
   private final Rules rules;
-  private final int mostPlaces;
-  private volatile AtomicLongArray all = new AtomicLongArray(FEWEST_PLACES); // 0 is a free place
+  private final int maxPlaces;
+  private volatile AtomicLongArray all = new AtomicLongArray(MIN_PLACES); // 0 is a free place
   private int size;
 
-  AccessTable(Rules rules, long mostBytes) {
+  AccessTable(Rules rules, long maxBytes) {
     this.rules = rules;
-    this.mostPlaces = Math.clamp(mostBytes / Long.BYTES, FEWEST_PLACES, 1 << 28);
+    this.maxPlaces = Math.clamp(maxBytes / Long.BYTES, MIN_PLACES, 1 << 28);
   }
 
   /** Records an access if it finds an entry. No hash may be 0. */
@@ -68,7 +68,7 @@ final class AccessTable {
   synchronized void put(int hash, int use, long now) {
     remove(hash);
     if (size >= all.length() / 4 * 3) {
-      if (all.length() < mostPlaces) {
+      if (all.length() < maxPlaces) {
         grow();
       } else {
         remove(leastWorthy(hash, now));
@@ -96,7 +96,7 @@ final class AccessTable {
 
   private void grow() {
     AtomicLongArray old = all;
-    AtomicLongArray grown = new AtomicLongArray(Math.min(mostPlaces, old.length() / 2 * 3));
+    AtomicLongArray grown = new AtomicLongArray(Math.min(maxPlaces, old.length() / 2 * 3));
     for (int at = 0; at < old.length(); at++) {
       long entry = old.getAndSet(at, 0);
       if (entry != 0) {
@@ -108,18 +108,18 @@ final class AccessTable {
 
   /** The hash of the least worthy entry near that one's place. */
   private int leastWorthy(int near, long now) {
-    int least = 0;
-    long leastWorth = Long.MAX_VALUE;
+    int min = 0;
+    long minWorth = Long.MAX_VALUE;
     for (int at = home(all, near), seen = 0; seen < CANDIDATES; at = after(all, at)) {
       long entry = all.get(at);
       if (entry != 0) {
         seen++;
         long worth = rules.worth((int) entry, now);
-        least = worth < leastWorth ? hashOf(entry) : least;
-        leastWorth = Math.min(worth, leastWorth);
+        min = worth < minWorth ? hashOf(entry) : min;
+        minWorth = Math.min(worth, minWorth);
       }
     }
-    return least;
+    return min;
   }
 
   /** The place with that hash, or the free place for it. */

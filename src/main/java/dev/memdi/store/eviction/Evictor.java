@@ -29,9 +29,9 @@ public final class Evictor {
   private static final double GAIN = 0.25;
 
   /** While writes wait, even a shard with very few keys evicts one with this probability. */
-  private static final double LEAST_WHEN_FULL = 0.2;
+  private static final double MIN_WHEN_FULL = 0.2;
 
-  private static final int MOST_KEYS = 1024;
+  private static final int MAX_KEYS = 1024;
   private static final long LOST_AFTER_MILLIS = 1_000;
 
   /** What the keyspace and the nodes ask of the shard. */
@@ -152,8 +152,8 @@ public final class Evictor {
       return;
     }
     double part = GAIN * table.count() * (1 - TARGET / fill) * cutoff.factor();
-    double share = Math.max(part, fill >= 1 && part > 0 ? LEAST_WHEN_FULL : 0);
-    int count = (int) Math.min(MOST_KEYS, share + random.nextDouble());
+    double share = Math.max(part, fill >= 1 && part > 0 ? MIN_WHEN_FULL : 0);
+    int count = (int) Math.min(MAX_KEYS, share + random.nextDouble());
     Map<Key, Long> chosen =
         count == 0 ? Map.of() : victims.choose(policy, count, cutoff.worth(), shardTime());
     if (!chosen.isEmpty() && wanted.allows(policy)) { // both may have changed meanwhile

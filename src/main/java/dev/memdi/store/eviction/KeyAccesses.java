@@ -32,11 +32,11 @@ public final class KeyAccesses {
 
   private static final int MIX = 0x9E3779B9;
   private static final int COUNT_BITS = 19;
-  private static final int MOST_COUNT = (1 << COUNT_BITS) - 1;
+  private static final int MAX_COUNT = (1 << COUNT_BITS) - 1;
   private static final int MINUTES = (1 << (Integer.SIZE - COUNT_BITS)) - 1;
 
   /** Far less than the 248 days after which the time in an entry wraps around. */
-  private static final long MOST_GIVEN_IDLE_SECONDS = 100 * 86_400;
+  private static final long MAX_GIVEN_IDLE_SECONDS = 100 * 86_400;
 
   /** The frequency of a new key, as in Redis. So it is not evicted before it can be read. */
   public static final int NEW = 5;
@@ -62,10 +62,10 @@ public final class KeyAccesses {
     private final AccessTable[] tables = new AccessTable[TABLES];
     private final ReadBuffer[] buffers; // only without eviction, which asks often
 
-    Entries(Measure measure, long since, long mostBytes) {
+    Entries(Measure measure, long since, long maxBytes) {
       this.measure = measure;
       this.since = since;
-      Arrays.setAll(tables, _ -> new AccessTable(this, mostBytes / TABLES));
+      Arrays.setAll(tables, _ -> new AccessTable(this, maxBytes / TABLES));
       this.buffers = new ReadBuffer[measure == Measure.READS ? TABLES : 0];
       Arrays.setAll(buffers, at -> new ReadBuffer(tables[at]));
     }
@@ -119,7 +119,7 @@ public final class KeyAccesses {
     @Override
     public int next(int entry, long now) {
       if (lfu()) {
-        return counted(Math.min(MOST_COUNT, count(entry, now) + 1), now);
+        return counted(Math.min(MAX_COUNT, count(entry, now) + 1), now);
       }
       // a read may come late from its buffer
       return measure == Measure.READS && tick(now) - entry < 0 ? entry : tick(now);
@@ -148,12 +148,12 @@ public final class KeyAccesses {
   }
 
   /** Begins to record, unless it already records what the policy needs. */
-  void start(EvictionPolicy policy, LongSupplier now, long mostBytes) {
+  void start(EvictionPolicy policy, LongSupplier now, long maxBytes) {
     Measure measure =
         policy.isLfu() ? Measure.FREQUENCY : policy.evicts() ? Measure.RECENCY : Measure.READS;
     Entries old = entries;
     if (old == null || old.measure != measure) {
-      entries = new Entries(measure, now.getAsLong(), policy.evicts() ? mostBytes : mostBytes / 2);
+      entries = new Entries(measure, now.getAsLong(), policy.evicts() ? maxBytes : maxBytes / 2);
     }
   }
 
@@ -227,7 +227,7 @@ public final class KeyAccesses {
       int use =
           frequency
               ? counted(countOf((int) amount), now)
-              : known.tick(now - 1000 * Math.min(amount, MOST_GIVEN_IDLE_SECONDS));
+              : known.tick(now - 1000 * Math.min(amount, MAX_GIVEN_IDLE_SECONDS));
       int hash = hash(key);
       known.table(hash).put(hash, use, now);
     }
@@ -268,7 +268,7 @@ public final class KeyAccesses {
 
   /** The accesses, after the frequency has lost 1 for each minute that has begun since the last. */
   private static int count(int entry, long now) {
-    int count = entry & MOST_COUNT;
+    int count = entry & MAX_COUNT;
     int idle = (minute(now) - (entry >>> COUNT_BITS)) & MINUTES;
     if (idle == 0 || idle == MINUTES) { // a write's stamp may be earlier than the last read
       return count;

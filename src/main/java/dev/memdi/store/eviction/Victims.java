@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Victims {
   private static final int SAMPLES_FOR_EACH = 5; // Redis' default
-  private static final int FEWEST_SAMPLES = 32;
-  private static final int MOST_KEY_BYTES = 128 << 10;
-  private static final int MOST_SCANNED_BYTES = 8 << 20;
+  private static final int MIN_SAMPLES = 32;
+  private static final int MAX_KEY_BYTES = 128 << 10;
+  private static final int MAX_SCANNED_BYTES = 8 << 20;
   private static final byte[] FIRST = {};
 
   private record Candidate(Key key, long revision, long worth) {}
@@ -58,7 +58,7 @@ final class Victims {
 
   /** The keys among which to choose {@code count}; for 0, a sample that is not biased. */
   private List<Candidate> candidates(EvictionPolicy policy, int count, long now) {
-    int samples = Math.max(FEWEST_SAMPLES, count * SAMPLES_FOR_EACH);
+    int samples = Math.max(MIN_SAMPLES, count * SAMPLES_FOR_EACH);
     List<Candidate> candidates = new ArrayList<>();
     Consumer<Key> withTtl =
         key -> {
@@ -68,7 +68,7 @@ final class Victims {
           }
         };
     if (policy == EvictionPolicy.VOLATILE_TTL && count > 0) {
-      table.due(StoredValue.NO_DEADLINE - 1, count + FEWEST_SAMPLES).forEach(withTtl);
+      table.due(StoredValue.NO_DEADLINE - 1, count + MIN_SAMPLES).forEach(withTtl);
     }
     if (!policy.isVolatile()) {
       sample(table.keys(), samples, stored -> add(stored, policy, now, candidates));
@@ -81,20 +81,20 @@ final class Victims {
     return candidates;
   }
 
-  /** At most {@code count} keys that are worth {@code most} or less, with their revisions. */
-  Map<Key, Long> choose(EvictionPolicy policy, int count, long most, long now) {
+  /** At most {@code count} keys that are worth {@code max} or less, with their revisions. */
+  Map<Key, Long> choose(EvictionPolicy policy, int count, long max, long now) {
     if (sampledFrom != null) { // the keys behind that sample may all be worth more
       next = sampledFrom;
       sampledFrom = null;
     }
     List<Candidate> candidates = candidates(policy, count, now);
-    candidates.removeIf(candidate -> candidate.worth > most);
+    candidates.removeIf(candidate -> candidate.worth > max);
     // A new leader knows no accesses yet, and so evicts what was written first.
     candidates.sort(
         Comparator.comparingLong(Candidate::worth).thenComparingLong(Candidate::revision));
     Map<Key, Long> chosen = new LinkedHashMap<>();
     long bytes = 0;
-    for (int i = 0; i < candidates.size() && chosen.size() < count && bytes < MOST_KEY_BYTES; i++) {
+    for (int i = 0; i < candidates.size() && chosen.size() < count && bytes < MAX_KEY_BYTES; i++) {
       Candidate victim = candidates.get(i);
       chosen.put(victim.key, victim.revision);
       bytes += victim.key.bytes().length();
@@ -137,7 +137,7 @@ final class Victims {
         stored -> {
           rows.add(stored);
           bytes[0] += cells instanceof RankedCells ? 0 : stored.cell().length;
-          boolean ends = rows.size() > samples || bytes[0] > MOST_SCANNED_BYTES;
+          boolean ends = rows.size() > samples || bytes[0] > MAX_SCANNED_BYTES;
           next = ends ? OrderedCells.after(stored.key().array()) : FIRST;
           return !ends;
         });

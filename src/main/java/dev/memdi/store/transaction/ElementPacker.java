@@ -23,7 +23,7 @@ final class ElementPacker {
   /**
    * The maximum that a block can have: one change that is not large is added to a nearly full one.
    */
-  static final int MOST_BLOCK_BYTES = 4 * BLOCK_BYTES;
+  static final int MAX_BLOCK_BYTES = 4 * BLOCK_BYTES;
 
   private final boolean packs;
   private final LongConsumer kept;

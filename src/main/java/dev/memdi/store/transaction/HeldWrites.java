@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * them. Their edges retry them too, so any of them may be dropped.
  */
 public final class HeldWrites {
-  private static final long MOST_BYTES = 64 << 20;
+  private static final long MAX_BYTES = 64 << 20;
 
   private record HeldNumber(long incarnation, long sequence) {}
 
@@ -29,7 +29,7 @@ public final class HeldWrites {
   private long bytes;
 
   public void add(LoggedCommand.Client write, ActorRef<Answers> requester) {
-    if (bytes < MOST_BYTES) {
+    if (bytes < MAX_BYTES) {
       BurstEncoder encoder = new BurstEncoder(write.incarnation(), write.bounds());
       if (write.whole()) {
         encoder.markWhole();

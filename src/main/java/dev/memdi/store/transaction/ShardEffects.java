@@ -226,7 +226,7 @@ public record ShardEffects(
               in.takeBytes(), (int) in.takeUpTo(Integer.MAX_VALUE, "an offset"), in.takeBytes());
       default ->
           new ElementWrite.Packed(
-              (int) in.takeUpTo(ElementPacker.MOST_BLOCK_BYTES, "the length of a block"),
+              (int) in.takeUpTo(ElementPacker.MAX_BLOCK_BYTES, "the length of a block"),
               in.takeBytes());
     };
   }

@@ -41,7 +41,7 @@ public final class WaitedKeys {
   private static final long FORGOTTEN_AFTER = Duration.ofSeconds(30).toNanos();
 
   /** Beyond this, polls are not kept. They find their change in the history when retried. */
-  private static final long MOST_BYTES = 64 << 20;
+  private static final long MAX_BYTES = 64 << 20;
 
   private static final int POLL_BYTES = 256;
 
@@ -89,7 +89,7 @@ public final class WaitedKeys {
   }
 
   private void keep(Key key, ActorRef<Changes> replyTo, Poll poll) {
-    if ((bytes < MOST_BYTES || polls.containsKey(key))
+    if ((bytes < MAX_BYTES || polls.containsKey(key))
         && polls.computeIfAbsent(key, _ -> new LinkedHashMap<>(2)).put(replyTo, poll) == null) {
       bytes += weight(key);
     }

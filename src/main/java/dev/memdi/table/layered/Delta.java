@@ -23,7 +23,7 @@ public final class Delta {
   private static final byte[] WRITTEN = RowKind.MARKER.row(new byte[] {2});
 
   /** Many range deletions slow down an LSM tree, so smaller ranges are deleted by key. */
-  private static final int MOST_DELETED_BY_KEY = 1000;
+  private static final int MAX_DELETED_BY_KEY = 1000;
 
   private static final long BATCH_BYTES = 1 << 20;
 
@@ -155,8 +155,8 @@ public final class Delta {
     rows.scan(
         first,
         end,
-        (key, _) -> found.add(new Change(key, null)) && found.size() <= MOST_DELETED_BY_KEY);
-    if (found.size() > MOST_DELETED_BY_KEY) {
+        (key, _) -> found.add(new Change(key, null)) && found.size() <= MAX_DELETED_BY_KEY);
+    if (found.size() > MAX_DELETED_BY_KEY) {
       rows.deleteRange(first, end);
     } else {
       write(found);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * finds a forgotten run again by passing it. Not thread-safe.
  */
 final class EmptyRangeCache implements OrderedCells {
-  private static final long MOST_BYTES = 512 << 10;
+  private static final long MAX_BYTES = 512 << 10;
   private static final int OVERHEAD = 128;
 
   /**
@@ -114,7 +114,7 @@ final class EmptyRangeCache implements OrderedCells {
       gaps.put(range.from(), gap);
       bytes += gap.bytes();
     }
-    if (bytes > MOST_BYTES) {
+    if (bytes > MAX_BYTES) {
       evict();
     }
   }
@@ -124,7 +124,7 @@ final class EmptyRangeCache implements OrderedCells {
     List<Gap> all = gaps.values().stream().sorted(Comparator.comparingLong(Gap::worth)).toList();
     long lost = 0;
     for (Gap gap : all) {
-      if (bytes > MOST_BYTES / 2) {
+      if (bytes > MAX_BYTES / 2) {
         drop(gap);
         lost = gap.worth;
       } else if (lost > 0) {

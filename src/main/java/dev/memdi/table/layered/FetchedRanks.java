@@ -29,7 +29,7 @@ final class FetchedRanks {
   private static final int KIND_AT = 1 + Elements.start(0, 0).length;
 
   /** Each answer passes all changes, so a run with more of them scans instead. */
-  private static final int MOST_CHANGES = 1 << 14;
+  private static final int MAX_CHANGES = 1 << 14;
 
   /** A key, which need not exist, and the number of elements below it in its part. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -67,7 +67,7 @@ final class FetchedRanks {
 
   /** The number of elements in a range has grown by that much. */
   void changed(KeyRange range, long growth) {
-    if (changes.size() < MOST_CHANGES) {
+    if (changes.size() < MAX_CHANGES) {
       changes.add(new Change(range, growth));
     }
   }
@@ -85,7 +85,7 @@ final class FetchedRanks {
   private @Nullable Ranked ask(byte[] part, byte kind, byte[] asked) {
     ByteBuffer row = ByteBuffer.allocate(KIND_AT + 1 + asked.length);
     row.put(CODE).put(part).put(kind).put(asked);
-    byte[] value = changes.size() < MOST_CHANGES ? rows.get(row.array()) : null;
+    byte[] value = changes.size() < MAX_CHANGES ? rows.get(row.array()) : null;
     if (value == null) {
       return null;
     }

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * memory.
  */
 public final class FetchedRows implements EngineReader {
-  private static final int FEWEST_ROWS = 64;
-  private static final int MOST_QUERY_BYTES = 64 << 10;
+  private static final int MIN_ROWS = 64;
+  private static final int MAX_QUERY_BYTES = 64 << 10;
 
   private static final int BYTES_PER_ROW = 112; // of heap, besides its key and value
 
@@ -53,7 +53,7 @@ public final class FetchedRows implements EngineReader {
   private final SequencedSet<Miss> misses = new LinkedHashSet<>();
   private final Deque<Bytes> collections = new ArrayDeque<>(); // keys whose ends may be unknown
   private final Waiter waiter;
-  private final long mostBytes;
+  private final long maxBytes;
   private final boolean asksRanks;
   private long bytes; // of heap
   private boolean overflowed;
@@ -61,13 +61,13 @@ public final class FetchedRows implements EngineReader {
   private long valueBytes;
 
   /**
-   * @param mostBytes the heap above which the next query drops all rows
+   * @param maxBytes the heap above which the next query drops all rows
    * @param asksRanks whether all nodes answer {@link FetchedRanks}
    */
-  public FetchedRows(Waiter waiter, long mostBytes, boolean asksRanks) {
+  public FetchedRows(Waiter waiter, long maxBytes, boolean asksRanks) {
     this.asksRanks = asksRanks;
     this.waiter = waiter;
-    this.mostBytes = mostBytes;
+    this.maxBytes = maxBytes;
   }
 
   /** A new table on these rows. Its changes stay in it. */
@@ -88,7 +88,7 @@ public final class FetchedRows implements EngineReader {
    * @param ahead how many further rows to ask for, which later reads may need
    */
   public Bytes takeQuery(int ahead) {
-    if (bytes > mostBytes) {
+    if (bytes > maxBytes) {
       rows.clear();
       known.clear();
       collections.clear();
@@ -111,7 +111,7 @@ public final class FetchedRows implements EngineReader {
     out.putBytes(miss.to);
     out.putBoolean(miss.backward);
     out.putVarint(miss.rows);
-    return out.size() < MOST_QUERY_BYTES;
+    return out.size() < MAX_QUERY_BYTES;
   }
 
   /** Asks for the unknown rows on both sides of one, and for the ends of further collections. */
@@ -123,7 +123,7 @@ public final class FetchedRows implements EngineReader {
       byte[] end = RowKind.ELEMENT.row(Elements.prefix(number + 1));
       readAround(row, RowKind.ELEMENT.row(Elements.prefix(number)), end, ahead, out);
     }
-    for (int i = 0; i < ahead && !collections.isEmpty() && out.size() < MOST_QUERY_BYTES; i++) {
+    for (int i = 0; i < ahead && !collections.isEmpty() && out.size() < MAX_QUERY_BYTES; i++) {
       ask(missOf(collections.remove()), out); // the ends come with a key that is asked for alone
     }
   }
@@ -187,10 +187,10 @@ public final class FetchedRows implements EngineReader {
       known.subMap(first, end).clear();
       known.put(first, end);
     }
-    while (hasMisses() && (bytes > mostBytes || isAnswered(misses.getFirst()))) {
+    while (hasMisses() && (bytes > maxBytes || isAnswered(misses.getFirst()))) {
       misses.removeFirst();
     }
-    overflowed |= bytes > mostBytes;
+    overflowed |= bytes > maxBytes;
   }
 
   private boolean isAnswered(Miss miss) {
@@ -268,16 +268,16 @@ public final class FetchedRows implements EngineReader {
               : Collections.min(List.of(knownUntil(from), to));
       if (edge.equals(backward ? to : from)) {
         // The pages of a long scan grow, so that it needs few queries.
-        misses.add(new Miss(from, to, backward, Math.clamp(4 * visited, FEWEST_ROWS, 1 << 20)));
+        misses.add(new Miss(from, to, backward, Math.clamp(4 * visited, MIN_ROWS, 1 << 20)));
         if (waiter.awaitRows(true)) {
           continue;
         }
         return;
       }
-      int most = Math.clamp(visited, 4, 1024);
-      List<Map.Entry<Bytes, Bytes>> some = new ArrayList<>(most);
+      int max = Math.clamp(visited, 4, 1024);
+      List<Map.Entry<Bytes, Bytes>> some = new ArrayList<>(max);
       var present = backward ? rows.subMap(edge, to).reversed() : rows.subMap(from, edge);
-      for (var all = present.entrySet().iterator(); all.hasNext() && some.size() < most; ) {
+      for (var all = present.entrySet().iterator(); all.hasNext() && some.size() < max; ) {
         some.add(Map.Entry.copyOf(all.next()));
       }
       for (Map.Entry<Bytes, Bytes> row : some) {
@@ -288,10 +288,10 @@ public final class FetchedRows implements EngineReader {
       }
       visited += some.size();
       if (backward) {
-        to = some.size() < most ? edge : some.getLast().getKey();
+        to = some.size() < max ? edge : some.getLast().getKey();
       } else {
         from =
-            some.size() < most
+            some.size() < max
                 ? edge
                 : Bytes.wrap(OrderedCells.after(some.getLast().getKey().array()));
       }

@@ -37,14 +37,14 @@ record KeyRange(byte[] from, byte[] to) {
 
   /** Returns whether the visitor would continue. */
   boolean scan(OrderedCells cells, boolean backward, BPlusTree.Visitor visitor) {
-    boolean[] goesOn = {true};
-    BPlusTree.Visitor noting = stored -> goesOn[0] = visitor.visit(stored);
+    boolean[] continues = {true};
+    BPlusTree.Visitor noting = stored -> continues[0] = visitor.visit(stored);
     if (backward) {
       cells.scanBackward(from, to, noting);
     } else {
       cells.scan(from, to, noting);
     }
-    return goesOn[0];
+    return continues[0];
   }
 
   /**

@@ -14,7 +14,7 @@ import java.util.Objects;
  */
 public final class LayeredDeadlines implements Deadlines.Rows {
   private static final long LOADED_BYTES = 16 << 10;
-  private static final long MOST_BYTES = 256 << 10;
+  private static final long MAX_BYTES = 256 << 10;
   private static final byte[] FIRST = {};
 
   /** Above all rows, since no key has the last deadline that there is. */
@@ -34,7 +34,7 @@ public final class LayeredDeadlines implements Deadlines.Rows {
     if (Arrays.compareUnsigned(row.key().array(), bound) < 0) {
       earliest.put(row);
     }
-    if (earliest.weight() > MOST_BYTES) {
+    if (earliest.weight() > MAX_BYTES) {
       bound = Objects.requireNonNull(earliest.at(FIRST, earliest.count() / 2)).key().array();
       earliest.removeRange(bound, END);
     }
@@ -51,9 +51,9 @@ public final class LayeredDeadlines implements Deadlines.Rows {
     if (earliest.count() == 0) {
       load();
     }
-    boolean[] goesOn = {true};
-    earliest.scan(FIRST, true, row -> goesOn[0] = visitor.visit(row));
-    if (goesOn[0]) {
+    boolean[] continues = {true};
+    earliest.scan(FIRST, true, row -> continues[0] = visitor.visit(row));
+    if (continues[0]) {
       rows.scan(bound, END, visitor);
     }
   }

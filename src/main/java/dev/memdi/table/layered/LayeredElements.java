@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The elements of a {@link LayeredTable}. Each collection also has a row with its size. */
 final class LayeredElements extends Elements {
   /** A range of at most this weight is removed element by element. */
-  private static final long MOST_REMOVED_BY_KEY = 16 << 10;
+  private static final long MAX_REMOVED_BY_KEY = 16 << 10;
 
   private static final byte[] ALL = {};
 
@@ -115,7 +115,7 @@ final class LayeredElements extends Elements {
   public Removed removeRange(byte[] from, byte[] to) {
     KeyRange range = new KeyRange(from, to);
     Size size = cells().measure(partOf(from), range);
-    if (size.weight() <= MOST_REMOVED_BY_KEY) {
+    if (size.weight() <= MAX_REMOVED_BY_KEY) {
       return super.removeRange(from, to);
     }
     Runnable back = store.markElements();

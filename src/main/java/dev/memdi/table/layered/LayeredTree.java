@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The present rows of one kind in a {@link LayeredStore}. Writes go to the delta. */
 public final class LayeredTree implements OrderedCells {
   /** Enough for the parts that one command fills in turn. */
-  private static final int MOST_NEW_PARTS = 4;
+  private static final int MAX_NEW_PARTS = 4;
 
   private final RowKind kind;
   private final BPlusTree delta;
@@ -75,7 +75,7 @@ public final class LayeredTree implements OrderedCells {
 
   /** The delta has all rows with that prefix, so they need no reads until the next flush. */
   void noteNewPart(byte[] prefix) {
-    if (newParts.size() == MOST_NEW_PARTS) {
+    if (newParts.size() == MAX_NEW_PARTS) {
       newParts.removeFirst();
     }
     newParts.add(prefix);

@@ -89,7 +89,7 @@ record Overlay(
     private byte @Nullable [] to;
     private boolean more = true; // whether it may have any
     private int batch = 2;
-    private boolean goesOn = true;
+    private boolean continues = true;
 
     Merge(byte[] from, byte @Nullable [] to, boolean backward, BPlusTree.Visitor visitor) {
       this.from = from;
@@ -108,7 +108,7 @@ record Overlay(
           store.scan(first, end, each);
         }
       }
-      return goesOn;
+      return continues;
     }
 
     /** The key of an element among the first cells of the delta, if they have one. */
@@ -125,34 +125,34 @@ record Overlay(
 
     /** Passes the cells of the delta that come before a range. Returns whether to continue. */
     boolean passBefore(KeyRange range) {
-      for (StoredValue recent = peek(); goesOn && recent != null; recent = peek()) {
+      for (StoredValue recent = peek(); continues && recent != null; recent = peek()) {
         byte[] key = recent.key().array();
         if (backward ? KeyRange.isBelow(key, range.to()) : !KeyRange.isBelow(key, range.from())) {
           break;
         }
         pass(ahead.remove());
       }
-      return goesOn;
+      return continues;
     }
 
     void finish() {
-      while (goesOn && peek() != null) {
+      while (continues && peek() != null) {
         pass(ahead.remove());
       }
     }
 
     private boolean visit(StoredValue stored) {
-      for (StoredValue recent = peek(); goesOn && recent != null; recent = peek()) {
+      for (StoredValue recent = peek(); continues && recent != null; recent = peek()) {
         if (precedes(stored, recent)) {
           break;
         }
         pass(ahead.remove());
         if (!precedes(recent, stored)) {
-          return goesOn; // the same key
+          return continues; // the same key
         }
       }
       pass(stored);
-      return goesOn;
+      return continues;
     }
 
     private boolean precedes(StoredValue one, StoredValue other) {
@@ -160,7 +160,7 @@ record Overlay(
     }
 
     private void pass(StoredValue stored) {
-      goesOn = goesOn && (stored.isRemoval() || visitor.visit(stored));
+      continues = continues && (stored.isRemoval() || visitor.visit(stored));
     }
 
     private @Nullable StoredValue peek() {

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * them. Not thread-safe.
  */
 final class RankCache {
-  private static final long MOST_BYTES = 2 << 20;
-  private static final int LEAST_STEP = 64;
+  private static final long MAX_BYTES = 2 << 20;
+  private static final int MIN_STEP = 64;
 
   /** A key this near to the end of a large bucket needs no split. */
   private static final int NEAR = 16;
@@ -33,23 +33,23 @@ final class RankCache {
   private static final int STEPS_PER_WRITTEN = 16;
 
   /** A write leaves heavier buckets to the scans. */
-  private static final long MOST_WRITTEN_WEIGHT = 4 << 20;
+  private static final long MAX_WRITTEN_WEIGHT = 4 << 20;
 
-  private static final int MOST_SPLITS_PER_SCAN = 64;
+  private static final int MAX_SPLITS_PER_SCAN = 64;
 
   /** A question to another node costs about as much as fetching this many elements. */
   private static final int ROWS_PER_QUESTION = 1024;
 
   private final OrderedCells rows;
-  private final long mostBytes;
-  private final int leastStep;
+  private final long maxBytes;
+  private final int minStep;
   private final TreeMap<byte[], Buckets> parts = new TreeMap<>(Arrays::compareUnsigned);
   private @Nullable FetchedRanks remote;
   private long step; // the number of elements in a bucket that a scan makes
   private long bytes;
 
   RankCache(OrderedCells rows) {
-    this(rows, MOST_BYTES, LEAST_STEP);
+    this(rows, MAX_BYTES, MIN_STEP);
   }
 
   /** For rows that are fetched from another node. */
@@ -58,11 +58,11 @@ final class RankCache {
     this.remote = remote;
   }
 
-  RankCache(OrderedCells rows, long mostBytes, int leastStep) {
+  RankCache(OrderedCells rows, long maxBytes, int minStep) {
     this.rows = rows;
-    this.mostBytes = mostBytes;
-    this.leastStep = leastStep;
-    this.step = leastStep;
+    this.maxBytes = maxBytes;
+    this.minStep = minStep;
+    this.step = minStep;
   }
 
   /** Whether one scan of a part is less work than finding that many ranks one by one. */
@@ -85,7 +85,7 @@ final class RankCache {
       if (cut(buckets, i, left[0], size, other -> other.near(part, rank))) {
         continue;
       }
-      long splits = Math.min(left[0] / step, MOST_SPLITS_PER_SCAN);
+      long splits = Math.min(left[0] / step, MAX_SPLITS_PER_SCAN);
       if (splits == 0 || !split(buckets, i, backward, step, splits)) {
         List<StoredValue> found = new ArrayList<>(1);
         buckets.range(i).scan(rows, backward, row -> left[0]-- > 0 || !found.add(row));
@@ -116,16 +116,16 @@ final class RankCache {
       if (round == 0 && cut(buckets, i, buckets.counts[i] / 2, size, it -> it.of(part, key))) {
         continue;
       }
-      long splits = Math.min(1L << Math.min(round / 2, Integer.SIZE), MOST_SPLITS_PER_SCAN);
+      long splits = Math.min(1L << Math.min(round / 2, Integer.SIZE), MAX_SPLITS_PER_SCAN);
       if (!isLarge || !split(buckets, i, round % 2 == 1, step, splits)) {
         return buckets.sum(0, i) + count(bucket.from(), key, Long.MAX_VALUE);
       }
     }
   }
 
-  private long count(byte[] from, byte[] to, long most) {
+  private long count(byte[] from, byte[] to, long max) {
     long[] count = {0};
-    rows.scan(from, to, _ -> ++count[0] < most);
+    rows.scan(from, to, _ -> ++count[0] < max);
     return count[0];
   }
 
@@ -141,7 +141,7 @@ final class RankCache {
     Buckets buckets = bucketsOf(part, size.count() - 1);
     int i = buckets.indexOf(key);
     // A bucket that is larger already, as after a restart, would make this write slow.
-    if (++buckets.counts[i] == full && size.weight() / size.count() * full <= MOST_WRITTEN_WEIGHT) {
+    if (++buckets.counts[i] == full && size.weight() / size.count() * full <= MAX_WRITTEN_WEIGHT) {
       split(buckets, i, true, full / 2, 1);
     }
   }
@@ -173,8 +173,8 @@ final class RankCache {
     }
     gone.values().forEach(buckets -> bytes -= buckets.bytes);
     gone.clear();
-    if (bytes < mostBytes / 16) {
-      step = leastStep;
+    if (bytes < maxBytes / 16) {
+      step = minStep;
     }
   }
 
@@ -195,7 +195,7 @@ final class RankCache {
       return false;
     }
     Ranked at = ask.apply(remote);
-    if (at == null || at.key().length > mostBytes / 4) {
+    if (at == null || at.key().length > maxBytes / 4) {
       return false;
     }
     KeyRange bucket = buckets.range(i);
@@ -219,7 +219,7 @@ final class RankCache {
     List<byte[]> starts = new ArrayList<>();
     List<StoredValue> previous = new ArrayList<>(1);
     long[] seen = {0};
-    long[] room = {mostBytes / 4};
+    long[] remainingBytes = {maxBytes / 4};
     buckets
         .range(i)
         .scan(
@@ -229,12 +229,12 @@ final class RankCache {
               if (!previous.isEmpty()) {
                 StoredValue other = previous.removeLast();
                 starts.add(backward ? between(row, other) : between(other, row));
-                room[0] -= starts.getLast().length;
+                remainingBytes[0] -= starts.getLast().length;
               }
               if (++seen[0] % each == 0) {
                 previous.add(row);
               }
-              return starts.size() < splits && room[0] > 0;
+              return starts.size() < splits && remainingBytes[0] > 0;
             });
     if (starts.isEmpty()) {
       return false;
@@ -250,7 +250,7 @@ final class RankCache {
     bytes -= parts.put(buckets.starts.getFirst(), buckets) == null ? 0 : buckets.bytes;
     buckets.replace(i, i + 1, starts, counts);
     bytes += buckets.bytes;
-    if (bytes > mostBytes) {
+    if (bytes > maxBytes) {
       shrink();
     }
   }
@@ -267,7 +267,7 @@ final class RankCache {
       parts.values().forEach(buckets -> buckets.join(step));
       parts.values().removeIf(buckets -> buckets.starts.size() == 1);
       bytes = parts.values().stream().mapToLong(buckets -> buckets.bytes).sum();
-      if (bytes <= mostBytes / 2) {
+      if (bytes <= maxBytes / 2) {
         return;
       }
     }
@@ -320,10 +320,10 @@ final class RankCache {
     }
 
     /** Joins neighbours that have at most that many elements together. */
-    void join(long most) {
+    void join(long max) {
       int last = 0;
       for (int i = 1; i < starts.size(); i++) {
-        if (counts[last] + counts[i] <= most) {
+        if (counts[last] + counts[i] <= max) {
           counts[last] += counts[i];
         } else {
           starts.set(++last, starts.get(i));

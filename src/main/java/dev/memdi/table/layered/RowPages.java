@@ -30,19 +30,19 @@ public final class RowPages {
   private static final int PARTS = 8;
 
   private final Table table;
-  private final long mostBytes;
+  private final long maxBytes;
   private final ByteWriter out = new ByteWriter(1024);
 
-  private RowPages(Table table, long mostBytes) {
+  private RowPages(Table table, long maxBytes) {
     this.table = table;
-    this.mostBytes = mostBytes;
+    this.maxBytes = maxBytes;
   }
 
-  /** Answers the first range, and further ones until the answer has {@code mostBytes}. */
-  public static Bytes answer(Table table, Bytes query, long mostBytes) {
-    RowPages pages = new RowPages(table, mostBytes);
+  /** Answers the first range, and further ones until the answer has {@code maxBytes}. */
+  public static Bytes answer(Table table, Bytes query, long maxBytes) {
+    RowPages pages = new RowPages(table, maxBytes);
     ByteReader in = new ByteReader(query);
-    while (in.remaining() > 0 && pages.out.size() < mostBytes) {
+    while (in.remaining() > 0 && pages.out.size() < maxBytes) {
       pages.add(
           in.takeBytes().array(),
           in.takeBytes().array(),
@@ -85,7 +85,7 @@ public final class RowPages {
     for (StoredValue size : addSizes(number)) {
       byte[] start = size.key().array();
       byte[] end = OrderedCells.behind(start);
-      if (out.size() < mostBytes
+      if (out.size() < maxBytes
           && addPage(RowKind.ELEMENT, cells, start, end, false, ROWS_AT_ENDS).size()
               < Size.of(size).count()) {
         var _ = addPage(RowKind.ELEMENT, cells, start, end, true, ROWS_AT_ENDS);
@@ -123,7 +123,7 @@ public final class RowPages {
     BPlusTree.Visitor visitor =
         row -> {
           bytes[0] += BPlusTree.weight(row.cell());
-          more[0] = !rows.isEmpty() && (rows.size() >= limit || bytes[0] > mostBytes);
+          more[0] = !rows.isEmpty() && (rows.size() >= limit || bytes[0] > maxBytes);
           return !more[0] && rows.add(row);
         };
     if (backward) {

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  */
 final class ScannedPieces implements Pieces {
   private static final int CURSORS_PER_READER = 16;
-  private static final int MOST_CURSORS = 8 * CURSORS_PER_READER;
+  private static final int MAX_CURSORS = 8 * CURSORS_PER_READER;
 
   /** A key to scan from, and the weight of all rows before it. */
   private static final class Cursor {
@@ -74,7 +74,7 @@ final class ScannedPieces implements Pieces {
     }
     cursors.putLast(piece + 1, at);
     cursors.remove(piece + 1 - CURSORS_PER_READER); // so that those of a slower reader stay
-    if (cursors.size() > MOST_CURSORS) {
+    if (cursors.size() > MAX_CURSORS) {
       cursors.pollFirstEntry();
     }
   }

@@ -73,7 +73,7 @@ class BurstTest {
   }
 
   @Property
-  void aLeaderWithoutRoomSaysSoInTheBounds(@ForAll Operation.Write write) {
+  void aLeaderWithoutMemorySaysSoInTheBounds(@ForAll Operation.Write write) {
     BurstEncoder encoder = new BurstEncoder(1, new WriteBounds(5, 6));
     encoder.add(7, write);
     assertThat(commandsOf(BurstEncoder.without(Room.FULL, encoder.build(7))))

@@ -19,19 +19,19 @@ final class CallArbitraries {
         .list()
         .ofMinSize(2)
         .ofMaxSize(5)
-        .flatMap(words ->
+        .flatMap(arguments ->
             Combinators.combine(
                     Arbitraries.integers()
-                        .between(1, words.size() - 1)
+                        .between(1, arguments.size() - 1)
                         .set()
                         .ofMinSize(1)
-                        .ofMaxSize(words.size() - 1),
+                        .ofMaxSize(arguments.size() - 1),
                     Arbitraries.integers().between(0, Database.COUNT - 1),
                     Arbitraries.longs(),
                     Arbitraries.longs())
                 .as((keys, database, millis, seed) ->
                     new CommandCall(
-                        words,
+                        arguments,
                         keys.stream().sorted().toList(),
                         database,
                         millis,

@@ -43,7 +43,7 @@ class CallCodecTest {
   }
 
   @Test
-  void neighboursKeepTheirOwnWordsIfTheseAreAlike() {
+  void neighboursKeepTheirOwnArgumentsIfTheseAreAlike() {
     List<String> alike = new ArrayList<>(List.of("", "a", "b", "ab", "bb", "aa"));
     List.of(127, 128, 129, 257).forEach(length -> alike.add("\1".repeat(length)));
     List<Step> steps = new ArrayList<>();
@@ -60,8 +60,8 @@ class CallCodecTest {
   }
 
   private static Step call(String name, String key) {
-    List<Bytes> words = List.of(Bytes.utf8(name), Bytes.utf8(key));
-    return new Step.Call(new CommandCall(words, List.of(1), 0, 0, 0, 0), true);
+    List<Bytes> arguments = List.of(Bytes.utf8(name), Bytes.utf8(key));
+    return new Step.Call(new CommandCall(arguments, List.of(1), 0, 0, 0, 0), true);
   }
 
   @Test

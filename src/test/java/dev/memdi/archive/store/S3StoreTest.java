@@ -84,7 +84,7 @@ class S3StoreTest extends ArchiveStoreContract {
   }
 
   @Test
-  void uploadInPartsGoesOnAfterAKill() throws IOException {
+  void uploadInPartsContinuesAfterAKill() throws IOException {
     Bytes content = random(S3File.PART_BYTES + 1000);
     Path file = Files.write(directory.resolve("large"), content.array());
     try (ArchiveStore store = open("parts");

@@ -164,7 +164,7 @@ class NodeRemovalsTest {
   }
 
   @Test
-  void partitionsThatEveryOtherNodeHasHoldUpNoRemoval() {
+  void partitionsThatEveryOtherNodeHasBlockNoRemoval() {
     copies = 3;
     join("a", "b", "c");
     assign("seats=a,b,c\n");

@@ -92,7 +92,7 @@ class PlacementViewTest {
   }
 
   @Test
-  void aKeyspaceThatIsNotConfiguredAnyMoreHoldsUpNoDrain() {
+  void aKeyspaceThatIsNotConfiguredAnyMoreBlocksNoDrain() {
     assertThat(isDrained("", "partition/old/3", "seats=a,c\n")).isTrue();
   }
 

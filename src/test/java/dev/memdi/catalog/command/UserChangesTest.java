@@ -91,7 +91,7 @@ class UserChangesTest {
   void theMostUsersFitWithUsualRules() {
     List<String> rules =
         IntStream.range(0, 40).mapToObj("~tenant-1234:orders-%d:*"::formatted).toList();
-    assertThat(UserRules.MOST_USERS * UserRules.heapBytes(rules))
+    assertThat(UserRules.MAX_USERS * UserRules.heapBytes(rules))
         .isLessThan(UserRules.MAX_HEAP_BYTES);
   }
 }

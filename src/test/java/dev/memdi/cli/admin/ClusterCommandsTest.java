@@ -300,7 +300,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void userWithoutTheRightGetsAdvice() {
+  void userWithoutThePermissionGetsAdvice() {
     Map<String, String> bob = Map.of("MEMDI_USER", "bob", "MEMDI_SECRET", "b0b");
     assertThat(run(Ended.with(bob, new ShardCommands.Moves()), first).code()).isZero();
     assertThat(run(Ended.with(bob, new MembershipCommands.Remove()), first, "node-1").err())

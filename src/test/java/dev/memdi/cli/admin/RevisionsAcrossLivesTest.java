@@ -95,7 +95,7 @@ class RevisionsAcrossLivesTest {
   }
 
   @Test
-  void revisionsGoOnAboveBackupOfClusterWhoseClockWasAhead(@TempDir Path directory)
+  void revisionsContinueAboveBackupOfClusterWhoseClockWasAhead(@TempDir Path directory)
       throws Exception {
     long ahead = Revision.floorAt(System.currentTimeMillis()).index() + 1_000_000_000_000L;
     Path file = directory.resolve("backup");

@@ -64,7 +64,7 @@ class LimitedKeyspaceTest {
   }
 
   @Test
-  void rightsAndBackupsOutliveTheKeyspace(@TempDir Path folder) throws Exception {
+  void permissionsAndBackupsOutliveTheKeyspace(@TempDir Path folder) throws Exception {
     try (MemdiTestKit cluster =
         MemdiTestKit.start(2, ConfigFactory.parseString("memdi.cluster.shards = 1"))) {
       url =

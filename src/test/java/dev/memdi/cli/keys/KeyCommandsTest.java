@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.Ports;
-import dev.memdi.access.CommandRights;
+import dev.memdi.access.CommandPermissions;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
@@ -78,33 +78,33 @@ class KeyCommandsTest {
     cluster.close();
   }
 
-  private static Ended at(String url, String... words) {
+  private static Ended at(String url, String... arguments) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     int code =
-        CliCommand.create(Map.of("MEMDI_URL", url), words.length > 0 ? words[0] : "")
+        CliCommand.create(Map.of("MEMDI_URL", url), arguments.length > 0 ? arguments[0] : "")
             .setOut(new PrintWriter(out, true))
             .setErr(new PrintWriter(err, true))
-            .execute(words);
+            .execute(arguments);
     return new Ended(code, out.toString(), err.toString());
   }
 
-  private String cli(String... words) {
-    Ended ended = at(url, words);
+  private String cli(String... arguments) {
+    Ended ended = at(url, arguments);
     assertThat(ended.err()).isEmpty();
     assertThat(ended.code()).isZero();
     return ended.out().strip();
   }
 
-  private String refused(String... words) {
-    Ended ended = at(url, words);
+  private String refused(String... arguments) {
+    Ended ended = at(url, arguments);
     assertThat(ended.out()).isEmpty();
     assertThat(ended.code()).isEqualTo(1);
     return ended.err().strip();
   }
 
   /** Returns all bytes that a command writes to its standard output. */
-  private byte[] output(boolean isTerminal, byte[] input, String... words) {
+  private byte[] output(boolean isTerminal, byte[] input, String... arguments) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     PrintWriter text = new PrintWriter(bytes, true, UTF_8);
     StandardStreams streams =
@@ -115,12 +115,12 @@ class KeyCommandsTest {
     CliCommand.create(Map.of("MEMDI_URL", url), streams, List.of(), "")
         .setOut(text)
         .setErr(text)
-        .execute(words);
+        .execute(arguments);
     return bytes.toByteArray();
   }
 
-  private String onTerminal(String... words) {
-    return new String(output(true, new byte[0], words), UTF_8);
+  private String onTerminal(String... arguments) {
+    return new String(output(true, new byte[0], arguments), UTF_8);
   }
 
   private Ended script(byte[] commands) throws IOException {
@@ -349,7 +349,7 @@ class KeyCommandsTest {
   @Test
   void transactionOfAUserWithoutMultiRunsNothing() throws Exception {
     var access = new FixedAccess();
-    access.withCommands("shop", "mdi_1", new CommandRights("- multi "), "read", "write");
+    access.withCommands("shop", "mdi_1", new CommandPermissions("- multi "), "read", "write");
     var shop = Map.of("MEMDI_URL", HttpOf.url(cluster.node(0), access), "MEMDI_SECRET", "mdi_1");
 
     Ended denied = script(shop, "multi\nset denied 1\nexec".getBytes(UTF_8));

@@ -120,7 +120,7 @@ class FrozenKeyspaceTest {
   }
 
   @Test
-  void pausedWritesHoldUpNoReadAndLeaveWithTheirClients() {
+  void pausedWritesBlockNoReadAndLeaveWithTheirClients() {
     assertThat(memdi.resp.call("FLUSHALL")).isEqualTo("+OK");
     assertThat(memdi.resp.call("CLIENT", "PAUSE", "600000", "WRITE")).isEqualTo("+OK");
     try (RawRespClient large = new RawRespClient(memdi.respPort)) {
@@ -208,7 +208,7 @@ class FrozenKeyspaceTest {
   }
 
   @Test
-  void pausedWritesWaitWhileReadsGoOn() {
+  void pausedWritesWaitWhileReadsContinue() {
     assertThat(memdi.resp.call("MSET", "a", "1", "b", "2")).isEqualTo("+OK");
     assertThat(memdi.resp.call("CLIENT", "PAUSE", "-1")).isEqualTo("-ERR timeout is negative");
     assertThat(memdi.resp.call("CLIENT", "PAUSE", "1", "READ")).contains("must be WRITE or ALL");

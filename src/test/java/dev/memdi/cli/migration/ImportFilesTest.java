@@ -1,6 +1,6 @@
 package dev.memdi.cli.migration;
 
-import static dev.memdi.rdb.PieceCommands.words;
+import static dev.memdi.rdb.PieceCommands.arguments;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -228,11 +228,11 @@ class ImportFilesTest {
     ImportedKeyspace first = replacing();
     first.begin();
     for (int i = 0; i < 17_000; i++) { // more than one batch
-      first.add(CommandReplay.step(0, words("SET", "k" + i, "v")));
+      first.add(CommandReplay.step(0, arguments("SET", "k" + i, "v")));
     }
     first.flush();
     ImportedKeyspace second = replacing();
-    first.add(CommandReplay.step(0, words("SET", "k0", "in one shard")));
+    first.add(CommandReplay.step(0, arguments("SET", "k0", "in one shard")));
     first.flush();
 
     assertThatThrownBy(second::begin).hasMessageContaining("another import");
@@ -376,7 +376,7 @@ class ImportFilesTest {
   }
 
   @Test
-  void importNeedsTheRightsToWriteAndToOperate() throws Exception {
+  void importNeedsThePermissionsToWriteAndToOperate() throws Exception {
     FixedAccess users =
         new FixedAccess()
             .with("shop", "s", "read,write default/", "status")

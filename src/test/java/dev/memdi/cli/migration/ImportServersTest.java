@@ -166,7 +166,7 @@ class ImportServersTest {
   }
 
   @Test
-  void nearlyFullSourceThatNeverEvictsGoesOnTakingWrites() throws IOException {
+  void nearlyFullSourceThatNeverEvictsContinuesTakingWrites() throws IOException {
     try (RedisServer server = WatchedRedis.server(directory, "--repl-backlog-size", "8mb");
         RawRespClient redis = server.raw()) {
       leaveFree(redis, 2 << 20);

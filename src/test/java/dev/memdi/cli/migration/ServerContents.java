@@ -43,9 +43,9 @@ record ServerContents(Map<String, String> values, Map<String, Long> deadlines) {
   private WireReply hash(RawRespClient server, String name, String key) {
     List<String> fields =
         server.exactly(List.of("HKEYS", key)).items().stream().map(WireReply::text).toList();
-    List<String> words = new ArrayList<>(List.of("HPTTL", key, "FIELDS", "" + fields.size()));
-    words.addAll(fields);
-    List<WireReply> ttls = server.exactly(words).items(); // none before Redis 7.4
+    List<String> arguments = new ArrayList<>(List.of("HPTTL", key, "FIELDS", "" + fields.size()));
+    arguments.addAll(fields);
+    List<WireReply> ttls = server.exactly(arguments).items(); // none before Redis 7.4
     for (int i = 0; i < ttls.size(); i++) {
       note(name + "/" + fields.get(i), ttls.get(i));
     }

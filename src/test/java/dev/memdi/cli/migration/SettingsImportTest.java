@@ -132,8 +132,9 @@ class SettingsImportTest {
     Path file = configuration();
     RedisSetup read = RedisConfReader.read(file, Optional.empty());
     try (RedisServer redis = redis(file)) {
-      var signIn = List.of(Bytes.utf8("old \"one\" é"));
-      var server = new RedisConnection.Server("127.0.0.1", redis.port(), Optional.empty(), signIn);
+      var authentication = List.of(Bytes.utf8("old \"one\" é"));
+      var server =
+          new RedisConnection.Server("127.0.0.1", redis.port(), Optional.empty(), authentication);
       RedisSetup asked =
           RedisSetupQuery.ask(
               new RedisTopology(Map.of(server, KeyScope.ALL), Optional.empty()), true);
@@ -157,7 +158,7 @@ class SettingsImportTest {
   }
 
   @Test
-  void oldPasswordsWorkWithNoMoreRights() throws Exception {
+  void oldPasswordsWorkWithNoMorePermissions() throws Exception {
     Path file = configuration();
     Path written = directory.resolve("memdi.conf");
     try (RedisServer redis = redis(file);
@@ -173,9 +174,9 @@ class SettingsImportTest {
       assertThat(first.code()).as(first.toString()).isZero();
       assertThat(first.out()).contains("MEMDI_USER=default").doesNotContain("old ", hash("a"));
       assertThat(ConfigFile.read(written).getString("memdi.cluster.durability")).isEqualTo("async");
-      Map<String, String> signedIn =
+      Map<String, String> authenticated =
           Map.of("MEMDI_USER", "default", "MEMDI_SECRET", "old \"one\" é");
-      Ended again = cluster.run(signedIn, new ImportCommand(), "--settings", file, "--apply");
+      Ended again = cluster.run(authenticated, new ImportCommand(), "--settings", file, "--apply");
       assertThat(again.code()).as(again.toString()).isZero();
 
       try (RawRespClient client = new RawRespClient(cluster.respPort)) {
@@ -195,13 +196,13 @@ class SettingsImportTest {
         assertThat(client.call("CONFIG", "GET", "max*", "timeout", "slowlog-log*", "notify*"))
             .contains("222", "1000000000", "allkeys-lru", "300", "500", "xE");
         assertThat(client.call("FLUSHDB")).startsWith("-NOPERM");
-        assertNoMoreRights(client, old, cluster.respPort);
+        assertNoMorePermissions(client, old, cluster.respPort);
       }
     }
   }
 
   /** Asks both servers about each command, with keys and channels of several patterns. */
-  private static void assertNoMoreRights(RawRespClient memdi, RawRespClient redis, int port) {
+  private static void assertNoMorePermissions(RawRespClient memdi, RawRespClient redis, int port) {
     Set<String> wider = new TreeSet<>();
     int denied = 0;
     for (var command : StandardCommands.table().ruled()) {

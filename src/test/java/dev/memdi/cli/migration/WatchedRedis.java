@@ -60,9 +60,9 @@ final class WatchedRedis implements AutoCloseable {
     return replica;
   }
 
-  static String call(int port, String... words) {
+  static String call(int port, String... arguments) {
     try (RawRespClient client = new RawRespClient(port)) {
-      return client.call(words);
+      return client.call(arguments);
     }
   }
 

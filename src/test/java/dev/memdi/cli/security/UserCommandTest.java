@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import dev.memdi.Main;
 import dev.memdi.access.AccessControl;
+import dev.memdi.access.Authentication;
 import dev.memdi.access.Grant;
 import dev.memdi.access.Origin;
 import dev.memdi.access.Secrets;
-import dev.memdi.access.SignIn;
 import dev.memdi.api.Bytes;
 import dev.memdi.cli.admin.Ended;
 import dev.memdi.cli.client.NodesOption.Nodes;
@@ -59,12 +59,12 @@ class UserCommandTest {
         .execute(all.toArray(String[]::new));
   }
 
-  private SignIn signIn(String name, String secret) {
+  private Authentication authenticate(String name, String secret) {
     AccessSettings settings = new AccessSettings(file().toString(), false, "", false, false);
     try (AccessControl access =
         new AccessControl(settings, "a", new SystemClock(), new SimpleMeterRegistry())) {
       return access
-          .signIn(new Origin("http", "192.0.2.1"), name, Bytes.utf8(secret))
+          .authenticate(new Origin("http", "192.0.2.1"), name, Bytes.utf8(secret))
           .toCompletableFuture()
           .join();
     }
@@ -110,7 +110,8 @@ class UserCommandTest {
       Ended added = withoutFile(at(other), Map.of("MEMDI_USER", "ada"), "add ada --role=admin");
       assertThat(added.code()).isZero();
       assertThat(added.err()).startsWith("Added user ada to " + file());
-      assertThat(signIn("ada", added.out().strip())).isInstanceOf(SignIn.Accepted.class);
+      assertThat(authenticate("ada", added.out().strip()))
+          .isInstanceOf(Authentication.Accepted.class);
 
       assertThat(withoutFile(at(node), named, "secret ada").err())
           .endsWith("Changed the file " + file() + ".\n");
@@ -142,11 +143,11 @@ class UserCommandTest {
   }
 
   @Test
-  void aNewUserSignsInWithThePrintedSecret() throws IOException {
+  void aNewUserAuthenticatesWithThePrintedSecret() throws IOException {
     assertThat(user("add", "shop", "--role", "writer", "--role", "monitor")).isZero();
     String secret = out.toString().strip();
 
-    assertThat(signIn("shop", secret)).isInstanceOf(SignIn.Accepted.class);
+    assertThat(authenticate("shop", secret)).isInstanceOf(Authentication.Accepted.class);
     assertThat(Files.readString(file())).doesNotContain(secret);
     assertThat(err.toString()).contains("memdi.access.file = \"" + file() + "\"");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file())))
@@ -168,7 +169,7 @@ class UserCommandTest {
       System.setIn(before);
     }
     assertThat(err.toString()).isEqualTo("memdi: a password needs at least 8 characters\n");
-    assertThat(signIn("ada", "correct horse")).isInstanceOf(SignIn.Accepted.class);
+    assertThat(authenticate("ada", "correct horse")).isInstanceOf(Authentication.Accepted.class);
   }
 
   @Test
@@ -219,14 +220,14 @@ class UserCommandTest {
 
     assertThat(user("secret", "shop")).isZero();
     String second = out.toString().strip();
-    assertThat(signIn("shop", first)).isInstanceOf(SignIn.Accepted.class);
-    assertThat(signIn("shop", second)).isInstanceOf(SignIn.Accepted.class);
+    assertThat(authenticate("shop", first)).isInstanceOf(Authentication.Accepted.class);
+    assertThat(authenticate("shop", second)).isInstanceOf(Authentication.Accepted.class);
     assertThat(Files.readAllLines(file())).hasSameSizeAs(before).contains(before.getFirst());
 
     assertThat(user("secret", "shop", "--keep-newest")).isZero();
     assertThat(err.toString()).isEqualTo("User shop keeps its newest secret. Removed: 1.\n");
-    assertThat(signIn("shop", first)).isNotInstanceOf(SignIn.Accepted.class);
-    assertThat(signIn("shop", second)).isInstanceOf(SignIn.Accepted.class);
+    assertThat(authenticate("shop", first)).isNotInstanceOf(Authentication.Accepted.class);
+    assertThat(authenticate("shop", second)).isInstanceOf(Authentication.Accepted.class);
     assertThat(user("secret", "shap")).isEqualTo(1);
     assertThat(err.toString()).startsWith("memdi: there is no user shap in ");
   }
@@ -235,7 +236,8 @@ class UserCommandTest {
   void aSecretIsAddedToAUserThatPeopleWrote() throws IOException {
     Files.writeString(file(), "users {\n  # the shop\n  shop { roles = [reader] }\n}\n");
     assertThat(user("secret", "shop")).isZero();
-    assertThat(signIn("shop", out.toString().strip())).isInstanceOf(SignIn.Accepted.class);
+    assertThat(authenticate("shop", out.toString().strip()))
+        .isInstanceOf(Authentication.Accepted.class);
     assertThat(Files.readString(file())).contains("# the shop");
   }
 
@@ -264,8 +266,8 @@ class UserCommandTest {
       Files.writeString(file(), before);
       assertThat(user("add", "shop", "--grant=read, write default/a]:", "--grant=status")).isZero();
 
-      SignIn shop = signIn("shop", out.toString().strip());
-      assertThat(((SignIn.Accepted) shop).caller().user().grants().list())
+      Authentication shop = authenticate("shop", out.toString().strip());
+      assertThat(((Authentication.Accepted) shop).caller().user().grants().list())
           .containsExactly(Grant.parse("read,write default/a]:"), Grant.parse("status"));
       assertThat(err.toString()).doesNotContain("may do nothing");
       assertThat(user("remove", "shop")).isZero();
@@ -324,6 +326,6 @@ class UserCommandTest {
       System.setIn(before);
     }
     assertThat(err.toString()).startsWith("memdi: standard input: line 1 is not valid UTF-8");
-    assertThat(signIn("ada", generated)).isInstanceOf(SignIn.Accepted.class);
+    assertThat(authenticate("ada", generated)).isInstanceOf(Authentication.Accepted.class);
   }
 }

@@ -22,8 +22,8 @@ final class MarkingPacerTest {
             }
 
             @Override
-            public long mark(int mostFreePercent) {
-              freePercents.add(mostFreePercent);
+            public long mark(int maxFreePercent) {
+              freePercents.add(maxFreePercent);
               markedAt.add(mebibytes);
               return MARKING_NANOS;
             }

@@ -197,7 +197,7 @@ class AdmissionTest {
   }
 
   @Test
-  void ofTwoCopiesThatStartAtOnceTheOneAtTheOldAddressGoesOn() {
+  void ofTwoCopiesThatStartAtOnceTheOneAtTheOldAddressContinues() {
     Node original = cluster().getLast();
     Node copy = new Node(original.name);
     copy.disk = original.disk;

@@ -151,8 +151,8 @@ class DiscoveryTest {
       return ClusterNodes.of(node.system()).size();
     }
 
-    private void pause(int most) {
-      sleep(random.nextInt(most));
+    private void pause(int max) {
+      sleep(random.nextInt(max));
     }
 
     private static void sleep(int millis) {

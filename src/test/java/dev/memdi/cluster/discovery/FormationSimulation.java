@@ -122,8 +122,8 @@ final class FormationSimulation {
     events.add(new Event(now.plus(pause), scheduled++, action));
   }
 
-  private Duration random(Duration most) {
-    return Duration.ofNanos(random.nextLong(1 + most.toNanos()));
+  private Duration random(Duration max) {
+    return Duration.ofNanos(random.nextLong(1 + max.toNanos()));
   }
 
   private boolean isTrouble() {

@@ -101,7 +101,7 @@ class PeersTest {
   }
 
   @Test
-  void questionThatWasLostIsNotRepeatedAfterItsTime() {
+  void questionThatWasLostIsNotRetriedAfterItsTime() {
     network.showAll();
     network.setCutOff("c", true);
     Map<Long, List<String>> answers = new TreeMap<>();

@@ -26,7 +26,7 @@ class FragmentsTest {
   private final List<byte[]> delivered = new ArrayList<>();
   private Predicate<Fragment> loses = _ -> false;
   private boolean hasHeap = true;
-  private long underWay;
+  private long inFlight;
   private long sentBytes;
 
   private final FragmentHost host =
@@ -63,7 +63,7 @@ class FragmentsTest {
 
         @Override
         public void count(ActorRef<?> to, long more) {
-          underWay += more;
+          inFlight += more;
         }
       };
 
@@ -73,7 +73,7 @@ class FragmentsTest {
   private byte[] send(ActorRef<?> to, int length) {
     byte[] message = new byte[length];
     random.nextBytes(message);
-    underWay += length;
+    inFlight += length;
     sender.add(new FragmentSender.Send(to, message, length));
     return message;
   }
@@ -95,7 +95,7 @@ class FragmentsTest {
       receiver.tick();
     }
     assertThat(sender.isIdle() && receiver.isIdle()).as("both ends are idle").isTrue();
-    assertThat(underWay).isZero();
+    assertThat(inFlight).isZero();
   }
 
   @Test
@@ -107,7 +107,7 @@ class FragmentsTest {
   }
 
   @Test
-  void slowNetworkCausesNoRepetition() {
+  void slowNetworkCausesNoRetry() {
     byte[] message = send(one, 1000);
     runToTheEnd(3);
     assertThat(delivered).containsExactly(message);
@@ -190,7 +190,7 @@ class FragmentsTest {
     send(one, 1000);
     byte[] next = send(one, 100);
     carry(50);
-    underWay--; // the count of the earlier receiver
+    inFlight--; // the count of the earlier receiver
     receiver = new FragmentReceiver(host, HEAP);
     runToTheEnd(100);
     assertThat(delivered).containsExactly(next);

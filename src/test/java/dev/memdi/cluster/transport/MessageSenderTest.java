@@ -149,8 +149,8 @@ class MessageSenderTest {
 
     assertThat(there.receiver.receiveSeveralMessages(2, LONG)).containsExactly(first, second);
     here.parcels.awaitAssert(
-        LONG, Duration.ofMillis(1), () -> assertThat(here.post.bytesUnderWay(to)).isZero());
-    assertThat(there.post.bytesUnderWay(there.receiver.ref())).isZero();
+        LONG, Duration.ofMillis(1), () -> assertThat(here.post.bytesInFlight(to)).isZero());
+    assertThat(there.post.bytesInFlight(there.receiver.ref())).isZero();
     assertThat(there.parcels.receiveSeveralMessages(20, LONG))
         .anyMatch(Fragment.Data.class::isInstance);
   }

@@ -39,27 +39,29 @@ public class BitmapComparisonTest extends RandomComparison {
   }
 
   private static List<String> fields(Random random, String name, String key) {
-    List<String> words = new ArrayList<>(List.of(name, key));
+    List<String> arguments = new ArrayList<>(List.of(name, key));
     for (int i = random.nextInt(4); i > 0; i--) {
       if (random.nextBoolean()) {
-        words.addAll(List.of("OVERFLOW", any(random, "WRAP", "sat", "SAT", "FAIL", "FAIL", "x")));
+        arguments.addAll(
+            List.of("OVERFLOW", any(random, "WRAP", "sat", "SAT", "FAIL", "FAIL", "x")));
       }
       String verb = any(random, "GET", "SET", "incrby");
       String type =
           random.nextInt(20) == 0
               ? any(random, "u64", "i0", "I8", "")
               : any(random, "u1", "i1", "u4", "i5", "u8", "i8", "u63", "i63", "i64");
-      words.addAll(List.of(verb, type, random.nextInt(4) == 0 ? "#1" : offset(random)));
+      arguments.addAll(List.of(verb, type, random.nextInt(4) == 0 ? "#1" : offset(random)));
       if (!verb.equals("GET")) {
         String number = Integer.toString(random.nextInt(-200, 200) / random.nextInt(1, 30));
         // Redis' own check overflows if a narrower signed field gets the least long.
-        words.add(type.equals("i64") || type.startsWith("u") ? extreme(random, number) : number);
+        arguments.add(
+            type.equals("i64") || type.startsWith("u") ? extreme(random, number) : number);
       }
     }
-    if (words.contains("FAIL")) { // Redis has no event for a string that only grows
-      words.addAll(List.of("OVERFLOW", "WRAP", "INCRBY", "u1", "299", "1"));
+    if (arguments.contains("FAIL")) { // Redis has no event for a string that only grows
+      arguments.addAll(List.of("OVERFLOW", "WRAP", "INCRBY", "u1", "299", "1"));
     }
-    return words;
+    return arguments;
   }
 
   private static String extreme(Random random, String usual) {
@@ -82,8 +84,8 @@ public class BitmapComparisonTest extends RandomComparison {
     return text.toString();
   }
 
-  private static List<String> cut(Random random, int least, String... words) {
-    return List.of(words).subList(0, random.nextInt(least, words.length + 1));
+  private static List<String> cut(Random random, int min, String... arguments) {
+    return List.of(arguments).subList(0, random.nextInt(min, arguments.length + 1));
   }
 
   @Override

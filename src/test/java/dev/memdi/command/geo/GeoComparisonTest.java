@@ -13,14 +13,14 @@ import org.junit.jupiter.api.Tag;
 public class GeoComparisonTest extends RandomComparison {
   @Override
   protected List<String> next(Random random) {
-    List<String> words = new ArrayList<>(List.of(line(random).split(" ", -1)));
-    int at = 1 + random.nextInt(words.size() - 1);
-    switch (words.getFirst().startsWith("GEO") ? random.nextInt(25) : -1) {
-      case 0 -> words.remove(at);
-      case 1 -> words.set(at, any(random, "x", "-181", "-inf", "NX", "STORE"));
+    List<String> arguments = new ArrayList<>(List.of(line(random).split(" ", -1)));
+    int at = 1 + random.nextInt(arguments.size() - 1);
+    switch (arguments.getFirst().startsWith("GEO") ? random.nextInt(25) : -1) {
+      case 0 -> arguments.remove(at);
+      case 1 -> arguments.set(at, any(random, "x", "-181", "-inf", "NX", "STORE"));
       default -> {}
     }
-    return words;
+    return arguments;
   }
 
   private static String line(Random random) {
@@ -116,11 +116,11 @@ public class GeoComparisonTest extends RandomComparison {
    * Redis promises an order only with ASC, DESC, or COUNT without ANY. An argument may be removed.
    */
   @Override
-  protected WireReply comparable(List<String> words, WireReply answer) {
+  protected WireReply comparable(List<String> arguments, WireReply answer) {
     boolean isOrdered =
-        !words.getFirst().matches("GEO(SEARCH|RADIUS).*")
-            || words.stream().anyMatch(word -> word.matches("(?i)ASC|DESC"))
-            || (words.contains("COUNT") && !words.contains("ANY"));
+        !arguments.getFirst().matches("GEO(SEARCH|RADIUS).*")
+            || arguments.stream().anyMatch(argument -> argument.matches("(?i)ASC|DESC"))
+            || (arguments.contains("COUNT") && !arguments.contains("ANY"));
     return isOrdered ? answer : answer.sorted(1);
   }
 

@@ -12,7 +12,7 @@ class SearchAreaTest {
     Random random = new Random(1);
     int inside = 0;
     for (int i = 0; i < 1500; i++) {
-      Place centre = new Place(nearEdge(random, 180), nearEdge(random, Place.MOST_LATITUDE));
+      Place centre = new Place(nearEdge(random, 180), nearEdge(random, Place.MAX_LATITUDE));
       boolean isBox = random.nextBoolean();
       double width = Math.pow(10, random.nextDouble(-1, 7.5));
       double height = isBox ? width * Math.pow(10, random.nextDouble(-1, 1)) : width;
@@ -44,8 +44,8 @@ class SearchAreaTest {
     assertThat(share).as("the circle has 1.3e-8 of all scores").isLessThan(1e-7);
   }
 
-  private static double nearEdge(Random random, double most) {
-    double distance = random.nextInt(8) == 0 ? 0 : most * Math.pow(random.nextDouble(), 4);
-    return (most - distance) * (random.nextBoolean() ? 1 : -1);
+  private static double nearEdge(Random random, double max) {
+    double distance = random.nextInt(8) == 0 ? 0 : max * Math.pow(random.nextDouble(), 4);
+    return (max - distance) * (random.nextBoolean() ? 1 : -1);
   }
 }

@@ -61,20 +61,20 @@ public class FieldTtlComparisonTest extends RandomComparison {
   }
 
   private static List<String> withFields(Random random, String... head) {
-    List<String> words = new ArrayList<>(List.of(head));
+    List<String> arguments = new ArrayList<>(List.of(head));
     int count = random.nextInt(20) == 0 ? 0 : 1 + random.nextInt(4);
-    words.add(random.nextInt(25) == 0 ? "NX" : any(random, "FIELDS", "fields"));
-    words.add(
+    arguments.add(random.nextInt(25) == 0 ? "NX" : any(random, "FIELDS", "fields"));
+    arguments.add(
         random.nextInt(15) == 0 ? any(random, "0", "-1", "x", "2", "4294967297") : "" + count);
     for (int i = 0; i < count; i++) {
-      words.add(field(random));
+      arguments.add(field(random));
     }
-    return words;
+    return arguments;
   }
 
   @Override
-  protected WireReply comparable(List<String> words, WireReply answer) {
-    return switch (words.getFirst()) {
+  protected WireReply comparable(List<String> arguments, WireReply answer) {
+    return switch (arguments.getFirst()) {
       case "HGETALL" -> answer.sorted(2);
       case "HTTL" -> slots(answer, 1, 0);
       case "HPTTL" -> slots(answer, 1000, 0);

@@ -28,20 +28,20 @@ public class HyperLogLogComparisonTest extends RandomComparison {
       case 7 -> List.of("PFCOUNT", a, b, "d");
       case 8 -> random.nextBoolean() ? List.of("PFMERGE", b) : List.of("PFMERGE", a, b, "d");
       default -> {
-        List<String> words = new ArrayList<>(List.of("PFADD", a));
+        List<String> arguments = new ArrayList<>(List.of("PFADD", a));
         for (int i = random.nextInt(random.nextInt(15) == 0 ? 1500 : 4); i > 0; i--) {
-          words.add("\u00e9".repeat(random.nextInt(20)) + random.nextInt(1 + i * i));
+          arguments.add("\u00e9".repeat(random.nextInt(20)) + random.nextInt(1 + i * i));
         }
-        yield words;
+        yield arguments;
       }
     };
   }
 
   @Override
-  protected WireReply comparable(List<String> words, WireReply answer) {
+  protected WireReply comparable(List<String> arguments, WireReply answer) {
     boolean isSparse =
-        words.getFirst().equals("GETRANGE")
-            && words.get(2).equals("16")
+        arguments.getFirst().equals("GETRANGE")
+            && arguments.get(2).equals("16")
             && answer.kind() == '"'
             && answer.text().length() != DENSE_REGISTER_BYTES;
     return isSparse ? new WireReply('"', withFullRuns(answer.text()), List.of()) : answer;

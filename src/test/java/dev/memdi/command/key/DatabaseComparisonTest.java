@@ -69,8 +69,8 @@ class DatabaseComparisonTest extends RandomComparison {
   }
 
   @Override
-  protected WireReply comparable(List<String> words, WireReply answer) {
-    return switch (words.getFirst()) {
+  protected WireReply comparable(List<String> arguments, WireReply answer) {
+    return switch (arguments.getFirst()) {
       case "KEYS" -> answer.sorted(1);
       case "SCAN" -> answer.items().getLast().sorted(1);
       default -> answer;

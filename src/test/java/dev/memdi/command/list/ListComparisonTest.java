@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Tag;
 public class ListComparisonTest extends RandomComparison {
   @Override
   protected List<String> next(Random random) {
-    List<String> words = new ArrayList<>(valid(random));
+    List<String> arguments = new ArrayList<>(valid(random));
     if (random.nextInt(25) == 0) {
-      words.removeLast();
-    } else if (random.nextInt(25) == 0 && !words.getFirst().startsWith("B")) {
-      words.add(any(random, "COUNT", "1", "x"));
+      arguments.removeLast();
+    } else if (random.nextInt(25) == 0 && !arguments.getFirst().startsWith("B")) {
+      arguments.add(any(random, "COUNT", "1", "x"));
     }
-    return words;
+    return arguments;
   }
 
   private static List<String> valid(Random random) {

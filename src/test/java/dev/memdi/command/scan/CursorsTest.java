@@ -13,7 +13,7 @@ class CursorsTest {
   private final Cursors cursors = new Cursors(1000);
 
   @Test
-  void scansThatGoOnEvictNoOtherCursor() {
+  void scansThatContinueEvictNoOtherCursor() {
     String waiting = cursors.afterKey(NAME, 1);
     for (int page = 0; page < 100; page++) {
       resolve(cursors.afterKey(Bytes.utf8("k" + page), 100 + page));

@@ -68,11 +68,11 @@ public class SetAlgebraComparisonTest extends RandomComparison {
   }
 
   @Override
-  protected WireReply comparable(List<String> words, WireReply answer) {
-    if (words.contains("int1") || words.contains("int2")) {
+  protected WireReply comparable(List<String> arguments, WireReply answer) {
+    if (arguments.contains("int1") || arguments.contains("int2")) {
       return answer;
     }
-    return words.getFirst().equals("HRANDFIELD") ? answer.shape() : answer.sorted(1);
+    return arguments.getFirst().equals("HRANDFIELD") ? answer.shape() : answer.sorted(1);
   }
 
   @Override

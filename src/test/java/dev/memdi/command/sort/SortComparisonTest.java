@@ -29,12 +29,12 @@ public class SortComparisonTest extends RandomComparison {
   /** Leaves out what Redis leaves open: the order of a set, and of equal weights with ALPHA. */
   private static List<String> sort(Random random) {
     String key = any(random, "list", "list", "set", "zset", "none", "w1", "h1");
-    List<String> words = new ArrayList<>(List.of(any(random, "SORT", "SORT", "SORT_RO"), key));
+    List<String> arguments = new ArrayList<>(List.of(any(random, "SORT", "SORT", "SORT_RO"), key));
     boolean alpha = random.nextInt(3) == 0;
     for (int i = random.nextInt(5); i > 0; i--) {
       String pattern = any(random, "w*", "h*->f", "h*", "w*->f", "h*->", "*");
       String constant = any(random, "#", "store", "nosort");
-      words.addAll(
+      arguments.addAll(
           switch (random.nextInt(9)) {
             case 0 -> List.of(any(random, "ASC", "desc", "DESC", "DESC", "up"));
             case 1 -> List.of("LIMIT", number(random), number(random));
@@ -45,9 +45,9 @@ public class SortComparisonTest extends RandomComparison {
           });
     }
     if (random.nextInt(20) == 0) {
-      words.add(any(random, "LIMIT", "STORE", "GET", "BY"));
+      arguments.add(any(random, "LIMIT", "STORE", "GET", "BY"));
     }
-    return words;
+    return arguments;
   }
 
   private static String number(Random random) {

@@ -46,15 +46,15 @@ class ScoresTest {
         scores.addAll(List.of(score, -score));
       }
     }
-    Bytes least = Bytes.EMPTY;
+    Bytes min = Bytes.EMPTY;
     for (double score : scores) {
       Bytes form = Scores.encode(score);
       Bytes name = form.concat(Bytes.wrap(new byte[] {-1, -1}));
       assertThat(Scores.decode(name)).isEqualTo(score);
       assertThat(Scores.length(name.array(), 0)).isEqualTo(form.length());
-      assertThat(form).isGreaterThanOrEqualTo(least);
-      least = Scores.behind(score);
-      assertThat(name).isLessThan(least);
+      assertThat(form).isGreaterThanOrEqualTo(min);
+      min = Scores.behind(score);
+      assertThat(name).isLessThan(min);
       assertThat(Doubles.parse(Scores.text(form))).isEqualTo(score);
     }
   }

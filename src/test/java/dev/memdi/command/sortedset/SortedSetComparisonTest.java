@@ -15,20 +15,20 @@ public class SortedSetComparisonTest extends RandomComparison {
 
   @Override
   protected List<String> next(Random random) {
-    List<String> words = new ArrayList<>(List.of(line(random).split(" ", -1)));
-    int at = 1 + random.nextInt(words.size() - 1);
+    List<String> arguments = new ArrayList<>(List.of(line(random).split(" ", -1)));
+    int at = 1 + random.nextInt(arguments.size() - 1);
     boolean mayBreak =
-        !words.contains("large")
-            && !words.contains("names")
-            && words.getFirst().startsWith("Z")
-            && !words.getFirst().equals("ZSCAN");
+        !arguments.contains("large")
+            && !arguments.contains("names")
+            && arguments.getFirst().startsWith("Z")
+            && !arguments.getFirst().equals("ZSCAN");
     switch (mayBreak ? random.nextInt(30) : -1) {
-      case 0 -> words.remove(at);
-      case 1 -> words.set(at, any(random, "", "x", "-1", "0", "9223372036854775807", "nan"));
-      case 2 -> words.add(any(random, "WITHSCORES", "REV", "BYSCORE", "LIMIT", "1", "COUNT"));
+      case 0 -> arguments.remove(at);
+      case 1 -> arguments.set(at, any(random, "", "x", "-1", "0", "9223372036854775807", "nan"));
+      case 2 -> arguments.add(any(random, "WITHSCORES", "REV", "BYSCORE", "LIMIT", "1", "COUNT"));
       default -> {}
     }
-    return words;
+    return arguments;
   }
 
   private static String line(Random random) {
@@ -297,8 +297,8 @@ public class SortedSetComparisonTest extends RandomComparison {
   }
 
   @Override
-  protected WireReply comparable(List<String> words, WireReply answer) {
-    return words.getFirst().equals("ZRANDMEMBER") ? answer.shape() : answer;
+  protected WireReply comparable(List<String> arguments, WireReply answer) {
+    return arguments.getFirst().equals("ZRANDMEMBER") ? answer.shape() : answer;
   }
 
   @Override

@@ -27,27 +27,28 @@ public class StreamComparisonTest extends RandomComparison {
       millis = 240; // IDs soon need a second byte
     }
     String line = random.nextInt(5) < 2 ? onEntries() : onGroups();
-    List<String> words = new ArrayList<>(List.of(line.trim().split(" +")));
+    List<String> arguments = new ArrayList<>(List.of(line.trim().split(" +")));
     if (random.nextInt(12) == 0) {
-      spoil(words);
+      spoil(arguments);
     }
-    return words;
+    return arguments;
   }
 
   /**
    * Drops, repeats or replaces an argument behind the name. No number becomes a short idle time.
    */
-  private void spoil(List<String> words) {
-    boolean hasTimes = words.getFirst().contains("CLAIM") || words.contains("IDLE");
-    int at = 1 + random.nextInt(words.size() - 1);
-    if (words.contains("BLOCK") || !words.getFirst().startsWith("X")) {
+  private void spoil(List<String> arguments) {
+    boolean hasTimes = arguments.getFirst().contains("CLAIM") || arguments.contains("IDLE");
+    int at = 1 + random.nextInt(arguments.size() - 1);
+    if (arguments.contains("BLOCK") || !arguments.getFirst().startsWith("X")) {
       return;
     }
     switch (hasTimes ? random.nextInt(2) : random.nextInt(4)) {
-      case 0 -> words.subList(at, words.size()).clear();
-      case 1 -> words.set(at, one("x", "", "-1", "1-", "-", "+1-x", "(", "1-2-*", HIGHEST + "0"));
-      case 2 -> words.add(at, words.get(at));
-      default -> words.remove(at);
+      case 0 -> arguments.subList(at, arguments.size()).clear();
+      case 1 ->
+          arguments.set(at, one("x", "", "-1", "1-", "-", "+1-x", "(", "1-2-*", HIGHEST + "0"));
+      case 2 -> arguments.add(at, arguments.get(at));
+      default -> arguments.remove(at);
     }
   }
 
@@ -189,12 +190,12 @@ public class StreamComparisonTest extends RandomComparison {
     return any(random, choices);
   }
 
-  private String maybe(String words) {
-    return random.nextBoolean() ? words : "";
+  private String maybe(String arguments) {
+    return random.nextBoolean() ? arguments : "";
   }
 
-  private String rarely(String words) {
-    return random.nextInt(8) == 0 ? words : "";
+  private String rarely(String arguments) {
+    return random.nextInt(8) == 0 ? arguments : "";
   }
 
   @Override
@@ -203,11 +204,11 @@ public class StreamComparisonTest extends RandomComparison {
   }
 
   @Override
-  protected WireReply comparable(List<String> words, WireReply answer) {
+  protected WireReply comparable(List<String> arguments, WireReply answer) {
     if (answer.kind() == '-') { // Redis 7.4 has one more symbol than 7.2
       return new WireReply('-', answer.text().replace("ID, '+', or", "ID or"), List.of());
     }
-    return words.getFirst().equals("XINFO") || words.getFirst().equals("XPENDING")
+    return arguments.getFirst().equals("XINFO") || arguments.getFirst().equals("XPENDING")
         ? masked(answer)
         : answer;
   }

@@ -171,7 +171,7 @@ class JdbcJournalTest {
   }
 
   @Test
-  void writesGoOnAfterASilentConnectionAndALateCommitCountsOnce() throws Exception {
+  void writesContinueAfterASilentConnectionAndALateCommitCountsOnce() throws Exception {
     PostgresServer.Database database = postgres.create("silence");
     try (CommitProxy proxy = new CommitProxy(postgres.port())) {
       Config config = database.config(proxy.port());
@@ -244,7 +244,7 @@ class JdbcJournalTest {
   }
 
   @Test
-  void aNodeGoesOnFromItsSnapshotsButNotWithAnotherJournal(@TempDir Path data) throws Exception {
+  void aNodeContinuesFromItsSnapshotsButNotWithAnotherJournal(@TempDir Path data) throws Exception {
     PostgresServer.Database database = postgres.create("snapshots");
     Config config =
         ConfigFactory.parseString("memdi.cluster.shards = 1, memdi.raft.snapshot.log-entries = 20")

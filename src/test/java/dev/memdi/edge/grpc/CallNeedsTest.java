@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.memdi.access.Access;
 import dev.memdi.access.AuditLog;
-import dev.memdi.access.CommandRights;
+import dev.memdi.access.CommandPermissions;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.access.Need;
 import dev.memdi.access.Verb;
@@ -45,7 +45,7 @@ class CallNeedsTest extends GrpcEdgeFixture {
   }
 
   @BeforeEach
-  void oneUserWithoutRights() {
+  void oneUserWithoutPermissions() {
     access.reset();
     access.with("other", "other-secret");
   }
@@ -79,7 +79,7 @@ class CallNeedsTest extends GrpcEdgeFixture {
 
   @ParameterizedTest
   @MethodSource("calls")
-  void callServesOnlyCallersWithItsRight(String name) {
+  void callServesOnlyCallersWithItsPermission(String name) {
     List<Rpc<?, ?>> rows = served().stream().filter(rpc -> rpc.name().equals(name)).toList();
     assertThat(rows).as("add this call to its service, with the right that it needs").hasSize(1);
     Need needs = rows.getFirst().needs();
@@ -116,15 +116,15 @@ class CallNeedsTest extends GrpcEdgeFixture {
   }
 
   @Test
-  void callNeedsTheRightToItsEqualCommand() {
-    access.withCommands("user", "secret", new CommandRights("- get "));
+  void callNeedsThePermissionToItsEqualCommand() {
+    access.withCommands("user", "secret", new CommandPermissions("- get "));
     Channel channel = channelAs("user", "secret");
     new RawCall(channel, GET, KEY).isRefused(Code.PERMISSION_DENIED, "'get' command");
     new RawCall(channel, "memdi.v1.KeyValue/Watch", EMPTY)
         .isRefused(Code.PERMISSION_DENIED, "'get' command");
     assertThat(router.requests).isEmpty();
 
-    access.withCommands("user", "secret", new CommandRights("+ get "));
+    access.withCommands("user", "secret", new CommandPermissions("+ get "));
     assertThat(new RawCall(channel, GET, KEY).status().isOk()).isTrue();
   }
 
@@ -133,7 +133,7 @@ class CallNeedsTest extends GrpcEdgeFixture {
     access.with("user", "secret", "read");
     assertThat(new RawCall(channelAs("user", "secret"), GET, KEY).status().isOk()).isTrue();
     assertThat(new RawCall(channelAs("user", "secret"), GET, KEY).status().isOk()).isTrue();
-    assertThat(access.signIns()).isEqualTo(1);
+    assertThat(access.authentications()).isEqualTo(1);
     new RawCall(channel(), GET, KEY).isRefused(Code.UNAUTHENTICATED, "authenticate");
     access.remove("user");
     new RawCall(channelAs("user", "secret"), GET, KEY)
@@ -141,11 +141,11 @@ class CallNeedsTest extends GrpcEdgeFixture {
   }
 
   @Test
-  void slowPasswordCheckHoldsUpNoOtherCall() {
+  void slowPasswordCheckBlocksNoOtherCall() {
     access.with("user", "secret", "read");
     CompletableFuture<Void> checked = access.hold();
     RawCall waiting = new RawCall(channelAs("user", "secret"), GET, KEY);
-    Await.that("the check has begun", () -> access.signIns() == 1);
+    Await.that("the check has begun", () -> access.authentications() == 1);
     assertThat(code(channel(), "grpc.health.v1.Health/Check")).isEqualTo(Code.OK);
     assertThat(router.requests).isEmpty();
     checked.complete(null);

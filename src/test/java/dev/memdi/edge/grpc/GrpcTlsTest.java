@@ -57,7 +57,7 @@ class GrpcTlsTest extends GrpcEdgeFixture {
   }
 
   @Test
-  void clientSignsInByItsCertificate() throws Exception {
+  void clientAuthenticatesByItsCertificate() throws Exception {
     certificates.authority().issueClient("shop", Duration.ofDays(1));
     assertThat(scan(TlsChannelCredentials.newBuilder())).isEqualTo(Code.UNAUTHENTICATED);
     assertThat(

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 /** What a user sees of a watch. */
 @Timeout(120)
 class WatchAccessTest extends HttpEdgeFixture {
-  private static final String SHOP = HttpSignInTest.basic("shop", "s1");
+  private static final String SHOP = HttpAuthenticationTest.basic("shop", "s1");
 
   private final FixedAccess access = new FixedAccess();
 
@@ -89,7 +89,7 @@ class WatchAccessTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aWatchGoesOnWhenOtherRightsChange() throws Exception {
+  void aWatchContinuesWhenOtherPermissionsChange() throws Exception {
     try (EventStreamReader watch = new EventStreamReader(watch("?prefix=orders&from=start"))) {
       access.with("shop", "s1", "read,write default/orders:", "status");
       router.set("orders:1", "told");

@@ -66,9 +66,9 @@ class AclCommandsTest {
     assertThat(admin.call("ACL", "DRYRUN", "shop", "CLIENT", "LIST")).startsWith("NOPERM");
     assertThat(admin.call("ACL", "DRYRUN", "default", "GET", "a:1")).startsWith("NOAUTH");
     assertThat(admin.call("ACL", "DRYRUN", "shop", "MULTI")).isEqualTo("+OK");
-    int signIns = node.access().signIns();
+    int authentications = node.access().authentications();
     assertThat(admin.call("ACL", "DRYRUN", "shop", "AUTH", "shop", "wrong")).isEqualTo("+OK");
-    assertThat(node.access().signIns()).isEqualTo(signIns);
+    assertThat(node.access().authentications()).isEqualTo(authentications);
     assertThat(admin.call("ACL", "DRYRUN", "admin", "ACL", "LOAD")).isEqualTo("+OK");
     assertThat(node.access().reloads()).isZero();
     assertThat(admin.call("ACL", "DRYRUN", "nobody", "GET", "a"))

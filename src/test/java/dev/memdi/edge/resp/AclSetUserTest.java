@@ -33,14 +33,14 @@ class AclSetUserTest {
     assertThat(admin.call(("ACL SETUSER shop " + rules).split(" "))).isEqualTo("+OK");
   }
 
-  private void signInWith(String rules) {
+  private void authenticateWith(String rules) {
     setUser("on >word " + rules);
     assertThat(shop.call("AUTH", "shop", "word")).isEqualTo("+OK");
   }
 
   @Test
   void laterRulesWinAlsoOnOpenConnections() {
-    signInWith("~o:* %R~r:* &news.* +@all -@write +set -client +client|id");
+    authenticateWith("~o:* %R~r:* &news.* +@all -@write +set -client +client|id");
     assertThat(shop.call("SET", "o:1", "x")).isEqualTo("+OK");
     assertThat(shop.call("DEL", "o:1"))
         .isEqualTo("-NOPERM User shop has no permissions to run the 'del' command");
@@ -64,7 +64,7 @@ class AclSetUserTest {
 
   @Test
   void rulesHoldInScripts() {
-    signInWith("allkeys allchannels +@all -del -keys -xgroup|create");
+    authenticateWith("allkeys allchannels +@all -del -keys -xgroup|create");
     String call = "return redis.call(unpack(ARGV))";
     String check = "return redis.acl_check_cmd(unpack(ARGV))";
     assertThat(shop.call("EVAL", call, "0", "SET", "k", "x")).isEqualTo("+OK");
@@ -78,7 +78,7 @@ class AclSetUserTest {
   }
 
   @Test
-  void onlyAnEnabledUserSignsInWithItsPassword() {
+  void onlyAnEnabledUserAuthenticatesWithItsPassword() {
     setUser(">old >new <old");
     assertThat(shop.call("AUTH", "shop", "new")).startsWith("-WRONGPASS");
     setUser("on");
@@ -90,16 +90,16 @@ class AclSetUserTest {
   }
 
   @Test
-  void rightToLoadFunctionsIsThatOfTheCommand() {
-    signInWith("~o:* +@scripting -function|flush");
+  void permissionToLoadFunctionsIsThatOfTheCommand() {
+    authenticateWith("~o:* +@scripting -function|flush");
     assertThat(shop.call("FUNCTION", "LOAD", RespScriptsTest.library("x"))).isEqualTo("lib");
     assertThat(shop.call("FUNCTION", "FLUSH")).startsWith("-NOPERM");
     assertThat(shop.call("FUNCTION", "DELETE", "lib")).isEqualTo("+OK");
   }
 
   @Test
-  void deletedUserStaysSignedOut() {
-    signInWith("+@all");
+  void deletedUserStaysUnauthenticated() {
+    authenticateWith("+@all");
     assertThat(admin.call("ACL", "DELUSER", "shop", "nobody")).isEqualTo(":1");
     setUser("on >word +@all");
     assertThat(shop.read()).isEqualTo("closed");
@@ -110,7 +110,7 @@ class AclSetUserTest {
     Stream.of("a:1:b", "a:1:c", "a:2:b", "exact", "exactly", "w1")
         .forEach(key -> admin.call("SET", key, "1"));
     admin.call("RPUSH", "a:3:b", "1");
-    signInWith("~exact ~a:*:b %W~w? &chan &n?ws +@all");
+    authenticateWith("~exact ~a:*:b %W~w? &chan &n?ws +@all");
     String call = "return redis.call(unpack(ARGV))";
 
     for (String allowed : List.of("GET exact", "GET a:1:b", "SET w1 2", "PUBLISH chan x")) {
@@ -143,12 +143,12 @@ class AclSetUserTest {
   }
 
   @Test
-  void flushDeletesOnlyTheUsersKeysAndNeedsNoRightToScripts() {
+  void flushDeletesOnlyTheUsersKeysAndNeedsNoPermissionToScripts() {
     for (String database : List.of("1", "0")) {
       admin.call("SELECT", database);
       admin.call("MSET", "a:1", "x", "a:2", "x", "b:1", "x", "r:1", "x");
     }
-    signInWith("~a:* %R~r:* +@transaction +flushdb");
+    authenticateWith("~a:* %R~r:* +@transaction +flushdb");
 
     assertThat(shop.call("FLUSHALL")).startsWith("-NOPERM");
     assertThat(shop.call("FLUSHDB")).isEqualTo("+OK");
@@ -165,7 +165,7 @@ class AclSetUserTest {
 
   @Test
   void pipelineOfPlainSetsNeedsTheCommand() {
-    signInWith("~* +@all -set");
+    authenticateWith("~* +@all -set");
     shop.write("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\n".repeat(64));
     assertThat(Stream.generate(shop::read).limit(64)).allMatch(it -> it.startsWith("-NOPERM"));
   }
@@ -185,7 +185,7 @@ class AclSetUserTest {
 
   @Test
   void connectionThatWasLockedOutDoesNotGetInWithALaterPassword() {
-    signInWith("~* &* +@all");
+    authenticateWith("~* &* +@all");
     assertThat(shop.call("ACL", "SETUSER", "default", "off")).isEqualTo("+OK");
     assertThat(shop.call("ACL", "SETUSER", "default", "on", ">word")).isEqualTo("+OK");
     assertThat(admin.call("GET", "k")).startsWith("-NOAUTH");
@@ -199,7 +199,7 @@ class AclSetUserTest {
 
   @Test
   void roleTakesAndLosesSingleCommands() {
-    signInWith("role=writer -@dangerous -debug +config|set +client|list");
+    authenticateWith("role=writer -@dangerous -debug +config|set +client|list");
 
     assertThat(shop.call("CONFIG", "SET", "slowlog-max-len", "7")).isEqualTo("+OK");
     assertThat(shop.call("CONFIG", "SET", "requirepass", "x")).startsWith("-NOPERM");
@@ -244,7 +244,7 @@ class AclSetUserTest {
         "+"
       })
   void invalidRuleChangesNothingAndIsNotQuoted(String rule) {
-    signInWith("+ping");
+    authenticateWith("+ping");
     assertThat(admin.call("ACL", "SETUSER", "shop", "reset", rule))
         .startsWith("-ERR Error in ACL SETUSER: rule 2: ")
         .doesNotContain("lace");

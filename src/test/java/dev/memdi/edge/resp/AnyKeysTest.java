@@ -37,8 +37,8 @@ class AnyKeysTest {
           .orElseThrow();
   private final List<Integer> execSizes = new CopyOnWriteArrayList<>();
 
-  /** A client of an edge whose coordinator refuses more than {@code mostSteps} at once. */
-  private RawRespClient connect(int level, int mostSteps) {
+  /** A client of an edge whose coordinator refuses more than {@code maxSteps} at once. */
+  private RawRespClient connect(int level, int maxSteps) {
     Router observed =
         new ForwardingRouter() {
           @Override
@@ -56,9 +56,9 @@ class AnyKeysTest {
             if (submission.operation() instanceof Operation.Exec exec) {
               int size = exec.steps().steps().size();
               execSizes.add(size);
-              if (size > mostSteps) {
+              if (size > maxSteps) {
                 submission.complete(
-                    new Outcome.Refused(new Refusal.TooLarge("it", size, mostSteps)));
+                    new Outcome.Refused(new Refusal.TooLarge("it", size, maxSteps)));
                 return;
               }
             }

@@ -212,7 +212,7 @@ class BlockingCommandsTest {
   }
 
   @Test
-  void userWhoHasLostTheRightTakesNothing() {
+  void userWhoHasLostThePermissionTakesNothing() {
     node.access().with("shop", "secret", "read default/{b}", "write default/{b}");
     RawRespClient shop = connect();
     assertThat(shop.call("AUTH", "shop", "secret")).contains("OK");

@@ -68,7 +68,7 @@ class ClientCertificateTest {
   }
 
   @Test
-  void clientWithACertificateMaySignInAsAnotherUser() {
+  void clientWithACertificateMayAuthenticateAsAnotherUser() {
     try (RawRespClient client = client("shop")) {
       assertThat(client.call("AUTH", "ada", "s2")).isEqualTo("+OK");
       assertThat(client.call("ACL", "WHOAMI")).isEqualTo("ada");
@@ -76,21 +76,21 @@ class ClientCertificateTest {
   }
 
   @Test
-  void certificateSignsNobodyInWhenItsUserDoesNotExist() {
+  void certificateAuthenticatesNobodyWhenItsUserDoesNotExist() {
     try (RawRespClient client = client("stranger")) {
       assertThat(client.call("GET", "orders:1")).startsWith("-NOAUTH");
     }
   }
 
   @Test
-  void certificateOfANodeSignsNobodyIn() {
+  void certificateOfANodeAuthenticatesNobody() {
     try (RawRespClient client = client(TestCertificates.NODE)) {
       assertThat(client.call("GET", "orders:1")).startsWith("-NOAUTH");
     }
   }
 
   @Test
-  void clientWithoutACertificateSignsInWithASecret() {
+  void clientWithoutACertificateAuthenticatesWithASecret() {
     try (RawRespClient client =
         new RawRespClient(node.port(), certificates.client().getSocketFactory())) {
       assertThat(client.call("GET", "orders:1")).startsWith("-NOAUTH");
@@ -100,7 +100,7 @@ class ClientCertificateTest {
   }
 
   @Test
-  void certificateOfAnotherCaSignsNobodyIn() throws Exception {
+  void certificateOfAnotherCaAuthenticatesNobody() throws Exception {
     TestCertificates others = TestCertificates.create();
     others.authority().issueClient("shop", Duration.ofDays(1));
     try (RawRespClient client =

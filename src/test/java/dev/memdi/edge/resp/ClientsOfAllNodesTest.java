@@ -97,10 +97,10 @@ class ClientsOfAllNodesTest {
 
   @Test
   void killUsesTheLastOfRepeatedFilters() {
-    List<String> words = new ArrayList<>(List.of("CLIENT", "KILL"));
-    IntStream.range(0, 20_000).forEach(_ -> words.addAll(List.of("ID", "1")));
-    words.addAll(List.of("id", idOf(b)));
-    assertThat(a.call(words.toArray(String[]::new))).isEqualTo(":1");
+    List<String> arguments = new ArrayList<>(List.of("CLIENT", "KILL"));
+    IntStream.range(0, 20_000).forEach(_ -> arguments.addAll(List.of("ID", "1")));
+    arguments.addAll(List.of("id", idOf(b)));
+    assertThat(a.call(arguments.toArray(String[]::new))).isEqualTo(":1");
     assertThat(b.read()).isEqualTo("closed");
   }
 
@@ -131,7 +131,7 @@ class ClientsOfAllNodesTest {
   }
 
   @Test
-  void scanOfASetGoesOnAtAnyNode() {
+  void scanOfASetContinuesAtAnyNode() {
     List<String> add = new ArrayList<>(List.of("SADD", "set"));
     IntStream.range(0, 1000).forEach(i -> add.add("m" + i));
     a.call(add.toArray(String[]::new));

@@ -42,7 +42,7 @@ class ClusterClientsTest {
     String get(String key);
   }
 
-  private static void goesOnWhileLeadersChange(RespNode nodes, Client client) {
+  private static void continuesWhileLeadersChange(RespNode nodes, Client client) {
     writeAndRead(client, "before");
     for (int i = 0; i < KEYS; i++) { // each shard goes once around, in the midst of it
       if (i % 5 == 0) {
@@ -104,7 +104,7 @@ class ClusterClientsTest {
   void jedisFollows(boolean redirect) {
     try (RespNode nodes = start(redirect);
         UnifiedJedis jedis = jedis(nodes)) {
-      goesOnWhileLeadersChange(
+      continuesWhileLeadersChange(
           nodes,
           new Client() {
             @Override
@@ -156,7 +156,7 @@ class ClusterClientsTest {
                     .build())
             .build());
     try (StatefulRedisClusterConnection<String, String> connection = client.connect()) {
-      goesOnWhileLeadersChange(
+      continuesWhileLeadersChange(
           nodes,
           new Client() {
             @Override
@@ -185,9 +185,9 @@ class ClusterClientsTest {
     }
   }
 
-  private static String cli(RespNode nodes, String... words) throws IOException {
+  private static String cli(RespNode nodes, String... arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of("redis-cli", "-c", "-p", "" + nodes.port(0)));
-    command.addAll(List.of(words));
+    command.addAll(List.of(arguments));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }

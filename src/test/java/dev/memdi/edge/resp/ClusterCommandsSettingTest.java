@@ -29,9 +29,11 @@ class ClusterCommandsSettingTest {
       Await.value("the refusal", () -> client.call("CLUSTER", "SLOTS"), DISABLED::equals);
       for (Command command : StandardCommands.table().all()) {
         if (command.group().equals("cluster") && !command.name().equals("cluster")) {
-          List<String> words = new ArrayList<>(List.of(command.name().split("\\|", -1)));
-          words.addAll(Collections.nCopies(Math.abs(command.arity()) - words.size(), "1"));
-          assertThat(client.call(words.toArray(String[]::new))).as("%s", words).isEqualTo(DISABLED);
+          List<String> arguments = new ArrayList<>(List.of(command.name().split("\\|", -1)));
+          arguments.addAll(Collections.nCopies(Math.abs(command.arity()) - arguments.size(), "1"));
+          assertThat(client.call(arguments.toArray(String[]::new)))
+              .as("%s", arguments)
+              .isEqualTo(DISABLED);
         }
       }
       try (RawRespClient redirected =

@@ -108,7 +108,7 @@ class ConfigCommandsTest {
   }
 
   @Test
-  void besideAnEarlierReleaseOnlyTheAskedNodeKeepsAParameter() {
+  void besideAnEarlierReleaseOnlyTheRequestingNodeKeepsAParameter() {
     Memdi node = SharedClusters.oneNode().node(0);
     Routers mixed =
         node.routers()

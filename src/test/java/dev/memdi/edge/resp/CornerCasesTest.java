@@ -218,7 +218,7 @@ class CornerCasesTest {
   }
 
   @Test
-  void scanGoesOnAfterManyScansOfSet() {
+  void scanContinuesAfterManyScansOfSet() {
     IntStream.range(0, 3).forEach(i -> client.call("SET", "k" + i, "v"));
     // a set of only integers would come in one page
     client.call(("SADD s word " + String.join(" ", numbers(129))).split(" "));

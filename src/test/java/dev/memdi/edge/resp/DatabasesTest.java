@@ -52,7 +52,7 @@ class DatabasesTest {
   }
 
   @Test
-  void rightsHoldForNamesInEachDatabase() {
+  void permissionsHoldForNamesInEachDatabase() {
     try (RawRespClient shop = node.user("shop", "read,write default/a:")) {
       expect(
           shop,
@@ -111,7 +111,7 @@ class DatabasesTest {
   }
 
   @Test
-  void aScanGoesOnInItsDatabase() {
+  void aScanContinuesInItsDatabase() {
     WireReply first = admin.exactly(List.of("SCAN", "0", "COUNT", "2"));
     assertThat(admin.call("SCAN", first.items().getFirst().text())).isEqualTo("[0, [b:1]]");
   }

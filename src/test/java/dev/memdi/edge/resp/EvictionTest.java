@@ -126,13 +126,13 @@ class EvictionTest {
       int node = work.size() % 3;
       work.add(() -> {
         try (RawRespClient own = nodes.raw(node)) {
-          long most = 0;
+          long max = 0;
           for (int round = 0; round < 80; round++) {
             int first = round * 100;
             send(own, 100, i -> writer.apply(first + i));
-            most = round % 8 == 0 ? Math.max(most, info(own, "used_memory")) : most;
+            max = round % 8 == 0 ? Math.max(max, info(own, "used_memory")) : max;
           }
-          return most;
+          return max;
         }
       });
     }

@@ -67,7 +67,7 @@ class MemdiCommandsTest {
   private RawRespClient client;
 
   @BeforeEach
-  void signIn() {
+  void authenticate() {
     node.access().reset();
     client = node.user("shop", "read,write default/orders:");
     assertThat(client.call("HELLO", "3")).startsWith("[server");
@@ -146,13 +146,13 @@ class MemdiCommandsTest {
   }
 
   /** Claims that its last argument is its only key, and that it arrived in 1970. */
-  private static CommandCall call(String... words) {
+  private static CommandCall call(String... arguments) {
     return new CommandCall(
-        Stream.of(words).map(Bytes::utf8).toList(), List.of(words.length - 1), 0, 0, 0, 0);
+        Stream.of(arguments).map(Bytes::utf8).toList(), List.of(arguments.length - 1), 0, 0, 0, 0);
   }
 
   @Test
-  void commandIsMadeAnewFromItsWords() {
+  void commandIsMadeAnewFromItsArguments() {
     assertThat(edit(new Step.Call(call("SET", "orders:made", "v", "PXAT", "1000"), false)))
         .isInstanceOf(Outcome.Done.class);
     assertThat(client.call("EXISTS", "orders:made")).as("by the node's clock").isEqualTo(":0");
@@ -323,7 +323,7 @@ class MemdiCommandsTest {
   }
 
   @Test
-  void quorumReadNeedsTheRightToReadTheKey() {
+  void quorumReadNeedsThePermissionToReadTheKey() {
     assertThat(ask(Operation.Set.of(KEY, Bytes.utf8("new")))).isInstanceOf(Outcome.Done.class);
     assertThat(quorumRead(KEY))
         .isInstanceOfSatisfying(

@@ -34,7 +34,7 @@ class NpmClientsTest {
 
   @ParameterizedTest
   @CsvSource({"ioredis, plain", "ioredis, cluster", "node-redis, plain", "node-redis, cluster"})
-  void programsGoOnWhileLeadersChange(String library, String mode, @TempDir Path directory)
+  void programsContinueWhileLeadersChange(String library, String mode, @TempDir Path directory)
       throws Exception {
     Path errors = directory.resolve("errors");
     boolean redirect = mode.equals("cluster");

@@ -20,7 +20,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.SetRun;
-import dev.memdi.command.Words;
+import dev.memdi.command.Arguments;
 import dev.memdi.config.Settings;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Router;
@@ -128,7 +128,7 @@ class PlainSetsTest {
   @Test
   void forbiddenSetFailsAlone() {
     try (RawRespClient client = new RawRespClient(serve("memdi.limits.key = 1KiB"))) {
-      String reserved = Words.latin1(Database.prefix(1)) + "k";
+      String reserved = Arguments.latin1(Database.prefix(1)) + "k";
       assertThat(set(client, "run:a", reserved)).containsExactly("OK", "ERR");
       assertThat(set(client, "k".repeat(1025), "run:a")).containsExactly("ERR", "OK");
       access.withAnonymous("write default/run:");

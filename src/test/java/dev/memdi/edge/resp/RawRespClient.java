@@ -50,13 +50,13 @@ public final class RawRespClient implements AutoCloseable {
   }
 
   /** The answer to one command. */
-  public String call(String... words) {
-    send(words);
+  public String call(String... arguments) {
+    send(arguments);
     return read();
   }
 
-  public void send(String... words) {
-    write(encoded(List.of(words)));
+  public void send(String... arguments) {
+    write(encoded(List.of(arguments)));
   }
 
   /** Sends the commands at once, and returns their answers. */
@@ -65,10 +65,10 @@ public final class RawRespClient implements AutoCloseable {
     return commands.stream().map(_ -> readExactly()).toList();
   }
 
-  private static String encoded(List<String> words) {
-    StringBuilder request = new StringBuilder("*" + words.size() + "\r\n");
-    for (String word : words) {
-      request.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
+  private static String encoded(List<String> arguments) {
+    StringBuilder request = new StringBuilder("*" + arguments.size() + "\r\n");
+    for (String argument : arguments) {
+      request.append('$').append(argument.length()).append("\r\n").append(argument).append("\r\n");
     }
     return request.toString();
   }
@@ -130,8 +130,8 @@ public final class RawRespClient implements AutoCloseable {
   }
 
   /** The answer to one command, with the types of all its parts. */
-  public WireReply exactly(List<String> words) {
-    send(words.toArray(String[]::new));
+  public WireReply exactly(List<String> arguments) {
+    send(arguments.toArray(String[]::new));
     return readExactly();
   }
 

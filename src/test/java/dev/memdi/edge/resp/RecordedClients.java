@@ -36,7 +36,7 @@ import java.util.function.IntSupplier;
 final class RecordedClients implements AutoCloseable {
   private static final int CLIENTS = 4;
   private static final int KEYS = 3;
-  private static final int MOST_AT_ONCE = 5;
+  private static final int MAX_AT_ONCE = 5;
 
   /** After so many rounds all move on to other keys: what is judged at once stays small. */
   private static final int ROUNDS_PER_TAG = 40;
@@ -121,7 +121,7 @@ final class RecordedClients implements AutoCloseable {
     List<Operation> operations = new ArrayList<>();
     List<Long> calls = new ArrayList<>();
     StringBuilder lines = new StringBuilder();
-    for (int i = random.nextInt(MOST_AT_ONCE); i >= 0; i--) {
+    for (int i = random.nextInt(MAX_AT_ONCE); i >= 0; i--) {
       Operation operation = operation(tag, random);
       operations.add(operation);
       calls.add(invoked(operation));
@@ -160,7 +160,7 @@ final class RecordedClients implements AutoCloseable {
     }
     List<Operation> operations = new ArrayList<>();
     StringBuilder lines = new StringBuilder("MULTI\r\n");
-    for (int i = random.nextInt(MOST_AT_ONCE); i >= 0; i--) {
+    for (int i = random.nextInt(MAX_AT_ONCE); i >= 0; i--) {
       Operation operation = operation(tag, random);
       operations.add(operation);
       lines.append(line(operation));

@@ -216,13 +216,13 @@ class RefusedStateChangesTest {
   void onlyCommandsThatSetUpTheConnectionRunAfterARefusedChoice() {
     List<String> run = new ArrayList<>();
     for (Command command : StandardCommands.table().all()) {
-      List<String> words = new ArrayList<>(List.of(command.name().split("\\|", -1)));
-      while (!command.takes(words.size())) {
-        words.add("0");
+      List<String> arguments = new ArrayList<>(List.of(command.name().split("\\|", -1)));
+      while (!command.takes(arguments.size())) {
+        arguments.add("0");
       }
       try (RawRespClient fresh = new RawRespClient(PORT)) {
         fresh.call("CLIENT", "KEYSPACE", "unknown");
-        String reply = fresh.call(words.toArray(String[]::new));
+        String reply = fresh.call(arguments.toArray(String[]::new));
         if (!reply.equals(blockedBy("CLIENT KEYSPACE")) && !reply.startsWith("-ERR unknown sub")) {
           run.add(command.name());
         }
@@ -246,7 +246,7 @@ class RefusedStateChangesTest {
   }
 
   @Test
-  void selectThatWasLostWithABusyAuthMustBeRepeatedToo() {
+  void selectThatWasLostWithABusyAuthMustBeRetriedToo() {
     access.withAnonymous().setBusy(true);
     assertThat(replies("AUTH shop secret; SELECT 1")).contains("-BUSY", "-NOAUTH");
     access.setBusy(false);

@@ -61,11 +61,11 @@ class ReplicaPortTest {
         StandardCommands.table().all().stream().filter(it -> it.has(Command.Flag.WRITE)).toList();
     assertThat(writes).extracting(Command::name).contains("set", "flushall", "function|load");
     for (Command command : writes) {
-      List<String> words = new ArrayList<>(List.of(command.name().split("\\|", -1)));
-      words.addAll(Collections.nCopies(Math.abs(command.arity()) - words.size(), "1"));
-      assertThat(call(words)).as(command.name()).isEqualTo(READONLY);
+      List<String> arguments = new ArrayList<>(List.of(command.name().split("\\|", -1)));
+      arguments.addAll(Collections.nCopies(Math.abs(command.arity()) - arguments.size(), "1"));
+      assertThat(call(arguments)).as(command.name()).isEqualTo(READONLY);
       replica.call("MULTI");
-      assertThat(call(words)).as(command.name()).isEqualTo(READONLY);
+      assertThat(call(arguments)).as(command.name()).isEqualTo(READONLY);
       assertThat(replica.call("EXEC")).as(command.name()).startsWith("-EXECABORT");
     }
     assertThat(master.call("DBSIZE")).isEqualTo(":0");
@@ -123,13 +123,13 @@ class ReplicaPortTest {
     assertThat(replica.call("MEMDI", "DO", "x")).isEqualTo(READONLY);
   }
 
-  private String call(List<String> words) {
-    return replica.call(words.toArray(String[]::new));
+  private String call(List<String> arguments) {
+    return replica.call(arguments.toArray(String[]::new));
   }
 
-  private String inTransaction(List<String> words) {
+  private String inTransaction(List<String> arguments) {
     replica.call("MULTI");
-    String queued = call(words);
+    String queued = call(arguments);
     String executed = replica.call("EXEC");
     return queued.equals("+QUEUED") ? executed : queued;
   }

@@ -279,7 +279,7 @@ class RespScriptsTest {
   }
 
   @Test
-  void rightsHoldForEachCallOfAScript() {
+  void permissionsHoldForEachCallOfAScript() {
     GuardedRespNode node = new GuardedRespNode(nodes.cluster().node(0));
     try (RawRespClient shop = node.user("shop", "read,write default/a", "read default/b");
         RawRespClient writer = node.user("writer", "read,write")) {
@@ -338,7 +338,7 @@ class RespScriptsTest {
   }
 
   @Test
-  void askedNodeAuditsAScriptWhereverItRuns() {
+  void requestingNodeAuditsAScriptWhereverItRuns() {
     for (int node = 0; node < 3; node++) {
       try (RawRespClient asking = nodes.raw(node);
           LogLines audit = new LogLines("memdi.audit")) {

@@ -73,7 +73,7 @@ class ScriptAuditTest {
   }
 
   @Test
-  void reportOfManyKeysLeavesRoomForTheReply() {
+  void reportOfManyKeysLeavesMemoryForTheReply() {
     String settings =
         """
         memdi.access.audit-writes = on

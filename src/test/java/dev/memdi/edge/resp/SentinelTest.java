@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Memdi;
 import dev.memdi.Ports;
-import dev.memdi.access.CommandRights;
+import dev.memdi.access.CommandPermissions;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
@@ -146,7 +146,8 @@ class SentinelTest {
           .isEqualTo("[10.0.0.2, 6379]");
       assertThat(stranger.call("SENTINEL", "FAILOVER", "mymaster")).startsWith("-NOAUTH");
       assertThat(stranger.call("SUBSCRIBE", "x".repeat(257))).startsWith("-ERR the Sentinel port");
-      access.withCommands("app", "word", CommandRights.of(List.of("get"), List.of("role", "info")));
+      access.withCommands(
+          "app", "word", CommandPermissions.of(List.of("get"), List.of("role", "info")));
       assertThat(stranger.call("AUTH", "app", "word")).isEqualTo("+OK");
       assertThat(stranger.call("ROLE")).as("a sign-in takes nothing away").startsWith("[sentinel");
       for (String line : List.of("SET k v", "GET k", "PUBLISH c m", "EVAL x 0", "CLIENT PAUSE 1")) {
@@ -239,7 +240,7 @@ class SentinelTest {
   }
 
   @Test
-  void openSentinelPortTakesAnyPasswordOfDefaultWithoutGivingRights() {
+  void openSentinelPortTakesAnyPasswordOfDefaultWithoutGivingPermissions() {
     start("");
     join();
     try (RawRespClient client = admin(sentinelPort);
@@ -267,7 +268,7 @@ class SentinelTest {
   }
 
   @Test
-  void sentinelPortCanNeedASignIn() {
+  void sentinelPortCanRequireAuthentication() {
     start("sign-in = on");
     join();
     try (RawRespClient stranger = new RawRespClient(sentinelPort);

@@ -321,7 +321,7 @@ class StatisticsCommandsTest {
   }
 
   @Test
-  void monitorSeesOnlyItsOwnKeysAndEndsWithItsRight() {
+  void monitorSeesOnlyItsOwnKeysAndEndsWithItsPermission() {
     try (RawRespClient shop = node.user("shop", "status", "read default/s:")) {
       assertThat(shop.call("MONITOR")).isEqualTo("+OK");
       run(admin, "SET s:1 own", "SET x other");

@@ -142,11 +142,11 @@ class TrackingTest {
 
   @Test
   void manyPrefixesAreTrackedUnlessTheyOverlap() {
-    List<String> words = new ArrayList<>(List.of("CLIENT", "TRACKING", "ON", "BCAST"));
+    List<String> arguments = new ArrayList<>(List.of("CLIENT", "TRACKING", "ON", "BCAST"));
     for (int i = 0; i < 1100; i++) {
-      words.addAll(List.of("PREFIX", "p" + i + ":"));
+      arguments.addAll(List.of("PREFIX", "p" + i + ":"));
     }
-    assertThat(reader.call(words.toArray(String[]::new))).isEqualTo("+OK");
+    assertThat(reader.call(arguments.toArray(String[]::new))).isEqualTo("+OK");
     String more = "CLIENT TRACKING ON BCAST PREFIX ";
     assertThat(call(reader, more + "p7:a")).contains("an existing prefix 'p7:'");
     assertThat(call(reader, more + "p1099")).contains("an existing prefix 'p1099:'");

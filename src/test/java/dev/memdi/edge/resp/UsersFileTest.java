@@ -79,7 +79,7 @@ class UsersFileTest {
   }
 
   @Test
-  void rightPasswordSignsInAfterAWrongOne() {
+  void correctPasswordAuthenticatesAfterAWrongOne() {
     try (RawRespClient client = node.raw(0)) {
       assertThat(client.call("AUTH", "ada", "wrong")).startsWith("-WRONGPASS");
       assertThat(client.call("GET", "k")).startsWith("-NOAUTH");
@@ -88,7 +88,7 @@ class UsersFileTest {
   }
 
   @Test
-  void userThatLeavesTheFileIsSignedOut() throws IOException {
+  void userThatLeavesTheFileLosesItsAuthentication() throws IOException {
     try (RawRespClient shop = node.raw(0);
         RawRespClient ada = ada(node)) {
       assertThat(shop.call("AUTH", SECRET)).isEqualTo("+OK");

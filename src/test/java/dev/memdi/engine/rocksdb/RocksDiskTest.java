@@ -77,7 +77,7 @@ class RocksDiskTest {
   }
 
   @Test
-  void theLibraryIsRepairedAndThenNeedsNoRoom() throws Exception {
+  void theLibraryIsRepairedAndThenNeedsNoSpace() throws Exception {
     mount("size=32m");
     assertThat(startInAnotherJvm(Map.of())).isEqualTo("started");
     Path library = disk.resolve(".native").toFile().listFiles()[0].toPath();

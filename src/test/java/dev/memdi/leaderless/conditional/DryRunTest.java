@@ -177,7 +177,7 @@ class DryRunTest {
   @Test
   void largeCollectionIsNotCopied() {
     List<Element> elements = new ArrayList<>();
-    for (int i = 0; i <= DryRunElements.MOST; i++) {
+    for (int i = 0; i <= DryRunElements.MAX; i++) {
       elements.add(Element.named(Bytes.utf8("m" + i)));
     }
     Key key = KEYS.getFirst();

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PartitionStateTest {
   private static final int SEEDS =
       Integer.getInteger("leaderless.seeds", TestProfile.count(40, 400));
-  private static final int MOST_SEEDS_FOR_A_BUG = 400;
+  private static final int MAX_SEEDS_FOR_A_BUG = 400;
 
   static LongStream seeds() {
     return LongStream.range(0, SEEDS);
@@ -127,14 +127,14 @@ class PartitionStateTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("bugs")
   void brokenRuleIsNoticed(PlantedBug bug, LeaderlessRules broken) {
-    bug.assertCaught(MOST_SEEDS_FOR_A_BUG, seed -> new Replicas(seed, broken).run());
+    bug.assertCaught(MAX_SEEDS_FOR_A_BUG, seed -> new Replicas(seed, broken).run());
   }
 
   @Test
   void restartedReplicaMustNotCountFromOneAgain() {
     new PlantedBug("counts from one again after a restart", "TableIsItsHistory", 0)
         .assertCaught(
-            MOST_SEEDS_FOR_A_BUG,
+            MAX_SEEDS_FOR_A_BUG,
             seed -> new Replicas(seed, LeaderlessRules.SOUND).keepingWriters().run());
   }
 
@@ -158,7 +158,7 @@ class PartitionStateTest {
   }
 
   @Test
-  void writesAreForgottenWhenThereIsLessRoom() {
+  void writesAreForgottenWhenThereIsLessMemory() {
     long[] room = {100_000};
     PartitionState state =
         new PartitionState(1, () -> room[0], new TreeKeyTable(), LeaderlessRules.SOUND);

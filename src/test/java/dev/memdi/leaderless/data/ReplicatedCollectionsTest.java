@@ -48,7 +48,7 @@ class ReplicatedCollectionsTest {
   private static final LeaderlessRules AT_ONCE =
       new LeaderlessRules() {
         @Override
-        public int deletedOneByOne(int most) {
+        public int deletedOneByOne(int max) {
           return 0;
         }
       };

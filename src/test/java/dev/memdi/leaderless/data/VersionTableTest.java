@@ -38,13 +38,13 @@ class VersionTableTest {
     return versions;
   }
 
-  private static List<String> contents(KeyTable.View view, Optional<Key> after, int most) {
+  private static List<String> contents(KeyTable.View view, Optional<Key> after, int max) {
     List<String> contents = new ArrayList<>();
     view.scan(
         after,
         (key, versions) -> {
           contents.add(key + " " + versions);
-          return contents.size() < most;
+          return contents.size() < max;
         });
     return contents;
   }
@@ -113,13 +113,13 @@ class VersionTableTest {
       assertThat(table.get(key)).isEqualTo(versions);
       if (i % 50 == 0) {
         Optional<Key> after = random.nextBoolean() ? Optional.of(key()) : Optional.empty();
-        int most = 1 + random.nextInt(100);
-        assertThat(contents(table.view(), after, most))
-            .isEqualTo(contents(plain.view(), after, most));
+        int max = 1 + random.nextInt(100);
+        assertThat(contents(table.view(), after, max))
+            .isEqualTo(contents(plain.view(), after, max));
         assertThat(Arrays.copyOf(sizes, 2)).isEqualTo(keysAndBytes(plain));
         assertThat(table.nextDeadline()).isEqualTo(plain.nextDeadline());
         long now = random.nextLong(1L << 45);
-        assertThat(table.due(now, _ -> true, most)).isEqualTo(plain.due(now, _ -> true, most));
+        assertThat(table.due(now, _ -> true, max)).isEqualTo(plain.due(now, _ -> true, max));
       }
     }
     removeElements(table, plain);

@@ -111,7 +111,7 @@ class StalledEngineTest {
   }
 
   @Test
-  void readsGoOnWhileTheFlushesOfAllShardsStall(@TempDir Path data) throws Exception {
+  void readsContinueWhileTheFlushesOfAllShardsStall(@TempDir Path data) throws Exception {
     try (MemdiTestKit node = start(data, SHARDS, Stalling.class)) {
       try {
         AtomicInteger keys = new AtomicInteger();

@@ -60,10 +60,10 @@ class AssignmentTargetsTest {
     Random random = new Random(seed);
     int count = 3 + random.nextInt(2);
     int copies = random.nextBoolean() ? 3 : 5;
-    int least = count * (copies - 1) / 2;
-    String[] zones = new String[least + random.nextInt(8)];
+    int min = count * (copies - 1) / 2;
+    String[] zones = new String[min + random.nextInt(8)];
     for (int i = 0; i < zones.length; i++) {
-      zones[i] = "z" + (i < least ? i % count : random.nextInt(count));
+      zones[i] = "z" + (i < min ? i % count : random.nextInt(count));
     }
     for (List<String> nodes : targets(hashIgnoresZones ? LEVEL - 1 : LEVEL, copies, zones)) {
       Map<String, Integer> inZone = new TreeMap<>();

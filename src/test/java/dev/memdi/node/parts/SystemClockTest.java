@@ -49,20 +49,20 @@ class SystemClockTest {
   }
 
   @Test
-  void aThreadThatIsHeldUpBetweenTheTwoClocksTellsOfNoPause() {
-    boolean[] heldUp = new boolean[1];
+  void aThreadThatIsBlockedBetweenTheTwoClocksTellsOfNoPause() {
+    boolean[] stalled = new boolean[1];
     SystemClock slow =
         new SystemClock(
             () -> monotonic,
             () -> {
-              if (heldUp[0]) {
+              if (stalled[0]) {
                 pass(50, 50);
               }
               return wall / 1_000_000;
             });
-    heldUp[0] = true;
+    stalled[0] = true;
     assertThat(slow.nanos()).isLessThan(monotonic);
-    heldUp[0] = false;
+    stalled[0] = false;
     assertThat(slow.nanos()).isEqualTo(monotonic);
 
     assertThat(slow.resumedAt()).isEqualTo(Long.MIN_VALUE);

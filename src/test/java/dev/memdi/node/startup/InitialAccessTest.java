@@ -103,7 +103,7 @@ class InitialAccessTest {
   }
 
   @Test
-  void aNodeThatHasServedWithoutUsersGoesOnWithoutThem() throws IOException {
+  void aNodeThatHasServedWithoutUsersContinuesWithoutThem() throws IOException {
     Files.writeString(directory.resolve("memdi.properties"), "node=a\nformat=2\n");
 
     Config whole = InitialAccess.prepare(config(""), Map.of("MEMDI_ADMIN_SECRET", "correct"));
@@ -113,7 +113,7 @@ class InitialAccessTest {
   }
 
   @Test
-  void aNodeThatHadUsersDoesNotGoOnWithoutThem() throws IOException {
+  void aNodeThatHadUsersDoesNotContinueWithoutThem() throws IOException {
     var _ = InitialAccess.prepare(config(""), Map.of());
     Files.writeString(directory.resolve("memdi.properties"), "node=a\nformat=2\n");
     Files.delete(users()); // as if its volume was not mounted

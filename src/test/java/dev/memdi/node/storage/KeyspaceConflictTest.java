@@ -44,7 +44,7 @@ class KeyspaceConflictTest {
   }
 
   @Test
-  void nodeGoesOnWhenALaterCopyHasAConfiguredName() {
+  void nodeContinuesWhenALaterCopyHasAConfiguredName() {
     assertThat(conflict.stopsNode(created("carts"))).isFalse();
     assertThat(conflict.stopsNode(created("default"))).isFalse();
 

@@ -65,12 +65,12 @@ final class FinalChecks {
         assigned.stream()
             .collect(
                 Collectors.groupingBy(assignee -> zone(world, assignee), Collectors.counting()));
-    long most = zones.values().stream().mapToLong(Long::longValue).max().orElse(0);
+    long max = zones.values().stream().mapToLong(Long::longValue).max().orElse(0);
     for (ModelNode node : emptiest) {
-      boolean helps = zones.getOrDefault(zone(world, node.name), 0L) + 1 < most;
+      boolean helps = zones.getOrDefault(zone(world, node.name), 0L) + 1 < max;
       boolean canTake = isIn(world, node.name) && !assigned.contains(node.name);
       PlacementCheck.NO_ZONE_HAS_A_MAJORITY_AT_REST.that(
-          2 * most <= assigned.size() || !helps || !canTake || fill(node, shard.size) > 0.75,
+          2 * max <= assigned.size() || !helps || !canTake || fill(node, shard.size) > 0.75,
           "shard %d has %s, and could go to %s: %s",
           shard.number,
           zones,
@@ -121,8 +121,8 @@ final class FinalChecks {
   /** The fullest and the emptiest node, as parts of the mean. */
   static Map.Entry<Double, Double> spread(PlacementSimulation world) {
     double mean = world.nodes.values().stream().mapToLong(ModelNode::used).average().orElseThrow();
-    long most = world.nodes.values().stream().mapToLong(ModelNode::used).max().orElseThrow();
-    long least = world.nodes.values().stream().mapToLong(ModelNode::used).min().orElseThrow();
-    return Map.entry(most / mean, least / mean);
+    long max = world.nodes.values().stream().mapToLong(ModelNode::used).max().orElseThrow();
+    long min = world.nodes.values().stream().mapToLong(ModelNode::used).min().orElseThrow();
+    return Map.entry(max / mean, min / mean);
   }
 }

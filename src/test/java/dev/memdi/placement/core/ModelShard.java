@@ -43,7 +43,7 @@ final class ModelShard {
     return voters.stream().filter(v -> isLiving(nodes, v)).count();
   }
 
-  private boolean canGoOnWithout(Map<String, ModelNode> nodes, String voter) {
+  private boolean canContinueWithout(Map<String, ModelNode> nodes, String voter) {
     long living = voters.stream().filter(v -> !v.equals(voter) && isLiving(nodes, v)).count();
     return 2 * living > voters.size() - 1;
   }
@@ -69,7 +69,7 @@ final class ModelShard {
   /** Takes the next step towards the assignment; returns whether there was one. */
   boolean step(Map<String, ModelNode> nodes, List<String> assigned, PlacementBug bug, long now) {
     for (String voter : voters) {
-      if (blank.contains(voter) && nodes.get(voter).alive && canGoOnWithout(nodes, voter)) {
+      if (blank.contains(voter) && nodes.get(voter).alive && canContinueWithout(nodes, voter)) {
         return remove(nodes, voter, now);
       }
     }
@@ -97,7 +97,7 @@ final class ModelShard {
     for (String voter : voters) {
       boolean dead = !isLiving(nodes, voter);
       boolean replaced = caughtUp || voters.size() > assigned.size() || !bug.removesLast();
-      if (!assigned.contains(voter) && dead && replaced && canGoOnWithout(nodes, voter)) {
+      if (!assigned.contains(voter) && dead && replaced && canContinueWithout(nodes, voter)) {
         return remove(nodes, voter, now);
       }
     }

@@ -40,7 +40,7 @@ final class PlacementBugs {
           "compares in percent where there is next to nothing",
           new PlacementRules() {
             @Override
-            public long leastGap() {
+            public long minGap() {
               return 0;
             }
           });

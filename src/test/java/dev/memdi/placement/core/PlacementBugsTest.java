@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * is there for it.
  */
 class PlacementBugsTest {
-  private static final int MOST_SEEDS = 100;
+  private static final int MAX_SEEDS = 100;
 
   private record Caught(PlacementBug bug, ArrangedPlacement event, PlacementCheck by) {
     @Override
@@ -127,7 +127,7 @@ class PlacementBugsTest {
   void isCaughtByRandomFaults(PlacementBug bug) {
     assertThatThrownBy(
             () -> {
-              for (long seed = 0; seed < MOST_SEEDS; seed++) {
+              for (long seed = 0; seed < MAX_SEEDS; seed++) {
                 PlacementSimulationTest.run(seed, bug);
               }
             })

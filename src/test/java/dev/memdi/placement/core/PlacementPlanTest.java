@@ -79,7 +79,7 @@ class PlacementPlanTest extends PlannedCluster {
   }
 
   @Test
-  void replicaInAnEngineMovesOnlyToADiskWithRoom() {
+  void replicaInAnEngineMovesOnlyToADiskWithSpace() {
     inEngine = true;
     nodes("a", "b", "c");
     for (int i = 0; i < 9; i++) {

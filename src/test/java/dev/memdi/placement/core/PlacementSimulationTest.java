@@ -21,7 +21,7 @@ class PlacementSimulationTest {
   /** The least that can be copied is what the new nodes hold in the end. */
   @ParameterizedTest(name = "{0} to {1} nodes with {2} shards")
   @CsvSource({"3, 4, 8, 1.1", "3, 5, 8, 1.1", "9, 10, 64, 1.1"})
-  void newNodesFillWithoutNeedlessMoves(int from, int to, int shards, double most) {
+  void newNodesFillWithoutNeedlessMoves(int from, int to, int shards, double max) {
     for (long seed = FIRST; seed < FIRST + 5; seed++) {
       PlacementSimulation world =
           PlacementScenario.cluster(
@@ -35,7 +35,7 @@ class PlacementSimulationTest {
       FinalChecks.check(world);
       print(world, from + " -> " + to, seconds, (double) (to - from) / to * 3);
       PlacementCheck.HARDLY_MORE_IS_COPIED_THAN_NEEDED.that(
-          copies(world) <= most * 3 * (to - from) / to, "%.2f copies of all data", copies(world));
+          copies(world) <= max * 3 * (to - from) / to, "%.2f copies of all data", copies(world));
     }
   }
 
@@ -98,7 +98,7 @@ class PlacementSimulationTest {
   }
 
   private static void print(
-      PlacementSimulation world, String what, long seconds, double leastReplicas) {
+      PlacementSimulation world, String what, long seconds, double minReplicas) {
     if (Boolean.getBoolean("placement.print")) {
       System.out.printf(
           Locale.ROOT,
@@ -106,7 +106,7 @@ class PlacementSimulationTest {
           what,
           world.decisions.stream().filter(change -> !change.after().why().isOfLeader()).count(),
           copies(world),
-          leastReplicas,
+          minReplicas,
           seconds,
           FinalChecks.spread(world));
     }

@@ -61,7 +61,7 @@ class ZonesTest extends PlannedCluster {
   }
 
   @Test
-  void replicasStayTogetherInAZoneIfNoOtherHasRoomAndThatIsSaid() {
+  void replicasStayTogetherInAZoneIfNoOtherHasSpaceAndThatIsSaid() {
     zone("1", "a", "b");
     zone("2", "c");
     nodes.put("d", new CatalogNode("d", "3", new Space(SIZE, 0), State.IN, 0, 0));

@@ -51,7 +51,7 @@ class CoreSimulationTest {
 
   /** After a loss, all replicas agree on the rest and continue from it. */
   @Test
-  void groupsThatAcceptALossGoOnFromTheLongestLog() {
+  void groupsThatAcceptALossContinueFromTheLongestLog() {
     CoreCoverage coverage = new CoreCoverage();
     int losses = 0;
     for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {

@@ -297,7 +297,7 @@ class FollowerReplicationTest {
   }
 
   @Test
-  void aMessageThatWasLongUnderWayDoesNotSetTheShardsTimeBack() {
+  void aMessageThatWasLongInFlightDoesNotSetTheShardsTimeBack() {
     Subject a = Subject.follower(2, 1);
     a.hear("b", saying(2, 1_000));
 

@@ -140,7 +140,7 @@ class LeaderReplicationTest {
   }
 
   @Test
-  void repeatsAProbeAtEachHeartbeatWithoutItsEntries() {
+  void retriesAProbeAtEachHeartbeatWithoutItsEntries() {
     Subject leader = newLeader(1, 2, 3);
     leader.propose("x");
 
@@ -155,7 +155,7 @@ class LeaderReplicationTest {
   }
 
   @Test
-  void sendsTheEntriesOfALostProbeWhenItsRepetitionIsAnswered() {
+  void sendsTheEntriesOfALostProbeWhenItsRetryIsAnswered() {
     Subject leader = newLeader(1, 2, 3);
     leader.tell(new Input.Heartbeat());
 

@@ -41,7 +41,7 @@ class LogRetentionTest {
     return retention.review(leader.core, leader.now, false);
   }
 
-  private long roomKib() {
+  private long capacityKib() {
     assertThat(review()).isTrue();
     return retention.room() / KIB;
   }
@@ -54,14 +54,14 @@ class LogRetentionTest {
   @Test
   void budgetOpensWithTheChunks() {
     write(1024);
-    assertThat(roomKib()).isZero();
+    assertThat(capacityKib()).isZero();
 
     has(4);
-    assertThat(roomKib()).isEqualTo(512);
+    assertThat(capacityKib()).isEqualTo(512);
 
     caches.retains(1, true);
     has(8);
-    assertThat(roomKib()).as("shared with another shard").isEqualTo(512 + 256);
+    assertThat(capacityKib()).as("shared with another shard").isEqualTo(512 + 256);
   }
 
   @Test
@@ -72,7 +72,7 @@ class LogRetentionTest {
       leader.after(190);
       has(0);
       has(4);
-      assertThat(roomKib()).isNegative();
+      assertThat(capacityKib()).isNegative();
     }
 
     leader.after(190);
@@ -84,12 +84,12 @@ class LogRetentionTest {
     base = beginSnapshot();
     assertThat(retention.room()).as("writes do not wait again").isEqualTo(Long.MAX_VALUE);
     has(1);
-    assertThat(roomKib()).isEqualTo(1024 + 128);
+    assertThat(capacityKib()).isEqualTo(1024 + 128);
   }
 
   @Test
-  void snapshotWaitsWithoutKeepingTheLogWhileAnotherHoldsUpWrites() {
-    assertThat(roomKib()).isEqualTo(1024);
+  void snapshotWaitsWithoutKeepingTheLogWhileAnotherBlocksWrites() {
+    assertThat(capacityKib()).isEqualTo(1024);
     assertThat(caches.takeTurn(1)).isTrue();
 
     assertThat(review()).isFalse();
@@ -101,7 +101,7 @@ class LogRetentionTest {
     assertThat(review()).isFalse();
 
     caches.endTurn(1);
-    assertThat(roomKib()).isEqualTo(1024);
+    assertThat(capacityKib()).isEqualTo(1024);
     assertThat(retention.withholdsChunks(leader.core, leader.core.self())).isFalse();
     assertThat(caches.takeTurn(1)).isFalse();
     leader.acknowledged("b");
@@ -114,7 +114,7 @@ class LogRetentionTest {
     long hold = retention.longestHold(leader.core);
     has(1);
     write(2000);
-    assertThat(roomKib()).isNegative();
+    assertThat(capacityKib()).isNegative();
 
     write(100);
 
@@ -123,13 +123,13 @@ class LogRetentionTest {
   }
 
   @Test
-  void writesGoOnWhileTheReceiverStoresTheSnapshot() {
+  void writesContinueWhileTheReceiverStoresTheSnapshot() {
     has(CHUNKS - 1);
-    write((int) roomKib());
+    write((int) capacityKib());
 
     leader.after(leader.core.parameters().storingNanos() / 4_000_000);
 
-    assertThat(roomKib()).isEqualTo(256);
+    assertThat(capacityKib()).isEqualTo(256);
   }
 
   @Test
@@ -138,11 +138,11 @@ class LogRetentionTest {
     long first = leader.core.commit();
     write(512);
     leader.acknowledged("b", base.index());
-    assertThat(roomKib()).isZero();
+    assertThat(capacityKib()).isZero();
     assertThat(retention.needsAfter()).isEqualTo(base.index());
 
     leader.acknowledged("b", first);
-    assertThat(roomKib()).isEqualTo(256);
+    assertThat(capacityKib()).isEqualTo(256);
     assertThat(retention.needsAfter()).isEqualTo(first);
 
     leader.acknowledged("b");

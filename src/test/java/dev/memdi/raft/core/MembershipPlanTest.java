@@ -235,7 +235,7 @@ class MembershipPlanTest {
   }
 
   @Test
-  void blockedChangeDoesNotHoldUpTheOthers() {
+  void blockedChangeDoesNotBlockTheOthers() {
     leader.tell(new Input.Change(new MembershipChange.AddLearner(Given.peer("d"))));
     leader.persisted().acknowledged("b");
     leader.acknowledged("d");

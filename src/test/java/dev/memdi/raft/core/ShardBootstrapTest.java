@@ -79,7 +79,7 @@ class ShardBootstrapTest {
   }
 
   @Test
-  void missedDeclarationIsRepeated() {
+  void missedDeclarationIsRetried() {
     blanks.start("a", "b", "c");
     blanks.preVote("a");
     blanks.deliverAllButDeclarationsTo("b", "c");
@@ -107,7 +107,7 @@ class ShardBootstrapTest {
   }
 
   @Test
-  void proposerRepeatsItsBallotWhilePromisesAreMissing() {
+  void proposerRetriesItsBallotWhilePromisesAreMissing() {
     blanks.start("a", "b", "c");
     blanks.see("a", "b", "c");
     ShardBootstrap.Reaction first =

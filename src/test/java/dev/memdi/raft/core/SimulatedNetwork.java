@@ -34,8 +34,8 @@ final class SimulatedNetwork {
   }
 
   private long delay() {
-    int most = random.nextDouble() < straying ? 300 : 5;
-    return 100_000 + (long) (random.nextDouble() * Given.ms(most));
+    int max = random.nextDouble() < straying ? 300 : 5;
+    return 100_000 + (long) (random.nextDouble() * Given.ms(max));
   }
 
   void cut(String from, String to) {

@@ -82,7 +82,7 @@ class SnapshotSendingTest {
   }
 
   @Test
-  void repeatsChunksThatNobodyAnswers() {
+  void retriesChunksThatNobodyAnswers() {
     bHasNothing();
     capture();
     progress(1, leader.now);
@@ -137,7 +137,7 @@ class SnapshotSendingTest {
   }
 
   @Test
-  void compactsNothingThatMustFollowASnapshotUnderWay() {
+  void compactsNothingThatMustFollowASnapshotInProgress() {
     bHasNothing();
     Log.Base base = capture();
     leader.propose("z");

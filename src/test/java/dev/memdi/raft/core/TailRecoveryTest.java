@@ -167,7 +167,7 @@ class TailRecoveryTest {
   }
 
   @Test
-  void aLoneVoterGoesOnOnlyIfALossIsAccepted() {
+  void aLoneVoterContinuesOnlyIfALossIsAccepted() {
     core = suspects(Given.PARAMETERS, "a");
     assertThat(isElected(List.of(), List.of())).isFalse();
 

@@ -86,7 +86,7 @@ class TransferTest {
   }
 
   @Test
-  void leaderGoesOnWithoutALeaseAfterAnAbortedTransfer() {
+  void leaderContinuesWithoutALeaseAfterAnAbortedTransfer() {
     transferTo("b");
     assertThat(isTold("b")).isTrue();
 
@@ -132,7 +132,7 @@ class TransferTest {
   }
 
   @Test
-  void readsGoOnByReadIndexMeanwhile() {
+  void readsContinueByReadIndexMeanwhile() {
     transferTo("b");
     leader.after(1).tell(new Input.Read(7));
 

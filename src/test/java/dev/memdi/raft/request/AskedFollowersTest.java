@@ -68,7 +68,7 @@ class AskedFollowersTest {
   }
 
   @Test
-  void theLeaderAnswersARepeatedWrite() {
+  void theLeaderAnswersARetriedWrite() {
     assertThat(asked(20, 5, WRITE)).isPresent();
     assertThat(asked(20, 6, WRITE)).isPresent();
     followers.viewChanged(VIEW);

@@ -206,7 +206,7 @@ class WriteAheadTest {
   }
 
   @Test
-  void withoutTheSnapshotThatItInstalledAReplicaCannotGoOn() {
+  void withoutTheSnapshotThatItInstalledAReplicaCannotContinue() {
     writeAhead.add(
         new StepResult(core(), List.of(), List.of(), List.of(effect(1))), Optional.of(SNAPSHOT), 0);
     WriteAhead.Batch batch = next();

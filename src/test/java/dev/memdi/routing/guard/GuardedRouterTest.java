@@ -150,7 +150,7 @@ class GuardedRouterTest {
   }
 
   @Test
-  void aScanAmongOtherReadsNeedsTheRightToItsWholePrefix() {
+  void aScanAmongOtherReadsNeedsThePermissionToItsWholePrefix() {
     Operation.Read get = new Operation.Get(Key.utf8("orders:1"));
     for (String prefix : List.of("orders:", "")) {
       Bytes start = Bytes.utf8(prefix);
@@ -160,7 +160,7 @@ class GuardedRouterTest {
   }
 
   @Test
-  void aPatternOfSortNeedsTheRightToReadAllThatItCanMatch() {
+  void aPatternOfSortNeedsThePermissionToReadAllThatItCanMatch() {
     Operation allowed = PlainShard.operation("SORT orders:k BY orders:w* GET # GET carts");
     assertThat(router.refuse(((Operation.Steps) allowed).steps())).isEmpty();
     submit(PlainShard.operation("SORT orders:k BY orders*"));
@@ -184,10 +184,10 @@ class GuardedRouterTest {
   @Test
   void scriptThatMayBeRetriedAtAnOlderNodeAsksForNoReport() {
     user = user("read,write default/orders:", "subscribe news");
-    List<Bytes> words = Stream.of("EVAL", "return 1", "0").map(Bytes::utf8).toList();
+    List<Bytes> arguments = Stream.of("EVAL", "return 1", "0").map(Bytes::utf8).toList();
     Request eval =
         new Request(
-            CommandSteps.operation(new Step.Script(words, List.of(), 0, 0, 0)),
+            CommandSteps.operation(new Step.Script(arguments, List.of(), 0, 0, 0)),
             Ack.QUORUM,
             Consistency.LINEARIZABLE,
             Duration.ofSeconds(1));
@@ -255,7 +255,7 @@ class GuardedRouterTest {
   }
 
   @Test
-  void aSnapshotNeedsTheRightToOperateUntilItsEnd() {
+  void aSnapshotNeedsThePermissionToOperateUntilItsEnd() {
     List<Object> answers = new ArrayList<>();
     router.copy(0, answers::add);
     assertThat(answers.getLast()).isInstanceOf(ShardCopy.Opening.Refused.class);
@@ -320,7 +320,7 @@ class GuardedRouterTest {
   }
 
   @Test
-  void aKeyOverTheLimitIsRefusedWhereverItStandsAndBeforeTheRights() {
+  void aKeyOverTheLimitIsRefusedWhereverItStandsAndBeforeThePermissions() {
     limits = limits(4, 8);
     Key key = Key.utf8("12345");
     Refusal tooLarge = new Refusal.TooLarge("the key", 5, 4);

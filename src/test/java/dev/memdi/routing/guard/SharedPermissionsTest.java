@@ -27,7 +27,7 @@ class SharedPermissionsTest {
   /** The bytes that the guards of a new connection allocate until it has run a script. */
   private static long bytesOfConnection(User user, String keyspace) {
     long before = THREADS.getCurrentThreadAllocatedBytes();
-    var _ = KeyRights.of(user, keyspace, false).allowed();
+    var _ = PermittedKeys.of(user, keyspace, false).allowed();
     var _ = user.grants().channels(Verb.PUBLISH);
     var _ = user.grants().channels(Verb.SUBSCRIBE);
     return THREADS.getCurrentThreadAllocatedBytes() - before;
@@ -53,10 +53,10 @@ class SharedPermissionsTest {
     User user = user(Stream.of(Grant.parse("read a/x"), Grant.parse("read b/y"), everywhere));
 
     assertThat(Stream.of("c", "a", "b", "d", "a"))
-        .map(keyspace -> KeyRights.of(user, keyspace, false))
-        .map(rights ->
+        .map(keyspace -> PermittedKeys.of(user, keyspace, false))
+        .map(permissions ->
             Stream.of("x", "y", "z")
-                .filter(key -> rights.readable().matches(Bytes.utf8(key)))
+                .filter(key -> permissions.readable().matches(Bytes.utf8(key)))
                 .toList()
                 .toString())
         .containsExactly("[z]", "[x, z]", "[y, z]", "[z]", "[x, z]");
@@ -64,9 +64,9 @@ class SharedPermissionsTest {
 
   @Test
   void nodesOfOneProcessKeepTheirOwnAuditOfScripts() {
-    assertThat(KeyRights.of(User.ANYBODY, "default", false).allowed().commands())
+    assertThat(PermittedKeys.of(User.ANYBODY, "default", false).allowed().commands())
         .contains("@events");
-    assertThat(KeyRights.of(User.ANYBODY, "default", true).allowed().commands())
+    assertThat(PermittedKeys.of(User.ANYBODY, "default", true).allowed().commands())
         .contains("@writes");
   }
 }

@@ -10,7 +10,7 @@ class BudgetsTest {
   private static final long MIB = 1 << 20;
 
   @Test
-  void requestsLeaveRoomForTheCopiesOfTheLargest() {
+  void requestsLeaveMemoryForTheCopiesOfTheLargest() {
     InputBudget budget = new InputBudget(64 * MIB, 16 * KIB, new WriteBudget(() -> 132 * MIB));
     InputBudget.Part large = budget.part();
     InputBudget.Part other = budget.part();
@@ -30,7 +30,7 @@ class BudgetsTest {
   }
 
   @Test
-  void longPipelinesNeedNoRoomForCopies() {
+  void longPipelinesNeedNoMemoryForCopies() {
     InputBudget budget = new InputBudget(64 * MIB, 16 * KIB, new WriteBudget(() -> 74 * MIB));
     InputBudget.Part first = budget.part();
     first.holds(30 * MIB, MIB);
@@ -40,7 +40,7 @@ class BudgetsTest {
   }
 
   @Test
-  void largeRequestsLeaveRoomForTheWritesInFlight() {
+  void largeRequestsLeaveMemoryForTheWritesInFlight() {
     WriteBudget writes = new WriteBudget(() -> 100 * MIB);
     InputBudget budget = new InputBudget(64 * MIB, 16 * KIB, writes);
     InputBudget.Part large = budget.part();
@@ -55,7 +55,7 @@ class BudgetsTest {
   }
 
   @Test
-  void writesOfAllShardsShareTheRoom() {
+  void writesOfAllShardsShareTheMemory() {
     WriteBudget budget = new WriteBudget(() -> 100 * MIB);
     assertThat(budget.tryAcquire(30 * MIB)).as("a lone one").isTrue();
     budget.release(30 * MIB);

@@ -66,7 +66,7 @@ class HeapGuardTest {
   }
 
   @Test
-  void secondConcurrentCollectionConfirmsTheFirstUnlessTheHeapHadRoomBetween() {
+  void secondConcurrentCollectionConfirmsTheFirstUnlessTheHeapHadMemoryBetween() {
     guard.collected(920 * MIB, HEAP, false);
     guard.bounded(700 * MIB, HEAP);
     guard.collected(920 * MIB, HEAP, false);
@@ -87,7 +87,7 @@ class HeapGuardTest {
   }
 
   @Test
-  void anonymousAndThenHeaviestConnectionsAreClosedUntilThereIsRoom() {
+  void anonymousAndThenHeaviestConnectionsAreClosedUntilThereIsMemory() {
     connect("light", 30, false);
     connect("heavy", 80, false);
     connect("heaviest", 90, false);

@@ -11,8 +11,8 @@ public final class ActiveDiskFaults {
   private long capacity = PLENTY;
   private double writeFailure;
   private double forceFailure;
-  private Duration leastDelay = Duration.ZERO;
-  private Duration mostDelay = Duration.ZERO;
+  private Duration minDelay = Duration.ZERO;
+  private Duration maxDelay = Duration.ZERO;
   private Duration extraDelay = Duration.ZERO;
 
   /** Limits the disk to this many bytes. Existing data stays. */
@@ -31,14 +31,14 @@ public final class ActiveDiskFaults {
   }
 
   /** Sets the range of an fsync's normal duration. The default is zero. */
-  public void delays(Duration least, Duration most) {
-    leastDelay = least;
-    mostDelay = most;
+  public void delays(Duration min, Duration max) {
+    minDelay = min;
+    maxDelay = max;
   }
 
   /** Makes each fsync take up to this much longer. */
-  public void extraDelay(Duration most) {
-    extraDelay = most;
+  public void extraDelay(Duration max) {
+    extraDelay = max;
   }
 
   long capacity() {
@@ -54,12 +54,12 @@ public final class ActiveDiskFaults {
   }
 
   Duration delay(RandomGenerator random) {
-    return draw(leastDelay, mostDelay, random).plus(draw(Duration.ZERO, extraDelay, random));
+    return draw(minDelay, maxDelay, random).plus(draw(Duration.ZERO, extraDelay, random));
   }
 
-  private static Duration draw(Duration least, Duration most, RandomGenerator random) {
-    return most.isZero()
+  private static Duration draw(Duration min, Duration max, RandomGenerator random) {
+    return max.isZero()
         ? Duration.ZERO
-        : Duration.ofNanos(random.nextLong(least.toNanos(), most.toNanos() + 1));
+        : Duration.ofNanos(random.nextLong(min.toNanos(), max.toNanos() + 1));
   }
 }

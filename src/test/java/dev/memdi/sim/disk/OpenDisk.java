@@ -200,8 +200,8 @@ final class OpenDisk implements Disk {
       boolean full = growth > usableBytes();
       int written = bytes.length;
       if (fails || full) {
-        long most = full ? bytes.length - (growth - usableBytes()) : bytes.length;
-        written = disk.random().nextInt((int) Math.max(0, most) + 1);
+        long max = full ? bytes.length - (growth - usableBytes()) : bytes.length;
+        written = disk.random().nextInt((int) Math.max(0, max) + 1);
       }
       byte[] reached = written == bytes.length ? bytes : Arrays.copyOf(bytes, written);
       file.write(reached, position, disk.nextMoment());

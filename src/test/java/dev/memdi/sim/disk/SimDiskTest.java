@@ -213,7 +213,7 @@ class SimDiskTest {
   }
 
   @Test
-  void aFullDiskTakesNoMoreUntilThereIsRoomAgain() throws IOException {
+  void aFullDiskTakesNoMoreUntilThereIsSpaceAgain() throws IOException {
     Disk disk = place.open();
     DiskFile file = disk.create("f", 600);
     place.troubles().capacity(1000);

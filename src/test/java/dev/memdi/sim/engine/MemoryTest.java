@@ -29,7 +29,7 @@ class MemoryTest {
   }
 
   @Test
-  void livesThatHaveEndedTakeNoMemoryInAWorldThatGoesOn() {
+  void livesThatHaveEndedTakeNoMemoryInAWorldThatContinues() {
     try (var world = new World(1)) {
       var a = TraceRecorder.on(world, "a");
       var b = TraceRecorder.on(world, "b");

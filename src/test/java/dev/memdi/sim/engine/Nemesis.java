@@ -132,7 +132,7 @@ public final class Nemesis {
   }
 
   private static LinkProfile delay(Fault fault) {
-    Duration most = Duration.ofNanos((long) (fault.degree() * 1e9));
-    return LinkProfile.PERFECT.withDelay(Duration.ZERO, most);
+    Duration max = Duration.ofNanos((long) (fault.degree() * 1e9));
+    return LinkProfile.PERFECT.withDelay(Duration.ZERO, max);
   }
 }

@@ -61,7 +61,7 @@ class NodeLifeTest {
   }
 
   @Test
-  void whatIsUnderWayToAnActorOfAnOldLifeDoesNotReachItsSuccessor() {
+  void whatIsInFlightToAnActorOfAnOldLifeDoesNotReachItsSuccessor() {
     world.network().profile(LinkProfile.PERFECT.withDelay(ms(100), ms(100)));
     world.run(ms(10));
 
@@ -90,7 +90,7 @@ class NodeLifeTest {
   }
 
   @Test
-  void aPausedNodeStandsStillWhileItsClockGoesOn() {
+  void aPausedNodeStandsStillWhileItsClockContinues() {
     b.tick(ms(10), 1);
     world.run(ms(25));
     b.node().pause();

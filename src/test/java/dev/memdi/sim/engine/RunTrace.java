@@ -15,13 +15,13 @@ import org.apache.pekko.dispatch.TaskInvocation;
  * hash, no name that is numbered per JVM.
  */
 public final class RunTrace {
-  private final int most;
+  private final int max;
   private final Deque<String> lines = new ArrayDeque<>();
   private long hash = 0xCBF29CE484222325L;
   private long decisions;
 
-  private RunTrace(int most) {
-    this.most = most;
+  private RunTrace(int max) {
+    this.max = max;
   }
 
   /** Keeps the hash alone, which costs next to nothing. */
@@ -35,8 +35,8 @@ public final class RunTrace {
   }
 
   /** Keeps the last lines. */
-  public static RunTrace ofLastLines(int most) {
-    return new RunTrace(most);
+  public static RunTrace ofLastLines(int max) {
+    return new RunTrace(max);
   }
 
   public String hash() {
@@ -63,7 +63,7 @@ public final class RunTrace {
     begin(now);
     mix(who.hashCode());
     mix(what.hashCode());
-    if (most > 0) {
+    if (max > 0) {
       line(now, who, what);
     }
   }
@@ -77,14 +77,14 @@ public final class RunTrace {
       mix(Label.ofActor(path.name()).hashCode());
       mix(message.hash());
       mix(mailbox.hasSystemMessages() ? 1 : 0);
-      if (most > 0) {
+      if (max > 0) {
         String system = mailbox.hasSystemMessages() ? " (system message)" : "";
         line(now, node.name(), describe(path) + system + " " + message);
       }
     } else {
       Label label = Label.of(task instanceof TaskInvocation t ? t.runnable() : task);
       mix(label.hash());
-      if (most > 0) {
+      if (max > 0) {
         line(now, node.name(), "task " + label);
       }
     }
@@ -98,7 +98,7 @@ public final class RunTrace {
     mix(packet.link().to().index());
     mix(payload.manifest().hashCode());
     mix(payload.bytes().length);
-    if (most > 0) {
+    if (max > 0) {
       line(now, packet.link().toString(), fate.name().toLowerCase() + " " + packet);
     }
   }
@@ -131,7 +131,7 @@ public final class RunTrace {
   }
 
   private void line(long now, String who, String what) {
-    if (lines.size() == most) {
+    if (lines.size() == max) {
       lines.removeFirst();
     }
     lines.addLast("%16s  %-8s %s".formatted(time(now), who, what));

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Selects and runs the next step of a {@link World}. */
 final class StepLoop {
   /** More tasks than this at one instant are treated as an endless loop. */
-  private static final int MOST_TASKS_IN_A_MOMENT = 2_000_000;
+  private static final int MAX_TASKS_IN_A_MOMENT = 2_000_000;
 
   private final List<SimNode> nodes;
   private final SplittableRandom decisions;
@@ -90,7 +90,7 @@ final class StepLoop {
   }
 
   private void run(Life life, int index) {
-    if (++tasksInThisMoment > MOST_TASKS_IN_A_MOMENT) {
+    if (++tasksInThisMoment > MAX_TASKS_IN_A_MOMENT) {
       throw new IllegalStateException("time stands still: tasks make new tasks without end");
     }
     SimNode node = life.node();

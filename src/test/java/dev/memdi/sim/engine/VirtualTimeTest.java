@@ -62,7 +62,7 @@ class VirtualTimeTest {
   }
 
   @Test
-  void aRateThatChangesMovesTimersThatAreUnderWay() {
+  void aRateThatChangesMovesTimersThatAreInProgress() {
     var node = TraceRecorder.on(world, "a");
     node.tick(Duration.ofSeconds(10), 1);
     long clockAtStart = node.node().clock().nanos();
@@ -125,7 +125,7 @@ class VirtualTimeTest {
   }
 
   @Test
-  void aCancelledTimerNeverFiresAndTakesNoRoom() {
+  void aCancelledTimerNeverFiresAndTakesNoMemory() {
     var node = world.addNode("a");
     var timers = new Timers(node.clock());
     List<Integer> fired = new ArrayList<>();

@@ -121,8 +121,8 @@ public final class World implements AutoCloseable {
   }
 
   /** Runs until the condition holds; false when it still does not after this much virtual time. */
-  public boolean runUntil(BooleanSupplier condition, Duration most) {
-    long end = nanos() + most.toNanos();
+  public boolean runUntil(BooleanSupplier condition, Duration max) {
+    long end = nanos() + max.toNanos();
     while (!condition.getAsBoolean()) {
       if (!stepUntil(end)) {
         clockwork.moveTo(end);

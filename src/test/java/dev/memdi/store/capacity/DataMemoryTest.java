@@ -62,7 +62,7 @@ class DataMemoryTest {
   }
 
   @Test
-  void nodeThatCanEvictReportsEarlyAndHasRoomForEdges() {
+  void nodeThatCanEvictReportsEarlyAndHasMemoryForEdges() {
     DataMemory.Share cache = shard(0, 86, "n0", "n1");
     nodesWith(100, 100);
     assertThat(memory.shortage()).isEqualTo(Shortage.NONE);

@@ -27,12 +27,12 @@ class ChangeRingTest {
     List<Added> list = new ArrayList<>();
     long revision = 0;
     for (int phase = 0; phase < 30; phase++) {
-      int most = random.nextInt(1 << random.nextInt(10));
+      int max = random.nextInt(1 << random.nextInt(10));
       for (int step = 0; step < 300; step++) {
         Added added = any(random, ++revision);
         list.add(added);
         ring.add(added.change, added.causes);
-        while (list.size() > most) {
+        while (list.size() > max) {
           assertHolds(ring, 0, list.removeFirst());
           ring.removeFirst();
         }

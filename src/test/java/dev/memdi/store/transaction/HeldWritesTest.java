@@ -39,7 +39,7 @@ class HeldWritesTest {
   }
 
   @Test
-  void theEdgeOfTheLatestRepetitionIsAnsweredOnce() {
+  void theEdgeOfTheLatestRetryIsAnsweredOnce() {
     held.add(write(7, Bytes.EMPTY), edge);
     held.add(write(7, Bytes.EMPTY), otherEdge);
     Burst burst = propose().getFirst();

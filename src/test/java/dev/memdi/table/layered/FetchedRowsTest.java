@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A table on {@link FetchedRows} that {@link RowPages} fills, compared with the table itself. */
 class FetchedRowsTest {
-  private static final int MOST_ROUNDS = 500;
+  private static final int MAX_ROUNDS = 500;
 
   private final Table table = new MemoryTable();
   private FetchedRows rows = new FetchedRows(_ -> false, Long.MAX_VALUE, true);
@@ -38,7 +38,7 @@ class FetchedRowsTest {
     ahead = (int) (seed % 3);
     pageBytes = seed % 2 == 0 ? 200 : 1 << 20;
     if (seed > 6) {
-      waitWithRoomFor(2_000);
+      waitWithCapacityFor(2_000);
     }
     for (int n = 0; n < 40; n += 1 + random.nextInt(2)) {
       if (random.nextInt(3) == 0) {
@@ -97,11 +97,11 @@ class FetchedRowsTest {
   }
 
   @Test
-  void aScanGoesOnWhereItWasAfterItsVisitorHasWaitedForOtherRows() {
+  void aScanContinuesWhereItWasAfterItsVisitorHasWaitedForOtherRows() {
     long other = addHash("other", 3_000, "w");
     long number = addHash("h", 3_000, "v");
     ahead = 1 << 15;
-    waitWithRoomFor(100_000);
+    waitWithCapacityFor(100_000);
     pageBytes = 20_000;
 
     List<StoredValue> seen = new ArrayList<>();
@@ -122,7 +122,7 @@ class FetchedRowsTest {
     OrderedCells all = table.elements().cells();
     StoredValue middle = all.at(part, 9_000);
     byte[] other = all.at(part, 14_000).key().array();
-    waitWithRoomFor(100_000);
+    waitWithCapacityFor(100_000);
 
     OrderedCells cells = rows.table().elements().cells();
     assertThat(cells.at(part, 9_000)).isEqualTo(middle);
@@ -139,7 +139,7 @@ class FetchedRowsTest {
     byte[] part = Elements.start(number, Elements.MAIN);
     Elements model = new MemoryTable().elements();
     table.elements().cells().scan(part, null, row -> model.put(row) == null);
-    waitWithRoomFor(Long.MAX_VALUE);
+    waitWithCapacityFor(Long.MAX_VALUE);
     Elements fetched = rows.table().elements();
     fetched.remove(Elements.key(number - 1, Elements.MAIN, Bytes.utf8("f1")));
 
@@ -166,7 +166,7 @@ class FetchedRowsTest {
     }
   }
 
-  private void waitWithRoomFor(long bytes) {
+  private void waitWithCapacityFor(long bytes) {
     rows =
         new FetchedRows(
             _ -> {
@@ -241,7 +241,7 @@ class FetchedRowsTest {
 
   /** Reads as a coordinator does: again and again, until no row is missed. */
   private <T> T fetch(Function<Table, T> read) {
-    for (rounds = 0; rounds < MOST_ROUNDS; rounds++) {
+    for (rounds = 0; rounds < MAX_ROUNDS; rounds++) {
       T result = read.apply(rows.table());
       if (!rows.hasMisses()) {
         return result;

@@ -256,10 +256,9 @@ class LayeredElementsTest {
   }
 
   private static List<String> scan(
-      OrderedCells cells, byte[] from, byte[] to, boolean backward, int most) {
+      OrderedCells cells, byte[] from, byte[] to, boolean backward, int max) {
     List<String> found = new ArrayList<>();
-    new KeyRange(from, to)
-        .scan(cells, backward, row -> found.add(text(row)) && found.size() < most);
+    new KeyRange(from, to).scan(cells, backward, row -> found.add(text(row)) && found.size() < max);
     return found;
   }
 

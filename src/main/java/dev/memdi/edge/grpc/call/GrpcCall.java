@@ -38,7 +38,7 @@ public record GrpcCall(
     ScheduledExecutorService loop,
     Executor executor,
     @Nullable Deadline deadline) {
-  private static final Duration LEAST_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration MIN_PATIENCE = Duration.ofSeconds(5);
   private static final long LONGEST_MARGIN_MILLIS = 250;
 
   public Limits limits() {
@@ -78,7 +78,7 @@ public record GrpcCall(
   /** How long an administrative answer may take. A short default timeout does not apply to it. */
   public Duration patience() {
     Duration timeout = timeout();
-    return deadline == null && timeout.compareTo(LEAST_PATIENCE) < 0 ? LEAST_PATIENCE : timeout;
+    return deadline == null && timeout.compareTo(MIN_PATIENCE) < 0 ? MIN_PATIENCE : timeout;
   }
 
   /** Waits for an answer that changes nothing. If it is late or fails, the call is UNAVAILABLE. */

@@ -180,11 +180,11 @@ public final class OperationMessages {
     }
   }
 
-  private static <T> List<T> counted(String field, List<T> list, int least, Limits limits) {
-    if (list.size() < least || list.size() > limits.batchOperations()) {
+  private static <T> List<T> counted(String field, List<T> list, int min, Limits limits) {
+    if (list.size() < min || list.size() > limits.batchOperations()) {
       throw invalid(
           "%s: has %d entries, and may have %d to %d (memdi.limits.batch-operations)"
-              .formatted(field, list.size(), least, limits.batchOperations()));
+              .formatted(field, list.size(), min, limits.batchOperations()));
     }
     return list;
   }

@@ -83,7 +83,7 @@ final class WatchResponses implements ResponseSource<WatchResponse> {
 
   /** Runs on any thread. */
   private void arrived(Changes page) {
-    var _ = permit.hasSameRights(); // it remembers a change until the client reads again
+    var _ = permit.hasSamePermissions(); // it remembers a change until the client reads again
     try {
       loop.execute(() -> {
         feed.arrived(page);
@@ -99,7 +99,7 @@ final class WatchResponses implements ResponseSource<WatchResponse> {
     if (next == null) {
       return;
     }
-    if (!permit.hasSameRights() || !permit.hasKeyspace()) {
+    if (!permit.hasSamePermissions() || !permit.hasKeyspace()) {
       waiting = null;
       next.completeExceptionally(end());
       return;

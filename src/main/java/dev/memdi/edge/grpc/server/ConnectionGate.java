@@ -131,7 +131,7 @@ final class ConnectionGate implements InternalProtocolNegotiator.ProtocolNegotia
 
   private boolean isFull() {
     return connections.size() >= backend.settings().get().node().grpc().maxClients()
-        || !OpenFiles.OF_PROCESS.haveRoomForClient();
+        || !OpenFiles.OF_PROCESS.haveCapacityForClient();
   }
 
   boolean isRejecting() {

@@ -1,6 +1,6 @@
 package dev.memdi.edge.grpc.server;
 
-import dev.memdi.access.HeaderSignIn;
+import dev.memdi.access.HeaderAuthentication;
 import dev.memdi.access.Origin;
 import dev.memdi.edge.grpc.call.CallFailure;
 import dev.memdi.edge.output.PacedOutput;
@@ -21,7 +21,7 @@ final class GrpcConnection {
 
   private final EventLoop loop;
   private final PacedOutput output;
-  private final HeaderSignIn<GrpcBackend.Guarded> callers;
+  private final HeaderAuthentication<GrpcBackend.Guarded> callers;
   private final BooleanSupplier draining;
   private final Set<ServedCall<?, ?>> calls = new HashSet<>();
   private long unsent; // bytes of responses
@@ -34,12 +34,12 @@ final class GrpcConnection {
     this.output = PacedOutput.of(channel, "gRPC", backend.memory());
     channel.pipeline().addLast(output);
     this.callers =
-        new HeaderSignIn<>(
+        new HeaderAuthentication<>(
             backend.access(),
             Origin.of("grpc", channel.remoteAddress()),
             ClientTls.userOf(channel),
             loop,
-            new HeaderSignIn.Edge<>(
+            new HeaderAuthentication.Edge<>(
                 backend::guardedFor,
                 GrpcConnection::unauthenticated,
                 why -> CallFailure.refused(Status.Code.RESOURCE_EXHAUSTED, why)));
@@ -57,7 +57,7 @@ final class GrpcConnection {
     return loop;
   }
 
-  HeaderSignIn<GrpcBackend.Guarded> callers() {
+  HeaderAuthentication<GrpcBackend.Guarded> callers() {
     return callers;
   }
 

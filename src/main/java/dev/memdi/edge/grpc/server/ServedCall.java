@@ -37,7 +37,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
   private static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
   private static final int ARRIVES_WITHIN_SECONDS = 60;
-  private static final int MOST_WAITING_REQUESTS = 1000;
+  private static final int MAX_WAITING_REQUESTS = 1000;
 
   private final ServedMethod<Q, R> method;
   private final Rpc<Q, R> rpc;
@@ -71,30 +71,31 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
     connection.add(this);
     bytes.limit(rpc.needs() == Need.NOTHING, this::fail);
     call.request(Integer.MAX_VALUE); // bytes that waited in the transport would not be counted
-    attempt(() -> signIn(headers));
+    attempt(() -> authenticate(headers));
     return this;
   }
 
-  private void signIn(Metadata headers) {
+  private void authenticate(Metadata headers) {
     Iterable<String> given = rpc.needs() == Need.NOTHING ? null : headers.getAll(AUTHORIZATION);
     Optional<String> header = Optional.ofNullable(given).map(all -> String.join(",", all));
     var caller = connection.callers().nodeFor(header, rpc.needs()).toCompletableFuture();
     if (caller.state() == Future.State.SUCCESS) { // all but the first call of a user
-      signedIn(caller.resultNow());
+      authenticated(caller.resultNow());
     } else {
       var _ =
           caller.whenCompleteAsync(
-              (guarded, failure) -> settle(guarded, failure, this::signedIn), connection.loop());
+              (guarded, failure) -> settle(guarded, failure, this::authenticated),
+              connection.loop());
     }
   }
 
-  private void signedIn(GrpcBackend.Guarded guarded) {
+  private void authenticated(GrpcBackend.Guarded guarded) {
     node = guarded;
-    requireRight(guarded.caller());
+    requirePermission(guarded.caller());
     proceed();
   }
 
-  private void requireRight(Caller caller) {
+  private void requirePermission(Caller caller) {
     User user = caller.user();
     if (!user.grants().isUnlimited() && !rpc.needs().isMetBy(user)) {
       throw CallFailure.of(rpc.needs().deny(caller, user, rpc.name(), backend.access().audit()));
@@ -104,9 +105,9 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
   @Override
   public void onMessage(byte[] request) {
     attempt(() -> {
-      int most = rpc.handler() instanceof Rpc.Dialogue ? MOST_WAITING_REQUESTS : 1;
-      if (requests.size() == most) {
-        throw CallFailure.invalid("the call has too many request messages: it takes " + most);
+      int max = rpc.handler() instanceof Rpc.Dialogue ? MAX_WAITING_REQUESTS : 1;
+      if (requests.size() == max) {
+        throw CallFailure.invalid("the call has too many request messages: it takes " + max);
       }
       requests.add(request);
       proceed();
@@ -151,12 +152,13 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
     if (connection.hasEnded()) {
       throw stopping();
     }
-    requireRight(Objects.requireNonNull(node).caller()); // again: a request may come much later
+    requirePermission(
+        Objects.requireNonNull(node).caller()); // again: a request may come much later
     if (connection.size() > 2L * backend.settings().get().node().grpc().maxCalls()) {
       throw CallFailure.of(new Refusal.Busy("the queue of cancelled calls that still run"));
     }
     if (rpc.needs() == Need.READ_OR_WRITE) {
-      requireRoom(); // the response of a write is never refused, and may be large
+      requireCapacity(); // the response of a write is never refused, and may be large
     }
     return method.parse(requests.remove());
   }
@@ -202,7 +204,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
             || rpc.needs() == Need.OPERATE
             || (response instanceof RunCommandResponse command && command.getAckValue() != 0);
     if (!mayBeDone) {
-      requireRoom();
+      requireCapacity();
     }
     int size = ((MessageLite) response).getSerializedSize();
     unsent += size;
@@ -214,7 +216,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
     call.sendMessage(response);
   }
 
-  private void requireRoom() {
+  private void requireCapacity() {
     if (connection.unsent() > backend.largestMessage()) {
       throw CallFailure.of(
           new Refusal.Busy("the memory for the unread responses of this connection"));
@@ -232,7 +234,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
     }
     connection.addUnsent(-unsent); // the previous response has left
     unsent = 0;
-    requireStreamMayGoOn();
+    requireStreamMayContinue();
     asking = true;
     // in a task of its own, or a source that always has a response would never leave the loop
     var _ =
@@ -244,13 +246,13 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
 
   private void pulled(Optional<R> next) {
     asking = false;
-    requireStreamMayGoOn();
+    requireStreamMayContinue();
     next.ifPresentOrElse(this::respond, () -> end(Status.OK, new Metadata()));
     pull();
   }
 
-  private void requireStreamMayGoOn() {
-    requireRight(Objects.requireNonNull(node).caller());
+  private void requireStreamMayContinue() {
+    requirePermission(Objects.requireNonNull(node).caller());
     if (connection.isDraining()) {
       throw stopping();
     }
@@ -263,7 +265,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
     }
     attempt(() -> {
       if (source != null || (node != null && rpc.handler() instanceof Rpc.Dialogue)) {
-        requireStreamMayGoOn();
+        requireStreamMayContinue();
       } else if (!received
           && TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began) >= ARRIVES_WITHIN_SECONDS) {
         throw CallFailure.refused(

@@ -95,10 +95,10 @@ final class ServedMethod<Q, R> {
   /** An empty element takes two bytes in a message, but twenty times as much when it is parsed. */
   private void limitFields(byte[] message) throws IOException {
     long limit = backend.settings().get().limits().batchOperations();
-    long most = 2 * limit + prototype.getDescriptorForType().getFields().size(); // with checks
+    long max = 2 * limit + prototype.getDescriptorForType().getFields().size(); // with checks
     CodedInputStream in = CodedInputStream.newInstance(message);
     for (long fields = 1; !in.isAtEnd() && in.skipField(in.readTag()); fields++) {
-      if (fields > most) {
+      if (fields > max) {
         throw CallFailure.invalid(
             "the request has more than %d elements (memdi.limits.batch-operations)"
                 .formatted(limit));

@@ -24,10 +24,10 @@ public final class AccessRoute {
 
   public static List<Route> routes() {
     return List.of(
-        new Route(HttpMethods.GET, "/access/me", Need.USER, Set.of(), AccessRoute::rights));
+        new Route(HttpMethods.GET, "/access/me", Need.USER, Set.of(), AccessRoute::permissions));
   }
 
-  private static CompletionStage<HttpResponse> rights(RequestContext context) {
+  private static CompletionStage<HttpResponse> permissions(RequestContext context) {
     User user = context.node().caller().user();
     Grants grants = user.grants();
     List<String> cluster =

@@ -25,7 +25,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 public final class UserRoutes {
   private static final String TEMPLATE = "/cluster/users/{name}";
   private static final Set<String> TIMEOUT = Set.of("timeout");
-  private static final int MOST_RULES = 1024;
+  private static final int MAX_RULES = 1024;
 
   private UserRoutes() {}
 
@@ -58,7 +58,7 @@ public final class UserRoutes {
     String name = user.redisName();
     return access
         .rules(name)
-        .map(rules -> new UsersJson.Entry(name, "cluster", rules.flags(), rules.rights()))
+        .map(rules -> new UsersJson.Entry(name, "cluster", rules.flags(), rules.permissions()))
         .orElseGet(() ->
             new UsersJson.Entry(
                 name, "file", List.of("on"), user.roles().stream().map("role="::concat).toList()));
@@ -77,7 +77,7 @@ public final class UserRoutes {
 
   private static List<String> rules(JsonFields fields) {
     List<Bytes> rules =
-        fields.list("rules", MOST_RULES, (node, where) -> JsonFields.bytesOf(node, where, "value"));
+        fields.list("rules", MAX_RULES, (node, where) -> JsonFields.bytesOf(node, where, "value"));
     fields.end();
     return rules.stream().map(UserRules::withoutPassword).toList();
   }

@@ -90,8 +90,8 @@ public final class BatchRoutes {
         };
   }
 
-  private static Operation getMany(JsonFields fields, int most) {
-    return new Operation.GetMany(fields.list("keys", most, BatchRoutes::key));
+  private static Operation getMany(JsonFields fields, int max) {
+    return new Operation.GetMany(fields.list("keys", max, BatchRoutes::key));
   }
 
   /** A key is a string, or an object with {@code key} or {@code keyBase64}. */
@@ -103,8 +103,8 @@ public final class BatchRoutes {
     return RequestContext.nonEmptyKey(fields.bytes("key"));
   }
 
-  private static Operation setMany(JsonFields fields, int most) {
-    return new Operation.SetMany(fields.list("sets", most, BatchRoutes::set));
+  private static Operation setMany(JsonFields fields, int max) {
+    return new Operation.SetMany(fields.list("sets", max, BatchRoutes::set));
   }
 
   private static Operation.Set set(JsonNode node, String where) {
@@ -122,10 +122,10 @@ public final class BatchRoutes {
         Condition.ALWAYS);
   }
 
-  private static Operation batch(JsonFields fields, int most) {
+  private static Operation batch(JsonFields fields, int max) {
     return new Operation.Batch(
-        fields.optionalList("conditions", most, BatchRoutes::check),
-        fields.list("operations", most, BatchRoutes::change));
+        fields.optionalList("conditions", max, BatchRoutes::check),
+        fields.list("operations", max, BatchRoutes::change));
   }
 
   private static Operation.Check check(JsonNode node, String where) {

@@ -73,9 +73,9 @@ public final class CollectionRoutes {
     return context
         .json()
         .thenCompose(fields -> {
-          int most = context.limits().batchOperations();
-          List<Bytes> added = fields.optionalStrings("add", most);
-          List<Bytes> removed = fields.optionalStrings("remove", most);
+          int max = context.limits().batchOperations();
+          List<Bytes> added = fields.optionalStrings("add", max);
+          List<Bytes> removed = fields.optionalStrings("remove", max);
           fields.end();
           if (added.isEmpty() && removed.isEmpty() && !set.hasTtl()) {
             throw Rejection.invalid("the body: name members in 'add' or 'remove'");
@@ -117,12 +117,12 @@ public final class CollectionRoutes {
     return context
         .json()
         .thenCompose(fields -> {
-          int most = context.limits().batchOperations();
+          int max = context.limits().batchOperations();
           List<Element> set = new ArrayList<>();
           fields
-              .optionalMap("set", most)
+              .optionalMap("set", max)
               .forEach((name, value) -> set.add(new Element(name, value)));
-          List<Bytes> removed = fields.optionalStrings("remove", most);
+          List<Bytes> removed = fields.optionalStrings("remove", max);
           fields.end();
           if (set.isEmpty() && removed.isEmpty() && !hash.hasTtl()) {
             throw Rejection.invalid("the body: name fields in 'set' or 'remove'");

@@ -57,20 +57,20 @@ public final class CommandRoute {
   }
 
   private static List<Bytes> words(JsonFields fields) {
-    List<Bytes> words =
+    List<Bytes> arguments =
         fields.list(
             "words", Integer.MAX_VALUE, (node, where) -> JsonFields.bytesOf(node, where, "value"));
     fields.end();
-    return words;
+    return arguments;
   }
 
   static CompletionStage<Outcome.Done> run(
-      RequestContext context, RequestContext.Sending sending, List<Bytes> words) {
+      RequestContext context, RequestContext.Sending sending, List<Bytes> arguments) {
     CompletableFuture<Outcome.Done> done = new CompletableFuture<>();
     CommandSubmission.submit(
             sending.router(),
             context.database(),
-            words,
+            arguments,
             System.currentTimeMillis(),
             ThreadLocalRandom.current().nextLong(),
             sending::request,

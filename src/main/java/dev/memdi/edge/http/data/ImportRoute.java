@@ -74,12 +74,12 @@ public final class ImportRoute {
             context.backend().executor());
   }
 
-  private static List<Operation> writes(ByteReader in, int most) {
+  private static List<Operation> writes(ByteReader in, int max) {
     List<Operation> writes = new ArrayList<>();
     long now = System.currentTimeMillis();
     try {
       while (in.remaining() > 0) {
-        if (writes.size() == most
+        if (writes.size() == max
             || !(OperationCodec.read(in) instanceof Operation.Steps(var checks, var steps))) {
           throw Rejection.invalid("the body may only have steps, once for each shard");
         }

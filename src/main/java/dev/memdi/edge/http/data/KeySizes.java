@@ -86,12 +86,12 @@ final class KeySizes {
     for (KeyPage.Row row : rows) {
       Key key = row.entry().key();
       Bytes name = Database.name(key);
-      List<Bytes> words =
+      List<Bytes> arguments =
           selects()
               ? List.of(Bytes.utf8("MEMORY"), Bytes.utf8("USAGE"), name)
               : List.of(Bytes.utf8(COUNTERS.getOrDefault(row.type().utf8(), "")), name);
       CompletableFuture<?> read =
-          CommandRoute.run(context, sending, words)
+          CommandRoute.run(context, sending, arguments)
               .thenAccept(done -> keep(key, done))
               .exceptionally(failure -> {
                 if (failure.getCause() instanceof Rejection refused

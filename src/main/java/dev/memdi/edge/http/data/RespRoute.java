@@ -68,7 +68,7 @@ public final class RespRoute {
     }
     int database = context.database();
     ShutdownSignal client = new ShutdownSignal();
-    AtomicLong room = new AtomicLong(REPLY_BYTES);
+    AtomicLong remainingBytes = new AtomicLong(REPLY_BYTES);
     Source<ByteString, ?> replies =
         Source.<ByteString>queue(WAITING_REPLIES)
             .watchTermination((BoundedSourceQueue<ByteString> queue, CompletionStage<Done> end) -> {
@@ -78,7 +78,7 @@ public final class RespRoute {
                           keyspace,
                           database,
                           requests,
-                          bytes -> offer(queue, bytes, room),
+                          bytes -> offer(queue, bytes, remainingBytes),
                           () -> complete(queue))
                       ::close;
               Runnable ofServer = context.backend().ending().whenTriggered(close);
@@ -90,7 +90,7 @@ public final class RespRoute {
               });
             })
             .map(bytes -> {
-              room.updateAndGet(left -> left < 0 ? left : left + bytes.size());
+              remainingBytes.updateAndGet(left -> left < 0 ? left : left + bytes.size());
               return bytes;
             });
     if (context.flag("heartbeat")) {
@@ -102,12 +102,12 @@ public final class RespRoute {
 
   /** After one piece is refused, all later ones are too: the replies never have a hole. */
   private static boolean offer(
-      BoundedSourceQueue<ByteString> queue, byte[] bytes, AtomicLong room) {
+      BoundedSourceQueue<ByteString> queue, byte[] bytes, AtomicLong remainingBytes) {
     boolean taken =
-        room.addAndGet(-bytes.length) >= 0
+        remainingBytes.addAndGet(-bytes.length) >= 0
             && (bytes.length == 0 || queue.offer(ByteString.fromArrayUnsafe(bytes)).isEnqueued());
     if (!taken) {
-      room.set(-1);
+      remainingBytes.set(-1);
     }
     return taken;
   }

@@ -165,10 +165,10 @@ public final class ScanRoutes {
 
   /** The number of entries that a page may have. */
   static int limit(RequestContext context) {
-    int most = context.limits().scan();
+    int max = context.limits().scan();
     long limit = context.integer("limit").orElse((long) context.limits().defaultPage());
-    if (limit < 1 || limit > most) {
-      throw Rejection.invalid("limit: %d is not from 1 to %d".formatted(limit, most));
+    if (limit < 1 || limit > max) {
+      throw Rejection.invalid("limit: %d is not from 1 to %d".formatted(limit, max));
     }
     return (int) limit;
   }

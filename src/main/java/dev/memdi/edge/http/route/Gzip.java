@@ -48,9 +48,9 @@ final class Gzip {
 
   /**
    * Decompresses {@code packed}; rejects the request if the result is longer than {@code limit} or
-   * if {@code room} has no memory left for it.
+   * if {@code reserve} has no memory left for it.
    */
-  static Bytes unpack(Bytes packed, String what, long limit, IntPredicate room) {
+  static Bytes unpack(Bytes packed, String what, long limit, IntPredicate reserve) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     byte[] piece = new byte[PIECE];
     try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(packed.array()), PIECE)) {
@@ -58,8 +58,8 @@ final class Gzip {
         if (bytes.size() + (long) read > limit) {
           throw new Rejection(Problem.tooLong(what, limit));
         }
-        if (!room.test(read)) {
-          throw new Rejection(Problem.noRoom());
+        if (!reserve.test(read)) {
+          throw new Rejection(Problem.noCapacity());
         }
         bytes.write(piece, 0, read);
       }

@@ -143,10 +143,11 @@ public final class Json {
    * Refuses a body whose text would not fit into that much heap. One character beyond Latin-1
    * doubles the size of each copy of its string.
    */
-  static void checkHeap(Bytes body, long room) {
+  static void checkHeap(Bytes body, long freeMemory) {
     long needed = (long) COPIES_OF_WIDE_TEXT * body.length();
-    if (needed > room && mayHaveWideText(body)) {
-      throw new Rejection(Problem.of(new Refusal.TooLarge(Refusal.TooLarge.MEMORY, needed, room)));
+    if (needed > freeMemory && mayHaveWideText(body)) {
+      throw new Rejection(
+          Problem.of(new Refusal.TooLarge(Refusal.TooLarge.MEMORY, needed, freeMemory)));
     }
   }
 

@@ -135,9 +135,9 @@ public final class JsonFields {
     return node.booleanValue();
   }
 
-  /** A list of at least one element and at most {@code most}; see {@link #optionalList}. */
-  public <T> List<T> list(String name, int most, BiFunction<JsonNode, String, T> element) {
-    List<T> list = optionalList(name, most, element);
+  /** A list of at least one element and at most {@code max}; see {@link #optionalList}. */
+  public <T> List<T> list(String name, int max, BiFunction<JsonNode, String, T> element) {
+    List<T> list = optionalList(name, max, element);
     if (list.isEmpty()) {
       throw has(name) ? wrong(name, "is empty") : missing(name);
     }
@@ -145,7 +145,7 @@ public final class JsonFields {
   }
 
   /** {@code element} gets each element with its location, as in {@code keys[3]}. */
-  public <T> List<T> optionalList(String name, int most, BiFunction<JsonNode, String, T> element) {
+  public <T> List<T> optionalList(String name, int max, BiFunction<JsonNode, String, T> element) {
     if (!has(name)) {
       return List.of();
     }
@@ -153,21 +153,21 @@ public final class JsonFields {
     if (!node.isArray()) {
       throw wrong(name, "is not an array");
     }
-    checkSize(name, node, most);
+    checkSize(name, node, max);
     List<T> list = new ArrayList<>(node.size());
     node.forEach(each -> list.add(element.apply(each, name + "[" + list.size() + "]")));
     return list;
   }
 
   /** The strings of a list and those of the base64 list of the same name; both may be missing. */
-  public List<Bytes> optionalStrings(String name, int most) {
-    List<Bytes> all = new ArrayList<>(strings(name, most, this::encoded));
-    all.addAll(strings(name + Json.BASE64, most, this::decoded));
+  public List<Bytes> optionalStrings(String name, int max) {
+    List<Bytes> all = new ArrayList<>(strings(name, max, this::encoded));
+    all.addAll(strings(name + Json.BASE64, max, this::decoded));
     return all;
   }
 
-  private List<Bytes> strings(String name, int most, BiFunction<String, String, Bytes> read) {
-    return optionalList(name, most, (node, place) -> string(place, node, read));
+  private List<Bytes> strings(String name, int max, BiFunction<String, String, Bytes> read) {
+    return optionalList(name, max, (node, place) -> string(place, node, read));
   }
 
   private Bytes string(String place, JsonNode node, BiFunction<String, String, Bytes> read) {
@@ -181,15 +181,15 @@ public final class JsonFields {
    * The names and strings of an object, and those of the object of the same name in which both are
    * base64; both objects may be missing.
    */
-  public Map<Bytes, Bytes> optionalMap(String name, int most) {
+  public Map<Bytes, Bytes> optionalMap(String name, int max) {
     Map<Bytes, Bytes> all = new LinkedHashMap<>();
-    map(name, most, this::encoded, all);
-    map(name + Json.BASE64, most, this::decoded, all);
+    map(name, max, this::encoded, all);
+    map(name + Json.BASE64, max, this::decoded, all);
     return all;
   }
 
   private void map(
-      String name, int most, BiFunction<String, String, Bytes> read, Map<Bytes, Bytes> all) {
+      String name, int max, BiFunction<String, String, Bytes> read, Map<Bytes, Bytes> all) {
     if (!has(name)) {
       return;
     }
@@ -197,7 +197,7 @@ public final class JsonFields {
     if (!node.isObject()) {
       throw wrong(name, "is not a JSON object");
     }
-    checkSize(name, node, most);
+    checkSize(name, node, max);
     for (Map.Entry<String, JsonNode> entry : node.properties()) {
       String place = name + "." + entry.getKey();
       if (all.put(read.apply(place, entry.getKey()), string(place, entry.getValue(), read))
@@ -207,11 +207,11 @@ public final class JsonFields {
     }
   }
 
-  private static void checkSize(String name, JsonNode node, int most) {
-    if (node.size() > most) {
+  private static void checkSize(String name, JsonNode node, int max) {
+    if (node.size() > max) {
       throw new Rejection(
           ProblemType.TOO_LARGE,
-          "%s has %d elements, over the limit of %d".formatted(name, node.size(), most));
+          "%s has %d elements, over the limit of %d".formatted(name, node.size(), max));
     }
   }
 

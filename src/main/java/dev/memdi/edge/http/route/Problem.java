@@ -57,7 +57,7 @@ public record Problem(
             .formatted(what, limit, Refusal.TooLarge.setting(what)));
   }
 
-  static Problem noRoom() {
+  static Problem noCapacity() {
     return of(new Refusal.Busy("the memory for request bodies"));
   }
 

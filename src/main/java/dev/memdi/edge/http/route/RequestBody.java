@@ -76,7 +76,7 @@ public final class RequestBody {
         total -> {
           long more = Math.min(total, limit) - held.get();
           if (more > UNCOUNTED_ITEMS && !take(more)) {
-            throw new Rejection(Problem.noRoom());
+            throw new Rejection(Problem.noCapacity());
           }
         });
   }
@@ -213,7 +213,7 @@ public final class RequestBody {
       if (bytes.size() + (long) chunk.size() > limit + more) {
         return Optional.of(Problem.tooLong(what, limit));
       }
-      return take(chunk.size()) ? Optional.empty() : Optional.of(Problem.noRoom());
+      return take(chunk.size()) ? Optional.empty() : Optional.of(Problem.noCapacity());
     }
 
     Bytes bytes() {

@@ -41,7 +41,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  * One request that is being answered, with validated access to its parameters, headers and body.
  */
 public final class RequestContext {
-  private static final Duration LEAST_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration MIN_PATIENCE = Duration.ofSeconds(5);
   private static final Duration LONGEST_MARGIN = Duration.ofSeconds(1);
 
   private final HttpRequest request;
@@ -87,7 +87,7 @@ public final class RequestContext {
   public CompletionStage<JsonFields> json() {
     return body.read("the body", limits().message())
         .thenApply(bytes -> {
-          Json.checkHeap(bytes, backend().memory().roomForRequests());
+          Json.checkHeap(bytes, backend().memory().memoryForRequests());
           return Json.read(bytes, body.decodeBudget(), limits());
         });
   }
@@ -351,8 +351,7 @@ public final class RequestContext {
       this.read = read;
       this.timeout = asked.orElse(standard);
       this.hasOwnTimeout = asked.isPresent();
-      this.patience =
-          asked.orElse(standard.compareTo(LEAST_PATIENCE) < 0 ? LEAST_PATIENCE : standard);
+      this.patience = asked.orElse(standard.compareTo(MIN_PATIENCE) < 0 ? MIN_PATIENCE : standard);
     }
 
     public Router router() {

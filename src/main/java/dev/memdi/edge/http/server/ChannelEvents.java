@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ChannelEvents extends ChannelDuplexHandler {
   /** Reading pauses while the stream has yet to take this many pieces. */
-  private static final int MOST_WAITING = 4;
+  private static final int MAX_WAITING = 4;
 
   /**
    * Checks for activity in each idle timeout. One check would not do: after a pause of the process,
@@ -125,7 +125,7 @@ final class ChannelEvents extends ChannelDuplexHandler {
   }
 
   private void readOn(int left) {
-    if (left < MOST_WAITING) {
+    if (left < MAX_WAITING) {
       Objects.requireNonNull(channel).config().setAutoRead(true);
     }
   }
@@ -146,7 +146,7 @@ final class ChannelEvents extends ChannelDuplexHandler {
         bytes.readBytes(copy);
         int now = waiting.incrementAndGet();
         read.accept(ByteString.fromArrayUnsafe(copy));
-        if (now >= MOST_WAITING) {
+        if (now >= MAX_WAITING) {
           context.channel().config().setAutoRead(false);
           readOn(waiting.get()); // the stream may have taken some in the meantime
         }

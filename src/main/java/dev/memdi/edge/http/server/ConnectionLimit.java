@@ -16,19 +16,19 @@ import org.slf4j.LoggerFactory;
 final class ConnectionLimit extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
 
-  private final int most;
+  private final int max;
   private final AtomicInteger taken = new AtomicInteger();
   private volatile boolean outOfFiles;
 
   /** The channel must pass on each connection before it accepts the next. */
-  ConnectionLimit(int most) {
-    this.most = most;
+  ConnectionLimit(int max) {
+    this.max = max;
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object connection) {
     Channel listening = context.channel();
-    if (!OpenFiles.OF_PROCESS.haveRoomForClient()) {
+    if (!OpenFiles.OF_PROCESS.haveCapacityForClient()) {
       ((Channel) connection).unsafe().closeForcibly();
       if (!outOfFiles) { // log once, until connections are accepted again
         LOG.warn("closing new connections: too few file descriptors are left (raise ulimit -n)");
@@ -46,11 +46,11 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
 
   /** Whether a new client would wait or be rejected. Any thread may ask. */
   boolean isReached() {
-    return taken.get() >= most || (outOfFiles && !OpenFiles.OF_PROCESS.haveRoomForClient());
+    return taken.get() >= max || (outOfFiles && !OpenFiles.OF_PROCESS.haveCapacityForClient());
   }
 
   private void count(Channel listening, int more) {
     taken.addAndGet(more);
-    listening.config().setAutoRead(taken.get() < most);
+    listening.config().setAutoRead(taken.get() < max);
   }
 }

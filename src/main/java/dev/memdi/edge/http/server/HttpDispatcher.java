@@ -1,6 +1,6 @@
 package dev.memdi.edge.http.server;
 
-import dev.memdi.access.HeaderSignIn;
+import dev.memdi.access.HeaderAuthentication;
 import dev.memdi.access.Need;
 import dev.memdi.edge.http.route.GuardedServices;
 import dev.memdi.edge.http.route.HeaderLines;
@@ -62,7 +62,7 @@ public final class HttpDispatcher {
 
   /** Answers a request; {@code callers} identifies the callers of its connection. */
   public CompletionStage<HttpResponse> answer(
-      HttpRequest request, HeaderSignIn<GuardedServices> callers) {
+      HttpRequest request, HeaderAuthentication<GuardedServices> callers) {
     Timer.Sample sample = timers.start();
     RequestBody body = new RequestBody(request, backend);
     Optional<Route> route = Optional.empty();
@@ -108,7 +108,7 @@ public final class HttpDispatcher {
 
   /** The node for the request's caller, if it may use the route. Health checks need no user. */
   private static CompletionStage<GuardedServices> admitted(
-      Route route, HttpRequest request, HeaderSignIn<GuardedServices> callers) {
+      Route route, HttpRequest request, HeaderAuthentication<GuardedServices> callers) {
     return route.needs() == Need.NOTHING
         ? callers.anonymous()
         : callers

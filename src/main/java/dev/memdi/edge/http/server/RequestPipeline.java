@@ -43,7 +43,7 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
   private final FlowShape<HttpRequest, HttpResponse> shape = FlowShape.of(in, out);
   private final Function<HttpRequest, CompletionStage<HttpResponse>> answers;
   private final BooleanSupplier closing;
-  private final int most;
+  private final int max;
   private @Nullable Logic logic;
   private volatile @Nullable CompletableFuture<HttpResponse> nextAnswer;
 
@@ -52,15 +52,15 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
    *
    * @param closing whether connections are to end: a response is then the last one, unless more
    *     requests have been accepted
-   * @param most how many requests may be open at a time
+   * @param max how many requests may be open at a time
    */
   RequestPipeline(
       Function<HttpRequest, CompletionStage<HttpResponse>> answers,
       BooleanSupplier closing,
-      int most) {
+      int max) {
     this.answers = answers;
     this.closing = closing;
-    this.most = most;
+    this.max = max;
   }
 
   @Override
@@ -184,7 +184,7 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
         last = true;
         unasked = kept;
         complete(out); // after the responses that are in flight
-      } else if (!last && open.size() < (isClosing() ? 1 : most) && !hasBeenPulled(in)) {
+      } else if (!last && open.size() < (isClosing() ? 1 : max) && !hasBeenPulled(in)) {
         tryPull(in);
       }
     }

@@ -33,7 +33,7 @@ public final class ServerDrain {
 
   private final LongSupplier nanos;
   private final Consumer<Runnable> soon;
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicLong events = new AtomicLong(); // counts requests and responses
   private volatile boolean begun;
 
@@ -60,13 +60,13 @@ public final class ServerDrain {
   public Function<HttpRequest, CompletionStage<HttpResponse>> around(
       Function<HttpRequest, CompletionStage<HttpResponse>> pipeline) {
     return request -> {
-      underWay.incrementAndGet();
+      inFlight.incrementAndGet();
       events.incrementAndGet();
       return pipeline
           .apply(request)
           .whenComplete((_, _) -> {
             events.incrementAndGet();
-            underWay.decrementAndGet();
+            inFlight.decrementAndGet();
           });
     };
   }
@@ -92,7 +92,7 @@ public final class ServerDrain {
 
   private void check(long seen, int quietChecks, long deadline, CompletableFuture<Done> over) {
     long now = events.get();
-    int quiet = underWay.get() == 0 && now == seen ? quietChecks + 1 : 0;
+    int quiet = inFlight.get() == 0 && now == seen ? quietChecks + 1 : 0;
     if (quiet == QUIET_CHECKS || nanos.getAsLong() - deadline >= 0) {
       over.complete(Done.getInstance());
     } else {

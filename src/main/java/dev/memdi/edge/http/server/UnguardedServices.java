@@ -2,7 +2,7 @@ package dev.memdi.edge.http.server;
 
 import dev.memdi.access.Access;
 import dev.memdi.access.Caller;
-import dev.memdi.access.HeaderSignIn;
+import dev.memdi.access.HeaderAuthentication;
 import dev.memdi.access.Origin;
 import dev.memdi.admin.GuardedAdministration;
 import dev.memdi.config.LiveSettings;
@@ -22,20 +22,20 @@ public record UnguardedServices(
     Routers routers, Administration administration, Access access, LiveSettings settings) {
 
   /** Identifies the callers of one connection. A failed authentication is a {@link Rejection}. */
-  public HeaderSignIn<GuardedServices> callersOf(Channel channel, Executor executor) {
+  public HeaderAuthentication<GuardedServices> callersOf(Channel channel, Executor executor) {
     return callersOf(
         Origin.of("http", channel.remoteAddress()), ClientTls.userOf(channel), executor);
   }
 
   /** Like {@link #callersOf(Channel, Executor)}, for requests that another server has received. */
-  public HeaderSignIn<GuardedServices> callersOf(
+  public HeaderAuthentication<GuardedServices> callersOf(
       Origin origin, Optional<String> certifiedUser, Executor executor) {
-    return new HeaderSignIn<>(
+    return new HeaderAuthentication<>(
         access,
         origin,
         certifiedUser,
         executor,
-        new HeaderSignIn.Edge<>(
+        new HeaderAuthentication.Edge<>(
             this::guardedFor,
             why -> new Rejection(Problem.unauthenticated(why)),
             why -> new Rejection(Problem.busy(why))));

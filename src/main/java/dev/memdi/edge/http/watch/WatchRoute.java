@@ -86,7 +86,7 @@ public final class WatchRoute {
             from,
             heartbeat,
             watching::addAndGet,
-            () -> permit.hasSameRights() && permit.hasKeyspace(),
+            () -> permit.hasSamePermissions() && permit.hasKeyspace(),
             endings);
     return CompletableFuture.completedFuture(
         Responses.stream(ContentTypes.create(MediaTypes.TEXT_EVENT_STREAM), Source.fromGraph(watch))

@@ -71,7 +71,7 @@ public final class Client {
     this.settings = settings;
     this.anonymous = anonymous;
     this.home = home;
-    this.node = anonymous.signedInByDefault();
+    this.node = anonymous.authenticatedByDefault();
     this.router = node.router(home).orElseThrow().allDatabases().ofCheckedCommands();
     this.pushes = pushes;
     this.answers = answers;
@@ -84,7 +84,7 @@ public final class Client {
     name = "";
     version = 2;
     database = 0;
-    node = anonymous.signedInByDefault();
+    node = anonymous.authenticatedByDefault();
     selectKeyspace(node.router(home).orElseThrow());
     readAtLeaders();
     stats.set(ClientFlag.MONITOR, false);
@@ -214,7 +214,7 @@ public final class Client {
   }
 
   /** Changes the client's user. The settings of the connection stay. */
-  public void signIn(Caller caller) {
+  public void authenticate(Caller caller) {
     node = anonymous.of(caller);
     router = router.of(caller); // also if its keyspace was dropped
   }

@@ -2,7 +2,7 @@ package dev.memdi.edge.resp.client;
 
 import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
-import dev.memdi.access.CommandRights;
+import dev.memdi.access.CommandPermissions;
 import dev.memdi.access.Grants;
 import dev.memdi.access.Need;
 import dev.memdi.access.Origin;
@@ -62,7 +62,7 @@ public final class GuardedNode {
   private final Supplier<List<GuardedRouter>> routers;
   private final Supplier<List<GuardedRouter>> leaderless;
   private final Administration administration;
-  private volatile Rights last;
+  private volatile Permissions last;
   // a large message, since the channels last had buffer space
   private volatile boolean hasPublished;
   private volatile @Nullable Known known;
@@ -75,14 +75,15 @@ public final class GuardedNode {
    *
    * @param met a bit for each {@link Need}: each command asks, so a set would take too long
    */
-  private record Rights(User user, long met, Prefixes publish, Prefixes subscribe) {
-    static Rights of(User user) {
+  private record Permissions(User user, long met, Prefixes publish, Prefixes subscribe) {
+    static Permissions of(User user) {
       long met = 0;
       for (Need need : Need.values()) {
         met |= need.isMetBy(user) ? bit(need) : 0;
       }
       Grants grants = user.grants();
-      return new Rights(user, met, grants.channels(Verb.PUBLISH), grants.channels(Verb.SUBSCRIBE));
+      return new Permissions(
+          user, met, grants.channels(Verb.PUBLISH), grants.channels(Verb.SUBSCRIBE));
     }
 
     @SuppressWarnings("EnumOrdinal") // only for the life of this object
@@ -95,7 +96,7 @@ public final class GuardedNode {
     }
 
     boolean allows(String command, Need need) {
-      CommandRights commands = user.grants().commands();
+      CommandPermissions commands = user.grants().commands();
       return (meets(need) || (commands.areStated() && isRuleEnough(command, need)))
           && commands.allow(command);
     }
@@ -123,7 +124,7 @@ public final class GuardedNode {
             node.routers()::keyspaces,
             new Caller(caller.origin(), () -> ofCommands(caller.user())),
             audit);
-    this.last = Rights.of(caller.user());
+    this.last = Permissions.of(caller.user());
   }
 
   /** A command that the user's rules allow may ask the cluster for all that it needs. */
@@ -141,13 +142,13 @@ public final class GuardedNode {
   }
 
   /** Creates the access of a client that has authenticated at another edge. */
-  public static GuardedNode signedIn(UnguardedNode node, Caller caller) {
+  public static GuardedNode authenticated(UnguardedNode node, Caller caller) {
     return new GuardedNode(node, caller, node.access().audit());
   }
 
-  /** See {@link dev.memdi.access.Access#signInByDefault}. */
-  GuardedNode signedInByDefault() {
-    return of(node.access().signInByDefault(caller));
+  /** See {@link dev.memdi.access.Access#authenticateByDefault}. */
+  GuardedNode authenticatedByDefault() {
+    return of(node.access().authenticateByDefault(caller));
   }
 
   /** Returns the access of another caller to this node. */
@@ -164,11 +165,11 @@ public final class GuardedNode {
 
   /** The present permissions. The list of users may change at any time. */
   @SuppressWarnings("ReferenceEquality") // fast, and a needless change does no harm
-  private Rights rights() {
-    Rights known = last;
+  private Permissions permissions() {
+    Permissions known = last;
     User user = caller.user();
     if (known.user() != user) {
-      known = Rights.of(user);
+      known = Permissions.of(user);
       last = known;
     }
     return known;
@@ -287,27 +288,27 @@ public final class GuardedNode {
   }
 
   public boolean meets(Need need) {
-    return rights().meets(need);
+    return permissions().meets(need);
   }
 
   public boolean allows(String command, Need need) {
-    return rights().allows(command, need);
+    return permissions().allows(command, need);
   }
 
   /** Throws {@link CommandException} unless the user has what a command needs. */
-  public void check(String command, Need need, List<Bytes> words) {
+  public void check(String command, Need need, List<Bytes> arguments) {
     if (!allows(command, need)) {
       throw denied(command, need);
     }
     if (need == Need.OPERATE || need == Need.MANAGE) {
-      audit.record(caller, command, target(command, words), AuditLog.Outcome.DONE);
+      audit.record(caller, command, target(command, arguments), AuditLog.Outcome.DONE);
     }
   }
 
   /** The first argument of an operator's command. The arguments after it may be secret. */
-  private static String target(String command, List<Bytes> words) {
+  private static String target(String command, List<Bytes> arguments) {
     int first = command.contains("|") ? 2 : 1; // after the name of a subcommand
-    return words.size() > first ? WireRequest.shortened(words.get(first)) : "";
+    return arguments.size() > first ? WireRequest.shortened(arguments.get(first)) : "";
   }
 
   private CommandException denied(String command, Need need) {
@@ -315,7 +316,7 @@ public final class GuardedNode {
     if (user.isWaiting()) {
       return new CommandException(User.NOT_KNOWN_YET);
     }
-    if (mustSignIn(user)) {
+    if (mustAuthenticate(user)) {
       return new CommandException("NOAUTH Authentication required.");
     }
     audit.record(caller, command, "", AuditLog.Outcome.DENIED);
@@ -336,11 +337,11 @@ public final class GuardedNode {
   }
 
   /** The name is left out, since someone may have typed a password in its place. */
-  public void recordFailedSignIn() {
+  public void recordFailedAuthentication() {
     audit.record(caller, "sign-in", "", AuditLog.Outcome.FAILED);
   }
 
-  private static boolean mustSignIn(User user) {
+  private static boolean mustAuthenticate(User user) {
     return user.isAnonymous() && user.grants().list().isEmpty();
   }
 
@@ -374,7 +375,7 @@ public final class GuardedNode {
   /** Throws {@link CommandException} if the user may not publish on this channel. */
   public void checkPublish(Bytes channel) {
     ReservedChannels.checkPublish(channel);
-    check(rights().publish().contains(channel), Verb.PUBLISH, channel);
+    check(permissions().publish().contains(channel), Verb.PUBLISH, channel);
   }
 
   /**
@@ -382,7 +383,7 @@ public final class GuardedNode {
    * matches.
    */
   public void checkSubscribe(ChannelKind kind, Bytes name) {
-    Prefixes allowed = rights().subscribe();
+    Prefixes allowed = permissions().subscribe();
     check(
         kind == ChannelKind.PATTERN
             ? allowed.covers(Glob.of(name).prefix()) || allowed.patterns().contains(name)
@@ -401,11 +402,11 @@ public final class GuardedNode {
 
   /** Whether the user may subscribe to no channel at all. */
   public boolean mayNotSubscribe() {
-    return rights().subscribe().isEmpty();
+    return permissions().subscribe().isEmpty();
   }
 
   /** Whether the user may receive the messages of a channel. */
   public boolean mayReceive(Bytes channel) {
-    return rights().subscribe().contains(channel);
+    return permissions().subscribe().contains(channel);
   }
 }

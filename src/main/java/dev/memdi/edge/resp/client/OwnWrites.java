@@ -24,7 +24,7 @@ final class OwnWrites {
     static final Write UNKNOWN = new Write(Revision.NONE, 0);
   }
 
-  private static final int MOST = 1024;
+  private static final int MAX = 1024;
 
   private final LinkedHashMap<Bytes, Write> last = new LinkedHashMap<>();
 
@@ -91,7 +91,7 @@ final class OwnWrites {
 
   void add(Key key, Write write) {
     last.putLast(Database.name(key), write);
-    if (last.size() > MOST) {
+    if (last.size() > MAX) {
       last.pollFirstEntry();
     }
   }

@@ -36,7 +36,7 @@ public final class PacedRequests {
 
   /** Starts waiting requests after answers were sent. */
   public void resume() {
-    while (!waiting.isEmpty() && answers.hasRoom()) {
+    while (!waiting.isEmpty() && answers.hasCapacity()) {
       waiting.remove().run();
     }
     Runnable then = next;

@@ -94,7 +94,7 @@ public final class PushedAnswers {
   }
 
   /** Whether there is free memory for an answer that may be large and has no reservation. */
-  public boolean hasRoom() {
+  public boolean hasCapacity() {
     return held.get() <= limit;
   }
 

@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
  */
 public final class SessionNumbers {
   /** Enough for 10,000 long-lived clients. */
-  static final int MOST = 50_000;
+  static final int MAX = 50_000;
 
   private static final long PERIOD = Duration.ofMinutes(10).toNanos();
 
@@ -46,6 +46,6 @@ public final class SessionNumbers {
       since = now;
       count = 0;
     }
-    return count++ < MOST;
+    return count++ < MAX;
   }
 }

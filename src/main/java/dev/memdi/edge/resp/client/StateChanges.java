@@ -61,13 +61,13 @@ public final class StateChanges {
     this.client = client;
   }
 
-  private static Change changeOf(String command, List<Bytes> words) {
+  private static Change changeOf(String command, List<Bytes> arguments) {
     return switch (command) {
-      case "watch" -> words.size() > 1 ? Change.WATCH : Change.NONE;
+      case "watch" -> arguments.size() > 1 ? Change.WATCH : Change.NONE;
       case "exec" -> Change.EXEC;
       case "auth" -> Change.USER;
-      case "hello" -> hasCredentials(words) ? Change.USER : Change.OPTION;
-      case "client|keyspace" -> words.size() > 2 ? Change.KEYSPACE : Change.NONE;
+      case "hello" -> hasCredentials(arguments) ? Change.USER : Change.OPTION;
+      case "client|keyspace" -> arguments.size() > 2 ? Change.KEYSPACE : Change.NONE;
       case "select" -> Change.DATABASE;
       case "multi" -> Change.TRANSACTION;
       case "client|ack", "client|read", "client|tracking" -> Change.OPTION;
@@ -79,11 +79,11 @@ public final class StateChanges {
   }
 
   private static boolean hasCredentials(List<Bytes> hello) {
-    return hello.reversed().stream().skip(2).anyMatch(word -> is(word, "auth"));
+    return hello.reversed().stream().skip(2).anyMatch(argument -> is(argument, "auth"));
   }
 
-  private static boolean is(Bytes word, String text) {
-    return word.length() == text.length() && word.utf8().equalsIgnoreCase(text);
+  private static boolean is(Bytes argument, String text) {
+    return argument.length() == text.length() && argument.utf8().equalsIgnoreCase(text);
   }
 
   /** Whether commands are refused until the client retries a failed change. */
@@ -106,28 +106,29 @@ public final class StateChanges {
   }
 
   /** Notes a command that was sent for {@code EXEC} to run. It fails if {@code EXEC} does. */
-  public void queued(String command, List<Bytes> words) {
-    Change change = changeOf(command, words);
-    if (keepsDatabase(change, words)) {
+  public void queued(String command, List<Bytes> arguments) {
+    Change change = changeOf(command, arguments);
+    if (keepsDatabase(change, arguments)) {
       queued.remove(change);
     } else {
       queued.add(change);
     }
   }
 
-  private boolean keepsDatabase(Change change, List<Bytes> words) {
-    return change == Change.DATABASE && is(words.getLast(), Integer.toString(client.database()));
+  private boolean keepsDatabase(Change change, List<Bytes> arguments) {
+    return change == Change.DATABASE
+        && is(arguments.getLast(), Integer.toString(client.database()));
   }
 
   /** Notes that a command has failed that was not to be queued. */
-  public void failed(String command, List<Bytes> words, RuntimeException failure) {
-    Change change = changeOf(command, words);
+  public void failed(String command, List<Bytes> arguments, RuntimeException failure) {
+    Change change = changeOf(command, arguments);
     if (change == Change.EXEC) {
       failed.remove(Change.TRANSACTION); // for the client, even a refused EXEC ends it
       Set<Cause> causes = aborts.isEmpty() ? Set.of(Cause.TRANSIENT) : aborts;
       causes.forEach(ofAbort -> queued.forEach(lost -> contain(lost, ofAbort)));
       forgetTransaction();
-    } else if (!keepsDatabase(change, words)) {
+    } else if (!keepsDatabase(change, arguments)) {
       contain(change, causeOf(failure));
     }
   }
@@ -167,19 +168,19 @@ public final class StateChanges {
   }
 
   /** Returns the same plan, which also notes how the command ends. */
-  public Plan follow(String command, List<Bytes> words, Plan plan) {
-    Change change = changeOf(command, words);
+  public Plan follow(String command, List<Bytes> arguments, Plan plan) {
+    Change change = changeOf(command, arguments);
     return change == Change.NONE
         ? plan
         : switch (plan) {
           case Plan.Now(var reply) ->
-              new Plan.Now(() -> replied(command, change, attempt(command, words, reply)));
+              new Plan.Now(() -> replied(command, change, attempt(command, arguments, reply)));
           case Plan.Awaited(var work) ->
               new Plan.Awaited(() ->
                   work.get()
                       .exceptionally(StateChanges::rethrowing)
-                      .thenApply(
-                          rest -> () -> follow(command, words, attempt(command, words, rest))));
+                      .thenApply(rest ->
+                          () -> follow(command, arguments, attempt(command, arguments, rest))));
           case Plan.Later _, Plan.Keyed _ -> plan; // only a valid CLIENT TRACKING ON
         };
   }
@@ -190,11 +191,11 @@ public final class StateChanges {
     };
   }
 
-  private <T> T attempt(String command, List<Bytes> words, Supplier<T> step) {
+  private <T> T attempt(String command, List<Bytes> arguments, Supplier<T> step) {
     try {
       return step.get();
     } catch (RuntimeException e) {
-      failed(command, words, e);
+      failed(command, arguments, e);
       throw e;
     }
   }

@@ -48,7 +48,7 @@ public final class Tracker {
   private static final Bytes CHANNEL = Bytes.utf8("__redis__:invalidate");
 
   /** Unsent names beyond this are replaced by one invalidation of all keys. */
-  private static final int MOST_BROADCAST_BYTES = 4 << 20;
+  private static final int MAX_BROADCAST_BYTES = 4 << 20;
 
   /** The memory of a prefix beside its bytes. */
   private static final int PREFIX_BYTES = 128;
@@ -258,7 +258,7 @@ public final class Tracker {
     if (!sendsAll && prefixOf(name) != null && client.router().reads(new Key(name))) {
       invalidate(name, write);
       unsentBytes += 128 + name.length();
-      sendsAll = unsentBytes > MOST_BROADCAST_BYTES;
+      sendsAll = unsentBytes > MAX_BROADCAST_BYTES;
     }
   }
 

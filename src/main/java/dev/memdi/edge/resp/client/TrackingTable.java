@@ -31,7 +31,7 @@ final class TrackingTable {
   /** The heap for one key of one client, besides the name. */
   private static final int ITEM_BYTES = 400;
 
-  private static final long MOST_BYTES = Runtime.getRuntime().maxMemory() / 16;
+  private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
   final CompletableFuture<Void> begun;
   final Set<Tracker> trackers = new HashSet<>();
@@ -191,8 +191,8 @@ final class TrackingTable {
 
   /** Invalidates the oldest keys until the others fit. */
   synchronized void trim() {
-    long most = node.maxKeys();
-    while ((most > 0 && readers.size() > most) || bytes > MOST_BYTES / node.keyspaces()) {
+    long max = node.maxKeys();
+    while ((max > 0 && readers.size() > max) || bytes > MAX_BYTES / node.keyspaces()) {
       var oldest = readers.firstEntry();
       List.copyOf(oldest.getValue()).forEach(reader -> reader.drop(oldest.getKey()));
     }

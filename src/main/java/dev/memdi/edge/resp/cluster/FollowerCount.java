@@ -53,16 +53,16 @@ public final class FollowerCount {
             .put(node.id().name(), replica);
       }
     }
-    long least = Long.MAX_VALUE;
+    long min = Long.MAX_VALUE;
     for (int shard = keyspace.first(); shard < keyspace.end(); shard++) {
       Map<String, Status.Replica> byNode = shards.getOrDefault(shard, Map.of());
       long now =
           byNode.values().stream().max(BEST_INFORMED).map(best -> count(best, byNode)).orElse(0L);
-      long most = Math.max(now, counts.getOrDefault(shard, 0L));
-      counts.put(shard, most);
-      least = Math.min(least, most);
+      long max = Math.max(now, counts.getOrDefault(shard, 0L));
+      counts.put(shard, max);
+      min = Math.min(min, max);
     }
-    return least;
+    return min;
   }
 
   private long count(Status.Replica best, Map<String, Status.Replica> byNode) {

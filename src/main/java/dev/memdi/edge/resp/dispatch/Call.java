@@ -5,8 +5,8 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.command.EdgeContext;
@@ -24,8 +24,8 @@ public record Call(
   }
 
   /** The arguments as a {@link Planner} takes them. */
-  public Words in() {
-    return new Words(command.name(), words, this);
+  public Arguments in() {
+    return new Arguments(command.name(), words, this);
   }
 
   @Override
@@ -96,11 +96,11 @@ public record Call(
 
   /** Throws the error for a {@link #lackOfRoom}. */
   @Override
-  public void requireRoom() {
+  public void requireCapacity() {
     CommandException.throwIf(lackOfRoom());
   }
 
-  public Bytes word(int at) {
+  public Bytes argument(int at) {
     return words.get(at);
   }
 
@@ -130,7 +130,7 @@ public record Call(
   }
 
   /** Fails unless the client's user may use this command. The router checks its keys. */
-  public void checkRights() {
+  public void checkPermissions() {
     if (command.needs() == Need.NOTHING && backend.sentinels().isOpen()) {
       return; // a user may do there all that a stranger may
     }

@@ -84,7 +84,7 @@ public final class CommandDispatcher {
         throw CommandException.arity(command.name());
       }
       Call call = new Call(command, request.words(), client, backend);
-      call.checkRights();
+      call.checkPermissions();
       client.stateChanges().check(command.name());
       if (client.isSubscribed()
           && client.version() == 2
@@ -194,7 +194,7 @@ public final class CommandDispatcher {
         && !call.isAtomicFlush()) {
       throw new CommandException("ERR Command not allowed inside a transaction");
     }
-    call.requireRoom();
+    call.requireCapacity();
     refuseDenied(call);
     Command command = call.command();
     var queued =

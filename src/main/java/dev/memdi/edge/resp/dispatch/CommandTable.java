@@ -2,8 +2,8 @@ package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.access.RuledCommand;
 import dev.memdi.api.Bytes;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.Words;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import java.util.Collection;
 import java.util.Collections;
@@ -69,17 +69,17 @@ public final class CommandTable {
   }
 
   /** The command or subcommand of a request. */
-  public Optional<Command> find(List<Bytes> words) {
-    Optional<Command> found = asWritten.get(words.getFirst());
-    return found != null ? found : findInAnyCase(words);
+  public Optional<Command> find(List<Bytes> arguments) {
+    Optional<Command> found = asWritten.get(arguments.getFirst());
+    return found != null ? found : findInAnyCase(arguments);
   }
 
-  private Optional<Command> findInAnyCase(List<Bytes> words) {
-    Command command = commands.get(Words.lower(words.getFirst()));
-    if (command == null || words.size() == 1 || subcommands(command).isEmpty()) {
+  private Optional<Command> findInAnyCase(List<Bytes> arguments) {
+    Command command = commands.get(Arguments.lower(arguments.getFirst()));
+    if (command == null || arguments.size() == 1 || subcommands(command).isEmpty()) {
       return Optional.ofNullable(command);
     }
-    return named(command.name() + "|" + Words.lower(words.get(1)));
+    return named(command.name() + "|" + Arguments.lower(arguments.get(1)));
   }
 
   /**
@@ -90,27 +90,28 @@ public final class CommandTable {
     if (request.error() != null) {
       return new CommandException(request.error());
     }
-    List<Bytes> words = request.words();
+    List<Bytes> arguments = request.words();
     if (commands.containsKey(request.name())) {
       return new CommandException(
           "ERR unknown subcommand '%s'. Try %s HELP."
               .formatted(
-                  WireRequest.shortened(words.get(1)), request.name().toUpperCase(Locale.ROOT)));
+                  WireRequest.shortened(arguments.get(1)),
+                  request.name().toUpperCase(Locale.ROOT)));
     }
     if (request.name().matches("p?sync")) { // redis-cli --rdb, and replicas of Redis
       return new CommandException(
           "ERR unknown command '%s': for an RDB file, run: memdi export"
-              .formatted(words.getFirst().utf8()));
+              .formatted(arguments.getFirst().utf8()));
     }
     StringBuilder line =
         new StringBuilder("ERR unknown command '")
-            .append(WireRequest.shortened(words.getFirst()))
+            .append(WireRequest.shortened(arguments.getFirst()))
             .append("', with args beginning with: ");
     int begin = line.length();
     for (int i = 1;
-        !maySecretsBeIn && i < words.size() && line.length() - begin < WireRequest.SHOWN;
+        !maySecretsBeIn && i < arguments.size() && line.length() - begin < WireRequest.SHOWN;
         i++) {
-      line.append('\'').append(WireRequest.shortened(words.get(i))).append("' ");
+      line.append('\'').append(WireRequest.shortened(arguments.get(i))).append("' ");
     }
     return new CommandException(line.toString());
   }

@@ -63,9 +63,9 @@ public final class Monitors {
   private static String format(String start, Line shown, Client viewer) {
     StringBuilder line = new StringBuilder(start).append(shown.database);
     line.append(' ').append(shown.command.address()).append(']');
-    for (Bytes word : shown.command.wordsFor(viewer.node().user())) {
+    for (Bytes argument : shown.command.argumentsFor(viewer.node().user())) {
       line.append(" \"");
-      for (byte next : word.array()) {
+      for (byte next : argument.array()) {
         int special = "\"\\\n\r\t\7\b".indexOf(next);
         if (special >= 0) {
           line.append('\\').append("\"\\nrtab".charAt(special));

@@ -88,14 +88,15 @@ final class Retention {
 
   /** A short key takes far more heap than its bytes. A blocked client retains that for long. */
   private static void chargeKeys(Call call) {
-    long room = call.backend().memory().roomForRequests();
+    long freeMemory = call.backend().memory().memoryForRequests();
     if (call.command().has(Command.Flag.BLOCKING)) {
       long bytes = (long) BLOCKED_KEY_BYTES * call.keys().size();
       call.client().memory().charge(bytes, true, call.backend().live().limits().message());
-    } else if ((long) KEY_BYTES * call.size() > room) {
+    } else if ((long) KEY_BYTES * call.size() > freeMemory) {
       long bytes = (long) KEY_BYTES * call.keys().size();
-      if (bytes > room) {
-        throw new CommandException(new Refusal.TooLarge(Refusal.TooLarge.MEMORY, bytes, room));
+      if (bytes > freeMemory) {
+        throw new CommandException(
+            new Refusal.TooLarge(Refusal.TooLarge.MEMORY, bytes, freeMemory));
       }
     }
   }

@@ -1,12 +1,12 @@
 package dev.memdi.edge.resp.dispatch;
 
-import dev.memdi.access.CommandRights;
+import dev.memdi.access.CommandPermissions;
 import dev.memdi.access.Prefixes;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.KeySpec;
-import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.Client;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +29,8 @@ public record ShownCommand(
     String clientName) {
   private static final Bytes REDACTED = Bytes.utf8("(redacted)");
   private static final Pattern SECRET_PARAMETER = Pattern.compile("pass|auth|secret");
-  private static final int MOST_WORDS = 32;
-  private static final int MOST_BYTES = 128;
+  private static final int MAX_ARGUMENTS = 32;
+  private static final int MAX_BYTES = 128;
 
   static ShownCommand of(Command command, List<Bytes> words, Client client, String address) {
     return new ShownCommand(
@@ -46,10 +46,10 @@ public record ShownCommand(
   private static boolean isSecret(Command command, List<Bytes> words, int at) {
     return switch (command.name()) {
       case "auth" -> at > 0;
-      case "hello" -> at > 1 && !Words.lower(words.get(at)).equals("auth");
+      case "hello" -> at > 1 && !Arguments.lower(words.get(at)).equals("auth");
       case "acl|setuser", "acl|dryrun" -> at > 1;
       case "config|set" ->
-          at > 2 && SECRET_PARAMETER.matcher(Words.lower(words.get(at - 1))).find();
+          at > 2 && SECRET_PARAMETER.matcher(Arguments.lower(words.get(at - 1))).find();
       default -> false;
     };
   }
@@ -62,7 +62,7 @@ public record ShownCommand(
 
   /** The command within the bounds of Redis' slow log. */
   ShownCommand shortened() {
-    int kept = words.size() > MOST_WORDS ? MOST_WORDS - 1 : words.size();
+    int kept = words.size() > MAX_ARGUMENTS ? MAX_ARGUMENTS - 1 : words.size();
     List<Bytes> few = new ArrayList<>(words.stream().limit(kept).map(ShownCommand::cut).toList());
     if (kept < words.size()) {
       few.add(Bytes.utf8("... (" + (words.size() - kept) + " more arguments)"));
@@ -72,15 +72,15 @@ public record ShownCommand(
         command, few, left, keyspace, address, cut(Bytes.utf8(clientName)).utf8());
   }
 
-  private static Bytes cut(Bytes word) {
-    int more = word.length() - MOST_BYTES;
+  private static Bytes cut(Bytes argument) {
+    int more = argument.length() - MAX_BYTES;
     return more <= 0
-        ? word
-        : Bytes.copyOf(word.array(), 0, MOST_BYTES)
+        ? argument
+        : Bytes.copyOf(argument.array(), 0, MAX_BYTES)
             .concat(Bytes.utf8("... (" + more + " more bytes)"));
   }
 
-  public List<Bytes> wordsFor(User viewer) {
+  public List<Bytes> argumentsFor(User viewer) {
     return isVisibleTo(viewer)
         ? words
         : redacted(words, at -> at > (command.isSubcommand() ? 1 : 0));
@@ -94,8 +94,10 @@ public record ShownCommand(
           : channels.isAll();
     }
     if (command.has(Command.Flag.ADMIN)) {
-      CommandRights rights = viewer.grants().commands();
-      return rights.areStated() ? rights.allow(command.name()) : command.needs().isMetBy(viewer);
+      CommandPermissions permissions = viewer.grants().commands();
+      return permissions.areStated()
+          ? permissions.allow(command.name())
+          : command.needs().isMetBy(viewer);
     }
     Prefixes readable = viewer.grants().keys(Verb.READ, keyspace);
     // patterns and the arguments of scripts may name any key

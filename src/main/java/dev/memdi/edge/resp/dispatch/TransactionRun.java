@@ -111,7 +111,7 @@ public final class TransactionRun {
 
   private static Plan plan(Call call) {
     try {
-      call.checkRights(); // the user may have changed since
+      call.checkPermissions(); // the user may have changed since
       Plan plan = CommandDispatcher.followed(call, CommandDispatcher.planIfAllowed(call));
       return CommandDispatcher.tracked(plan, Optional.of(call.command()), call.client());
     } catch (CommandException e) {

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /** Counts error replies by their first word, for {@code INFO errorstats}. Thread-safe. */
 public final class ErrorCounts {
   /** Scripts choose their codes. Further ones, and those of another form, count as ERR. */
-  private static final int MOST_CODES = 128;
+  private static final int MAX_CODES = 128;
 
   private static final Pattern CODE = Pattern.compile("(\\w{1,32}) ");
 
@@ -22,7 +22,7 @@ public final class ErrorCounts {
   }
 
   public void add(String code, int times) {
-    boolean fits = counts.size() < MOST_CODES || counts.containsKey(code);
+    boolean fits = counts.size() < MAX_CODES || counts.containsKey(code);
     counts.computeIfAbsent(fits ? code : "ERR", _ -> new LongAdder()).add(times);
   }
 

@@ -37,7 +37,7 @@ final class InputBuffer {
       from = 0;
       to = 0;
     } else if (length > array.length - to) {
-      makeRoom(length);
+      makeSpace(length);
     }
     more.readBytes(array, to, length);
     to += length;
@@ -47,7 +47,7 @@ final class InputBuffer {
    * Moves the bytes to the start if half of the array is free; otherwise to an array twice as large
    * as needed.
    */
-  private void makeRoom(int length) {
+  private void makeSpace(int length) {
     int kept = length();
     long needed = (long) kept + length;
     byte[] target =

@@ -37,7 +37,7 @@ public final class ReplyWriter {
   private static final int SHARED_VALUE = 512;
 
   /** No more is encoded in one go, since that blocks the thread and takes memory. */
-  private static final int MOST_AT_ONCE = 4 << 20;
+  private static final int MAX_AT_ONCE = 4 << 20;
 
   private static final int FEW_ITEMS = 8;
 
@@ -182,7 +182,7 @@ public final class ReplyWriter {
       end();
       return;
     }
-    makeRoom(size + "$99\r\n\r\n".length());
+    makeSpace(size + "$99\r\n\r\n".length());
     byte[] out = array;
     int at = length;
     out[at++] = '$';
@@ -238,7 +238,7 @@ public final class ReplyWriter {
       return;
     }
     for (int i = 0; i < items.size(); i++) {
-      if (copied > MOST_AT_ONCE && items.size() - i > FEW_ITEMS) {
+      if (copied > MAX_AT_ONCE && items.size() - i > FEW_ITEMS) {
         defer(new OpenAggregate(items, nested, i));
         return;
       }
@@ -326,7 +326,7 @@ public final class ReplyWriter {
   }
 
   private void line(char kind, String rest) {
-    makeRoom(1);
+    makeSpace(1);
     array[length++] = (byte) kind;
     put(rest.getBytes(StandardCharsets.UTF_8));
     end();
@@ -337,7 +337,7 @@ public final class ReplyWriter {
       line(kind, Long.toString(number));
       return;
     }
-    makeRoom(LONGEST_NUMBER);
+    makeSpace(LONGEST_NUMBER);
     array[length++] = (byte) kind;
     int digits = 1;
     for (long rest = number; rest > 9; rest /= 10) {
@@ -358,18 +358,18 @@ public final class ReplyWriter {
       addPiece(bytes, bytes.length);
       return;
     }
-    makeRoom(bytes.length);
+    makeSpace(bytes.length);
     System.arraycopy(bytes, 0, array, length, bytes.length);
     length += bytes.length;
   }
 
   private void end() {
-    makeRoom(2);
+    makeSpace(2);
     array[length++] = '\r';
     array[length++] = '\n';
   }
 
-  private void makeRoom(int more) {
+  private void makeSpace(int more) {
     if (more > array.length - length) {
       grow(more);
     }

@@ -1,7 +1,7 @@
 package dev.memdi.edge.resp.protocol;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.command.Words;
+import dev.memdi.command.Arguments;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,15 +24,15 @@ final class RequestParser {
   private static final int LONGEST_LINE = 64 * 1024;
 
   /** A longer argument is gathered in an array of its own, which saves copies of it. */
-  private static final int LARGE_WORD = 1 << 20;
+  private static final int LARGE_ARGUMENT = 1 << 20;
 
   /** The memory of an argument beside its bytes, as the size of an operation counts it. */
-  private static final int WORD_BYTES = 48;
+  private static final int ARGUMENT_BYTES = 48;
 
-  private static final int FEW_WORDS = 1024;
+  private static final int FEW_ARGUMENTS = 1024;
   private static final byte[] NO_BYTES = {};
   private static final int LONGEST_IN_REDIS = 512 << 20;
-  private static final int USUAL_WORDS = 8;
+  private static final int USUAL_ARGUMENTS = 8;
   private static final int USUAL_DIGITS = 5;
   private static final int NONE = -1;
   private static final int MAX_SHARED_NAME = 64;
@@ -41,7 +41,7 @@ final class RequestParser {
    * The maximum number of arguments of a request, and the longest one, before the client has
    * authenticated.
    */
-  private static final int UNAUTHENTICATED_WORDS = 10;
+  private static final int UNAUTHENTICATED_ARGUMENTS = 10;
 
   private static final int UNAUTHENTICATED_BULK = 16 * 1024;
 
@@ -56,7 +56,7 @@ final class RequestParser {
   private final BooleanSupplier isUnauthenticated;
 
   private Bytes lastName = Bytes.EMPTY;
-  private List<Bytes> words = List.of();
+  private List<Bytes> arguments = List.of();
   private int missing; // arguments that the current array still needs
   private int bulk = NONE; // length of the current argument
   private byte[] large = NO_BYTES; // the start of that argument, if it is large
@@ -94,7 +94,7 @@ final class RequestParser {
       return null;
     }
     int count = array[at + 1] - '0';
-    if (count < 1 || count > USUAL_WORDS) {
+    if (count < 1 || count > USUAL_ARGUMENTS) {
       return null;
     }
     at += 4;
@@ -163,13 +163,14 @@ final class RequestParser {
         if (!begin(in)) {
           return null;
         }
-      } else if (!word(in)) {
+      } else if (!argument(in)) {
         return null;
       }
-      if (missing == 0 && (error != null || !words.isEmpty())) {
-        WireRequest request = error == null ? new WireRequest(words) : WireRequest.skipped(error);
+      if (missing == 0 && (error != null || !arguments.isEmpty())) {
+        WireRequest request =
+            error == null ? new WireRequest(arguments) : WireRequest.skipped(error);
         error = null;
-        words = List.of();
+        arguments = List.of();
         weight = 0;
         return request;
       }
@@ -189,7 +190,7 @@ final class RequestParser {
 
   /** That of a few arguments is left out, so that {@code CLIENT LIST} shows what Redis shows. */
   private long overhead() {
-    return (long) WORD_BYTES * Math.max(0, words.size() - USUAL_WORDS);
+    return (long) ARGUMENT_BYTES * Math.max(0, arguments.size() - USUAL_ARGUMENTS);
   }
 
   /** Reads the start of a request; false if it needs more input. */
@@ -205,9 +206,9 @@ final class RequestParser {
       if (end == NONE) {
         return false;
       }
-      words = InlineWords.of(in.take(withoutReturn(in, end) - in.from));
+      arguments = InlineArguments.of(in.take(withoutReturn(in, end) - in.from));
       in.from = end + 1;
-      if (isHttp(words)) {
+      if (isHttp(arguments)) {
         throw new ProtocolException("this port does not support HTTP");
       }
       return true;
@@ -221,16 +222,16 @@ final class RequestParser {
     if (count > Integer.MAX_VALUE || count == Long.MIN_VALUE) {
       throw new ProtocolException("invalid multibulk length");
     }
-    if (count > UNAUTHENTICATED_WORDS && isUnauthenticated.getAsBoolean()) {
+    if (count > UNAUTHENTICATED_ARGUMENTS && isUnauthenticated.getAsBoolean()) {
       throw new ProtocolException("unauthenticated multibulk length");
     }
     missing = (int) Math.max(count, 0);
-    words = new ArrayList<>(Math.min(missing, USUAL_WORDS));
-    long most = Math.max(FEW_WORDS, longestRequest / WORD_BYTES);
-    if (count > most) {
+    arguments = new ArrayList<>(Math.min(missing, USUAL_ARGUMENTS));
+    long max = Math.max(FEW_ARGUMENTS, longestRequest / ARGUMENT_BYTES);
+    if (count > max) {
       skip(
           "ERR the request of %d arguments is over the limit of %d (memdi.limits.message)"
-              .formatted(count, most));
+              .formatted(count, max));
     }
     return true;
   }
@@ -238,7 +239,7 @@ final class RequestParser {
   /** Drops the current request, and its further bytes as they arrive. */
   void skip(String why) {
     error = why;
-    words = List.of();
+    arguments = List.of();
     bulk -= gathered;
     gathered = 0;
     large = NO_BYTES;
@@ -257,7 +258,7 @@ final class RequestParser {
     }
   }
 
-  private boolean word(InputBuffer in) throws ProtocolException {
+  private boolean argument(InputBuffer in) throws ProtocolException {
     if (bulk == NONE) {
       if (in.isEmpty()) {
         return false;
@@ -287,13 +288,13 @@ final class RequestParser {
       int dropped = Math.min(bulk, in.length());
       in.from += dropped;
       bulk -= dropped;
-    } else if (bulk > LARGE_WORD) {
+    } else if (bulk > LARGE_ARGUMENT) {
       gather(in);
     }
     if (in.length() < bulk - gathered + 2L) {
       return false;
     }
-    byte[] word = gathered > 0 ? large : in.take(bulk);
+    byte[] argument = gathered > 0 ? large : in.take(bulk);
     large = NO_BYTES;
     gathered = 0;
     if (in.array[in.from] != '\r' || in.array[in.from + 1] != '\n') {
@@ -301,7 +302,7 @@ final class RequestParser {
     }
     in.from += 2;
     if (error == null) {
-      words.add(Bytes.wrap(word));
+      arguments.add(Bytes.wrap(argument));
     }
     bulk = NONE;
     missing--;
@@ -373,15 +374,15 @@ final class RequestParser {
    * Whether these are the arguments of an HTTP request line or of a {@code Host} header. Any web
    * page can make its reader's browser send a request to this port, with commands in its body.
    */
-  private static boolean isHttp(List<Bytes> words) {
-    if (words.isEmpty()) {
+  private static boolean isHttp(List<Bytes> arguments) {
+    if (arguments.isEmpty()) {
       return false;
     }
-    String first = Words.lower(words.getFirst());
+    String first = Arguments.lower(arguments.getFirst());
     return first.equals("post")
         || first.equals("host:")
         || (HTTP_METHODS.contains(first)
-            && words.size() == 3
-            && Words.latin1(words.getLast()).startsWith("HTTP/"));
+            && arguments.size() == 3
+            && Arguments.latin1(arguments.getLast()).startsWith("HTTP/"));
   }
 }

@@ -236,7 +236,7 @@ public final class RequestQueue {
     addWaiting(-weight);
     setTaken(taken + weight);
     countAll();
-    if (behind && hasRoom()) {
+    if (behind && hasCapacity()) {
       parse();
     }
   }
@@ -250,7 +250,7 @@ public final class RequestQueue {
     return pausing || waiting.getPlain() > maxWaiting;
   }
 
-  private boolean hasRoom() {
+  private boolean hasCapacity() {
     return !pausing && waiting.getPlain() <= maxWaiting / 2;
   }
 
@@ -262,7 +262,7 @@ public final class RequestQueue {
   /** Resumes parsing after the requests that were taken from the queue are executed. */
   public void resume() {
     pausing = false;
-    if (behind && hasRoom()) {
+    if (behind && hasCapacity()) {
       parse();
       if (budgetOfAnonymous.isTooMuch()) {
         dropForLackOfMemory();
@@ -282,7 +282,7 @@ public final class RequestQueue {
 
   /** Whether few enough requests wait to resume reading. */
   public boolean shouldResumeReading() {
-    return !behind && hasRoom();
+    return !behind && hasCapacity();
   }
 
   /** The protocol error to send after the replies to earlier requests. */

@@ -24,7 +24,7 @@ public final class SetScanner {
   /** The bits that turn the three letters in {@link #REST} to lower case. */
   private static final long LOWER_CASE = 0x202020L << 24;
 
-  private static final int MOST_DIGITS = 5;
+  private static final int MAX_DIGITS = 5;
 
   private final byte[] array;
   private final int end;
@@ -55,9 +55,9 @@ public final class SetScanner {
         return null;
       }
       scanner.at += HEAD.length;
-      int nameAt = scanner.word();
+      int nameAt = scanner.argument();
       int nameLength = scanner.length;
-      int valueAt = nameAt < 0 ? -1 : scanner.word();
+      int valueAt = nameAt < 0 ? -1 : scanner.argument();
       if (valueAt < 0) {
         break;
       }
@@ -67,14 +67,14 @@ public final class SetScanner {
   }
 
   /** Skips an argument and returns its position; -1 if it is incomplete, malformed or very long. */
-  private int word() {
+  private int argument() {
     if (at == end || array[at] != '$') {
       return -1;
     }
     int digits = at + 1;
     int next = digits;
     int number = 0;
-    while (next < end && next - digits < MOST_DIGITS && array[next] >= '0' && array[next] <= '9') {
+    while (next < end && next - digits < MAX_DIGITS && array[next] >= '0' && array[next] <= '9') {
       number = number * 10 + array[next++] - '0';
     }
     if (next == digits

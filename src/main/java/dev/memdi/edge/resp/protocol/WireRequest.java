@@ -1,7 +1,7 @@
 package dev.memdi.edge.resp.protocol;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.command.Words;
+import dev.memdi.command.Arguments;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +34,7 @@ public record WireRequest(List<Bytes> words, long weight, @Nullable String error
 
   /** The name in lower case. */
   public String name() {
-    return Words.lower(words.getFirst());
+    return Arguments.lower(words.getFirst());
   }
 
   private static long weight(List<Bytes> words, long bytes) {
@@ -43,15 +43,15 @@ public record WireRequest(List<Bytes> words, long weight, @Nullable String error
 
   private static long bytes(List<Bytes> words) {
     long bytes = 0;
-    for (Bytes word : words) {
-      bytes += word.length();
+    for (Bytes argument : words) {
+      bytes += argument.length();
     }
     return bytes;
   }
 
   /** An argument, shortened for an error message. */
-  public static String shortened(Bytes word) {
-    String text = Words.latin1(word);
+  public static String shortened(Bytes argument) {
+    String text = Arguments.latin1(argument);
     return text.length() > SHOWN ? text.substring(0, SHOWN) : text;
   }
 }

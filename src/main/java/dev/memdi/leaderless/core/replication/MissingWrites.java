@@ -12,7 +12,7 @@ import java.util.Set;
 /** Decides which missing writes this replica resends to another one in anti-entropy. */
 final class MissingWrites {
   /** The number of rounds without progress after which every replica resends the missing writes. */
-  private static final int MOST_STALLED = 6;
+  private static final int MAX_STALLED = 6;
 
   /** The progress of a replica that gets its missing writes piece by piece. */
   private static final class Receiver {
@@ -88,7 +88,7 @@ final class MissingWrites {
       return Optional.empty();
     }
     to.keys = Optional.empty();
-    DotSet due = to.stalled < MOST_STALLED ? mine(late, node, statuses, reachable) : late;
+    DotSet due = to.stalled < MAX_STALLED ? mine(late, node, statuses, reachable) : late;
     if (!due.isEmpty()) {
       return Optional.of(repair(state.keysOf(due).map(missed -> to.next(missed, limit))));
     }

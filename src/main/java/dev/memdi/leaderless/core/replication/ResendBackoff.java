@@ -5,7 +5,7 @@ package dev.memdi.leaderless.core.replication;
  * would make it busier.
  */
 public final class ResendBackoff {
-  private static final int MOST = 16;
+  private static final int MAX = 16;
 
   private int wait = 2;
   private int checks;
@@ -17,7 +17,7 @@ public final class ResendBackoff {
       return false;
     }
     checks = 0;
-    wait = Math.min(2 * wait, MOST);
+    wait = Math.min(2 * wait, MAX);
     return true;
   }
 

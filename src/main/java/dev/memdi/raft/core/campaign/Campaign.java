@@ -80,7 +80,7 @@ public sealed interface Campaign {
     return this instanceof Asking asking ? Optional.of(asking) : Optional.empty();
   }
 
-  default boolean isUnderWay() {
+  default boolean isInProgress() {
     return !(this instanceof None);
   }
 

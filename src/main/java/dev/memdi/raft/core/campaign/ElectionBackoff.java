@@ -16,7 +16,7 @@ public record ElectionBackoff(long first, long last) {
   /** There is a leader, or there was one until now. */
   public static final ElectionBackoff FRESH = new ElectionBackoff(0, 0);
 
-  private static final int MOST_DOUBLINGS = 5;
+  private static final int MAX_DOUBLINGS = 5;
 
   /** The replica is a candidate, or would be one, in {@code term}. */
   public ElectionBackoff candidateIn(long term) {
@@ -25,6 +25,6 @@ public record ElectionBackoff(long first, long last) {
 
   /** The time to wait in place of the {@code usual} one. */
   public Duration of(Duration usual) {
-    return usual.multipliedBy(1L << Math.clamp(last - first, 0, MOST_DOUBLINGS));
+    return usual.multipliedBy(1L << Math.clamp(last - first, 0, MAX_DOUBLINGS));
   }
 }

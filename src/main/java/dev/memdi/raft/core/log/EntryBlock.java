@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EntryBlock {
   /** A larger payload is stored unchanged: packing it would save little and copy much. */
-  private static final int MOST_PACKED = 4 << 10;
+  private static final int MAX_PACKED = 4 << 10;
 
   private final long[] terms;
   private final long[] firsts;
@@ -54,7 +54,7 @@ final class EntryBlock {
       bytes += entry.bytes();
       bytesUpTo[i] = bytes;
       switch (entry.payload()) {
-        case Payload.Commands commands when commands.bytes() <= MOST_PACKED ->
+        case Payload.Commands commands when commands.bytes() <= MAX_PACKED ->
             bursts.addAll(commands.bursts());
         case Payload.Commands commands -> whole[i] = commands;
         case Payload.NoOp noOp -> whole[i] = noOp;

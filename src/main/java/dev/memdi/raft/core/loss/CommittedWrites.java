@@ -12,7 +12,7 @@ final class CommittedWrites {
    * write after that. The time comes from the log's timestamps and not from a clock, because a
    * replica that is cut off does not see retried writes.
    */
-  static final long REPEATED_WITHIN = 120_000;
+  static final long RETRIED_WITHIN = 120_000;
 
   private final HashSet<RemovedWrite.Id> writes = new HashSet<>();
   private final HashMap<Long, Long> floors = new HashMap<>(); // by the edge's incarnation
@@ -48,6 +48,6 @@ final class CommittedWrites {
   /** Whether that write will not be sent again. */
   boolean givesUp(RemovedWrite write) {
     return write.id().sequence() < floors.getOrDefault(write.id().incarnation(), Long.MIN_VALUE)
-        || stamp > write.stamp() + REPEATED_WITHIN;
+        || stamp > write.stamp() + RETRIED_WITHIN;
   }
 }

@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RemovedWrites {
   /** The maximum number of writes that one replica tracks. */
-  public static final int MOST = 256;
+  public static final int MAX = 256;
 
   /** The maximum number of bytes of their keys. */
-  public static final int MOST_KEY_BYTES = 64 << 10;
+  public static final int MAX_KEY_BYTES = 64 << 10;
 
   /** The result of earlier writes, from the applied state. */
   public interface Sessions {
@@ -144,7 +144,7 @@ public final class RemovedWrites {
   private RemovedWrites bounded(List<RemovedWrite> all) {
     long bytes = all.stream().mapToLong(RemovedWrite::keyBytes).sum();
     int first = 0;
-    while (all.size() - first > MOST || bytes > MOST_KEY_BYTES) {
+    while (all.size() - first > MAX || bytes > MAX_KEY_BYTES) {
       bytes -= all.get(first++).keyBytes();
     }
     return new RemovedWrites(rules, all.subList(first, all.size()), lost, dropped + first);

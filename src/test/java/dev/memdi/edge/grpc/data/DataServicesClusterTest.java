@@ -112,10 +112,10 @@ class DataServicesClusterTest {
     }
   }
 
-  private static RunCommandRequest.Builder inSpread(String... words) {
+  private static RunCommandRequest.Builder inSpread(String... arguments) {
     return RunCommandRequest.newBuilder()
         .setKeyspace("spread")
-        .addAllWords(Stream.of(words).map(ByteString::copyFromUtf8).toList());
+        .addAllWords(Stream.of(arguments).map(ByteString::copyFromUtf8).toList());
   }
 
   @Test

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.access.Access;
 import dev.memdi.access.FixedAccess;
+import dev.memdi.edge.http.HttpAuthenticationTest;
 import dev.memdi.edge.http.HttpEdgeFixture;
-import dev.memdi.edge.http.HttpSignInTest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +26,8 @@ class AccessRouteTest extends HttpEdgeFixture {
   void aUserLearnsWhatItMayDo() {
     access.with(
         "shop", "s1", "read default/", "write default/orders:", "subscribe news.", "status");
-    assertThat(get("/access/me", "Authorization", HttpSignInTest.basic("shop", "s1")).text())
+    assertThat(
+            get("/access/me", "Authorization", HttpAuthenticationTest.basic("shop", "s1")).text())
         .startsWith("{\"user\":\"shop\",")
         .contains("\"cluster\":[\"status\"]")
         .contains("{\"keyspace\":\"default\",\"read\":[\"\"],\"write\":[\"orders:\"]}")
@@ -36,12 +37,13 @@ class AccessRouteTest extends HttpEdgeFixture {
   @Test
   void aKeyspaceOfWhichTheUserMayDoNothingIsNotListed() {
     access.with("shop", "s1", "read cache/");
-    assertThat(get("/access/me", "Authorization", HttpSignInTest.basic("shop", "s1")).text())
+    assertThat(
+            get("/access/me", "Authorization", HttpAuthenticationTest.basic("shop", "s1")).text())
         .doesNotContain("\"default\"");
   }
 
   @Test
-  void anonymousClientGetsTheRightsOfEverybody() {
+  void anonymousClientGetsThePermissionsOfEverybody() {
     access.withAnonymous("read");
     assertThat(get("/access/me").is(200).text()).startsWith("{\"user\":null,").contains("[\"\"]");
   }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.access.Access;
 import dev.memdi.access.FixedAccess;
+import dev.memdi.edge.http.HttpAuthenticationTest;
 import dev.memdi.edge.http.HttpEdgeFixture;
-import dev.memdi.edge.http.HttpSignInTest;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Set;
@@ -93,6 +93,6 @@ class ConsoleRoutesTest extends HttpEdgeFixture {
     access.reset();
     access.with("shop", "s1", "read default/orders:");
     assertThat(get("/console").is(401).header("WWW-Authenticate")).startsWith("Basic ");
-    get("/console", "Authorization", HttpSignInTest.basic("shop", "s1")).is(200);
+    get("/console", "Authorization", HttpAuthenticationTest.basic("shop", "s1")).is(200);
   }
 }

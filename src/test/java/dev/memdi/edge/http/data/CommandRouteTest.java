@@ -60,7 +60,7 @@ class CommandRouteTest extends HttpEdgeFixture {
   }
 
   @Test
-  void scriptRunsWithTheRightsOfItsCaller() {
+  void scriptRunsWithThePermissionsOfItsCaller() {
     access.withAnonymous("read,write default/a");
     String eval = "EVAL return(redis.call('incr',ARGV[1])) 0 ";
     assertThat(run("", eval + "a").text()).startsWith("{\"reply\":1}");
@@ -94,7 +94,7 @@ class CommandRouteTest extends HttpEdgeFixture {
   }
 
   @Test
-  void conditionOfDelexNeedsTheRightToRead() {
+  void conditionOfDelexNeedsThePermissionToRead() {
     access.withAnonymous("write");
     run("", "DELEX guess").isJson(200, "{\"reply\":0}");
     assertThat(run("", "DELEX guess IFEQ 1").text()).contains("read").doesNotContain("reply");
@@ -123,7 +123,7 @@ class CommandRouteTest extends HttpEdgeFixture {
   }
 
   @Test
-  void eachKeyNeedsItsRight() {
+  void eachKeyNeedsItsPermission() {
     access.withAnonymous("write default/mine");
     run("", "RPUSH mine a").is(200);
     run("", "LPOP mine").is(401);

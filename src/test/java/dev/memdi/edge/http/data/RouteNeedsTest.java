@@ -3,7 +3,7 @@ package dev.memdi.edge.http.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.access.Access;
-import dev.memdi.access.CommandRights;
+import dev.memdi.access.CommandPermissions;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.access.Need;
 import dev.memdi.access.Verb;
@@ -18,9 +18,9 @@ import dev.memdi.api.Result;
 import dev.memdi.archive.feed.FeedCodec;
 import dev.memdi.archive.feed.LogCursor;
 import dev.memdi.cluster.admission.KnownCluster;
+import dev.memdi.edge.http.HttpAuthenticationTest;
 import dev.memdi.edge.http.HttpEdge;
 import dev.memdi.edge.http.HttpEdgeFixture;
-import dev.memdi.edge.http.HttpSignInTest;
 import dev.memdi.edge.http.admin.LoadHistory;
 import dev.memdi.edge.http.route.Route;
 import java.io.InputStream;
@@ -253,7 +253,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
 
   @Test
   void otherDatabasesNeedSelectAndSizesNeedTheirCommands() throws Exception {
-    access.withCommands("user", "secret", new CommandRights("- select memory|usage hlen "));
+    access.withCommands("user", "secret", new CommandPermissions("- select memory|usage hlen "));
     List<String> user = basic("user", "secret");
     List<Route> reads =
         routes()
@@ -278,7 +278,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
   }
 
   private static List<String> basic(String user, String secret) {
-    return List.of("Authorization", HttpSignInTest.basic(user, secret));
+    return List.of("Authorization", HttpAuthenticationTest.basic(user, secret));
   }
 
   /** Some answers have no end. */

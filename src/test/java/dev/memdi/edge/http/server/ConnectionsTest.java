@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What goes over a connection, and how many there are. */
 @Timeout(120)
 public class ConnectionsTest extends HttpEdgeFixture {
-  private static final int MOST = 8;
+  private static final int MAX = 8;
 
   @Override
   public Config config() {
@@ -47,7 +47,7 @@ public class ConnectionsTest extends HttpEdgeFixture {
         pekko.http.server { max-connections = %d, idle-timeout = 1s, pipelining-limit = 4 }
         pekko.http.server.socket-options { tcp-keep-alive = on, so-send-buffer-size = 64KiB }
         """
-            .formatted(MOST));
+            .formatted(MAX));
   }
 
   @Override
@@ -255,7 +255,7 @@ public class ConnectionsTest extends HttpEdgeFixture {
   @Test
   void moreConnectionsThanThereMayBeWaitAndNoneIsLost() throws Exception {
     List<CompletableFuture<String>> all = new ArrayList<>();
-    for (int i = 0; i < 20 * MOST; i++) {
+    for (int i = 0; i < 20 * MAX; i++) {
       CompletableFuture<String> one = new CompletableFuture<>();
       all.add(one);
       Thread.ofVirtual()
@@ -275,7 +275,7 @@ public class ConnectionsTest extends HttpEdgeFixture {
 
   @Test
   void clientsThatBreakOffLeaveNothingBehind() throws Exception {
-    for (int i = 0; i < 5 * MOST; i++) {
+    for (int i = 0; i < 5 * MAX; i++) {
       try (RawHttpClient client = client()) {
         client.send("PUT /kv/a HTTP/1.1\r\nHost: a\r\nContent-Length: 3000000\r\n\r\nx");
         client.socket.setSoLinger(true, 0); // a reset

@@ -32,7 +32,7 @@ class RequestLineTest {
   }
 
   @Test
-  void whatIsNoRequestLineGoesOnAsItIs() {
+  void whatIsNoRequestLineContinuesAsItIs() {
     assertThat(passed("größe", 2)).isEqualTo("größe");
     assertThat(passed("GRÖSSE\n", 2)).isEqualTo("GRÖSSE\n");
     idle = false;

@@ -31,7 +31,7 @@ class PacedRequestsTest {
   }
 
   @Test
-  void fewLargeReadsAreUnderWayAtATime() {
+  void fewLargeReadsAreInFlightAtATime() {
     add(READS);
     assertThat(started).hasSizeLessThan(20);
     answer(MEGABYTE);
@@ -48,7 +48,7 @@ class PacedRequestsTest {
     ClientAnswer answer = new ClientAnswer(1, false, new Outcome.Unknown("x"));
     answers.endOn(worker::add, started.remove(), 5 * MEGABYTE, answer);
     assertThat(answers.unsent()).isEqualTo(5 * MEGABYTE);
-    assertThat(answers.hasRoom()).isFalse();
+    assertThat(answers.hasCapacity()).isFalse();
     assertThat(answers.take()).isNull();
 
     worker.remove().run();
@@ -58,7 +58,7 @@ class PacedRequestsTest {
   }
 
   @Test
-  void manySmallReadsAreUnderWayAtATime() {
+  void manySmallReadsAreInFlightAtATime() {
     add(READS);
     for (int i = 0; i < 200; i++) {
       answer(10);

@@ -210,9 +210,9 @@ class CommandNeedsTest {
   private static Map<String, String[]> requests() {
     Map<String, String[]> requests = new LinkedHashMap<>();
     for (String line : REQUESTS.lines().toList()) {
-      String[] words = line.split(" ");
-      List<Bytes> bytes = Stream.of(words).map(Bytes::utf8).toList();
-      requests.put(TABLE.find(bytes).orElseThrow().name(), words);
+      String[] arguments = line.split(" ");
+      List<Bytes> bytes = Stream.of(arguments).map(Bytes::utf8).toList();
+      requests.put(TABLE.find(bytes).orElseThrow().name(), arguments);
     }
     for (Command command : TABLE.all()) {
       if (command.name().endsWith("|help")) {
@@ -246,7 +246,7 @@ class CommandNeedsTest {
    * The permissions that a row declares are enough, also for its steps, and none may be missing.
    */
   @Test
-  void eachKeyOfEachDataCommandNeedsItsRight() {
+  void eachKeyOfEachDataCommandNeedsItsPermission() {
     try (RawRespClient stranger = node.stranger();
         RawRespClient admin = node.user("root", "read,write");
         RawRespClient client = node.user("one")) {
@@ -337,7 +337,7 @@ class CommandNeedsTest {
 
   @ParameterizedTest
   @MethodSource("commands")
-  void commandIsServedOnlyToUsersWithItsRight(Command command) {
+  void commandIsServedOnlyToUsersWithItsPermission(Command command) {
     String[] request = requests().get(command.name());
     Need need = command.needs();
     try (RawRespClient stranger = node.stranger()) {

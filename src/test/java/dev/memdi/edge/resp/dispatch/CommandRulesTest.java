@@ -39,8 +39,8 @@ class CommandRulesTest {
     return StandardCommands.table().find(SampleRequests.bytes(request)).orElseThrow();
   }
 
-  private static String call(RawRespClient client, List<String> words) {
-    return client.call(words.toArray(String[]::new));
+  private static String call(RawRespClient client, List<String> arguments) {
+    return client.call(arguments.toArray(String[]::new));
   }
 
   private static List<String> inScript(List<String> request) {

@@ -49,9 +49,9 @@ class CommandTableTest {
     assertThat(commands.all())
         .filteredOn(command -> !command.name().equals("sunsubscribe")) // they may be left out
         .allSatisfy(command -> {
-          int least = Math.abs(command.arity());
-          assertThat(command.keys().first()).isLessThan(least);
-          assertThat(command.keys().last()).isLessThan(least);
+          int min = Math.abs(command.arity());
+          assertThat(command.keys().first()).isLessThan(min);
+          assertThat(command.keys().last()).isLessThan(min);
         });
   }
 

@@ -33,12 +33,12 @@ class LongArgumentsTest {
       try (RawRespClient client =
           node.user("root", "read,write", "publish,subscribe", "status,operate,manage")) {
         for (int at = 1; at <= request.size() && !STATEFUL.contains(request.getFirst()); at++) {
-          List<String> words = new ArrayList<>(request);
-          if (at < words.size()) {
-            words.remove(at);
+          List<String> arguments = new ArrayList<>(request);
+          if (at < arguments.size()) {
+            arguments.remove(at);
           }
-          words.add(at, LONG);
-          String reply = replyAtOnce(client, words);
+          arguments.add(at, LONG);
+          String reply = replyAtOnce(client, arguments);
           if (reply.startsWith("-") || reply.startsWith("[-")) {
             assertThat(reply.length()).as("word %d of %s", at, request).isLessThan(2100);
             shortened += reply.contains("?...?") ? 1 : 0;
@@ -50,17 +50,17 @@ class LongArgumentsTest {
   }
 
   /** In a transaction, a blocking command does not wait. */
-  private static String replyAtOnce(RawRespClient client, List<String> words) {
+  private static String replyAtOnce(RawRespClient client, List<String> arguments) {
     boolean blocks =
         StandardCommands.table()
-            .find(SampleRequests.bytes(words))
+            .find(SampleRequests.bytes(arguments))
             .filter(command -> command.has(Command.Flag.BLOCKING))
             .isPresent();
     if (!blocks) {
-      return client.call(words.toArray(String[]::new));
+      return client.call(arguments.toArray(String[]::new));
     }
     client.call("MULTI");
-    String queued = client.call(words.toArray(String[]::new));
+    String queued = client.call(arguments.toArray(String[]::new));
     String executed = client.call("EXEC");
     return queued.equals("+QUEUED") ? executed : queued;
   }

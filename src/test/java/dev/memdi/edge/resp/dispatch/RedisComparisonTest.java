@@ -52,7 +52,7 @@ class RedisComparisonTest {
 
   /** A key that a row does not find would be used without a check of permissions, or not at all. */
   @Test
-  void rowsFindTheKeysThatRedisFindsAndNeedItsRightToWrite() throws Exception {
+  void rowsFindTheKeysThatRedisFindsAndNeedItsPermissionToWrite() throws Exception {
     assumeTrue(RedisServer.isRecent(), "there is no redis-server 7.4 here");
     List<List<String>> rejected = new ArrayList<>();
     List<String> differences = new ArrayList<>();
@@ -67,16 +67,16 @@ class RedisComparisonTest {
           .flatMap(group -> group.commands().stream())
           .flatMap(row -> SampleRequests.of(row).stream())
           .forEach(request -> {
-            String[] words =
+            String[] arguments =
                 Stream.concat(Stream.of("COMMAND", "GETKEYSANDFLAGS"), request.stream())
                     .toArray(String[]::new);
             Feature feature = DataCommands.of(SampleRequests.bytes(request)).feature();
-            String answer = (feature == Feature.REDIS_8 ? theirs8 : theirs).call(words);
+            String answer = (feature == Feature.REDIS_8 ? theirs8 : theirs).call(arguments);
             if (answer.startsWith("-")) {
               rejected.add(request);
               return;
             }
-            String actual = ours.call(words);
+            String actual = ours.call(arguments);
             if (!keys(actual, "").equals(keys(answer, ""))
                 || !keys(actual, WRITTEN).containsAll(keys(answer, WRITTEN))) {
               differences.add(request + ": " + actual + " instead of " + answer);

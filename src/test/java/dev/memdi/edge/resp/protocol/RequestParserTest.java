@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.command.Words;
+import dev.memdi.command.Arguments;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
@@ -90,40 +90,41 @@ class RequestParserTest {
   }
 
   @Test
-  void wordsOfHttpMayBeKeysAndValues() throws Exception {
+  void argumentsOfHttpMayBeKeysAndValues() throws Exception {
     assertThat(parse("SET POST HTTP/1.1\r\nGET Host:\r\n"))
         .containsExactly(List.of("SET", "POST", "HTTP/1.1"), List.of("GET", "Host:"));
   }
 
   @Test
   void requestOverALimitIsSkippedAndTheNextOneIsParsed() {
-    String word = "$1000\r\n" + "x".repeat(1000) + "\r\n";
-    skipped("*4\r\n" + word.repeat(4), "2000 bytes (memdi.limits.message)");
+    String argument = "$1000\r\n" + "x".repeat(1000) + "\r\n";
+    skipped("*4\r\n" + argument.repeat(4), "2000 bytes (memdi.limits.message)");
     skipped(
-        "*2\r\n$1002\r\n" + "QUIT\r\n".repeat(167) + "\r\n" + word, "1000 (memdi.limits.value)");
+        "*2\r\n$1002\r\n" + "QUIT\r\n".repeat(167) + "\r\n" + argument,
+        "1000 (memdi.limits.value)");
     skipped("*1025\r\n" + "$0\r\n\r\n".repeat(1025), "1024 (memdi.limits.message)");
   }
 
   @Test
-  void largeWordIsGatheredAsItArrives() throws Exception {
-    byte[] word = new byte[1_500_001];
-    new Random(1).nextBytes(word);
+  void largeArgumentIsGatheredAsItArrives() throws Exception {
+    byte[] argument = new byte[1_500_001];
+    new Random(1).nextBytes(argument);
     ByteBuf whole = Unpooled.buffer();
-    write(whole, "*1\r\n$" + word.length + "\r\n");
-    whole.writeBytes(word);
-    RequestParser parser = new RequestParser(() -> word.length, word.length, () -> false);
+    write(whole, "*1\r\n$" + argument.length + "\r\n");
+    whole.writeBytes(argument);
+    RequestParser parser = new RequestParser(() -> argument.length, argument.length, () -> false);
     InputBuffer there = new InputBuffer();
     while (whole.isReadable()) {
       there.append(whole.readSlice(Math.min(60_000, whole.readableBytes())));
       assertThat(parser.next(there)).isNull();
       assertThat(there.isEmpty()).isTrue();
     }
-    assertThat(parser.parsed()).isEqualTo(word.length);
+    assertThat(parser.parsed()).isEqualTo(argument.length);
 
     write(whole, "\r\nPING\r\n");
     there.append(whole);
 
-    assertThat(parser.next(there).words()).containsExactly(Bytes.wrap(word));
+    assertThat(parser.next(there).words()).containsExactly(Bytes.wrap(argument));
     assertThat(parser.next(there).name()).isEqualTo("ping");
   }
 
@@ -148,11 +149,11 @@ class RequestParserTest {
       @ForAll Random random)
       throws Exception {
     ByteBuf whole = Unpooled.buffer();
-    for (List<byte[]> words : requests) {
-      write(whole, "*" + words.size() + "\r\n");
-      for (byte[] word : words) {
-        write(whole, "$" + word.length + "\r\n");
-        whole.writeBytes(word);
+    for (List<byte[]> arguments : requests) {
+      write(whole, "*" + arguments.size() + "\r\n");
+      for (byte[] argument : arguments) {
+        write(whole, "$" + argument.length + "\r\n");
+        whole.writeBytes(argument);
         write(whole, "\r\n");
       }
     }
@@ -162,7 +163,7 @@ class RequestParserTest {
     while (whole.isReadable()) {
       there.append(whole.readSlice(1 + random.nextInt(Math.min(9, whole.readableBytes()))));
       for (WireRequest next = parser.next(there); next != null; next = parser.next(there)) {
-        parsed.add(next.words().stream().map(word -> word.array().clone()).toList());
+        parsed.add(next.words().stream().map(argument -> argument.array().clone()).toList());
       }
     }
     assertThat(parsed).usingRecursiveComparison().isEqualTo(requests);
@@ -194,9 +195,9 @@ class RequestParserTest {
     Random random = new Random(seed);
     StringBuilder text = new StringBuilder();
     for (int request = 0; request < 2; request++) {
-      int words = 1 + random.nextInt(12);
-      text.append("*" + words + "\r\n");
-      for (int i = 0; i < words; i++) {
+      int arguments = 1 + random.nextInt(12);
+      text.append("*" + arguments + "\r\n");
+      for (int i = 0; i < arguments; i++) {
         int length = random.nextInt(4) == 0 ? random.nextInt(LONGEST_BULK + 50) : random.nextInt(3);
         text.append("$" + length + "\r\n" + "1".repeat(length) + "\r\n");
       }
@@ -240,7 +241,7 @@ class RequestParserTest {
     RequestParser parser = new RequestParser(() -> LONGEST_BULK, LONGEST_REQUEST, () -> false);
     List<List<String>> parsed = new ArrayList<>();
     for (WireRequest next = parser.next(there); next != null; next = parser.next(there)) {
-      parsed.add(next.words().stream().map(Words::latin1).toList());
+      parsed.add(next.words().stream().map(Arguments::latin1).toList());
     }
     assertThat(there.isEmpty()).isTrue();
     return parsed;

@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class DotSetTest {
-  private static final int MOST = 12;
+  private static final int MAX = 12;
 
   private record Both(DotSet dots, Set<Dot> plain) {}
 
@@ -19,8 +19,8 @@ class DotSetTest {
     Set<Dot> plain = new HashSet<>();
     for (int i = random.nextInt(8); i > 0; i--) {
       long writer = random.nextInt(3) - 1;
-      long first = 1 + random.nextInt(MOST);
-      long last = Math.min(MOST, first + random.nextInt(4));
+      long first = 1 + random.nextInt(MAX);
+      long last = Math.min(MAX, first + random.nextInt(4));
       dots = dots.union(DotSet.ofRun(writer, first, last));
       for (long count = first; count <= last; count++) {
         plain.add(new Dot(writer, count));
@@ -67,10 +67,10 @@ class DotSetTest {
     }
   }
 
-  private static Both ofWriters(SplittableRandom random, int most) {
+  private static Both ofWriters(SplittableRandom random, int max) {
     DotSet dots = DotSet.NONE;
     Set<Dot> plain = new HashSet<>();
-    for (int i = random.nextInt(most + 1); i > 0; i--) {
+    for (int i = random.nextInt(max + 1); i > 0; i--) {
       Dot dot = new Dot(random.nextInt(100), 1 + random.nextInt(2));
       dots = dots.union(dot);
       plain.add(dot);
@@ -92,7 +92,7 @@ class DotSetTest {
     assertThat(TestValues.count(dots)).isEqualTo(plain.size());
     assertThat(dots.isEmpty()).isEqualTo(plain.isEmpty());
     for (long writer = -1; writer <= 1; writer++) {
-      for (long count = 1; count <= MOST + 4; count++) {
+      for (long count = 1; count <= MAX + 4; count++) {
         Dot dot = new Dot(writer, count);
         assertThat(dots.contains(dot)).isEqualTo(plain.contains(dot));
       }

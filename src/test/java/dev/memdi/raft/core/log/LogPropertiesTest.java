@@ -146,8 +146,8 @@ class LogPropertiesTest {
     assertThat(log.bytesAfter(index)).isEqualTo(naive.bytesAfter(index));
     assertThat(log.baseAt(index)).isEqualTo(naive.baseAt(index));
     assertThat(log.floor(index)).isEqualTo(index);
-    int most = random.nextInt(500);
-    assertThat(log.entriesFrom(index + 1, most)).isEqualTo(naive.entriesFrom(index + 1, most));
+    int max = random.nextInt(500);
+    assertThat(log.entriesFrom(index + 1, max)).isEqualTo(naive.entriesFrom(index + 1, max));
     long last = Math.min(naive.lastIndex(), index + random.nextInt(20));
     assertThat(log.between(index, last)).isEqualTo(naive.between(index, last));
   }

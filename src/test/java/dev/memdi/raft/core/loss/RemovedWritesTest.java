@@ -167,14 +167,14 @@ class RemovedWritesTest {
         2,
         2,
         3,
-        entry(2, 3, 2 + CommittedWrites.REPEATED_WITHIN, burst(OTHER_EDGE, 1, 1, set("x"))));
+        entry(2, 3, 2 + CommittedWrites.RETRIED_WITHIN, burst(OTHER_EDGE, 1, 1, set("x"))));
     assertThat(only().lost()).isFalse();
     append(
         2,
         3,
         2,
         4,
-        entry(2, 4, 3 + CommittedWrites.REPEATED_WITHIN, burst(OTHER_EDGE, 2, 2, set("x"))));
+        entry(2, 4, 3 + CommittedWrites.RETRIED_WITHIN, burst(OTHER_EDGE, 2, 2, set("x"))));
     assertThat(only().lost()).isTrue();
   }
 
@@ -189,7 +189,7 @@ class RemovedWritesTest {
   }
 
   @Test
-  void repeatedAndCommittedWriteIsForgotten() {
+  void retriedAndCommittedWriteIsForgotten() {
     holdAlone();
     replace();
     append(2, 2, 2, 3, entry(2, 3, burst(EDGE, 20, 20, set("k"))));
@@ -199,7 +199,7 @@ class RemovedWritesTest {
   }
 
   @Test
-  void aRepetitionThatComesTooLateDoesNotCount() {
+  void aRetryThatComesTooLateDoesNotCount() {
     holdAlone();
     replace();
     append(2, 2, 2, 4, entry(2, 3, burst(EDGE, 21, 21, set("x")), burst(EDGE, 20, 20, set("k"))));
@@ -207,7 +207,7 @@ class RemovedWritesTest {
   }
 
   @Test
-  void appliedWriteIsNotLostWithItsRepetition() {
+  void appliedWriteIsNotLostWithItsRetry() {
     append(1, 0, 0, 0, entry(1, 1, burst(EDGE, 20, 20, set("k"))));
     append(1, 1, 1, 1, entry(1, 2, burst(EDGE, 20, 20, set("k"))));
     append(2, 1, 1, 1, noOp(2, 2));
@@ -253,7 +253,7 @@ class RemovedWritesTest {
   }
 
   @Test
-  void aRepetitionThatWouldHaveDoneNothingIsNotNoted() {
+  void aRetryThatWouldHaveDoneNothingIsNotNoted() {
     append(1, 0, 0, 0, entry(1, 1, burst(EDGE, 30, 30, set("x"))));
     append(1, 1, 1, 1, entry(1, 2, burst(EDGE, 20, 20, set("k"))));
     append(2, 1, 1, 2, noOp(2, 2));
@@ -322,7 +322,7 @@ class RemovedWritesTest {
   @Test
   void trackingIsBoundedAndCountsDroppedWrites() {
     List<Operation.Write> many = new ArrayList<>();
-    for (int i = 0; i < RemovedWrites.MOST + 10; i++) {
+    for (int i = 0; i < RemovedWrites.MAX + 10; i++) {
       many.add(set("k" + i));
     }
     append(
@@ -334,7 +334,7 @@ class RemovedWritesTest {
         entry(1, 2, burst(EDGE, 0, 0, many.toArray(Operation.Write[]::new))));
     append(1, 1 + many.size(), 1, 1);
     replace();
-    assertThat(ledger.losses(0)).hasSize(RemovedWrites.MOST);
+    assertThat(ledger.losses(0)).hasSize(RemovedWrites.MAX);
     assertThat(ledger.losses(0).getLast().key()).isEqualTo(Key.utf8("k265"));
     assertThat(ledger.dropped()).isEqualTo(10);
   }

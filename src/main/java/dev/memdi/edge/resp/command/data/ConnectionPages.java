@@ -123,7 +123,7 @@ final class ConnectionPages implements KeyPages {
   /** The coordinator finds the prefixes by the permissions that the router puts into it. */
   Step flushStep() {
     return new Step.Script(
-        List.of(call.word(0)), List.of(), call.database(), call.epochMillis(), 0);
+        List.of(call.argument(0)), List.of(), call.database(), call.epochMillis(), 0);
   }
 
   @Override

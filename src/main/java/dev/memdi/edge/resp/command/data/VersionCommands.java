@@ -10,8 +10,8 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.Words;
 import dev.memdi.command.key.Ttl;
 import dev.memdi.command.key.TtlUnit;
 import dev.memdi.edge.resp.command.CommandRow;
@@ -45,7 +45,7 @@ public final class VersionCommands {
 
   private static Plan vset(Call call) {
     Operation.Set set =
-        new Operation.Set(call.in().key(1), call.word(3), expiry(call), condition(call));
+        new Operation.Set(call.in().key(1), call.argument(3), expiry(call), condition(call));
     return Plan.one(
         new Step.Make(set), answers -> answers.held(0) ? ReplyValue.OK : ReplyValue.NULL);
   }
@@ -78,7 +78,7 @@ public final class VersionCommands {
               .formatted(call.client().router().keyspace().name()));
     }
     return new Condition.Seen(
-        Context.parse(Words.latin1(call.word(2)))
+        Context.parse(Arguments.latin1(call.argument(2)))
             .orElseThrow(
                 () -> new CommandException("ERR pass the context on as VGET returned it")));
   }

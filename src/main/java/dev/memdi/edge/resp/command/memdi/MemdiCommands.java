@@ -206,15 +206,15 @@ public final class MemdiCommands {
     });
   }
 
-  private static Bytes joined(List<Bytes> words) {
-    if (words.size() == 1) {
-      return words.getFirst();
+  private static Bytes joined(List<Bytes> arguments) {
+    if (arguments.size() == 1) {
+      return arguments.getFirst();
     }
-    byte[] all = new byte[words.stream().mapToInt(Bytes::length).reduce(0, Math::addExact)];
+    byte[] all = new byte[arguments.stream().mapToInt(Bytes::length).reduce(0, Math::addExact)];
     int at = 0;
-    for (Bytes word : words) {
-      System.arraycopy(word.array(), 0, all, at, word.length());
-      at += word.length();
+    for (Bytes argument : arguments) {
+      System.arraycopy(argument.array(), 0, all, at, argument.length());
+      at += argument.length();
     }
     return Bytes.wrap(all);
   }

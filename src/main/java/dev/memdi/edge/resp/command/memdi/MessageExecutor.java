@@ -43,7 +43,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
   private static final int OPEN_POLL = 512;
 
   /** A larger answer takes too long to encode on an event loop. */
-  private static final int MOST_ON_LOOP = 4 << 20;
+  private static final int MAX_ON_LOOP = 4 << 20;
 
   void execute(ClientMessage message) {
     answers().owe();
@@ -109,7 +109,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
                 NodeAnswer answer =
                     new ClientAnswer(message.sequence(), isMoved(message, router), outcome);
                 long size = mayBeLarge ? SizeEstimate.of(outcome) : 0;
-                if (size > MOST_ON_LOOP) {
+                if (size > MAX_ON_LOOP) {
                   answers().endOn(backend.worker(), reserved, size, answer);
                 } else {
                   answers().end(reserved, mayBeLarge, answer);
@@ -166,7 +166,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
               poll.from(),
               changes -> {
                 Changes sent =
-                    answers().hasRoom()
+                    answers().hasCapacity()
                         ? poll.answer(changes, client.knowsEvictions())
                         : noneYet(poll);
                 NodeAnswer answer =

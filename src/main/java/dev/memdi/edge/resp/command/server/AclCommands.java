@@ -7,7 +7,7 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 import dev.memdi.access.Access;
 import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
-import dev.memdi.access.CommandRights;
+import dev.memdi.access.CommandPermissions;
 import dev.memdi.access.Need;
 import dev.memdi.access.User;
 import dev.memdi.access.UserRules;
@@ -15,8 +15,8 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.api.admin.AdminCommand.ChangeUser;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.client.ConnectionMemory;
@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 /** {@code ACL}: changes the cluster's users, and shows them and those of the file as Redis does. */
 public final class AclCommands {
   private static final int USUAL_BITS = 256;
-  private static final int MOST_BITS = 4096;
+  private static final int MAX_BITS = 4096;
   private static final int USUAL_ENTRIES = 10;
 
   private AclCommands() {}
@@ -121,7 +121,7 @@ public final class AclCommands {
   private static Reply changeOnNode(Call call, String name, List<String> rules) {
     Access access = call.backend().access();
     try {
-      if (access.expectsSignIn() || name.equals(UserRules.DEFAULT)) {
+      if (access.expectsAuthentication() || name.equals(UserRules.DEFAULT)) {
         return Reply.error(wrongRules(Feature.CATALOG_USERS.refusal().message()).line());
       }
       var _ = access.setOnNode(name, Optional.of(access.check(name, rules)));
@@ -137,8 +137,8 @@ public final class AclCommands {
     if (names.contains(UserRules.DEFAULT)) {
       throw new CommandException("ERR The 'default' user cannot be removed");
     }
-    if (names.size() > UserRules.MOST_USERS) {
-      throw CommandException.own("name at most " + UserRules.MOST_USERS + " users");
+    if (names.size() > UserRules.MAX_USERS) {
+      throw CommandException.own("name at most " + UserRules.MAX_USERS + " users");
     }
     for (User user : access.users()) {
       if (names.contains(user.name()) && access.rules(user.name()).isEmpty()) {
@@ -177,7 +177,7 @@ public final class AclCommands {
   private static List<User> users(Call call) {
     Access access = call.backend().access();
     List<User> users = new ArrayList<>(access.users());
-    if (users.stream().noneMatch(user -> user.name().equals(SignInCommands.DEFAULT))) {
+    if (users.stream().noneMatch(user -> user.name().equals(AuthenticationCommands.DEFAULT))) {
       users.add(access.anonymous(call.client().node().caller().origin()).user());
     }
     users.sort(Comparator.comparing(User::redisName));
@@ -219,31 +219,31 @@ public final class AclCommands {
         user(call)
             .orElseThrow(
                 () -> new CommandException("ERR User '%s' not found".formatted(shown(call, 2))));
-    List<Bytes> words = call.words().subList(3, call.size());
+    List<Bytes> arguments = call.words().subList(3, call.size());
     Command command =
         call.backend()
             .commands()
-            .find(words)
+            .find(arguments)
             .orElseThrow(
                 () -> new CommandException("ERR Command '%s' not found".formatted(shown(call, 3))));
-    if (!command.takes(words.size())) {
+    if (!command.takes(arguments.size())) {
       throw CommandException.arity(command.name());
     }
-    return Plan.now(refusal(call, user, command, words).map(Reply::bulk).orElse(Reply.OK));
+    return Plan.now(refusal(call, user, command, arguments).map(Reply::bulk).orElse(Reply.OK));
   }
 
   private static String shown(Call call, int at) {
-    return WireRequest.shortened(call.word(at));
+    return WireRequest.shortened(call.argument(at));
   }
 
   private static Plan randomDigits(Call call) {
     call.checkAtMostOneArgument();
     long bits = call.size() == 3 ? call.integer(2) : USUAL_BITS;
-    if (bits < 1 || bits > MOST_BITS) {
+    if (bits < 1 || bits > MAX_BITS) {
       throw new CommandException(
           "ERR ACL GENPASS argument must be the number of bits for the output password, a positive"
               + " number up to "
-              + MOST_BITS);
+              + MAX_BITS);
     }
     int digits = (int) (bits + 3) / 4;
     byte[] random = new byte[(digits + 1) / 2];
@@ -270,10 +270,11 @@ public final class AclCommands {
                   .toList()));
     }
     Category wanted =
-        Category.named(Words.latin1(call.word(2)))
+        Category.named(Arguments.latin1(call.argument(2)))
             .orElseThrow(() ->
                 new CommandException(
-                    "ERR Unknown category '%s'".formatted(WireRequest.shortened(call.word(2)))));
+                    "ERR Unknown category '%s'"
+                        .formatted(WireRequest.shortened(call.argument(2)))));
     return Plan.now(CommandCommands.names(call, command -> command.isIn(wanted)));
   }
 
@@ -294,7 +295,7 @@ public final class AclCommands {
   }
 
   private static Reply describe(AuditLog.Entry entry, long now) {
-    String user = entry.user().isEmpty() ? SignInCommands.DEFAULT : entry.user();
+    String user = entry.user().isEmpty() ? AuthenticationCommands.DEFAULT : entry.user();
     Reply time = Reply.integer(entry.epochMillis());
     Map<String, Reply> about = new LinkedHashMap<>();
     about.put("count", Reply.integer(1));
@@ -329,7 +330,7 @@ public final class AclCommands {
    * execute it, or empty if it may. Other errors are ignored.
    */
   private static Optional<String> refusal(
-      Call asked, User user, Command command, List<Bytes> words) {
+      Call asked, User user, Command command, List<Bytes> arguments) {
     Client client = asked.client();
     LastDenial denial = new LastDenial();
     Client tried =
@@ -345,9 +346,9 @@ public final class AclCommands {
             new PushedAnswers(0, () -> {}),
             () -> {},
             new ConnectionMemory(asked.backend().memory().state(), () -> 0, () -> false));
-    Call call = new Call(command, words, tried, asked.backend());
+    Call call = new Call(command, arguments, tried, asked.backend());
     try {
-      call.checkRights();
+      call.checkPermissions();
     } catch (CommandException e) {
       return Optional.of(denial.explain(call, e));
     }
@@ -379,7 +380,7 @@ public final class AclCommands {
 
     String explain(Call call, CommandException denial) {
       User user = call.client().node().user();
-      CommandRights commands = user.grants().commands();
+      CommandPermissions commands = user.grants().commands();
       Command command = call.command();
       if (!commands.areStated()) {
         return denial.line();

@@ -6,7 +6,7 @@ import dev.memdi.access.User;
 import dev.memdi.access.UserRules;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
-import dev.memdi.command.Words;
+import dev.memdi.command.Arguments;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -115,6 +115,6 @@ record AclRules(User user, String keyspace, Optional<UserRules> given) {
   }
 
   private static String glob(Bytes prefix) {
-    return Words.latin1(prefix).replaceAll("[\\\\*?\\[]", "\\\\$0") + "*";
+    return Arguments.latin1(prefix).replaceAll("[\\\\*?\\[]", "\\\\$0") + "*";
   }
 }

@@ -12,9 +12,9 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
-import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats.ClientFlag;
 import dev.memdi.edge.resp.client.Clients;
@@ -80,7 +80,7 @@ public final class ClientCommands {
       throw new CommandException("ERR CLIENT PAUSE mode must be WRITE or ALL");
     }
     long millis =
-        Numbers.integer(call.word(2))
+        Numbers.integer(call.argument(2))
             .orElseThrow(
                 () -> new CommandException("ERR timeout is not an integer or out of range"));
     if (millis < 0) {
@@ -119,8 +119,8 @@ public final class ClientCommands {
         call, ClusterClients.Question.UNBLOCK, all -> Reply.integer(ClusterClients.sum(all)));
   }
 
-  private static Consumer<BlockingCall> endOfWait(List<Bytes> words) {
-    return switch (words.size() == 4 ? Words.lower(words.get(3)) : "timeout") {
+  private static Consumer<BlockingCall> endOfWait(List<Bytes> arguments) {
+    return switch (arguments.size() == 4 ? Arguments.lower(arguments.get(3)) : "timeout") {
       case "timeout" -> BlockingCall::timeOut;
       case "error" ->
           it -> it.end(Refusal.Invalid.ofCommand("UNBLOCKED client unblocked via CLIENT UNBLOCK"));
@@ -129,12 +129,12 @@ public final class ClientCommands {
   }
 
   /** Runs a valid {@code CLIENT UNBLOCK} at this node. Returns 1 if its client has waited here. */
-  static int unblock(List<Bytes> words, Clients clients) {
+  static int unblock(List<Bytes> arguments, Clients clients) {
     Optional<BlockingCall> waiting =
-        Numbers.integer(words.get(2))
+        Numbers.integer(arguments.get(2))
             .flatMap(clients::withId)
             .flatMap(client -> client.stats().waiting());
-    waiting.ifPresent(endOfWait(words));
+    waiting.ifPresent(endOfWait(arguments));
     return waiting.isPresent() ? 1 : 0;
   }
 
@@ -146,7 +146,7 @@ public final class ClientCommands {
   }
 
   private static Plan setName(Call call) {
-    String name = checkedName(call.word(2), call.client().memory().isAnonymous());
+    String name = checkedName(call.argument(2), call.client().memory().isAnonymous());
     return Plan.ok(() -> call.client().setName(name));
   }
 
@@ -160,18 +160,18 @@ public final class ClientCommands {
     }
   }
 
-  static String checkedName(Bytes word, boolean anonymous) {
-    checkLength("the client's name", word, anonymous);
-    if (!isPlain(word)) {
+  static String checkedName(Bytes argument, boolean anonymous) {
+    checkLength("the client's name", argument, anonymous);
+    if (!isPlain(argument)) {
       throw new CommandException(
           "ERR Client names cannot contain spaces, newlines or special characters.");
     }
-    return Words.latin1(word);
+    return Arguments.latin1(argument);
   }
 
-  private static boolean isPlain(Bytes word) {
-    for (int i = 0; i < word.length(); i++) {
-      if (word.at(i) < '!' || word.at(i) > '~') {
+  private static boolean isPlain(Bytes argument) {
+    for (int i = 0; i < argument.length(); i++) {
+      if (argument.at(i) < '!' || argument.at(i) > '~') {
         return false;
       }
     }
@@ -187,13 +187,13 @@ public final class ClientCommands {
           default -> throw new CommandException("ERR Unrecognized option '" + call.text(2) + "'");
         };
     checkLength(
-        option.toLowerCase(Locale.ROOT), call.word(3), call.client().memory().isAnonymous());
-    if (!isPlain(call.word(3))) {
+        option.toLowerCase(Locale.ROOT), call.argument(3), call.client().memory().isAnonymous());
+    if (!isPlain(call.argument(3))) {
       throw new CommandException(
           "ERR %s cannot contain spaces, newlines or special characters."
               .formatted(option.toLowerCase(Locale.ROOT)));
     }
-    return Plan.ok(() -> setter.accept(Words.latin1(call.word(3))));
+    return Plan.ok(() -> setter.accept(Arguments.latin1(call.argument(3))));
   }
 
   private static Plan onOrOff(Call call, ClientFlag flag) {

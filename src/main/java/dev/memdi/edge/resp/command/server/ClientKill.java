@@ -3,9 +3,9 @@ package dev.memdi.edge.resp.command.server;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
-import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.Clients;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -25,7 +25,7 @@ final class ClientKill {
   private ClientKill() {}
 
   static Plan plan(Call call) {
-    Set<String> users = new HashSet<>(Set.of(SignInCommands.DEFAULT));
+    Set<String> users = new HashSet<>(Set.of(AuthenticationCommands.DEFAULT));
     call.backend().users().forEach(user -> users.add(user.name()));
     Map<String, Bytes> filters = filters(call.words(), users::contains);
     if (filters.containsKey("maxage") && !call.router().has(Feature.KILL_BY_AGE)) {
@@ -46,17 +46,17 @@ final class ClientKill {
   }
 
   /** Validates the filters. As in Redis, a repeated filter replaces the earlier one. */
-  private static Map<String, Bytes> filters(List<Bytes> words, Predicate<String> isUser) {
-    if (words.size() == 3) {
-      return Map.of("addr", words.get(2), "skipme", Bytes.utf8("no"));
+  private static Map<String, Bytes> filters(List<Bytes> arguments, Predicate<String> isUser) {
+    if (arguments.size() == 3) {
+      return Map.of("addr", arguments.get(2), "skipme", Bytes.utf8("no"));
     }
-    if (words.size() % 2 == 1) {
+    if (arguments.size() % 2 == 1) {
       throw CommandException.syntax();
     }
     Map<String, Bytes> filters = new HashMap<>(Map.of("skipme", Bytes.utf8("yes")));
-    for (int at = 2; at < words.size(); at += 2) {
-      String name = Words.lower(words.get(at));
-      Bytes value = words.get(at + 1);
+    for (int at = 2; at < arguments.size(); at += 2) {
+      String name = Arguments.lower(arguments.get(at));
+      Bytes value = arguments.get(at + 1);
       var _ = condition(name, value, 0, 0);
       if (name.equals("user") && !isUser.test(value.utf8())) {
         throw new CommandException("ERR No such user '" + value.utf8() + "'");
@@ -91,7 +91,7 @@ final class ClientKill {
       case "type" -> ClientList.ofType(text);
       case "user" -> client -> AclRules.nameOf(client.node().user()).equals(text);
       case "skipme" ->
-          switch (Words.lower(value)) {
+          switch (Arguments.lower(value)) {
             case "yes" -> client -> client.id() != asker;
             case "no" -> _ -> true;
             default -> throw CommandException.syntax();
@@ -101,11 +101,11 @@ final class ClientKill {
   }
 
   /** Runs a valid command on the clients of this node, and returns how many it has closed. */
-  static int kill(List<Bytes> words, long asker, RespBackend backend) {
+  static int kill(List<Bytes> arguments, long asker, RespBackend backend) {
     Clients clients = backend.clients();
     long now = backend.clock().epochMillis();
     List<Client> found = new ArrayList<>(clients.open());
-    filters(words, _ -> true)
+    filters(arguments, _ -> true)
         .forEach((name, value) -> found.removeIf(condition(name, value, asker, now).negate()));
     for (Client client : found) {
       if (client.id() == asker) {

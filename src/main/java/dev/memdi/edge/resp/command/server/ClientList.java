@@ -2,9 +2,9 @@ package dev.memdi.edge.resp.command.server;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
-import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.ChannelKind;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /** {@code CLIENT LIST} and {@code CLIENT INFO}. */
 final class ClientList {
   /** What fits a message to a node that can't join fragments. Such a node ends its lines here. */
-  private static final int MOST_BYTES_IN_ONE_PIECE = 28 << 20;
+  private static final int MAX_BYTES_IN_ONE_PIECE = 28 << 20;
 
   private ClientList() {}
 
@@ -50,7 +50,7 @@ final class ClientList {
     long message = call.backend().live().limits().message();
     return call.client().router().has(Feature.LARGE_DATA)
         ? message
-        : Math.min(message, MOST_BYTES_IN_ONE_PIECE);
+        : Math.min(message, MAX_BYTES_IN_ONE_PIECE);
   }
 
   private static Reply joined(List<Bytes> answers, long limit) {
@@ -76,9 +76,9 @@ final class ClientList {
    * The lines of this node's clients for a valid command. If they reach the {@link #limit}, they
    * end, and the requesting node refuses the command.
    */
-  static Bytes lines(List<Bytes> words, long asked, RespBackend backend) {
-    Predicate<Client> shown = filter(words);
-    long limit = asked == 0 ? MOST_BYTES_IN_ONE_PIECE : asked; // memdi 0.2 names none
+  static Bytes lines(List<Bytes> arguments, long asked, RespBackend backend) {
+    Predicate<Client> shown = filter(arguments);
+    long limit = asked == 0 ? MAX_BYTES_IN_ONE_PIECE : asked; // memdi 0.2 names none
     StringBuilder lines = new StringBuilder();
     for (Client client : backend.clients().open()) {
       if (lines.length() < limit && shown.test(client)) {
@@ -88,19 +88,19 @@ final class ClientList {
     return Bytes.utf8(lines.toString());
   }
 
-  private static Predicate<Client> filter(List<Bytes> words) {
-    if (words.size() == 2) {
+  private static Predicate<Client> filter(List<Bytes> arguments) {
+    if (arguments.size() == 2) {
       return _ -> true;
     }
-    String option = Words.lower(words.get(2));
-    if (option.equals("type") && words.size() == 4) {
-      return ofType(words.get(3).utf8());
+    String option = Arguments.lower(arguments.get(2));
+    if (option.equals("type") && arguments.size() == 4) {
+      return ofType(arguments.get(3).utf8());
     }
-    if (!option.equals("id") || words.size() == 3) {
+    if (!option.equals("id") || arguments.size() == 3) {
       throw CommandException.syntax();
     }
     Set<Long> ids =
-        words.subList(3, words.size()).stream()
+        arguments.subList(3, arguments.size()).stream()
             .map(Numbers::integer)
             .map(id -> id.orElseThrow(() -> new CommandException("ERR Invalid client ID")))
             .collect(Collectors.toSet());

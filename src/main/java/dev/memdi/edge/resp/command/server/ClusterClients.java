@@ -51,8 +51,8 @@ public final class ClusterClients {
             PeerNote.Topic.CLIENTS,
             (_, note) -> {
               ByteReader in = new ByteReader(note.body());
-              List<Bytes> words = in.takeList("words", in::takeBytes);
-              return answer(QUESTIONS.get(note.kind()), words, 0, note.number(), backend);
+              List<Bytes> arguments = in.takeList("words", in::takeBytes);
+              return answer(QUESTIONS.get(note.kind()), arguments, 0, note.number(), backend);
             });
   }
 
@@ -112,16 +112,16 @@ public final class ClusterClients {
             whenDone.accept(
                 Stream.concat(Stream.of(own), others.stream().filter(one -> one.length() > 0))
                     .toList());
-    ByteWriter words = new ByteWriter();
-    words.putVarint(sent.size());
-    sent.forEach(words::putBytes);
+    ByteWriter arguments = new ByteWriter();
+    arguments.putVarint(sent.size());
+    sent.forEach(arguments::putBytes);
     PeerNote note =
         new PeerNote(
             PeerNote.Topic.CLIENTS,
             QUESTIONS.indexOf(question),
             limit,
             Bytes.EMPTY,
-            words.toBytes());
+            arguments.toBytes());
     Clients clients = call.backend().clients();
     if (call.redirects() && question != Question.PAUSED) {
       withOwn.accept(List.of());
@@ -134,19 +134,19 @@ public final class ClusterClients {
 
   /** {@code asker} is the ID of the client that has sent the arguments; 0 at the other nodes. */
   private static Bytes answer(
-      Question question, List<Bytes> words, long asker, long limit, RespBackend backend) {
+      Question question, List<Bytes> arguments, long asker, long limit, RespBackend backend) {
     ByteWriter out = new ByteWriter();
     switch (question) {
       case LIST -> {
-        return ClientList.lines(words, limit, backend);
+        return ClientList.lines(arguments, limit, backend);
       }
-      case KILL -> out.putVarint(ClientKill.kill(words, asker, backend));
-      case UNBLOCK -> out.putVarint(ClientCommands.unblock(words, backend.clients()));
+      case KILL -> out.putVarint(ClientKill.kill(arguments, asker, backend));
+      case UNBLOCK -> out.putVarint(ClientCommands.unblock(arguments, backend.clients()));
       case PAUSED ->
           backend
               .clients()
               .publishPause()
-              .begin(words.getFirst().utf8(), backend.settings().requests().timeout());
+              .begin(arguments.getFirst().utf8(), backend.settings().requests().timeout());
       case CENSUS ->
           census(backend.clients())
               .forEach((field, count) -> {

@@ -75,7 +75,7 @@ public final class ClusterCommands {
   }
 
   private static Plan keySlot(Call call) {
-    return Plan.now(Reply.integer(HashSlot.of(new Key(call.word(2)))));
+    return Plan.now(Reply.integer(HashSlot.of(new Key(call.argument(2)))));
   }
 
   private static Plan later(Call call, Function<SlotMap, Reply> reply) {

@@ -4,9 +4,9 @@ import static dev.memdi.edge.resp.command.CommandRow.help;
 import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.KeySpec;
-import dev.memdi.command.Words;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -81,7 +81,7 @@ public final class CommandCommands {
     List<Reply> found = new ArrayList<>();
     int described = 0;
     for (int at = 2; at < call.size(); at++) {
-      Optional<Command> named = commands.named(Words.lower(call.word(at)));
+      Optional<Command> named = commands.named(Arguments.lower(call.argument(at)));
       described += named.map(command -> 1 + commands.subcommands(command).size()).orElse(0);
       if (described > MAX_DESCRIBED) {
         throw new CommandException(
@@ -101,7 +101,7 @@ public final class CommandCommands {
     }
     for (int at = 2; at < call.size(); at++) {
       commands
-          .named(Words.lower(call.word(at)))
+          .named(Arguments.lower(call.argument(at)))
           .ifPresent(command -> docs.computeIfAbsent(command.name(), _ -> doc(command, commands)));
     }
     return Plan.now(Reply.map(docs));
@@ -133,7 +133,7 @@ public final class CommandCommands {
               yield command -> glob.matches(Bytes.utf8(command.name()));
             }
             case "ACLCAT" -> {
-              Optional<Category> category = Category.named(Words.latin1(call.word(4)));
+              Optional<Category> category = Category.named(Arguments.latin1(call.argument(4)));
               yield command -> category.filter(command::isIn).isPresent();
             }
             case "MODULE" -> command -> false; // there are no modules
@@ -153,8 +153,8 @@ public final class CommandCommands {
   }
 
   private static Plan getKeys(Call call, boolean withFlags) {
-    List<Bytes> words = call.words().subList(2, call.size());
-    Optional<Command> command = call.backend().commands().find(words);
+    List<Bytes> arguments = call.words().subList(2, call.size());
+    Optional<Command> command = call.backend().commands().find(arguments);
     if (command.isEmpty()) {
       throw new CommandException("ERR Invalid command specified");
     }
@@ -163,12 +163,12 @@ public final class CommandCommands {
         || command.get().isIn(Category.PUBSUB)) { // channels are not keys
       throw new CommandException("ERR The command has no key arguments");
     }
-    if (!command.get().takes(words.size())) {
+    if (!command.get().takes(arguments.size())) {
       throw new CommandException("ERR Invalid number of arguments specified for command");
     }
     List<Reply> found = new ArrayList<>();
-    for (KeySpec.Use use : keys.find(words)) {
-      Reply key = Reply.bulk(words.get(use.position()));
+    for (KeySpec.Use use : keys.find(arguments)) {
+      Reply key = Reply.bulk(arguments.get(use.position()));
       found.add(withFlags ? Reply.array(key, flags(command.get(), use)) : key);
     }
     if (found.isEmpty() && !command.get().has(Command.Flag.NO_MANDATORY_KEYS)) {

@@ -8,8 +8,8 @@ import dev.memdi.access.Need;
 import dev.memdi.access.UserRules;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.admin.AdminCommand;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.Words;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.SettingRow;
@@ -75,7 +75,7 @@ public final class ConfigCommands {
   private static Plan get(Call call) {
     List<Glob> wanted = new ArrayList<>();
     for (int at = 2; at < call.size(); at++) {
-      wanted.add(Glob.of(Bytes.utf8(Words.lower(call.word(at)))));
+      wanted.add(Glob.of(Bytes.utf8(Arguments.lower(call.argument(at)))));
     }
     return new Plan.Now(() -> {
       Map<String, Reply> found = new TreeMap<>();
@@ -98,12 +98,12 @@ public final class ConfigCommands {
     if (call.size() % 2 == 1) {
       throw CommandException.syntax();
     }
-    if (call.size() == 4 && Words.lower(call.word(2)).equals(PASSWORD)) {
+    if (call.size() == 4 && Arguments.lower(call.argument(2)).equals(PASSWORD)) {
       return requirePassword(call);
     }
     Map<String, String> wanted = new LinkedHashMap<>();
     for (int at = 2; at < call.size(); at += 2) {
-      String name = Words.lower(call.word(at));
+      String name = Arguments.lower(call.argument(at));
       if (name.equals(PASSWORD)) {
         throw refused(name, "set it in a command of its own");
       }
@@ -159,9 +159,10 @@ public final class ConfigCommands {
   private static Plan requirePassword(Call call) {
     call.client().node().check("acl|setuser", Need.MANAGE, List.of());
     List<String> rules =
-        call.word(3).isEmpty()
+        call.argument(3).isEmpty()
             ? List.of("nopass")
-            : List.of("resetpass", UserRules.withoutPassword(Bytes.utf8(">").concat(call.word(3))));
+            : List.of(
+                "resetpass", UserRules.withoutPassword(Bytes.utf8(">").concat(call.argument(3))));
     var _ = AclCommands.checked(call, UserRules.DEFAULT, rules);
     return new Plan.Later(whenDone -> AclCommands.change(call, UserRules.DEFAULT, rules, whenDone));
   }

@@ -21,7 +21,7 @@ public final class ConnectionCommands {
   public static List<CommandRow> rows() {
     return List.of(
         plain("ping", -1, ConnectionCommands::ping).fast(),
-        server("echo", 2, call -> Plan.now(Reply.bulk(call.word(1)))).fast(),
+        server("echo", 2, call -> Plan.now(Reply.bulk(call.argument(1)))).fast(),
         server("quit", -1, ConnectionCommands::quit).fast().noAuth().neverQueued(),
         server("select", 2, ConnectionCommands::select).fast().alone(),
         server("reset", 1, ConnectionCommands::reset).fast().noAuth().neverQueued());
@@ -31,7 +31,7 @@ public final class ConnectionCommands {
     if (call.size() > 2) {
       throw CommandException.arity("ping");
     }
-    Bytes said = call.size() == 2 ? call.word(1) : Bytes.EMPTY;
+    Bytes said = call.size() == 2 ? call.argument(1) : Bytes.EMPTY;
     if (call.client().isSubscribed() && call.client().version() == 2) {
       return Plan.now(Reply.array(Reply.bulk("pong"), Reply.bulk(said)));
     }

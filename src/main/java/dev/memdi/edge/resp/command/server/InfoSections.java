@@ -3,7 +3,7 @@ package dev.memdi.edge.resp.command.server;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Durability;
 import dev.memdi.api.Keyspace;
-import dev.memdi.command.Words;
+import dev.memdi.command.Arguments;
 import dev.memdi.edge.resp.client.ChannelKind;
 import dev.memdi.edge.resp.client.Clients;
 import dev.memdi.edge.resp.cluster.RedisNode;
@@ -50,8 +50,9 @@ public final class InfoSections {
   }
 
   /** The test whether a request for {@code INFO} asks for the section with a name. */
-  public static Predicate<String> wantedBy(List<Bytes> words) {
-    Set<String> wanted = words.stream().skip(1).map(Words::lower).collect(Collectors.toSet());
+  public static Predicate<String> wantedBy(List<Bytes> arguments) {
+    Set<String> wanted =
+        arguments.stream().skip(1).map(Arguments::lower).collect(Collectors.toSet());
     boolean all = wanted.contains("all") || wanted.contains("everything");
     boolean usual = wanted.isEmpty() || wanted.contains("default");
     return name ->

@@ -5,9 +5,9 @@ import static dev.memdi.edge.resp.command.CommandRow.parent;
 import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.access.Need;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
-import dev.memdi.command.Words;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Command;
@@ -69,7 +69,7 @@ public final class LatencyCommands {
 
   private static Reply slowCommands(Call call) {
     call.checkAtMostOneArgument();
-    long count = call.size() == 2 ? 10 : Numbers.integer(call.word(2)).orElse(-2L);
+    long count = call.size() == 2 ? 10 : Numbers.integer(call.argument(2)).orElse(-2L);
     if (count < -1) {
       throw new CommandException("ERR count should be greater than or equal to -1");
     }
@@ -82,7 +82,7 @@ public final class LatencyCommands {
                     Reply.integer(entry.second()),
                     Reply.integer(entry.micros()),
                     Reply.array(
-                        entry.command().wordsFor(call.client().node().user()).stream()
+                        entry.command().argumentsFor(call.client().node().user()).stream()
                             .map(Reply::bulk)
                             .toList()),
                     Reply.bulk(entry.command().address()),
@@ -190,6 +190,6 @@ public final class LatencyCommands {
   }
 
   private static List<String> arguments(Call call) {
-    return call.words().stream().skip(2).map(Words::lower).toList();
+    return call.words().stream().skip(2).map(Arguments::lower).toList();
   }
 }

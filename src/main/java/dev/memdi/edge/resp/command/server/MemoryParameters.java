@@ -25,7 +25,7 @@ final class MemoryParameters {
   static final String POLICY = "maxmemory-policy";
 
   private static final Executor LATER = CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS);
-  private static final int MOST_POLLS = 400;
+  private static final int MAX_POLLS = 400;
 
   /** A change of the catalog, its place in the order, and the test whether it is in force here. */
   record Change(String name, int rank, AdminCommand command, BooleanSupplier isInForce) {
@@ -42,7 +42,7 @@ final class MemoryParameters {
             switch (verdict) {
               case null ->
                   whenFailed.accept("the cluster has not confirmed it: check it with CONFIG GET");
-              case Verdict.Accepted _ -> await(MOST_POLLS, whenFailed, next);
+              case Verdict.Accepted _ -> await(MAX_POLLS, whenFailed, next);
               case Verdict.NotFound(String why) -> whenFailed.accept(why);
               case Verdict.Impossible(String why) -> whenFailed.accept(why);
             }

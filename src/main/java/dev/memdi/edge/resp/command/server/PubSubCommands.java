@@ -64,10 +64,10 @@ public final class PubSubCommands {
   }
 
   private static Plan publish(Call call, boolean sharded) {
-    Bytes channel = call.word(1);
+    Bytes channel = call.argument(1);
     GuardedNode node = call.client().node();
     node.checkPublish(channel); // before a transaction queues it
-    return shared(call, () -> Reply.integer(node.publish(sharded, channel, call.word(2))));
+    return shared(call, () -> Reply.integer(node.publish(sharded, channel, call.argument(2))));
   }
 
   /** The client gets the reply when the other nodes have handled what the command sends them. */
@@ -131,10 +131,10 @@ public final class PubSubCommands {
         });
   }
 
-  private static Reply confirmation(Bytes word, Reply name, int subscribed) {
+  private static Reply confirmation(Bytes argument, Reply name, int subscribed) {
     return out -> {
       out.push(3);
-      out.bulk(word);
+      out.bulk(argument);
       name.write(out);
       out.integer(subscribed);
     };
@@ -142,7 +142,7 @@ public final class PubSubCommands {
 
   private static Plan names(Call call, ChannelKind kind) {
     call.checkAtMostOneArgument();
-    Glob glob = Glob.of(call.size() == 3 ? call.word(2) : Bytes.utf8("*"));
+    Glob glob = Glob.of(call.size() == 3 ? call.argument(2) : Bytes.utf8("*"));
     return new Plan.Now(() ->
         Reply.array(
             call.client().node().subscribedNames(kind).stream()
@@ -160,7 +160,7 @@ public final class PubSubCommands {
     return new Plan.Now(() -> {
       List<Reply> counts = new ArrayList<>();
       for (int at = 2; at < call.size(); at++) {
-        Bytes name = call.word(at);
+        Bytes name = call.argument(at);
         counts.add(Reply.bulk(name));
         counts.add(Reply.integer(node.mayReceive(name) ? node.subscribers(kind, name) : 0));
       }

@@ -188,7 +188,7 @@ public final class SentinelCommands {
 
   /** Only counts the names that match: there is no state to forget. */
   private static Reply reset(Call call) {
-    Glob pattern = Glob.of(call.word(2));
+    Glob pattern = Glob.of(call.argument(2));
     return Reply.integer(
         call.backend().sentinels().names().stream()
             .filter(name -> pattern.matches(Bytes.utf8(name)))

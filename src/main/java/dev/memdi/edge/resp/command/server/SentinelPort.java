@@ -73,7 +73,7 @@ public final class SentinelPort {
   /**
    * Clients need not authenticate, so each gets little memory. Redis' Sentinel has about 40 events.
    */
-  private static final int MOST_SUBSCRIPTIONS = 64;
+  private static final int MAX_SUBSCRIPTIONS = 64;
 
   private static final int LONGEST_CHANNEL = 256;
 
@@ -82,7 +82,7 @@ public final class SentinelPort {
   /**
    * Takes its rows from the table of the Redis port. Operators' commands keep their permissions.
    */
-  public static CommandTable table(CommandTable standard, boolean needsSignIn) {
+  public static CommandTable table(CommandTable standard, boolean needsAuthentication) {
     List<Command> rows = new ArrayList<>();
     for (Command row : standard.all()) {
       String name = row.name();
@@ -90,7 +90,7 @@ public final class SentinelPort {
           || OWN.containsKey(name)
           || name.startsWith("sentinel")) {
         boolean keeps = row.needs() == Need.OPERATE || row.needs() == Need.NOTHING;
-        Need need = keeps ? row.needs() : needsSignIn ? Need.USER : Need.NOTHING;
+        Need need = keeps ? row.needs() : needsAuthentication ? Need.USER : Need.NOTHING;
         rows.add(row.with(need, action(row)));
       }
     }
@@ -113,8 +113,8 @@ public final class SentinelPort {
   }
 
   /** Libraries turn tracking on for all their connections. This port has no keys to track. */
-  private static Plan acceptOneOf(Call call, String... words) {
-    if (!List.of(words).contains(call.option(2))) {
+  private static Plan acceptOneOf(Call call, String... arguments) {
+    if (!List.of(arguments).contains(call.option(2))) {
       throw CommandException.syntax();
     }
     return Plan.now(Reply.OK);
@@ -163,11 +163,11 @@ public final class SentinelPort {
     List<Bytes> names = call.words().subList(1, call.size());
     ClientChannels channels = call.client().channels();
     long added = names.stream().filter(name -> !channels.names(kind).contains(name)).count();
-    if (channels.countFor(kind) + added > MOST_SUBSCRIPTIONS
+    if (channels.countFor(kind) + added > MAX_SUBSCRIPTIONS
         || names.stream().anyMatch(name -> name.length() > LONGEST_CHANNEL)) {
       throw new CommandException(
           "ERR the Sentinel port allows %d subscriptions of %d bytes: use the Redis port"
-              .formatted(MOST_SUBSCRIPTIONS, LONGEST_CHANNEL));
+              .formatted(MAX_SUBSCRIPTIONS, LONGEST_CHANNEL));
     }
     List<Reply> replies = new ArrayList<>();
     for (Bytes name : names) {

@@ -60,7 +60,7 @@ public final class TrackingCommands {
         redirect = call.integer(at);
         refuseIf(redirect == 0, NO_TARGET);
       } else if (word.equals("PREFIX") && ++at < call.size()) {
-        prefixes.add(call.word(at));
+        prefixes.add(call.argument(at));
       } else {
         refuseIf(!word.matches("BCAST|OPTIN|OPTOUT|NOLOOP"), "syntax error");
         options.add(Option.valueOf(word));

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("cluster")
 @SharesClusters
-class RespSignInTest {
+class RespAuthenticationTest {
   private static final String NOAUTH = "-NOAUTH Authentication required.";
   private static final String WRONG =
       "-WRONGPASS invalid username-password pair or user is disabled.";
@@ -35,7 +35,7 @@ class RespSignInTest {
   }
 
   @Test
-  void clientIsServedAfterItHasSignedIn() {
+  void clientIsServedAfterItHasAuthenticated() {
     assertThat(client.call("GET", "a:1")).isEqualTo(NOAUTH);
     assertThat(client.call("AUTH", "ada", "wrong")).isEqualTo(WRONG);
     assertThat(client.call("AUTH", "nobody", "lovelace")).isEqualTo(WRONG);
@@ -47,7 +47,7 @@ class RespSignInTest {
   }
 
   @Test
-  void clientStaysSignedInWhenItsNextSecretIsWrong() {
+  void clientStaysAuthenticatedWhenItsNextSecretIsWrong() {
     assertThat(client.call("AUTH", "ada", "lovelace")).isEqualTo("+OK");
     assertThat(client.call("AUTH", "ada", "wrong")).isEqualTo(WRONG);
     assertThat(client.call("ACL", "WHOAMI")).isEqualTo("ada");
@@ -78,7 +78,7 @@ class RespSignInTest {
   }
 
   @Test
-  void helloSignsInAndNamesTheConnection() {
+  void helloAuthenticatesAndNamesTheConnection() {
     assertThat(client.call("HELLO", "3")).startsWith("-NOAUTH HELLO must be called with");
     assertThat(client.call("HELLO", "3", "AUTH", "ada", "wrong", "SETNAME", "x")).isEqualTo(WRONG);
     assertThat(client.call("HELLO", "3", "AUTH", "ada", "lovelace", "SETNAME", "shop"))
@@ -92,7 +92,7 @@ class RespSignInTest {
   void laterCommandsWaitUntilTheSecretIsChecked() {
     CompletableFuture<Void> held = node.access().hold();
     client.write("AUTH ada lovelace\r\nSET a:1 x\r\nGET a:1\r\nMULTI\r\nDEL a:1\r\nEXEC\r\n");
-    Await.that("the check has begun", () -> node.access().signIns() > 0);
+    Await.that("the check has begun", () -> node.access().authentications() > 0);
     assertThat(client.hasBeenTold()).isFalse();
     held.complete(null);
     for (String answer : new String[] {"+OK", "+OK", "x", "+OK", "+QUEUED", "[:1]"}) {
@@ -102,7 +102,7 @@ class RespSignInTest {
 
   /** It could take the memory of those who may use it. */
   @Test
-  void clientThatHasNotSignedInSendsOnlyShortRequests() {
+  void clientThatHasNotAuthenticatedSendsOnlyShortRequests() {
     client.write("*10\r\n" + "$1\r\nx\r\n".repeat(10) + "*11\r\n");
     assertThat(client.read()).startsWith("-ERR unknown command 'x'");
     assertThat(client.read()).isEqualTo("-ERR Protocol error: unauthenticated multibulk length");
@@ -124,7 +124,7 @@ class RespSignInTest {
     client.write("*3\r\n$3\r\nSET\r\n$3\r\na:1\r\n$300000\r\n%s\r\nGET a:1\r\n".formatted(value));
     client.write("PING\r\n".repeat(1000));
     client.sendNoMore();
-    Await.that("the check has begun", () -> node.access().signIns() > 0);
+    Await.that("the check has begun", () -> node.access().authentications() > 0);
     held.complete(null);
     assertThat(client.read()).isEqualTo("+OK");
     assertThat(client.read()).isEqualTo("+OK");
@@ -136,7 +136,7 @@ class RespSignInTest {
   }
 
   @Test
-  void clientsThatDoNotSignInMakeRoomForOthers() {
+  void clientsThatDoNotAuthenticateMakeRoomForOthers() {
     try (RawRespClient admin = node.admin();
         RawRespClient second = node.stranger()) {
       assertThat(client.call("PING")).isEqualTo(NOAUTH);
@@ -161,7 +161,7 @@ class RespSignInTest {
   }
 
   @Test
-  void everyRequestIsAnsweredBeforeTheClientSignsIn() {
+  void everyRequestIsAnsweredBeforeTheClientAuthenticates() {
     client.write("GET a:1\r\n".repeat(1000) + "AUTH ada lovelace\r\nPING\r\n");
     for (int i = 0; i < 1000; i++) {
       assertThat(client.read()).isEqualTo(NOAUTH);
@@ -174,7 +174,7 @@ class RespSignInTest {
   void clientThatLeavesDuringTheCheckDisturbsNobody() {
     CompletableFuture<Void> held = node.access().hold();
     client.send("AUTH", "ada", "lovelace");
-    Await.that("the check has begun", () -> node.access().signIns() > 0);
+    Await.that("the check has begun", () -> node.access().authentications() > 0);
     client.close();
     held.complete(null);
     try (RawRespClient other = node.stranger()) {
@@ -211,7 +211,7 @@ class RespSignInTest {
   }
 
   @Test
-  void clientNeedNotSignInWhenAnybodyMayDoWhatItWants() {
+  void clientNeedNotAuthenticateWhenAnybodyMayDoWhatItWants() {
     node.access().withAnonymous("read");
     assertThat(client.call("GET", "a:1")).isEqualTo("nil");
     assertThat(client.call("HELLO", "3")).contains("proto, :3");

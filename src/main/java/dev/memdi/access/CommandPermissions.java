@@ -8,15 +8,15 @@ import java.util.Collection;
  *
  * @param text {@code "+ get set "} for only these, and {@code "- config|set "} for all others
  */
-public record CommandRights(String text) {
+public record CommandPermissions(String text) {
   /** For all other users: their grants alone decide. */
-  public static final CommandRights UNSTATED = new CommandRights("");
+  public static final CommandPermissions UNSTATED = new CommandPermissions("");
 
-  public static CommandRights of(Collection<String> allowed, Collection<String> denied) {
+  public static CommandPermissions of(Collection<String> allowed, Collection<String> denied) {
     boolean allows = allowed.size() < denied.size();
     StringBuilder text = new StringBuilder(allows ? "+ " : "- ");
     (allows ? allowed : denied).forEach(name -> text.append(name).append(' '));
-    return new CommandRights(text.toString());
+    return new CommandPermissions(text.toString());
   }
 
   public boolean areStated() {

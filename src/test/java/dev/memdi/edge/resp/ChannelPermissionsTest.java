@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("cluster")
 @SharesClusters
-class ChannelRightsTest {
+class ChannelPermissionsTest {
   private static final GuardedRespNode node = new GuardedRespNode();
 
   @BeforeEach
@@ -29,7 +29,7 @@ class ChannelRightsTest {
   }
 
   @Test
-  void patternNeedsTheRightToAllItsChannels() {
+  void patternNeedsThePermissionToAllItsChannels() {
     try (RawRespClient shop = node.user("shop", "subscribe news.")) {
       assertThat(shop.call("SUBSCRIBE", "news.x", "old")).startsWith("-NOPERM");
       assertThat(shop.call("PSUBSCRIBE", "new*")).startsWith("-NOPERM");
@@ -56,7 +56,7 @@ class ChannelRightsTest {
   }
 
   @Test
-  void userThatLosesTheRightReceivesNoMore() {
+  void userThatLosesThePermissionReceivesNoMore() {
     try (RawRespClient shop = node.user("shop", "subscribe");
         RawRespClient admin = node.admin()) {
       assertThat(shop.call("PSUBSCRIBE", "*")).startsWith("[psubscribe");

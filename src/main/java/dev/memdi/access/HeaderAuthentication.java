@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the node as one caller may use it
  */
-public final class HeaderSignIn<T> {
+public final class HeaderAuthentication<T> {
   private final Access access;
   private final Origin origin;
   private final Optional<String> certifiedUser;
@@ -40,7 +40,7 @@ public final class HeaderSignIn<T> {
    * @param certifiedUser the user in the client's certificate
    * @param executor resumes requests whose secret took long to check
    */
-  public HeaderSignIn(
+  public HeaderAuthentication(
       Access access,
       Origin origin,
       Optional<String> certifiedUser,
@@ -87,13 +87,13 @@ public final class HeaderSignIn<T> {
     if (known != null && known.has(header.get())) {
       return known.node();
     }
-    return nobodySignsIn() ? anonymous() : signIn(header.get());
+    return nobodyAuthenticates() ? anonymous() : authenticate(header.get());
   }
 
   /**
    * Without users, the header is meant for another party, such as a proxy in front of this node.
    */
-  private boolean nobodySignsIn() {
+  private boolean nobodyAuthenticates() {
     User anybody = access.anonymous(origin).user();
     return access.users().isEmpty() && (anybody.grants().isUnlimited() || anybody.isWaiting());
   }
@@ -109,20 +109,21 @@ public final class HeaderSignIn<T> {
     return known;
   }
 
-  private CompletionStage<T> signIn(String header) {
+  private CompletionStage<T> authenticate(String header) {
     Credentials credentials =
         Credentials.parse(header)
             .orElseThrow(
                 () -> edge.rejected().apply("the Authorization header has no valid format"));
-    CompletableFuture<SignIn> answer = credentials.signIn(access, origin).toCompletableFuture();
+    CompletableFuture<Authentication> answer =
+        credentials.authenticate(access, origin).toCompletableFuture();
     return answer.isDone()
         ? answer.thenApply(result -> accepted(header, result))
         : answer.thenApplyAsync(result -> accepted(header, result), executor);
   }
 
-  private T accepted(String header, SignIn result) {
+  private T accepted(String header, Authentication result) {
     return switch (result) {
-      case SignIn.Accepted(Caller caller) -> {
+      case Authentication.Accepted(Caller caller) -> {
         T guarded = edge.guarded().apply(caller);
         Known<T> known =
             new Known<>(
@@ -133,8 +134,8 @@ public final class HeaderSignIn<T> {
         last = known.user().isAnonymous() ? null : known; // the user may just have been removed
         yield guarded;
       }
-      case SignIn.Rejected(String why) -> throw edge.rejected().apply(why);
-      case SignIn.Busy(String why) -> throw edge.busy().apply(why);
+      case Authentication.Rejected(String why) -> throw edge.rejected().apply(why);
+      case Authentication.Busy(String why) -> throw edge.busy().apply(why);
     };
   }
 
@@ -188,10 +189,10 @@ public final class HeaderSignIn<T> {
                   Optional.of(pair.substring(0, colon)), Bytes.utf8(pair.substring(colon + 1))));
     }
 
-    CompletionStage<SignIn> signIn(Access access, Origin origin) {
+    CompletionStage<Authentication> authenticate(Access access, Origin origin) {
       return user.isPresent()
-          ? access.signIn(origin, user.get(), secret)
-          : access.signIn(origin, secret);
+          ? access.authenticate(origin, user.get(), secret)
+          : access.authenticate(origin, secret);
     }
   }
 }

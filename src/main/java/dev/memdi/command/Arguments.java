@@ -17,24 +17,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * The name and the arguments of a command. Argument 0 is the name. Invalid ones throw Redis' error.
  */
-public final class Words {
+public final class Arguments {
   private final String command;
-  private final List<Bytes> words;
+  private final List<Bytes> arguments;
   private final CommandContext context;
   private final @Nullable List<Integer> keyPositions; // null if the steps will name the keys
 
   /** The arguments for a {@link Planner}. */
-  public Words(String command, List<Bytes> words, CommandContext context) {
-    this(command, words, context, null);
+  public Arguments(String command, List<Bytes> arguments, CommandContext context) {
+    this(command, arguments, context, null);
   }
 
-  Words(
+  Arguments(
       String command,
-      List<Bytes> words,
+      List<Bytes> arguments,
       CommandContext context,
       @Nullable List<Integer> keyPositions) {
     this.command = command;
-    this.words = words;
+    this.arguments = arguments;
     this.context = context;
     this.keyPositions = keyPositions;
   }
@@ -49,24 +49,24 @@ public final class Words {
   }
 
   public int size() {
-    return words.size();
+    return arguments.size();
   }
 
   public List<Bytes> all() {
-    return words;
+    return arguments;
   }
 
   /** A missing argument is a syntax error. */
-  public Bytes word(int at) {
-    if (at >= words.size()) {
+  public Bytes argument(int at) {
+    if (at >= arguments.size()) {
       throw CommandException.syntax();
     }
-    return words.get(at);
+    return arguments.get(at);
   }
 
   /** An argument in upper case, for comparison with the names of options. */
   public String option(int at) {
-    return latin1(word(at)).toUpperCase(Locale.ROOT);
+    return latin1(argument(at)).toUpperCase(Locale.ROOT);
   }
 
   /** The constant that an argument names, ignoring case; anything else throws that error. */
@@ -93,7 +93,7 @@ public final class Words {
             : Collections.binarySearch(keyPositions, at) < 0)) {
       throw CommandException.syntax();
     }
-    return context.keyOf(context.database(), word(at));
+    return context.keyOf(context.database(), argument(at));
   }
 
   /** The arguments from {@code from} on, as keys. */
@@ -111,13 +111,13 @@ public final class Words {
   }
 
   public long integer(int at) {
-    return Numbers.integer(word(at)).orElseThrow(CommandException::notAnInteger);
+    return Numbers.integer(argument(at)).orElseThrow(CommandException::notAnInteger);
   }
 
-  /** An integer from {@code least} to {@code most}; anything else throws that error. */
-  public long integer(int at, long least, long most, String error) {
-    return Numbers.integer(word(at))
-        .filter(number -> number >= least && number <= most)
+  /** An integer from {@code min} to {@code max}; anything else throws that error. */
+  public long integer(int at, long min, long max, String error) {
+    return Numbers.integer(argument(at))
+        .filter(number -> number >= min && number <= max)
         .orElseThrow(() -> new CommandException(error));
   }
 
@@ -163,7 +163,7 @@ public final class Words {
 
   /** A floating-point number, which may be infinite; anything else throws that error. */
   public double real(int at, String error) {
-    double number = Doubles.parse(word(at));
+    double number = Doubles.parse(argument(at));
     if (Double.isNaN(number)) {
       throw new CommandException(error);
     }
@@ -197,12 +197,12 @@ public final class Words {
   }
 
   /** Decodes each byte as one character. */
-  public static String latin1(Bytes word) {
-    return new String(word.array(), StandardCharsets.ISO_8859_1);
+  public static String latin1(Bytes argument) {
+    return new String(argument.array(), StandardCharsets.ISO_8859_1);
   }
 
   /** Like {@link #latin1}, in lower case. */
-  public static String lower(Bytes word) {
-    return latin1(word).toLowerCase(Locale.ROOT);
+  public static String lower(Bytes argument) {
+    return latin1(argument).toLowerCase(Locale.ROOT);
   }
 }

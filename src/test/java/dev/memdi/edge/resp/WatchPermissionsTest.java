@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("cluster")
 @SharesClusters
-class WatchRightsTest {
+class WatchPermissionsTest {
   private static final GuardedRespNode node = new GuardedRespNode();
 
   private final BlockingQueue<Texts.Change> seen = new LinkedBlockingQueue<>();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** What a client of a user with limited permissions can do. */
 @Tag("cluster")
 @SharesClusters
-class RightsTest {
+class PermissionsTest {
   private static final GuardedRespNode node = new GuardedRespNode();
 
   @BeforeEach
@@ -75,7 +75,7 @@ class RightsTest {
   }
 
   @Test
-  void rightsAreCheckedAgainWhenATransactionIsExecuted() {
+  void permissionsAreCheckedAgainWhenATransactionIsExecuted() {
     try (RawRespClient shop = node.user("shop", "read,write")) {
       shop.write("MULTI\r\nSET {a:}1 x\r\nSET b{a:}1 x\r\nGET {a:}1\r\n");
       assertAnswers(shop, "+OK", "+QUEUED", "+QUEUED", "+QUEUED");
@@ -150,7 +150,7 @@ class RightsTest {
   }
 
   @Test
-  void waitNeedsNoRightToSeeTheCluster() {
+  void waitNeedsNoPermissionToSeeTheCluster() {
     try (RawRespClient shop = node.user("shop", "write")) {
       assertThat(shop.call("SET", "a:1", "x")).isEqualTo("+OK");
       assertThat(shop.call("WAIT", "0", "0")).isEqualTo(":0");
@@ -172,7 +172,7 @@ class RightsTest {
   }
 
   @Test
-  void infoAndConfigHideNodeDetailsWithoutTheStatusRight() {
+  void infoAndConfigHideNodeDetailsWithoutTheStatusPermission() {
     try (RawRespClient shop = node.user("shop", "read");
         RawRespClient monitor = node.user("monitor", "status")) {
       assertThat(shop.call("INFO"))

@@ -13,7 +13,7 @@ import picocli.CommandLine.ParameterException;
  * How a command authenticates at a node: as the user in the node's URL, or as the one in the
  * environment. It is not a record, so that no message can show the secret.
  */
-public final class NodeSignIn {
+public final class NodeAuthentication {
   static final String USER = "MEMDI_USER";
   public static final String SECRET = "MEMDI_SECRET";
 
@@ -25,13 +25,13 @@ public final class NodeSignIn {
           + " can read it in the list of processes.";
 
   /** Sends no credentials. */
-  static final NodeSignIn NONE = new NodeSignIn("");
+  static final NodeAuthentication NONE = new NodeAuthentication("");
 
   private static final String GENERATED = "[A-Za-z0-9._~+/-]+=*";
 
   private final String authorization;
 
-  private NodeSignIn(String authorization) {
+  private NodeAuthentication(String authorization) {
     this.authorization = authorization;
   }
 
@@ -40,7 +40,8 @@ public final class NodeSignIn {
    *
    * @param user from the URL, as in {@link NodeUrl#user}
    */
-  static NodeSignIn of(Optional<String> user, Map<String, String> environment, CommandSpec spec) {
+  static NodeAuthentication of(
+      Optional<String> user, Map<String, String> environment, CommandSpec spec) {
     if (user.isPresent() && user.get().contains(":")) {
       int colon = user.get().indexOf(':');
       return basic(
@@ -63,16 +64,16 @@ public final class NodeSignIn {
     if (!secret.matches(GENERATED)) {
       throw usageError(spec, "MEMDI_SECRET is not a generated secret: set MEMDI_USER as well");
     }
-    return new NodeSignIn("Bearer " + secret);
+    return new NodeAuthentication("Bearer " + secret);
   }
 
   private static ParameterException usageError(CommandSpec spec, String message) {
     return new ParameterException(spec.commandLine(), message);
   }
 
-  private static NodeSignIn basic(String user, String secret) {
+  private static NodeAuthentication basic(String user, String secret) {
     byte[] pair = (user + ":" + secret).getBytes(UTF_8);
-    return new NodeSignIn("Basic " + Base64.getEncoder().encodeToString(pair));
+    return new NodeAuthentication("Basic " + Base64.getEncoder().encodeToString(pair));
   }
 
   /** Signs the request in. It follows no redirect then, which could lead to another host. */

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A user that may read only some keys. */
 @Timeout(120)
-class DataRightsTest extends GrpcEdgeFixture {
+class DataPermissionsTest extends GrpcEdgeFixture {
   private final FixedAccess access = new FixedAccess();
 
   @Override

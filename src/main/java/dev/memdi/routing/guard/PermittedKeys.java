@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * A user's key permissions in one keyspace, which apply to all its databases. Each connection has
  * an instance, so data that grows with the user's rules belongs in {@link KeyPermissions}.
  */
-record KeyRights(
+record PermittedKeys(
     User user,
     String keyspace,
     Prefixes read,
@@ -32,12 +32,12 @@ record KeyRights(
     PrefixMatcher writable,
     KeyPermissions shared,
     boolean auditsWrites)
-    implements KeyUses.Finder<KeyRights.Denial> {
+    implements KeyUses.Finder<PermittedKeys.Denial> {
   private static final Key ALL = new Key(Bytes.EMPTY);
 
-  static KeyRights of(User user, String keyspace, boolean auditsWrites) {
+  static PermittedKeys of(User user, String keyspace, boolean auditsWrites) {
     KeyPermissions shared = user.grants().keyPermissions(keyspace);
-    return new KeyRights(
+    return new PermittedKeys(
         user,
         keyspace,
         shared.read(),

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
-public class HttpSignInTest extends HttpEdgeFixture {
+public class HttpAuthenticationTest extends HttpEdgeFixture {
   private static final String SHOP = basic("shop", "s1");
 
   private final FixedAccess access = new FixedAccess();
@@ -53,7 +53,7 @@ public class HttpSignInTest extends HttpEdgeFixture {
   }
 
   @Test
-  void anAnonymousClientLearnsHowToSignIn() {
+  void anAnonymousClientLearnsHowToAuthenticate() {
     Answer answer =
         put("/kv/orders:1", "x")
             .isProblem(
@@ -72,7 +72,7 @@ public class HttpSignInTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aDenialNamesTheMissingRightAndTheUsersRights() {
+  void aDenialNamesTheMissingPermissionAndTheUsersPermissions() {
     Answer answer =
         put("/kv/carts%3A7", "x", "Authorization", SHOP)
             .isProblem(
@@ -92,7 +92,7 @@ public class HttpSignInTest extends HttpEdgeFixture {
   }
 
   @Test
-  void typesAndTtlsNeedTheRightsOfTheirKeys() {
+  void typesAndTtlsNeedThePermissionsOfTheirKeys() {
     for (String key : List.of("carts:7", "orders:1", "public:1")) {
       router.collections.add(key, CollectionType.SET, "member");
     }
@@ -189,7 +189,7 @@ public class HttpSignInTest extends HttpEdgeFixture {
   }
 
   @Test
-  void anAnonymousClientWithSomeRightsIsAskedToSignInForMore() {
+  void anAnonymousClientWithSomePermissionsIsAskedToAuthenticateForMore() {
     access.withAnonymous("read default/public:");
     router.set("public:a", "1");
     get("/kv/public%3Aa").is(200);
@@ -225,7 +225,7 @@ public class HttpSignInTest extends HttpEdgeFixture {
         client.send(request("GET /kv/orders%3A1", SHOP));
         assertThat(client.answer().status()).startsWith("HTTP/1.1 404");
       }
-      assertThat(access.signIns()).isEqualTo(1);
+      assertThat(access.authentications()).isEqualTo(1);
     }
   }
 
@@ -271,7 +271,7 @@ public class HttpSignInTest extends HttpEdgeFixture {
     CompletableFuture<Void> checked = access.hold();
     try (RawHttpClient slow = connection()) {
       slow.send(request("GET /kv/orders%3A1", SHOP));
-      Await.that("the check has begun", () -> access.signIns() > 0);
+      Await.that("the check has begun", () -> access.authentications() > 0);
       for (int i = 0; i < 20; i++) { // more connections than there are threads
         try (RawHttpClient client = connection()) {
           client.send("GET /health/live HTTP/1.1\r\nHost: a\r\n\r\n");
@@ -328,7 +328,7 @@ public class HttpSignInTest extends HttpEdgeFixture {
       assertThat(send(open.getValue(), open.getKey(), "", "Authorization", "x").status())
           .isBetween(200, 204);
     }
-    assertThat(access.signIns()).isZero();
+    assertThat(access.authentications()).isZero();
   }
 
   /** As it was before there were users: the header may be for a proxy. */
@@ -349,7 +349,7 @@ public class HttpSignInTest extends HttpEdgeFixture {
     put("/kv/orders%3A1", "y", "Authorization", SHOP, "Origin", origin)
         .isProblem(403, "foreign-origin", "refused", origin);
     get("/kv/orders%3A1", "Authorization", SHOP, "Sec-Fetch-Site", "cross-site").is(403);
-    assertThat(access.signIns()).isZero();
+    assertThat(access.authentications()).isZero();
     Answer answer = get("/kv/orders%3A1", "Authorization", SHOP).is(200);
     assertThat(answer.header("Cross-Origin-Resource-Policy")).isEqualTo("same-origin");
     assertThat(answer.header("X-Content-Type-Options")).isEqualTo("nosniff");

@@ -9,45 +9,45 @@ import java.util.List;
  * Splits an inline request, as typed in telnet, into arguments; quoted arguments may contain
  * spaces.
  */
-final class InlineWords {
+final class InlineArguments {
   private final byte[] line;
   private int at;
 
-  private InlineWords(byte[] line) {
+  private InlineArguments(byte[] line) {
     this.line = line;
   }
 
   static List<Bytes> of(byte[] line) throws ProtocolException {
-    return new InlineWords(line).split();
+    return new InlineArguments(line).split();
   }
 
   private List<Bytes> split() throws ProtocolException {
-    List<Bytes> words = new ArrayList<>();
+    List<Bytes> arguments = new ArrayList<>();
     while (true) {
       while (at < line.length && isSpace(line[at])) {
         at++;
       }
       if (at == line.length) {
-        return words;
+        return arguments;
       }
-      words.add(word());
+      arguments.add(argument());
     }
   }
 
-  private Bytes word() throws ProtocolException {
-    ByteArrayOutputStream word = new ByteArrayOutputStream();
+  private Bytes argument() throws ProtocolException {
+    ByteArrayOutputStream argument = new ByteArrayOutputStream();
     while (at < line.length && !isSpace(line[at])) {
       byte next = line[at++];
       if (next == '"' || next == '\'') {
-        quoted(next, word);
+        quoted(next, argument);
         break;
       }
-      word.write(next);
+      argument.write(next);
     }
-    return Bytes.wrap(word.toByteArray());
+    return Bytes.wrap(argument.toByteArray());
   }
 
-  private void quoted(byte quote, ByteArrayOutputStream word) throws ProtocolException {
+  private void quoted(byte quote, ByteArrayOutputStream argument) throws ProtocolException {
     while (at < line.length) {
       byte next = line[at++];
       if (next == quote) {
@@ -58,11 +58,11 @@ final class InlineWords {
       }
       boolean escape = next == '\\' && at < line.length;
       if (escape && quote == '"') {
-        word.write(escaped());
+        argument.write(escaped());
       } else if (escape && line[at] == '\'') {
-        word.write(line[at++]);
+        argument.write(line[at++]);
       } else {
-        word.write(next);
+        argument.write(next);
       }
     }
     throw new ProtocolException("unbalanced quotes in request");

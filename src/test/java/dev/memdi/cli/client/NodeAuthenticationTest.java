@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("cluster")
-class NodeSignInTest {
+class NodeAuthenticationTest {
   private static final String SECRET = "grün:/@ +%";
   private static final Map<String, String> GRETA =
       Map.of("MEMDI_USER", "Gretä", "MEMDI_SECRET", SECRET);
@@ -115,7 +115,7 @@ class NodeSignInTest {
   }
 
   @Test
-  void aRestoreSignsInToo() {
+  void aRestoreAuthenticatesToo() {
     assertThat(backup(url, GRETA).code()).isZero();
     String file = directory.resolve("backup").toString();
     assertThat(Ended.run(Ended.with(GRETA, new RestoreCommand()), "--to", url, file).code())
@@ -128,7 +128,8 @@ class NodeSignInTest {
   /** Java reports these in another way than the answers to requests without a body. */
   @Test
   void aWriteThatIsRefusedIsExplainedToo() {
-    NodeClient client = new NodeClient(List.of(URI.create(url)), NodeSignIn.NONE, ClusterCa.SYSTEM);
+    NodeClient client =
+        new NodeClient(List.of(URI.create(url)), NodeAuthentication.NONE, ClusterCa.SYSTEM);
     Result.Entry entry =
         new Result.Entry(Key.utf8("k"), Bytes.utf8("v"), new Revision(1), Optional.empty());
     for (List<Result.Entry> entries : List.of(List.of(entry), List.of(entry, entry))) {

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** What the command line knows of a Redis command before it sends it. */
-record RedisWords(List<String> words) {
+record RedisArguments(List<String> words) {
   private static final String SUMMARIES = "/dev/memdi/edge/resp/command-summaries.properties";
   private static final Pattern SECRET =
       Pattern.compile("(?is)\\b(auth\\s|acl\\s+setuser|config\\s+set\\s.*(pass|auth|secret))");
@@ -41,7 +41,7 @@ record RedisWords(List<String> words) {
               .replace("OPTION", "(nx|xx|get|keepttl|[ep]x(at)?|\\d+)\\0")
               .replace("\\0", "\\x00"));
 
-  private static final int MOST_WORDS = 8; // of these forms
+  private static final int MAX_ARGUMENTS = 8; // of these forms
 
   /** Loads the table of commands only if a line needs it. */
   private static final class Known {
@@ -49,7 +49,7 @@ record RedisWords(List<String> words) {
 
     private static Map<String, String> read() {
       Properties others = new Properties();
-      try (InputStream file = RedisWords.class.getResourceAsStream(SUMMARIES)) {
+      try (InputStream file = RedisArguments.class.getResourceAsStream(SUMMARIES)) {
         others.load(file);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
@@ -85,7 +85,7 @@ record RedisWords(List<String> words) {
 
   boolean isOnlyOfRedis() {
     return name().matches("scan|set|expire|move|ping")
-        && words.size() <= MOST_WORDS
+        && words.size() <= MAX_ARGUMENTS
         && ONLY_OF_REDIS.matcher(String.join("\0", words) + "\0").matches();
   }
 

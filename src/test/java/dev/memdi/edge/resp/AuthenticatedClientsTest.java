@@ -28,7 +28,7 @@ import redis.clients.jedis.exceptions.JedisAccessControlException;
  */
 @Tag("cluster")
 @SharesClusters
-class SignedInClientsTest {
+class AuthenticatedClientsTest {
   private static GuardedRespNode node;
 
   @BeforeAll
@@ -43,7 +43,7 @@ class SignedInClientsTest {
 
   @ParameterizedTest
   @EnumSource(RedisProtocol.class)
-  void jedisSignsIn(RedisProtocol protocol) {
+  void jedisAuthenticates(RedisProtocol protocol) {
     HostAndPort address = new HostAndPort("127.0.0.1", node.port());
     try (Jedis named = new Jedis(address, jedis(protocol).user("shop").build());
         Jedis unnamed = new Jedis(address, jedis(protocol).build())) {
@@ -76,7 +76,7 @@ class SignedInClientsTest {
   }
 
   @Test
-  void lettuceSignsIn() {
+  void lettuceAuthenticates() {
     try (RedisClient client = RedisClient.create(uri());
         StatefulRedisConnection<String, String> connection = client.connect()) {
       assertThat(connection.sync().set("a:3", "x")).isEqualTo("OK");

@@ -3,10 +3,10 @@ package dev.memdi.edge.resp.command.server;
 import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.access.Access;
+import dev.memdi.access.Authentication;
 import dev.memdi.access.Caller;
 import dev.memdi.access.Need;
 import dev.memdi.access.Secrets;
-import dev.memdi.access.SignIn;
 import dev.memdi.access.User;
 import dev.memdi.access.UserRules;
 import dev.memdi.api.Bytes;
@@ -23,16 +23,16 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** {@code AUTH} and {@code HELLO}, which sign a client in. Secrets appear in no error. */
-public final class SignInCommands {
+public final class AuthenticationCommands {
   /** The name of the anonymous user in Redis. */
   static final String DEFAULT = UserRules.DEFAULT;
 
-  private SignInCommands() {}
+  private AuthenticationCommands() {}
 
   public static List<CommandRow> rows() {
     return List.of(
-        server("hello", -1, SignInCommands::hello).fast().noAuth().noMulti(),
-        server("auth", -2, SignInCommands::auth).fast().noAuth().noMulti());
+        server("hello", -1, AuthenticationCommands::hello).fast().noAuth().noMulti(),
+        server("auth", -2, AuthenticationCommands::auth).fast().noAuth().noMulti());
   }
 
   private static Plan auth(Call call) {
@@ -40,14 +40,14 @@ public final class SignInCommands {
       throw CommandException.syntax();
     }
     String user = call.size() == 2 ? DEFAULT : call.text(1);
-    return signIn(call, user, call.word(call.size() - 1), new Plan.Now(() -> Reply.OK));
+    return authenticate(call, user, call.argument(call.size() - 1), new Plan.Now(() -> Reply.OK));
   }
 
   /** Authenticates before it creates the reply. */
-  private static Plan signIn(Call call, String user, Bytes secret, Plan.Now then) {
+  private static Plan authenticate(Call call, String user, Bytes secret, Plan.Now then) {
     Access access = call.backend().access();
     Client client = call.client();
-    if (access.isWaiting() && !access.expectsSignIn()) {
+    if (access.isWaiting() && !access.expectsAuthentication()) {
       return new Plan.Awaited(() ->
           access
               .afterWaiting()
@@ -56,21 +56,22 @@ public final class SignInCommands {
                     if (access.isWaiting()) {
                       throw new CommandException(User.NOT_KNOWN_YET);
                     }
-                    return signIn(call, user, secret, then);
+                    return authenticate(call, user, secret, then);
                   }));
     }
     boolean hasUsers = !access.users().isEmpty();
     if (user.equals(DEFAULT)
-        && !access.expectsSignIn()
+        && !access.expectsAuthentication()
         && !(hasUsers && Secrets.isGenerated(secret))) {
       requireUserName(call);
       return new Plan.Now(() -> {
-        client.signIn(access.signInByDefault(access.anonymous(client.node().caller().origin())));
+        client.authenticate(
+            access.authenticateByDefault(access.anonymous(client.node().caller().origin())));
         return then.reply().get();
       });
     }
     if (!hasUsers) {
-      client.node().recordFailedSignIn();
+      client.node().recordFailedAuthentication();
       throw wrong();
     }
     return new Plan.Awaited(() ->
@@ -80,11 +81,11 @@ public final class SignInCommands {
                   // as in Redis, default has no password at a Sentinel that needs none
                   if (user.equals(DEFAULT)
                       && call.backend().sentinels().isOpen()
-                      && !(answer instanceof SignIn.Accepted)) {
+                      && !(answer instanceof Authentication.Accepted)) {
                     requireUserName(call);
-                    client.signIn(access.anonymous(client.node().caller().origin()));
+                    client.authenticate(access.anonymous(client.node().caller().origin()));
                   } else {
-                    client.signIn(accepted(answer));
+                    client.authenticate(accepted(answer));
                   }
                   return then;
                 }));
@@ -103,21 +104,21 @@ public final class SignInCommands {
    * Checks a secret. Some clients send it alone, or with the user {@code default}. Then it is
    * looked up among the secrets of all users, unless a user has that name.
    */
-  private static CompletionStage<SignIn> checkSecret(
+  private static CompletionStage<Authentication> checkSecret(
       Access access, Caller caller, String user, Bytes secret) {
     boolean named =
         !user.equals(DEFAULT)
             || access.users().stream().anyMatch(known -> known.name().equals(DEFAULT));
     return named
-        ? access.signIn(caller.origin(), user, secret)
-        : access.signIn(caller.origin(), secret);
+        ? access.authenticate(caller.origin(), user, secret)
+        : access.authenticate(caller.origin(), secret);
   }
 
-  private static Caller accepted(SignIn answer) {
+  private static Caller accepted(Authentication answer) {
     return switch (answer) {
-      case SignIn.Accepted(Caller caller) -> caller;
-      case SignIn.Rejected _ -> throw wrong();
-      case SignIn.Busy(String message) -> throw new CommandException("BUSY " + message);
+      case Authentication.Accepted(Caller caller) -> caller;
+      case Authentication.Rejected _ -> throw wrong();
+      case Authentication.Busy(String message) -> throw new CommandException("BUSY " + message);
     };
   }
 
@@ -126,7 +127,7 @@ public final class SignInCommands {
   }
 
   private static Plan hello(Call call) {
-    int version = call.size() > 1 ? version(call.word(1)) : call.client().version();
+    int version = call.size() > 1 ? version(call.argument(1)) : call.client().version();
     int name = 0; // its position
     int secret = 0; // its position
     int at = 2;
@@ -148,14 +149,18 @@ public final class SignInCommands {
     boolean anonymous =
         secret == 0 ? call.client().memory().isAnonymous() : call.backend().sentinels().isOwnPort();
     String chosen =
-        name == 0 ? call.client().name() : ClientCommands.checkedName(call.word(name), anonymous);
+        name == 0
+            ? call.client().name()
+            : ClientCommands.checkedName(call.argument(name), anonymous);
     Plan.Now reply = new Plan.Now(() -> helloReply(call, version, chosen));
-    return secret == 0 ? reply : signIn(call, call.text(secret - 1), call.word(secret), reply);
+    return secret == 0
+        ? reply
+        : authenticate(call, call.text(secret - 1), call.argument(secret), reply);
   }
 
-  private static int version(Bytes word) {
+  private static int version(Bytes argument) {
     long version =
-        Numbers.integer(word)
+        Numbers.integer(argument)
             .orElseThrow(() ->
                 new CommandException("ERR Protocol version is not an integer or out of range"));
     if (version != 2 && version != 3) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Clients must show a certificate, and are authenticated by it. */
 @Timeout(120)
-class ClientCertificateSignInTest extends HttpEdgeFixture {
+class ClientCertificateAuthenticationTest extends HttpEdgeFixture {
   private static final TestCertificates CERTIFICATES = withUser();
 
   private final FixedAccess access =
@@ -61,7 +61,7 @@ class ClientCertificateSignInTest extends HttpEdgeFixture {
 
   @Test
   void secretCountsMoreThanTheCertificate() {
-    put("/kv/orders:2", "x", "Authorization", HttpSignInTest.basic("ada", "s2"))
+    put("/kv/orders:2", "x", "Authorization", HttpAuthenticationTest.basic("ada", "s2"))
         .isProblem(403, "denied", "refused", "ada does not have the permission 'write'");
     put("/kv/orders:2", "x").is(201);
   }

@@ -1,6 +1,6 @@
 package dev.memdi.script;
 
-import dev.memdi.access.CommandRights;
+import dev.memdi.access.CommandPermissions;
 import dev.memdi.access.Prefixes;
 import dev.memdi.access.ScriptTerms;
 import dev.memdi.access.Verb;
@@ -19,19 +19,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lacksReplicas whether {@code min-replicas-to-write} forbids all writes
  */
-public record ScriptRights(
+public record ScriptPermissions(
     Prefixes read, Prefixes write, Prefixes publish, ScriptTerms terms, boolean lacksReplicas) {
-  public static final ScriptRights ALL = new ScriptRights(Prefixes.ALL, Prefixes.ALL, Prefixes.ALL);
+  public static final ScriptPermissions ALL =
+      new ScriptPermissions(Prefixes.ALL, Prefixes.ALL, Prefixes.ALL);
 
-  public ScriptRights(Prefixes read, Prefixes write, Prefixes publish) {
+  public ScriptPermissions(Prefixes read, Prefixes write, Prefixes publish) {
     this(read, write, publish, ScriptTerms.of(Step.Script.Allowed.ALL), false);
   }
 
-  static ScriptRights of(Step.Script script) {
+  static ScriptPermissions of(Step.Script script) {
     Step.Script.Allowed allowed = script.allowed();
     return allowed.isAll() && !script.lacksReplicas()
         ? ALL
-        : new ScriptRights(
+        : new ScriptPermissions(
             ScriptTerms.names(allowed, Verb.READ, allowed.read()),
             ScriptTerms.names(allowed, Verb.WRITE, allowed.write()),
             ScriptTerms.names(allowed, Verb.PUBLISH, allowed.publish()),
@@ -42,7 +43,7 @@ public record ScriptRights(
   /** A key or a channel that the script may not use in this way. */
   record Denial(Verb verb, Bytes name) {}
 
-  CommandRights commands() {
+  CommandPermissions commands() {
     return terms.commands();
   }
 
