@@ -11,7 +11,6 @@ import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.codec.Freeze;
@@ -32,24 +31,13 @@ import org.jspecify.annotations.Nullable;
  * A wrapper that implemented {@link Router} itself would silently get the default of each method
  * that it forgot.
  */
-public abstract class ForwardingRouter implements NodeRouter {
+public abstract class ForwardingRouter extends NodeRouter {
   /** The router that takes the next call. */
   protected abstract Router delegate();
 
   @Override
   public void submit(Submission submission) {
     submission.sendTo(delegate());
-  }
-
-  /** Final, since an override would miss the requests that come as a {@link Submission}. */
-  @Override
-  public final void submit(Request request, Consumer<Outcome> whenDone) {
-    NodeRouter.super.submit(request, whenDone);
-  }
-
-  @Override
-  public final void submit(int shard, Request request, Consumer<Outcome> whenDone) {
-    NodeRouter.super.submit(shard, request, whenDone);
   }
 
   @Override

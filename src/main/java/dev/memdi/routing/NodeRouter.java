@@ -5,27 +5,28 @@ import dev.memdi.api.Request;
 import java.util.function.Consumer;
 
 /** The methods of a node's own routers that are not API. Add new methods here, not to Router. */
-public interface NodeRouter extends Router {
+public abstract class NodeRouter implements Router {
   /** Executes a request with its options. Callers use {@link Submission#sendTo}. */
-  void submit(Submission submission);
+  public abstract void submit(Submission submission);
 
   /** The revision of the last change that this node's replica has applied; 0 if none is known. */
-  default long lastChange(int shard) {
+  public long lastChange(int shard) {
     return 0;
   }
 
   /** Returns {@link #lastChange} of any router; 0 if it implements only the API. */
-  static long lastChangeOf(Router router, int shard) {
+  public static long lastChangeOf(Router router, int shard) {
     return router instanceof NodeRouter own ? own.lastChange(shard) : 0;
   }
 
+  /** Final, since an override would miss the requests that come as a {@link Submission}. */
   @Override
-  default void submit(Request request, Consumer<Outcome> whenDone) {
+  public final void submit(Request request, Consumer<Outcome> whenDone) {
     submit(new Submission(request, whenDone));
   }
 
   @Override
-  default void submit(int shard, Request request, Consumer<Outcome> whenDone) {
+  public final void submit(int shard, Request request, Consumer<Outcome> whenDone) {
     submit(new Submission(request, whenDone).inShard(shard));
   }
 }

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * Sends each request of a keyspace to the {@link ShardSession} of its shard. A request for several
  * shards is split. A read that this node may answer from its own table skips the session.
  */
-public final class ShardRouter implements NodeRouter {
+public final class ShardRouter extends NodeRouter {
   /** Short, since the status must also work while a shard has no replica. */
   private static final Duration STATE_TIMEOUT = Duration.ofMillis(500);
 

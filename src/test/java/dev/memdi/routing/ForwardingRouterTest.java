@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -17,10 +18,7 @@ class ForwardingRouterTest {
   private static final List<String> DERIVED = List.of("has", "allowsCollections");
 
   static Stream<Method> methods() {
-    return Stream.concat(
-            Stream.of(Router.class.getMethods()),
-            Stream.of(NodeRouter.class.getDeclaredMethods())
-                .filter(method -> !method.getName().equals("submit")))
+    return Stream.of(Router.class.getMethods())
         .filter(method -> !Modifier.isStatic(method.getModifiers()))
         .filter(method -> !DERIVED.contains(method.getName()));
   }
@@ -33,7 +31,7 @@ class ForwardingRouterTest {
         (Router)
             Proxy.newProxyInstance(
                 Router.class.getClassLoader(),
-                new Class<?>[] {method.getDeclaringClass()},
+                new Class<?>[] {Router.class},
                 (_, called, arguments) -> {
                   calls.add(called);
                   calls.add(arguments == null ? List.of() : Arrays.asList(arguments));
@@ -51,6 +49,16 @@ class ForwardingRouterTest {
 
     assertThat(method.invoke(forwarding, arguments)).isEqualTo(sample(method.getReturnType()));
     assertThat(calls).containsExactly(method, Arrays.asList(arguments));
+  }
+
+  @Test
+  void eachInternalMethodIsForwardedToo() {
+    assertThat(
+            Stream.of(ForwardingRouter.class.getMethods())
+                .filter(method -> method.getDeclaringClass() == NodeRouter.class))
+        .as("the inherited methods")
+        .isNotEmpty()
+        .allMatch(method -> (method.getModifiers() & (Modifier.STATIC | Modifier.FINAL)) != 0);
   }
 
   /** Differs from the defaults of {@link Router}, where the type is primitive. */

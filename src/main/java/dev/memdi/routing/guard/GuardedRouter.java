@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It does not extend {@link dev.memdi.routing.ForwardingRouter}: a new method of {@link Router}
  * must not reach the node unchecked.
  */
-public final class GuardedRouter implements NodeRouter {
+public final class GuardedRouter extends NodeRouter {
   private final Router router;
   private final Caller caller;
   private final AuditLog audit;
