@@ -156,6 +156,16 @@ public abstract class HttpEdgeFixture {
   }
 
   public Answer send(HttpRequest.Builder request) {
+    return send(client, request);
+  }
+
+  protected final Answer sendOnNewConnection(HttpRequest.Builder request) {
+    try (HttpClient own = httpClient().version(HttpClient.Version.HTTP_1_1).build()) {
+      return send(own, request);
+    }
+  }
+
+  private static Answer send(HttpClient client, HttpRequest.Builder request) {
     try {
       return new Answer(client.send(request.build(), BodyHandlers.ofByteArray()));
     } catch (IOException e) {

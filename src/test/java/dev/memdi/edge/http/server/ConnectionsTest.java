@@ -56,6 +56,12 @@ public class ConnectionsTest extends HttpEdgeFixture {
         ConfigFactory.parseString("memdi { node.http.port = 0, limits.value = 4MiB }"));
   }
 
+  /** The short idle timeout could close a pooled connection just as the client reuses it. */
+  @Override
+  public Answer send(HttpRequest.Builder request) {
+    return sendOnNewConnection(request);
+  }
+
   final RawHttpClient client() throws IOException {
     return new RawHttpClient(connect());
   }
