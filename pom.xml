@@ -102,25 +102,29 @@
 
     <test.processes.parallel>junit.jupiter.execution.parallel.enabled = false</test.processes.parallel>
 
-    <!-- Two classes without real nodes run at a time, the methods of each in order. A class that looks
-         at the whole JVM is @Isolated. -->
+    <!-- Several classes without real nodes run at a time, the methods of each in order. A class that
+         looks at the whole JVM is @Isolated. -->
     <test.parallel>
       junit.jupiter.execution.parallel.enabled = true
       junit.jupiter.execution.parallel.mode.default = same_thread
       junit.jupiter.execution.parallel.mode.classes.default = concurrent
       junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
       junit.jupiter.execution.parallel.config.strategy = fixed
-      junit.jupiter.execution.parallel.config.fixed.parallelism = 2
+      junit.jupiter.execution.parallel.config.fixed.parallelism = ${test.threads}
     </test.parallel>
 
     <!-- The JVM of the tests. The opens are for the simulator, which runs real actors on one thread
          under virtual time; Serial GC because the tests share few cores with Maven. It leaves no
          garbage in a full collection, since some tests measure the heap. -->
     <test.jvm.options>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/java.util.concurrent=ALL-UNNAMED -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Xmx4g</test.jvm.options>
-    <!-- Each collection stops both threads of tests, and a heap that grows needs many. Only Linux has
+    <!-- Each collection stops all threads of tests, and a heap that grows needs many. Only Linux has
          huge pages. -->
     <test.jvm.heap>-Xms3g -XX:MetaspaceSize=512m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.heap>
     <test.jvm.c1>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.c1>
+    <!-- In the quick tests, the optimising compiler would take a third of the CPU time. A third thread
+         uses the time in which the others wait. The long tests set both back. -->
+    <test.jvm.compiler>${test.jvm.c1}</test.jvm.compiler>
+    <test.threads>3</test.threads>
   </properties>
 
   <dependencyManagement>
@@ -843,7 +847,7 @@
           <execution>
             <id>default-test</id>
             <configuration>
-              <argLine>${test.jvm.options} ${test.jvm.heap}</argLine>
+              <argLine>${test.jvm.options} ${test.jvm.heap} ${test.jvm.compiler}</argLine>
               <excludedGroups>cluster, ${test.excluded}</excludedGroups>
               <properties>
                 <configurationParameters>${test.parallel}</configurationParameters>
@@ -1248,6 +1252,8 @@
         <test.processes.parallel>${test.parallel}</test.processes.parallel>
         <test.excluded>soak</test.excluded>
         <test.full>true</test.full>
+        <test.jvm.compiler>-XX:TieredStopAtLevel=4</test.jvm.compiler>
+        <test.threads>2</test.threads>
       </properties>
     </profile>
     <!-- One slice of the long tests, as slices.txt lists them: mvn verify -Dslice=3 -->
@@ -1262,6 +1268,8 @@
         <start-cache.skip>false</start-cache.skip>
         <test.excluded>soak</test.excluded>
         <test.full>true</test.full>
+        <test.jvm.compiler>-XX:TieredStopAtLevel=4</test.jvm.compiler>
+        <test.threads>2</test.threads>
       </properties>
     </profile>
     <!-- The first slice has the tests of the packages. -->
@@ -1288,6 +1296,7 @@
       <properties>
         <test.excluded>soak</test.excluded>
         <test.logs.to-file>false</test.logs.to-file>
+        <test.jvm.compiler>-XX:TieredStopAtLevel=4</test.jvm.compiler>
       </properties>
     </profile>
     <!-- What is installed is made by a shell script, and for systems that have a shell. -->
@@ -1309,6 +1318,7 @@
         <test>SoakTest</test>
         <test.excluded>long</test.excluded>
         <test.logs.to-file>false</test.logs.to-file>
+        <test.jvm.compiler>-XX:TieredStopAtLevel=4</test.jvm.compiler>
       </properties>
     </profile>
     <!-- The formatter runs in Maven's own JVM and cannot be loaded by an older one. -->
