@@ -222,8 +222,8 @@ public final class BlockedClients {
   }
 
   void resendPolls() {
-    polls.repeat();
-    pollsOfFirstShard.repeat();
+    polls.resend();
+    pollsOfFirstShard.resend();
   }
 
   private final class CallsHost implements WaitingCalls.Host, PopReturns.Host {

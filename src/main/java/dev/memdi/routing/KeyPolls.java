@@ -44,7 +44,7 @@ final class KeyPolls {
   }
 
   /** Marks all polls for resending, since a poll or its answer may have been lost. */
-  void repeat() {
+  void resend() {
     asked = Optional.empty();
   }
 

@@ -84,7 +84,7 @@ public final class InputBudget {
     long inFlight = writes.inFlight();
     long largest = large.stream().mapToLong(part -> part.request).max().orElse(0);
     long copies = Math.max((MessageCopies.AT_ONCE + 1) * largest, writes.copies());
-    return others + inFlight > limit / 8 && copies > 0 && held.get() + copies > writes.room();
+    return others + inFlight > limit / 8 && copies > 0 && held.get() + copies > writes.capacity();
   }
 
   public long held() {

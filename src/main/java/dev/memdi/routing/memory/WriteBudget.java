@@ -14,17 +14,17 @@ public final class WriteBudget {
   /** A write that waits for its commit is in the heap as a request and as a log entry. */
   private static final int WAITING_COPIES = 2;
 
-  private final LongSupplier room;
+  private final LongSupplier capacity;
   private long inFlight;
 
-  /** {@code room} returns the heap for all requests and the copies of a large one. */
-  public WriteBudget(LongSupplier room) {
-    this.room = room;
+  /** {@code capacity} returns the heap for all requests and the copies of a large one. */
+  public WriteBudget(LongSupplier capacity) {
+    this.capacity = capacity;
   }
 
   /** Counts a write if it fits. A sole write always does: {@link MessageCopies} checks its size. */
   public synchronized boolean tryAcquire(long bytes) {
-    long free = room.getAsLong();
+    long free = capacity.getAsLong();
     boolean fits =
         inFlight <= free / 16 || WAITING_COPIES * inFlight + MessageCopies.AT_ONCE * bytes <= free;
     inFlight += fits ? bytes : 0;
@@ -35,8 +35,8 @@ public final class WriteBudget {
     inFlight -= bytes;
   }
 
-  long room() {
-    return room.getAsLong();
+  long capacity() {
+    return capacity.getAsLong();
   }
 
   synchronized long inFlight() {
@@ -45,6 +45,6 @@ public final class WriteBudget {
 
   /** Estimates the peak heap of the writes in flight, which do not all peak at once. */
   synchronized long copies() {
-    return Math.min(MessageCopies.AT_ONCE * inFlight, room() * 3 / 4);
+    return Math.min(MessageCopies.AT_ONCE * inFlight, capacity() * 3 / 4);
   }
 }
