@@ -67,6 +67,7 @@ class FrozenKeyspaceTest {
   @Test
   void frozenKeyspaceRefusesClientsAndIsStillCopied() throws Exception {
     assertThat(memdi.resp.call("FLUSHALL")).isEqualTo("+OK");
+    assertThat(memdi.resp.call("SCRIPT", "FLUSH")).isEqualTo("+OK"); // those of other tests
     assertThat(memdi.resp.call("MSET", "a", "1", "b", "2")).isEqualTo("+OK");
     assertThat(memdi.resp.call("SCRIPT", "LOAD", "return 1")).doesNotStartWith("-");
     try (RawRespClient waiting = blocked("jobs")) {
