@@ -5,13 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The process test of every build: three nodes with disks are killed under load, and the history is
- * checked. It needs only a JDK. All other process tests are long.
+ * The process test of every run of CI: three nodes with disks are killed under load, and the
+ * history is checked. It needs only a JDK.
  */
+@Tag("long")
 class SmokeIT {
   @RegisterExtension
   static final RealCluster CLUSTER = RealCluster.direct(2).noticingSilence().on(new PlainDisks());

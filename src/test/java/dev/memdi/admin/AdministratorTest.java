@@ -44,9 +44,11 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The administrator of node a, among colleagues that say what the test wants. */
+@Tag("long")
 class AdministratorTest {
   private static final ClusterView THREE = view("a", "b", "c");
 

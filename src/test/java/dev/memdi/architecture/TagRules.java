@@ -51,8 +51,6 @@ final class TagRules {
       classes()
           .that()
           .haveSimpleNameEndingWith("IT")
-          .and()
-          .doNotHaveSimpleName("SmokeIT")
           .should(
               new ArchCondition<JavaClass>("have @Tag(\"long\")") {
                 @Override
@@ -62,7 +60,7 @@ final class TagRules {
                   }
                 }
               })
-          .because("mvn verify runs only SmokeIT");
+          .because("mvn verify starts no node processes");
 
   private TagRules() {}
 

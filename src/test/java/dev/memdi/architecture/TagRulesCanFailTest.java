@@ -42,7 +42,6 @@ class TagRulesCanFailTest {
       @org.junit.jupiter.api.Tag("cluster") @org.junit.jupiter.api.Tag("long")
       static class BothTest extends Base { Callable<Object> process = Fixture::process; }
 
-      static class SmokeIT {}
       static class UntaggedIT {}
       @org.junit.jupiter.api.Tag("long") static class TaggedIT {}
       """;

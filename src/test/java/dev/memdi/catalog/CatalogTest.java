@@ -17,9 +17,11 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The actors of several nodes that share a catalog. */
+@Tag("long")
 class CatalogTest {
   private final ActorTestKit kit = ActorTestKit.create();
   private final TestProbe<Object> probe = kit.createTestProbe();

@@ -20,11 +20,13 @@ import org.apache.pekko.actor.SchedulerException;
 import org.apache.pekko.dispatch.ExecutionContexts;
 import org.apache.pekko.event.NoLogging;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import scala.concurrent.ExecutionContext;
 
 @Timeout(60)
+@Tag("long")
 class TicklessSchedulerTest {
   private static final Duration LONG = Duration.ofHours(1);
   private static final ExecutionContext HERE = ExecutionContexts.fromExecutor(Runnable::run);

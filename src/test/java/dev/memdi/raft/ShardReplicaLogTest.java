@@ -24,9 +24,11 @@ import org.apache.pekko.persistence.testkit.javadsl.PersistenceTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A replica with a log: restarts, and failures of the log. */
+@Tag("long")
 class ShardReplicaLogTest {
   private static final ActorTestKit KIT = ActorTestKit.create(MemoryLog.CONFIG);
   private static final PersistenceTestKit JOURNAL = PersistenceTestKit.create(KIT.system());
