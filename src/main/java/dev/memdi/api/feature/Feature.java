@@ -55,7 +55,8 @@ public enum Feature {
   LAST_ENTRY_READS(9, "XREAD with the ID +", Mode.COMMANDS),
   SCRIPT_TRACES(9, "reports of the commands and changes of scripts", Mode.LEADER),
   NEW_KEY_EVENTS(9, "notifications of new keys", Mode.LEADER),
-  KILL_BY_AGE(9, "CLIENT KILL MAXAGE");
+  KILL_BY_AGE(9, "CLIENT KILL MAXAGE"),
+  RESHARDING(9, "resharding", Mode.LEADER);
 
   private enum Mode {
     /** For all keyspaces. */

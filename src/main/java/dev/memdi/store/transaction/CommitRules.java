@@ -2,6 +2,7 @@ package dev.memdi.store.transaction;
 
 import dev.memdi.api.Operation;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.resharding.ReshardingRules;
 
 /**
  * The safety rules of two-phase commit: one method for each, with the property that it ensures. A
@@ -134,5 +135,10 @@ public interface CommitRules {
   /** A change of the freeze ends the epoch, so that the shard's coordinator learns of it. */
   default boolean freezesEndEpochs() {
     return true;
+  }
+
+  /** The rules of resharding, for all parts of a node. */
+  default ReshardingRules resharding() {
+    return ReshardingRules.ALL;
   }
 }
