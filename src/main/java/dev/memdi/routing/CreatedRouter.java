@@ -35,12 +35,15 @@ public final class CreatedRouter extends ForwardingRouter {
 
   /** The keyspace has another quota. */
   public void changed(Keyspace keyspace) {
+    if (present.router() instanceof KeyspaceRouter generations) {
+      generations.changed(keyspace);
+    }
     present = new Present(keyspace, present.router());
   }
 
   /** The keyspace was dropped. */
   public void drop() {
-    present = new Present(present.keyspace(), new Dropped());
+    present = new Present(keyspace(), new Dropped());
   }
 
   /**
@@ -64,7 +67,15 @@ public final class CreatedRouter extends ForwardingRouter {
 
   @Override
   public Keyspace keyspace() {
-    return present.keyspace();
+    Present now = present;
+    return now.router() instanceof KeyspaceRouter generations
+        ? generations.keyspace()
+        : now.keyspace();
+  }
+
+  @Override
+  protected Router around(Router view) {
+    return present.router() instanceof KeyspaceRouter ? view : this;
   }
 
   /** Refuses all requests. It reports the latest feature level, so no feature check fails first. */

@@ -15,6 +15,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.Popped;
 import dev.memdi.raft.LogPage;
 import dev.memdi.raft.core.log.LogPosition;
@@ -34,6 +35,28 @@ import org.jspecify.annotations.Nullable;
 public abstract class ForwardingRouter extends NodeRouter {
   /** The router that takes the next call. */
   protected abstract Router delegate();
+
+  /** This wrapper around a view of its delegate. Override it if the keyspace can be resharded. */
+  protected Router around(Router view) {
+    return this;
+  }
+
+  @Override
+  public Router pinned() {
+    return around(pin(delegate()));
+  }
+
+  @Override
+  public Optional<Router> pinnedAt(int first) {
+    return pinAt(delegate(), first).map(this::around);
+  }
+
+  @Override
+  public void follow(ShardGeneration successor) {
+    if (delegate() instanceof NodeRouter own) {
+      own.follow(successor);
+    }
+  }
 
   @Override
   public void submit(Submission submission) {

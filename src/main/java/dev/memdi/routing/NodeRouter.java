@@ -2,6 +2,8 @@ package dev.memdi.routing;
 
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.api.resharding.ShardGeneration;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The methods of a node's own routers that are not API. Add new methods here, not to Router. */
@@ -18,6 +20,37 @@ public abstract class NodeRouter implements Router {
   public static long lastChangeOf(Router router, int shard) {
     return router instanceof NodeRouter own ? own.lastChange(shard) : 0;
   }
+
+  /**
+   * A view of the serving generation, for code that uses the numbers of shards. Its shards never
+   * change, and its requests are forwarded once they are retired.
+   */
+  public Router pinned() {
+    return this;
+  }
+
+  /** Returns {@link #pinned} of any router. */
+  public static Router pin(Router router) {
+    return router instanceof NodeRouter own ? own.pinned() : router;
+  }
+
+  /** A view of the generation with this first shard; empty if this node does not run it. */
+  public Optional<Router> pinnedAt(int first) {
+    return keyspace().first() == first ? Optional.of(this) : Optional.empty();
+  }
+
+  /** Returns {@link #pinnedAt} of any router. */
+  public static Optional<Router> pinAt(Router router, int first) {
+    return router instanceof NodeRouter own
+        ? own.pinnedAt(first)
+        : Optional.of(router).filter(it -> it.keyspace().first() == first);
+  }
+
+  /**
+   * Starts, opens and then serves a generation. Only a retired shard may have named it, and never a
+   * client: a generation that is opened too early lacks data.
+   */
+  public void follow(ShardGeneration successor) {}
 
   /** Final, since an override would miss the requests that come as a {@link Submission}. */
   @Override

@@ -26,6 +26,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.Popped;
 import dev.memdi.command.control.ControlCodec;
 import dev.memdi.command.control.ControlRequest;
@@ -67,6 +68,7 @@ public final class GuardedRouter extends NodeRouter {
   private final boolean allDatabases;
   private final boolean checksCommands;
   private volatile PermittedKeys last;
+  private volatile @Nullable GuardedRouter lastPinned; // saves an allocation for each batch
 
   /** {@code limits} returns the limits in force; they can change while the node runs. */
   public GuardedRouter(Router router, Caller caller, AuditLog audit, Supplier<Limits> limits) {
@@ -105,6 +107,34 @@ public final class GuardedRouter extends NodeRouter {
    */
   public GuardedRouter ofCheckedCommands() {
     return new GuardedRouter(router, caller, audit, limits, allDatabases, false);
+  }
+
+  @Override
+  @SuppressWarnings("ReferenceEquality") // a generation has one view
+  public GuardedRouter pinned() {
+    Router view = pin(router);
+    GuardedRouter known = view == router ? this : lastPinned;
+    if (known == null || known.router != view) {
+      known = around(view);
+      lastPinned = known;
+    }
+    return known;
+  }
+
+  @Override
+  public Optional<Router> pinnedAt(int first) {
+    return pinAt(router, first).map(this::around);
+  }
+
+  private GuardedRouter around(Router view) {
+    return new GuardedRouter(view, caller, audit, limits, allDatabases, checksCommands);
+  }
+
+  @Override
+  public void follow(ShardGeneration successor) {
+    if (router instanceof NodeRouter own) {
+      own.follow(successor);
+    }
   }
 
   /** Refuses an operation if the caller may not run the equivalent Redis command. */
