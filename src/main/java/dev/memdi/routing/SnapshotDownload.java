@@ -181,6 +181,11 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
     return copies;
   }
 
+  /** Whether a snapshot was closed, abandoned or lost. Thread-safe. */
+  static boolean hasEnded(ShardCopy copy) {
+    return !(copy instanceof Handle handle) || handle.demand.lost != null;
+  }
+
   private Behavior<Command> resume(String exporter) {
     reader = Optional.of(resolver().resolveActorRef(exporter));
     timers.startTimerWithFixedDelay(KeepAlive.class, new KeepAlive(), KEEP_ALIVE, KEEP_ALIVE);
@@ -238,7 +243,10 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
         transferred = true;
         yield this;
       }
-      case Idle() when transferred -> Behaviors.stopped();
+      case Idle() when transferred -> {
+        demand.end("another node reads the snapshot");
+        yield Behaviors.stopped();
+      }
       case Idle() when progress.get() != progressAtRest -> {
         awaitDemand();
         yield this;
