@@ -1,0 +1,169 @@
+package dev.memdi.api.resharding;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Keyspaces;
+import dev.memdi.api.Operation;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.MalformedBytesException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Encodes and decodes the messages and the state of resharding. They are stored, so tags never
+ * change.
+ */
+public final class ReshardingCodec {
+  // The lower tags of an Operation.Coordination belong to two-phase commit.
+  private static final int BEGIN_LOADING = 32;
+  private static final int LOAD = 33;
+  private static final int OPEN = 34;
+  private static final int CANCEL = 35;
+  private static final int CLOSE_SESSIONS = 36;
+  private static final int COMMIT_TIME = 37;
+
+  /**
+   * A fetch that asks for no rows begins with 0. The lower tags after that belong to coordinators.
+   */
+  static final Bytes STATUS_QUERY = Bytes.wrap(new byte[] {0, 32});
+
+  private static final List<ShardLifecycle.Phase> PHASES = List.of(ShardLifecycle.Phase.values());
+
+  private ReshardingCodec() {}
+
+  /** Whether the bytes of an {@link Operation.Coordination} are a {@link ReshardingMessage}. */
+  public static boolean isMessage(Bytes message) {
+    return !message.isEmpty() && message.at(0) >= BEGIN_LOADING;
+  }
+
+  static Operation.Coordination operation(ReshardingMessage message) {
+    ByteWriter out = ByteWriter.inPieces(64);
+    switch (message) {
+      case ReshardingMessage.BeginLoading() -> out.putByte(BEGIN_LOADING);
+      case ReshardingMessage.Load(int source, long number, Bytes rows) -> {
+        out.putByte(LOAD);
+        out.putVarint(source);
+        out.putVarint(number);
+        out.putBytes(rows);
+      }
+      case ReshardingMessage.Open() -> out.putByte(OPEN);
+      case ReshardingMessage.Cancel(ShardGeneration successor) -> {
+        out.putByte(CANCEL);
+        write(successor, out);
+      }
+      case ReshardingMessage.CloseSessions(List<Long> sessions) -> {
+        out.putByte(CLOSE_SESSIONS);
+        putSessions(sessions, out);
+      }
+      case ReshardingMessage.CommitTime() -> out.putByte(COMMIT_TIME);
+    }
+    return new Operation.Coordination(out.toBytes());
+  }
+
+  public static ReshardingMessage readMessage(Bytes message) {
+    ByteReader in = new ByteReader(message);
+    int tag = in.takeByte();
+    return switch (tag) {
+      case BEGIN_LOADING -> new ReshardingMessage.BeginLoading();
+      case LOAD -> new ReshardingMessage.Load(takeShard(in), in.takeVarint(), in.takeBytes());
+      case OPEN -> new ReshardingMessage.Open();
+      case CANCEL -> new ReshardingMessage.Cancel(readGeneration(in));
+      case CLOSE_SESSIONS ->
+          new ReshardingMessage.CloseSessions(in.takeList("sessions", in::takeLong));
+      case COMMIT_TIME -> new ReshardingMessage.CommitTime();
+      default -> throw new MalformedBytesException("unknown tag of a resharding message " + tag);
+    };
+  }
+
+  public static void write(ShardGeneration generation, ByteWriter out) {
+    out.putVarint(generation.first());
+    out.putVarint(generation.shards());
+  }
+
+  public static ShardGeneration readGeneration(ByteReader in) {
+    int first = takeShard(in);
+    int shards = (int) in.takeUpTo(Keyspaces.MOST_SHARDS, "a number of shards");
+    if (shards == 0) {
+      throw new MalformedBytesException("a generation without shards");
+    }
+    return new ShardGeneration(first, shards);
+  }
+
+  public static void write(ShardLifecycle lifecycle, ByteWriter out) {
+    out.putByte(PHASES.indexOf(lifecycle.phase()));
+    lifecycle.successor().ifPresent(successor -> write(successor, out));
+    out.putBoolean(lifecycle.cancelled().isPresent());
+    lifecycle.cancelled().ifPresent(cancelled -> write(cancelled, out));
+    out.putVarint(lifecycle.openedAt());
+    out.putVarint(lifecycle.loads().size());
+    lifecycle
+        .loads()
+        .forEach((source, number) -> {
+          out.putVarint(source);
+          out.putVarint(number);
+        });
+  }
+
+  public static ShardLifecycle readLifecycle(ByteReader in) {
+    ShardLifecycle.Phase phase = PHASES.get((int) in.takeUpTo(PHASES.size() - 1, "a phase"));
+    Optional<ShardGeneration> successor =
+        phase == ShardLifecycle.Phase.RETIRED ? Optional.of(readGeneration(in)) : Optional.empty();
+    Optional<ShardGeneration> cancelled =
+        in.takeBoolean() ? Optional.of(readGeneration(in)) : Optional.empty();
+    long openedAt = in.takeVarint();
+    SortedMap<Integer, Long> loads = new TreeMap<>();
+    for (int left = in.takeCount("sources"); left > 0; left--) {
+      loads.put(takeShard(in), in.takeVarint());
+    }
+    return new ShardLifecycle(phase, successor, cancelled, openedAt, loads);
+  }
+
+  static Bytes toBytes(ShardStatus status) {
+    ByteWriter out = new ByteWriter();
+    write(status.lifecycle(), out);
+    out.putVarint(status.appliedIndex());
+    out.putSigned(status.shardTime());
+    out.putVarint(status.marks().open().size());
+    status
+        .marks()
+        .open()
+        .forEach((session, mark) -> {
+          out.putLong(session);
+          out.putSigned(mark);
+        });
+    putSessions(status.marks().closed(), out);
+    out.putVarint(status.unconfirmedPops());
+    return out.toBytes();
+  }
+
+  static ShardStatus readStatus(Bytes status) {
+    ByteReader in = new ByteReader(status);
+    return new ShardStatus(
+        readLifecycle(in),
+        in.takeVarint(),
+        in.takeSigned(),
+        takeMarks(in),
+        (int) in.takeUpTo(Integer.MAX_VALUE, "a number of pops"));
+  }
+
+  private static SessionMarks takeMarks(ByteReader in) {
+    SortedMap<Long, Long> open = new TreeMap<>();
+    for (int left = in.takeCount("sessions"); left > 0; left--) {
+      open.put(in.takeLong(), in.takeSigned());
+    }
+    return new SessionMarks(open, new TreeSet<>(in.takeList("sessions", in::takeLong)));
+  }
+
+  private static void putSessions(Collection<Long> sessions, ByteWriter out) {
+    out.putVarint(sessions.size());
+    sessions.forEach(out::putLong);
+  }
+
+  private static int takeShard(ByteReader in) {
+    return (int) in.takeUpTo(Integer.MAX_VALUE, "a shard");
+  }
+}
