@@ -81,7 +81,7 @@ public record Keyspace(
     return first <= shard && shard < end();
   }
 
-  /** Whether it was created at run time, and is not in the configuration. */
+  /** Whether its shards were created at run time: with the keyspace, or by resharding it. */
   public boolean isCreated() {
     return first >= Keyspaces.FIRST_CREATED && !name.equals(SYSTEM) && !isLeaderless();
   }

@@ -1,6 +1,7 @@
 package dev.memdi.api;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -10,14 +11,14 @@ import java.util.Set;
  * All keyspaces of a cluster. The shards of the configured ones are numbered consecutively, so a
  * shard's number tells its keyspace, and appending a keyspace does not renumber the others. The
  * shards that are created at run time have numbers from {@link #FIRST_CREATED} on, with gaps where
- * keyspaces were dropped.
+ * keyspaces were dropped. A resharded keyspace has such shards, and keeps its place in the list.
  *
  * <pre>
  *   default       cache   sessions     created at run time
  *   0 1 2 … 7     8 9     10 11        1024 1025     1030
  * </pre>
  *
- * @param inOrder the keyspaces by the numbers of their shards; the first is {@link
+ * @param inOrder the keyspaces by the numbers of their initial shards; the first is {@link
  *     Keyspace#DEFAULT}
  */
 public record Keyspaces(List<Keyspace> inOrder) {
@@ -39,9 +40,14 @@ public record Keyspaces(List<Keyspace> inOrder) {
   public Keyspaces {
     inOrder = List.copyOf(inOrder);
     Set<String> names = new HashSet<>();
+    boolean mayHaveGaps = inOrder.stream().anyMatch(Keyspace::isCreated);
+    List<Keyspace> byNumber =
+        mayHaveGaps
+            ? inOrder.stream().sorted(Comparator.comparingInt(Keyspace::first)).toList()
+            : inOrder;
     int next = 0;
-    for (Keyspace keyspace : inOrder) {
-      boolean inPlace = keyspace.isCreated() ? keyspace.first() >= next : keyspace.first() == next;
+    for (Keyspace keyspace : byNumber) {
+      boolean inPlace = mayHaveGaps ? keyspace.first() >= next : keyspace.first() == next;
       if (!names.add(keyspace.name()) || !inPlace) {
         throw new IllegalArgumentException(keyspace.name() + " is named twice or out of its place");
       }

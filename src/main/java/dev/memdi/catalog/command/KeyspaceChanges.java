@@ -220,7 +220,8 @@ record KeyspaceChanges(
         .poll(() -> isCachedEverywhere(catalog, name))
         .thenCompose(cached ->
             cached && created.get().leaderless().isEmpty()
-                ? deadline.poll(() -> administration.isServing(created.get().keyspace()))
+                ? deadline.poll(() ->
+                    administration.isServing(catalog.keyspaces().serving(created.get().keyspace())))
                 : CompletableFuture.completedFuture(cached));
   }
 

@@ -75,7 +75,7 @@ final class KeyspacePlan {
     if (same.isPresent()) {
       return same.get();
     }
-    int shards = configured.shards() + present.shards() + wanted.shards();
+    int shards = present.shards(configured) + wanted.shards();
     if (shards > Keyspaces.MOST_SHARDS || present.next() + wanted.shards() > END) {
       return Plan.impossible(
           "the cluster would have %d shards; the maximum is %d"
@@ -197,6 +197,9 @@ final class KeyspacePlan {
     }
     List<Operation.Change> changes = new ArrayList<>(withoutSettings(name));
     changes.add(new Operation.Delete(ClusterCatalog.keyOfKeyspace(name), Condition.PRESENT));
+    if (present.generations().containsKey(found.get().number())) {
+      changes.add(Operation.Delete.of(ClusterCatalog.keyOfShards(found.get().number())));
+    }
     for (Key key : assignmentKeys(found.get())) {
       if (found.get().leaderless().isPresent() || catalog.entries().containsKey(key)) {
         changes.add(new Operation.Delete(key, Condition.ALWAYS));
@@ -205,13 +208,14 @@ final class KeyspacePlan {
     return Plan.accepted("keyspace %s is dropped".formatted(name), counted(present, changes));
   }
 
-  private static List<Key> assignmentKeys(CreatedKeyspace keyspace) {
+  private List<Key> assignmentKeys(CreatedKeyspace keyspace) {
     return keyspace
         .leaderless()
         .map(LeaderlessKeyspace::id)
         .map(PartitionEntries::keysOf)
         .orElseGet(() ->
-            IntStream.range(keyspace.number(), keyspace.end())
+            present.shardsOf(keyspace.keyspace()).listed().stream()
+                .flatMapToInt(each -> IntStream.range(each.first(), each.end()))
                 .mapToObj(ClusterCatalog::keyOfShard)
                 .toList());
   }

@@ -28,6 +28,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * The whole catalog at one point in time.
@@ -49,6 +50,8 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
 
   public static final String SHARD = "shard/";
   public static final String KEYSPACE = "keyspace/";
+
+  private static final String KEYSPACE_SHARDS = "keyspace-shards/";
 
   /** The key of the entry that counts the shards of created keyspaces. */
   public static final Key KEYSPACES = Key.utf8("keyspaces");
@@ -149,10 +152,38 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
     return counter == null
         ? CreatedKeyspaces.NONE
         : CreatedKeyspaces.of(
-            counter.entry(),
-            named(KEYSPACE).entrySet().stream()
-                .flatMap(each -> CreatedKeyspace.parse(each.getKey(), each.getValue()).stream())
-                .toList());
+                counter.entry(),
+                named(KEYSPACE).entrySet().stream()
+                    .flatMap(each -> CreatedKeyspace.parse(each.getKey(), each.getValue()).stream())
+                    .toList())
+            .withGenerations(
+                named(KEYSPACE_SHARDS).entrySet().stream()
+                    .flatMap(each -> KeyspaceShards.parse(each.getKey(), each.getValue()).stream())
+                    .toList());
+  }
+
+  /**
+   * A batch that records a keyspace's generations, deletes the replica assignments of dropped ones,
+   * and makes further changes. It fails if any keyspace was created, changed or dropped since this
+   * catalog.
+   */
+  public Operation.Write setShards(
+      KeyspaceShards changed, NodeId writer, List<Operation.Change> further) {
+    CreatedKeyspaces before = keyspaces();
+    List<Operation.Change> changes = new ArrayList<>(further);
+    changes.add(Operation.Set.of(keyOfShards(changed.id()), changed.toEntry().toBytes()));
+    before.generations().getOrDefault(changed.id(), changed).listed().stream()
+        .filter(generation -> !changed.listed().contains(generation))
+        .flatMapToInt(generation -> IntStream.range(generation.first(), generation.end()))
+        .mapToObj(ClusterCatalog::keyOfShard)
+        .filter(entries::containsKey)
+        .forEach(key -> changes.add(Operation.Delete.of(key)));
+    return setIfUnchanged(KEYSPACES, before.with(changed, writer).toCounter(), changes);
+  }
+
+  /** The key of the record with that {@link KeyspaceShards#id}. */
+  public static Key keyOfShards(int id) {
+    return Key.utf8(KEYSPACE_SHARDS + id);
   }
 
   /** The quotas of the keyspaces in memdi.keyspaces, by name. */

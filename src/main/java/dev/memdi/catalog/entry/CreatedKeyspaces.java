@@ -3,6 +3,8 @@ package dev.memdi.catalog.entry;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.resharding.ShardGeneration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -11,9 +13,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The keyspaces that were created at run time and not dropped since.
+ * The keyspaces that were created at run time and not dropped since, and the generations of the
+ * shards of all keyspaces.
  *
  * @param origin identifies the catalog that numbers the shards; empty before the first keyspace was
  *     created
@@ -22,9 +26,15 @@ import java.util.stream.Collectors;
  * @param inOrder by the numbers of their shards
  * @param unsure the numbers of shards that a lost catalog may have given to keyspaces which a
  *     rebuilt one lacks: each first number with the one after the last
+ * @param generations by {@link KeyspaceShards#id}; a keyspace without a record has its initial
+ *     shards
  */
 public record CreatedKeyspaces(
-    String origin, int next, List<CreatedKeyspace> inOrder, SortedMap<Integer, Integer> unsure) {
+    String origin,
+    int next,
+    List<CreatedKeyspace> inOrder,
+    SortedMap<Integer, Integer> unsure,
+    SortedMap<Integer, KeyspaceShards> generations) {
   public static final CreatedKeyspaces NONE =
       new CreatedKeyspaces("", Keyspaces.FIRST_CREATED, List.of());
 
@@ -40,6 +50,7 @@ public record CreatedKeyspaces(
   private static final Pattern RANGE = Pattern.compile("(\\d{1,9})-(\\d{1,9})");
   private static final String ORIGIN = "origin";
   private static final String NEXT = "next";
+  private static final String GENERATIONS = "shards.";
 
   public CreatedKeyspaces {
     inOrder =
@@ -47,6 +58,12 @@ public record CreatedKeyspaces(
             .sorted(Comparator.comparingInt(created -> created.keyspace().first()))
             .toList();
     unsure = Collections.unmodifiableSortedMap(new TreeMap<>(unsure));
+    generations = Collections.unmodifiableSortedMap(new TreeMap<>(generations));
+  }
+
+  public CreatedKeyspaces(
+      String origin, int next, List<CreatedKeyspace> inOrder, SortedMap<Integer, Integer> unsure) {
+    this(origin, next, inOrder, unsure, new TreeMap<>());
   }
 
   public CreatedKeyspaces(String origin, int next, List<CreatedKeyspace> inOrder) {
@@ -66,7 +83,7 @@ public record CreatedKeyspaces(
     return inOrder.stream().anyMatch(created -> created.keyspace().first() == first);
   }
 
-  /** Those that have leaders. */
+  /** Those that have leaders, with their initial shards. */
   public List<Keyspace> withLeaders() {
     return inOrder.stream()
         .filter(created -> created.leaderless().isEmpty())
@@ -74,9 +91,69 @@ public record CreatedKeyspaces(
         .toList();
   }
 
-  /** The number of their shards. */
-  public int shards() {
-    return withLeaders().stream().mapToInt(Keyspace::shards).sum();
+  /** The configured and the created keyspaces with leaders, with their initial shards. */
+  public List<Keyspace> initial(Keyspaces configured) {
+    return Stream.concat(configured.inOrder().stream(), withLeaders().stream()).toList();
+  }
+
+  /** The generations of a keyspace, which is given with its initial shards. */
+  public KeyspaceShards shardsOf(Keyspace initial) {
+    return generations.getOrDefault(initial.first(), KeyspaceShards.initial(initial));
+  }
+
+  /** Replaces the initial shards of a keyspace by those that serve. */
+  public Keyspace serving(Keyspace initial) {
+    return shardsOf(initial).serving().applyTo(initial);
+  }
+
+  /** Each keyspace with leaders, once for each of its generations. */
+  public List<Keyspace> allGenerations(Keyspaces configured) {
+    return initial(configured).stream()
+        .flatMap(
+            keyspace -> shardsOf(keyspace).listed().stream().map(each -> each.applyTo(keyspace)))
+        .toList();
+  }
+
+  /** The number of shards that may serve at once, however the running reshardings end. */
+  public int shards(Keyspaces configured) {
+    return initial(configured).stream()
+        .map(this::shardsOf)
+        .mapToInt(each ->
+            Math.max(each.serving().shards(), each.loading().orElse(each.serving()).shards()))
+        .sum();
+  }
+
+  /** Whether any keyspace {@linkplain KeyspaceShards#isResharded is resharded}. */
+  public boolean isResharded() {
+    return generations.values().stream().anyMatch(KeyspaceShards::isResharded);
+  }
+
+  /** Returns these keyspaces with other records of generations. The counter stays. */
+  public CreatedKeyspaces withGenerations(List<KeyspaceShards> records) {
+    SortedMap<Integer, KeyspaceShards> byId = new TreeMap<>();
+    records.forEach(each -> byId.put(each.id(), each));
+    return new CreatedKeyspaces(origin, next, inOrder, unsure, byId);
+  }
+
+  /**
+   * Returns these keyspaces with a changed record, whose shard numbers count as used.
+   *
+   * @param writer gives the origin, if there is none yet
+   */
+  public CreatedKeyspaces with(KeyspaceShards changed, NodeId writer) {
+    SortedMap<Integer, KeyspaceShards> all = new TreeMap<>(generations);
+    all.put(changed.id(), changed);
+    CreatedKeyspaces after =
+        new CreatedKeyspaces(
+            isEmpty() ? Long.toHexString(writer.incarnation()) : origin,
+            Math.max(next, changed.listed().getLast().end()),
+            inOrder,
+            unsure,
+            all);
+    for (ShardGeneration generation : changed.listed()) {
+      after = after.withFound(generation.first(), generation.end());
+    }
+    return after;
   }
 
   /**
@@ -101,7 +178,8 @@ public record CreatedKeyspaces(
     int after = Math.min(next + PASSED_OVER, Keyspaces.SYSTEM_SHARD);
     TreeMap<Integer, Integer> more = new TreeMap<>(unsure);
     more.put(next, after);
-    return new CreatedKeyspaces(isEmpty() ? FROM_NOTHING + id : origin, after, inOrder, more);
+    return new CreatedKeyspaces(
+        isEmpty() ? FROM_NOTHING + id : origin, after, inOrder, more, generations);
   }
 
   /**
@@ -115,17 +193,21 @@ public record CreatedKeyspaces(
 
   /** Returns these keyspaces after a node has reported one for which {@link #mayLack} was true. */
   public CreatedKeyspaces withFound(CreatedKeyspace found) {
+    return withFound(found.number(), found.end());
+  }
+
+  private CreatedKeyspaces withFound(int from, int to) {
     TreeMap<Integer, Integer> less = new TreeMap<>();
     unsure.forEach((first, end) -> {
-      if (first <= found.number() && found.number() < end) {
-        less.put(first, found.number());
-        less.put(found.end(), end);
+      if (first <= from && from < end) {
+        less.put(first, from);
+        less.put(to, end);
       } else {
         less.put(first, end);
       }
     });
     less.entrySet().removeIf(range -> range.getKey() >= range.getValue());
-    return new CreatedKeyspaces(origin, next, inOrder, less);
+    return new CreatedKeyspaces(origin, next, inOrder, less, generations);
   }
 
   /** The entry of the catalog that counts the shards. */
@@ -169,6 +251,9 @@ public record CreatedKeyspaces(
               created.keyspace().first() + "/" + created.keyspace().name(),
               created.toEntry().toBytes().utf8());
     }
+    for (KeyspaceShards shards : generations.values()) {
+      whole = whole.with(GENERATIONS + shards.id(), shards.toEntry().toBytes().utf8());
+    }
     return whole.toBytes().utf8();
   }
 
@@ -189,8 +274,18 @@ public record CreatedKeyspaces(
                     .orElseThrow(
                         () -> new IllegalArgumentException("unreadable " + field.getKey())))
             .toList();
-    CreatedKeyspaces read = of(whole, inOrder);
-    if (read.isEmpty()) {
+    List<KeyspaceShards> records =
+        whole.fields().entrySet().stream()
+            .filter(field -> field.getKey().startsWith(GENERATIONS))
+            .map(field ->
+                KeyspaceShards.parse(
+                        field.getKey().substring(GENERATIONS.length()),
+                        CatalogEntry.parse(Bytes.utf8(field.getValue())))
+                    .orElseThrow(
+                        () -> new IllegalArgumentException("unreadable " + field.getKey())))
+            .toList();
+    CreatedKeyspaces read = of(whole, inOrder).withGenerations(records);
+    if (read.equals(NONE)) {
       throw new IllegalArgumentException("no keyspaces: '" + text + "'");
     }
     return read;

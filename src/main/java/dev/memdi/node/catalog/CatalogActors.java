@@ -236,8 +236,7 @@ public record CatalogActors(
   }
 
   private static List<Keyspace> keyspaces(Keyspaces configured, ClusterCatalog catalog) {
-    List<Keyspace> all = new ArrayList<>(configured.inOrder());
-    all.addAll(catalog.keyspaces().withLeaders());
+    List<Keyspace> all = new ArrayList<>(catalog.keyspaces().allGenerations(configured));
     all.add(configured.system());
     return all;
   }

@@ -1,0 +1,158 @@
+package dev.memdi.catalog.entry;
+
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.catalog.entry.CreatedKeyspace.InitialVoter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The generations of a keyspace's shards, as the catalog or a node's disk records them.
+ *
+ * @param id the first shard of the keyspace's initial generation. Unlike its name, no other
+ *     keyspace ever has it
+ * @param loading receives a copy of the data. It may serve already, since the old shards decide the
+ *     switch and the catalog only follows
+ * @param retired have been replaced and are not dropped yet; the oldest first
+ * @param initialVoters for each shard of the newest generation; empty if they are not agreed on
+ * @param unlisted only on a node's disk: further generations of which the node may have logs
+ */
+public record KeyspaceShards(
+    int id,
+    ShardGeneration serving,
+    Optional<ShardGeneration> loading,
+    List<ShardGeneration> retired,
+    List<List<InitialVoter>> initialVoters,
+    List<ShardGeneration> unlisted) {
+  private static final String SERVING = "serving";
+  private static final String LOADING = "loading";
+  private static final String RETIRED = "retired";
+  private static final String VOTERS = "initial-voters";
+  private static final String UNLISTED = "unlisted";
+
+  public KeyspaceShards {
+    retired = List.copyOf(retired);
+    initialVoters = initialVoters.stream().map(List::copyOf).toList();
+    unlisted = List.copyOf(unlisted);
+    if (!initialVoters.isEmpty() && initialVoters.size() != loading.orElse(serving).shards()) {
+      throw new IllegalArgumentException("each new shard needs its initial voters");
+    }
+  }
+
+  /** The record of a keyspace that still has the shards that it was configured or created with. */
+  public static KeyspaceShards initial(Keyspace keyspace) {
+    return new KeyspaceShards(
+        keyspace.first(),
+        ShardGeneration.of(keyspace),
+        Optional.empty(),
+        List.of(),
+        List.of(),
+        List.of());
+  }
+
+  /**
+   * Adds a loading generation.
+   *
+   * @param first {@link CreatedKeyspaces#next}
+   * @param voters the initial voters of each new shard
+   */
+  public KeyspaceShards begin(int first, List<List<InitialVoter>> voters) {
+    ShardGeneration next = new ShardGeneration(first, voters.size());
+    if (loading.isPresent() || !next.isAfter(serving)) {
+      throw new IllegalStateException("generation %s can't follow %s".formatted(next, listed()));
+    }
+    return new KeyspaceShards(id, serving, Optional.of(next), retired, voters, unlisted);
+  }
+
+  /** The old shards have retired in favour of the loading generation. */
+  public KeyspaceShards switched() {
+    List<ShardGeneration> replaced = Stream.concat(retired.stream(), Stream.of(serving)).toList();
+    return new KeyspaceShards(
+        id, loading.orElseThrow(), Optional.empty(), replaced, initialVoters, unlisted);
+  }
+
+  /** The first old shard has committed the cancellation. Nodes delete the loading generation. */
+  public KeyspaceShards cancelled() {
+    return new KeyspaceShards(id, serving, Optional.empty(), retired, List.of(), unlisted);
+  }
+
+  /** Nodes delete that retired generation. */
+  public KeyspaceShards dropped(ShardGeneration old) {
+    List<ShardGeneration> left = retired.stream().filter(each -> !each.equals(old)).toList();
+    return new KeyspaceShards(id, serving, loading, left, initialVoters, unlisted);
+  }
+
+  /** Returns the record for a node that may have logs of these generations. */
+  public KeyspaceShards holding(Stream<ShardGeneration> held) {
+    List<ShardGeneration> listed = listed();
+    List<ShardGeneration> others =
+        held.filter(each -> !listed.contains(each))
+            .distinct()
+            .sorted(Comparator.comparingInt(ShardGeneration::first))
+            .toList();
+    return new KeyspaceShards(id, serving, loading, retired, initialVoters, others);
+  }
+
+  /** The retired, serving and loading generations, the oldest first. */
+  public List<ShardGeneration> listed() {
+    return Stream.concat(retired.stream(), Stream.concat(Stream.of(serving), loading.stream()))
+        .toList();
+  }
+
+  /** Whether it has any generation but the initial one. Earlier releases can't use it then. */
+  public boolean isResharded() {
+    return serving.first() != id || loading.isPresent() || !unlisted.isEmpty();
+  }
+
+  /** The initial voters of the shard with that number in the cluster; empty if unknown. */
+  public List<InitialVoter> initialVotersOf(int shard) {
+    ShardGeneration newest = loading.orElse(serving);
+    return newest.holds(shard) && !initialVoters.isEmpty()
+        ? initialVoters.get(shard - newest.first())
+        : List.of();
+  }
+
+  public CatalogEntry toEntry() {
+    CatalogEntry entry =
+        CatalogEntry.EMPTY
+            .with(SERVING, serving.toString())
+            .with(LOADING, text(loading.stream()))
+            .with(RETIRED, text(retired.stream()))
+            .with(
+                VOTERS,
+                initialVoters.stream().map(InitialVoter::text).collect(Collectors.joining("\n")));
+    return unlisted.isEmpty() ? entry : entry.with(UNLISTED, text(unlisted.stream()));
+  }
+
+  private static String text(Stream<ShardGeneration> generations) {
+    return generations.map(ShardGeneration::toString).collect(Collectors.joining(","));
+  }
+
+  /** Empty if the entry is no result of {@link #toEntry}. */
+  static Optional<KeyspaceShards> parse(String id, CatalogEntry entry) {
+    try {
+      return Optional.of(
+          new KeyspaceShards(
+              Integer.parseInt(id),
+              generation(entry.field(SERVING)),
+              generations(entry, LOADING).stream().findFirst(),
+              generations(entry, RETIRED),
+              entry.field(VOTERS).lines().map(InitialVoter::list).toList(),
+              generations(entry, UNLISTED)));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static List<ShardGeneration> generations(CatalogEntry entry, String field) {
+    return entry.list(field).stream().map(KeyspaceShards::generation).toList();
+  }
+
+  private static ShardGeneration generation(String text) {
+    return ShardGeneration.parse(text)
+        .orElseThrow(() -> new IllegalArgumentException("'%s' is no generation".formatted(text)));
+  }
+}
