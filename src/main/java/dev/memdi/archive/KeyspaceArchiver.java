@@ -186,12 +186,17 @@ public final class KeyspaceArchiver {
       chain = null;
       lastMillis = 0;
     }
+    if (chain != null && !chain.isOfSameShards(point.cursor())) {
+      // The keyspace was resharded. The node that serves the logs may not know that yet.
+      chain = null;
+      pointAt = baseId.isPresent() ? pointAt : askedAt;
+    }
     // a search by time needs times that rise, also if the next node's clock is behind
     RestorePoint later = point.at(Math.max(point.millis(), lastMillis + 1));
     if (chain == null && baseId.isPresent()) {
       chain = SegmentChain.startingAt(keyspace, number, later);
     }
-    if (chain != null && chain.isOfSameShards(point.cursor())) {
+    if (chain != null) {
       opened = new Opened(later, baseId, askedAt);
       sealIfDue(chain);
     }

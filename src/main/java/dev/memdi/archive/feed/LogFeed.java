@@ -2,6 +2,7 @@ package dev.memdi.archive.feed;
 
 import dev.memdi.raft.LogPage;
 import dev.memdi.raft.core.log.LogPosition;
+import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,8 @@ public final class LogFeed {
 
   /** Completes when each leader has answered, or has been silent for about a second. */
   public static CompletableFuture<FeedCodec.LogAnswer> read(
-      Router router, String cluster, FeedCodec.LogRequest request) {
+      Router keyspace, String cluster, FeedCodec.LogRequest request) {
+    Router router = generationFor(keyspace, request.after());
     boolean reads = request.reader() != FeedCodec.LogRequest.NO_READER;
     int shards = reads && !router.keyspace().isLeaderless() ? router.shards() : 0;
     LogCursor after = request.after();
@@ -37,6 +39,17 @@ public final class LogFeed {
         .thenApply(_ ->
             new FeedCodec.LogAnswer(
                 cluster, bounded(pages.stream().map(CompletableFuture::join).toList())));
+  }
+
+  /**
+   * A cursor of retired shards gets a gap from the serving ones. But the archiver may have learned
+   * of a resharding before this node, and its new base must not be in vain.
+   */
+  private static Router generationFor(Router keyspace, LogCursor after) {
+    Router serving = NodeRouter.pin(keyspace);
+    return after.firstShard() > serving.keyspace().first()
+        ? NodeRouter.pinAt(keyspace, after.firstShard()).orElse(serving)
+        : serving;
   }
 
   /** Each page may be one huge entry. An answer has at most one of these, and the others follow. */

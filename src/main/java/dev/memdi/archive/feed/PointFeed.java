@@ -2,6 +2,7 @@ package dev.memdi.archive.feed;
 
 import dev.memdi.api.Refusal;
 import dev.memdi.raft.SnapshotExporter;
+import dev.memdi.routing.GenerationSnapshots;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import java.time.Duration;
@@ -44,12 +45,14 @@ public final class PointFeed implements AutoCloseable {
   /** Fails with a {@link NoSnapshotException}. The caller must close the result. */
   public static CompletableFuture<PointFeed> open(
       Router router, Duration timeout, String cluster, String release, LongSupplier wallClock) {
-    CompletableFuture<List<ShardCopy>> opened = new CompletableFuture<>();
-    router.copyAll(
+    CompletableFuture<GenerationSnapshots> opened = new CompletableFuture<>();
+    GenerationSnapshots.open(
+        router,
         timeout,
         opened::complete,
         why -> opened.completeExceptionally(new NoSnapshotException(why)));
-    return opened.thenCompose(copies -> {
+    return opened.thenCompose(snapshots -> {
+      List<ShardCopy> copies = snapshots.copies();
       long millis = wallClock.getAsLong() + 1; // rounded up
       var all = copies.stream().map(copy -> chunk(copy, SnapshotExporter.NO_CHUNK)).toList();
       return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
@@ -57,7 +60,7 @@ public final class PointFeed implements AutoCloseable {
             var ends = all.stream().map(CompletableFuture::join).toList();
             var positions = ends.stream().map(SnapshotExporter.Chunk::position).toList();
             var times = ends.stream().map(SnapshotExporter.Chunk::shardTime).toList();
-            var cursor = new LogCursor(router.keyspace().first(), positions);
+            var cursor = new LogCursor(snapshots.keyspace().first(), positions);
             return new PointFeed(new RestorePoint(cluster, release, millis, cursor, times), copies);
           })
           .whenComplete((_, failure) -> {

@@ -160,10 +160,11 @@ final class KeyspaceWorker {
   private synchronized void received(LogCursor after, FeedCodec.LogAnswer answer, long askedAt) {
     context.requireCluster(answer.cluster());
     if (!archiver.received(after, answer.pages(), askedAt)) {
-      context.log.print(
-          keyspace
-              + ": the cluster no longer has the next log entries; points continue after a new"
-              + " base");
+      String why =
+          answer.pages().size() == after.shards()
+              ? "the cluster no longer has the next log entries"
+              : "the number of shards has changed";
+      context.log.print("%s: %s; points continue after a new base".formatted(keyspace, why));
     }
     changed();
   }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Turns each keyspace's last point before a time into an ordinary backup file. */
 public final class ArchiveRestore {
@@ -132,9 +133,12 @@ public final class ArchiveRestore {
               .formatted(name, time(archive.lastMillis())));
     }
     progress.print("keyspace %s: the point of %s".formatted(name, time(head.latest().millis())));
+    // the archiver reads the settings only every few seconds, so they may predate a resharding
+    SortedMap<String, String> settings = new TreeMap<>(head.settings());
+    settings.replace("shards", Integer.toString(head.to().shards()));
     return Optional.of(
         new Chosen(
-            new Part.Keyspace(name, head.to().shards(), head.settings()),
+            new Part.Keyspace(name, head.to().shards(), settings),
             head.latest().millis(),
             (writer, firstShard) -> replay(archive, found.get(), writer, firstShard)));
   }

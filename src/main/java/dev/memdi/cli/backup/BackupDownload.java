@@ -1,5 +1,6 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.codec.CopyStream;
 import dev.memdi.api.codec.MalformedBytesException;
@@ -13,10 +14,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Copies keyspaces of a running cluster into a backup file. */
@@ -37,6 +40,15 @@ public final class BackupDownload {
       Instant begun,
       List<String> copiedInTurn) {}
 
+  /** The file's header has the number of each keyspace's shards, so all must begin again. */
+  private static final class ShardsChangedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    ShardsChangedException(int shard) {
+      super("the keyspace of shard %d was resharded or dropped".formatted(shard));
+    }
+  }
+
   private final NodeClient node;
   private final Path file;
   private final ProgressPrinter progress;
@@ -44,6 +56,7 @@ public final class BackupDownload {
   private Optional<BackupWriter> written = Optional.empty(); // created when a node has answered
   private List<Part.Keyspace> keyspaces = List.of();
   private final List<String> copiedInTurn = new ArrayList<>(); // names of keyspaces
+  private SortedMap<Integer, Part.Keyspace> listed = new TreeMap<>(); // by their first shards
   private int copied;
   private Instant begun = Instant.EPOCH;
   private long keysOfShard;
@@ -67,25 +80,36 @@ public final class BackupDownload {
       ProgressPrinter progress,
       Duration pause)
       throws IOException, InterruptedException {
-    BackupDownload download = new BackupDownload(node, file, progress, pause);
-    try {
-      return download.all(chosen);
-    } catch (MalformedBytesException e) {
-      throw new IOException(e.getMessage(), e);
-    } finally {
-      if (download.written.isPresent()) {
-        download.written.get().close();
+    for (int attempt = 1; ; attempt++) {
+      BackupDownload download = new BackupDownload(node, file, progress, pause);
+      try {
+        return download.all(chosen);
+      } catch (ShardsChangedException e) {
+        if (attempt == ATTEMPTS) {
+          throw e;
+        }
+        progress.print("memdi: starting the backup again: " + e.getMessage());
+      } catch (MalformedBytesException e) {
+        throw new IOException(e.getMessage(), e);
+      } finally {
+        if (download.written.isPresent()) {
+          download.written.get().close();
+        }
       }
+      Thread.sleep(pause);
     }
   }
 
   private Downloaded all(Predicate<Part.Keyspace> chosen) throws IOException, InterruptedException {
-    SortedMap<Integer, Part.Keyspace> found = KeyspaceList.read(node);
-    keyspaces = found.values().stream().filter(chosen).toList();
-    for (Map.Entry<Integer, Part.Keyspace> keyspace : found.entrySet()) {
-      if (keyspaces.contains(keyspace.getValue())) {
-        copyKeyspace(keyspace.getKey(), keyspace.getValue(), expectedShards(keyspace, found));
-      }
+    listed = KeyspaceList.read(node);
+    List<Map.Entry<Integer, Part.Keyspace>> inOrder =
+        listed.entrySet().stream()
+            .filter(it -> chosen.test(it.getValue()))
+            .sorted(Comparator.comparing(it -> !it.getValue().name().equals(Keyspace.DEFAULT)))
+            .toList();
+    keyspaces = inOrder.stream().map(Map.Entry::getValue).toList();
+    for (Map.Entry<Integer, Part.Keyspace> keyspace : inOrder) {
+      copyKeyspace(keyspace.getKey(), keyspace.getValue());
     }
     BackupWriter writer =
         written.orElseThrow(() -> new IOException("the cluster has none of the chosen keyspaces"));
@@ -94,14 +118,36 @@ public final class BackupDownload {
     return new Downloaded(keyspaces, writer.keys(), bytes, begun, List.copyOf(copiedInTurn));
   }
 
-  /** The shard count in each snapshot's header. Another count means that keyspaces changed. */
-  private static int expectedShards(
-      Map.Entry<Integer, Part.Keyspace> keyspace, SortedMap<Integer, Part.Keyspace> all) {
-    return keyspace.getKey() >= Keyspaces.FIRST_LEADERLESS
-        ? keyspace.getValue().shards()
-        : all.headMap(Keyspaces.FIRST_LEADERLESS).values().stream()
+  /** The shard count in the header of a shard's snapshot. Another means that keyspaces changed. */
+  private int expectedShards(int shard) throws ShardsChangedException {
+    Part.Keyspace keyspace = keyspaceOf(shard);
+    return shard >= Keyspaces.FIRST_LEADERLESS
+        ? keyspace.shards()
+        : listed.headMap(Keyspaces.FIRST_LEADERLESS).values().stream()
             .mapToInt(Part.Keyspace::shards)
             .sum();
+  }
+
+  private Part.Keyspace keyspaceOf(int shard) throws ShardsChangedException {
+    var keyspace = listed.headMap(shard + 1).lastEntry();
+    if (keyspace == null || shard >= keyspace.getKey() + keyspace.getValue().shards()) {
+      throw new ShardsChangedException(shard);
+    }
+    return keyspace.getValue();
+  }
+
+  /** Lists the keyspaces again after a failure. Returns whether their shards have changed. */
+  private boolean listAgain() {
+    try {
+      SortedMap<Integer, Part.Keyspace> now = KeyspaceList.read(node);
+      if (now.keySet().equals(listed.keySet())) {
+        return false;
+      }
+      listed = now;
+      return true;
+    } catch (IOException _) {
+      return false; // the caller reports the first failure
+    }
   }
 
   private BackupWriter writer(CopyStream.Head head, int expected) throws IOException {
@@ -117,14 +163,14 @@ public final class BackupDownload {
     return written.get();
   }
 
-  private void copyKeyspace(int first, Part.Keyspace keyspace, int expected)
+  private void copyKeyspace(int first, Part.Keyspace keyspace)
       throws IOException, InterruptedException {
     if (first < Keyspaces.FIRST_LEADERLESS && keyspace.shards() > 1) {
       String route = "/cluster/copy?timeout=5s&keyspace=" + ClusterCommand.escape(keyspace.name());
       try {
-        copy("keyspace " + keyspace.name(), route, first, keyspace.shards(), expected);
+        copy("keyspace " + keyspace.name(), route, first, keyspace.shards());
         return;
-      } catch (BackupWriter.WriteException e) {
+      } catch (BackupWriter.WriteException | ShardsChangedException e) {
         throw e;
       } catch (IOException | MalformedBytesException e) {
         String why = NodeUrl.reason(e);
@@ -143,23 +189,28 @@ public final class BackupDownload {
     }
     for (int shard = first; shard < first + keyspace.shards(); shard++) {
       String route = "/cluster/shards/" + shard + "/copy?timeout=15s";
-      copy(BackupText.part(keyspaces, copied), route, shard, 1, expected);
+      copy(BackupText.part(keyspaces, copied), route, shard, 1);
     }
   }
 
   /** Copies the shards that one route streams. If one of them is lost, all begin again. */
-  private void copy(String what, String route, int first, int count, int expected)
+  private void copy(String what, String route, int first, int count)
       throws IOException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
       try {
-        copyOnce(route, first, count, expected);
+        copyOnce(route, first, count);
         return;
+      } catch (BackupWriter.WriteException | ShardsChangedException e) {
+        throw e;
       } catch (IOException | MalformedBytesException e) {
+        if (attempt < ATTEMPTS && listAgain()) {
+          continue;
+        }
         boolean isPermanent =
             e instanceof NodeClient.RefusedException refused
                 ? !refused.isTransient()
                 : written.isEmpty(); // no node there, or one without this feature
-        if (isPermanent || e instanceof BackupWriter.WriteException || attempt == ATTEMPTS) {
+        if (isPermanent || attempt == ATTEMPTS) {
           throw e;
         }
         progress.print("memdi: copying %s again: %s".formatted(what, NodeUrl.reason(e)));
@@ -168,14 +219,17 @@ public final class BackupDownload {
     }
   }
 
-  private void copyOnce(String route, int first, int count, int expected) throws IOException {
+  private void copyOnce(String route, int first, int count) throws IOException {
+    int expected = expectedShards(first);
     int before = copied;
     Optional<BackupWriter.Mark> start = Optional.empty();
     try (InputStream in = node.stream(route)) {
       for (int shard = first; shard < first + count; shard++) {
         CopyStream.Decoder parts = new CopyStream.Decoder(in);
-        if (!(parts.next() instanceof CopyStream.Head head) || head.shard() != shard) {
+        if (!(parts.next() instanceof CopyStream.Head head)) {
           throw new MalformedBytesException("the answer is not a snapshot of shard " + shard);
+        } else if (head.shard() != shard) {
+          throw new ShardsChangedException(shard);
         }
         BackupWriter writer = writer(head, expected);
         start = start.isPresent() ? start : Optional.of(writer.mark());

@@ -81,7 +81,7 @@ public final class ExportCommand implements Callable<Integer> {
       Path partial = Files.createTempFile(directory, "." + whole.getFileName() + ".", ".partial");
       partial.toFile().deleteOnExit(); // if the process is stopped
       try {
-        source.retry(() -> write(source, partial, progress));
+        source.retry(() -> write(source.current(), partial, progress));
         Files.move(partial, whole, StandardCopyOption.ATOMIC_MOVE);
       } finally {
         Files.deleteIfExists(partial);

@@ -212,7 +212,7 @@ public final class ImportCommand implements Callable<Integer> {
     try {
       if (startTtls) {
         ImportedKeyspace target = target("", KeyScope.ALL, progress);
-        target.end(); // stops an import that still runs
+        target.endAll();
         target.startExpiry();
         print("the keys of keyspace %s have their real TTLs".formatted(keyspace));
       } else if (settings) {

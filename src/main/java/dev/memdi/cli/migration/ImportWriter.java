@@ -45,6 +45,9 @@ import java.util.stream.Stream;
  * shards, all or nothing. So a write whose answer was lost can be sent again, and a second import
  * stops the first. A batch is one write for each shard, unless one of its steps needs several
  * shards. Then it is one transaction.
+ *
+ * <p>The shards are those at the start of the import. After a resharding, a write may be a
+ * transaction over several of the new ones.
  */
 final class ImportWriter {
   private static final int MAX_STEPS = 16_384;
@@ -56,6 +59,7 @@ final class ImportWriter {
 
   private final RemoteKeyspace keyspace;
   private final Consumer<String> warnings;
+  private final Bytes markerPrefix;
   private final List<Key> markers;
   private final Bytes[] values;
   private UnaryOperator<Bytes> nextValue = UnaryOperator.identity();
@@ -66,12 +70,22 @@ final class ImportWriter {
   ImportWriter(RemoteKeyspace keyspace, String markerName, Consumer<String> warnings) {
     this.keyspace = keyspace;
     this.warnings = warnings;
+    this.markerPrefix = Database.key(Database.SCRIPTS, Bytes.utf8(markerName + "{")).bytes();
     this.markers = Database.hiddenInEachShard(markerName, keyspace.entry().shards());
     this.values = markers.stream().map(this::marker).toArray(Bytes[]::new);
   }
 
   boolean isMarker(int shard, Key key) {
     return markers.get(shard).equals(key);
+  }
+
+  /** Whether an import has left this key while the keyspace had another number of shards. */
+  boolean isMarkerOfOtherShards(Key key) {
+    return key.bytes().startsWith(markerPrefix) && !markers.contains(key);
+  }
+
+  int shardOf(Key key) {
+    return HashSlot.shardOf(HashSlot.of(key), values.length);
   }
 
   /** Sets the markers. From now on each write gives them a new value that starts so. */
@@ -273,7 +287,7 @@ final class ImportWriter {
   private int shardOf(Step step) {
     return KeyUses.find(step, new KeyUses.BeyondShard(values.length)) != null
         ? ALL
-        : HashSlot.shardOf(HashSlot.of(step.keys().getFirst()), values.length);
+        : shardOf(step.keys().getFirst());
   }
 
   private List<Outcome> post(List<Operation> operations) throws IOException {

@@ -11,6 +11,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.resharding.ImportMarkers;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.command.hash.HashConverter;
 import dev.memdi.command.registry.ScriptCommand;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** The keyspace that an import fills. */
@@ -49,7 +51,8 @@ final class ImportedKeyspace implements ImportTarget {
     this.existing = existing;
     this.progress = progress;
     // Imports that share a keyspace have markers of their own, and may run at the same time.
-    String markers = existing == Existing.KEPT ? "import-" + source.hashCode() : "import";
+    String markers =
+        ImportMarkers.NAME + (existing == Existing.KEPT ? "-" + source.hashCode() : "");
     this.writer =
         new ImportWriter(keyspace, markers, line -> progress.update("memdi: warning: " + line));
   }
@@ -90,8 +93,11 @@ final class ImportedKeyspace implements ImportTarget {
       keys = 0;
       read(
           "counting the keys",
-          (shard, _, entry, part) -> {
-            if (writer.isMarker(shard, entry.key())
+          (_, _, entry, part) -> {
+            int shard = writer.shardOf(entry.key());
+            if (writer.isMarkerOfOtherShards(entry.key())) {
+              written[shard] = Long.MAX_VALUE; // the revisions of merged shards prove nothing
+            } else if (writer.isMarker(shard, entry.key())
                 && entry.value().startsWith(Bytes.utf8(source))) {
               marked[shard] = entry.revision().index();
             } else if (scope.has(entry.key())
@@ -101,7 +107,8 @@ final class ImportedKeyspace implements ImportTarget {
             }
           });
     });
-    if (IntStream.range(0, marked.length).anyMatch(shard -> written[shard] > marked[shard])) {
+    if (keys > 0
+        && IntStream.range(0, marked.length).anyMatch(shard -> written[shard] > marked[shard])) {
       throw new ImportException(
           "keyspace %s has %s already. --replace deletes them first, and --into-existing adds an RDB file to them%s"
               .formatted(
@@ -153,20 +160,25 @@ final class ImportedKeyspace implements ImportTarget {
   }
 
   private void read(String task, RemoteKeyspace.Visitor visitor) throws IOException {
-    keyspace.read((shard, millis, entry, part) -> {
-      progress.update(task + ": shard " + (shard + 1) + " of " + keyspace.entry().shards());
+    RemoteKeyspace current = keyspace.current();
+    current.read((shard, millis, entry, part) -> {
+      progress.update(task + ": shard " + (shard + 1) + " of " + current.entry().shards());
       visitor.visit(shard, millis, entry, part);
     });
   }
 
   @Override
   public void clear(KeyScope deleted) {
+    deleteIf("deleting keys", key -> deleted.has(key) || writer.isMarkerOfOtherShards(key));
+  }
+
+  private void deleteIf(String task, Predicate<Key> deleted) {
     keyspace.retry(() -> {
       flush();
       read(
-          "deleting keys",
+          task,
           (_, _, entry, part) -> {
-            if (deleted.has(entry.key()) && (part == null || part.first())) {
+            if (deleted.test(entry.key()) && (part == null || part.first())) {
               add(new Step.Make(Operation.Delete.of(entry.key())));
             }
           });
@@ -228,5 +240,12 @@ final class ImportedKeyspace implements ImportTarget {
   /** Notes that the import is complete, so that no later one takes its keys for leftovers. */
   void end() {
     writer.unmark();
+  }
+
+  /** Stops all imports, also those with other markers, since a resharding would wait for them. */
+  void endAll() {
+    end();
+    deleteIf("ending the imports", ImportMarkers::isMarker);
+    flush();
   }
 }

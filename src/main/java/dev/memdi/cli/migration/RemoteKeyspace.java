@@ -86,7 +86,15 @@ record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
     }
   }
 
-  /** Reads all keys: from one point in time if the keyspace has leaders. */
+  /** The keyspace with the shards that it has now. */
+  RemoteKeyspace current() throws IOException {
+    return find(node, entry.keyspace());
+  }
+
+  /**
+   * Reads all keys: from one point in time if the keyspace has leaders. Fails if it was resharded
+   * since it was found, so each attempt needs {@link #current}.
+   */
   void read(Visitor visitor) throws IOException {
     int count = entry.isLeaderless() ? 1 : entry.shards();
     for (int first = 0; first < entry.shards(); first += count) {
@@ -94,7 +102,11 @@ record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
       try (InputStream in = node.stream(entry.isLeaderless() ? ofOne : "/cluster/copy" + query())) {
         for (int shard = first; shard < first + count; shard++) {
           CopyStream.Decoder parts = new CopyStream.Decoder(in);
-          long millis = ((CopyStream.Head) parts.next()).madeAtMillis();
+          CopyStream.Head head = (CopyStream.Head) parts.next();
+          if (head.shard() != entry.firstShard() + shard) {
+            throw new IOException("keyspace %s was resharded".formatted(entry.keyspace()));
+          }
+          long millis = head.madeAtMillis();
           while (parts.next() instanceof CopyStream.Page(var entries, boolean collections)) {
             for (Result.Entry it : entries) {
               visitor.visit(shard, millis, it, collections ? CollectionPart.of(it.value()) : null);

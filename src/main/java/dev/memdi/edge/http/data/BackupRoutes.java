@@ -11,6 +11,8 @@ import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.RequestContext.Sending;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
+import dev.memdi.routing.GenerationSnapshots;
+import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import java.time.Duration;
@@ -65,6 +67,8 @@ public final class BackupRoutes {
             .node()
             .routers()
             .of(shard)
+            .map(NodeRouter::pin)
+            .filter(pinned -> pinned.keyspace().holds(shard))
             .orElseThrow(() -> new Rejection(ProblemType.NOT_FOUND, "there is no shard " + shard));
     int shards =
         router.keyspace().isLeaderless()
@@ -86,12 +90,14 @@ public final class BackupRoutes {
   /** Streams all shards of a keyspace at one point in time, each as {@link #copy} does. */
   private static CompletionStage<HttpResponse> copyAll(RequestContext context) {
     Sending sending = context.sending();
-    CompletableFuture<List<ShardCopy>> opened = new CompletableFuture<>();
+    CompletableFuture<GenerationSnapshots> opened = new CompletableFuture<>();
     CompletableFuture<Optional<Refusal>> answered = new CompletableFuture<>();
     var _ = opened.thenRun(() -> answered.complete(Optional.empty()));
-    sending
-        .router()
-        .copyAll(sending.patience(), opened::complete, why -> answered.complete(Optional.of(why)));
+    GenerationSnapshots.open(
+        sending.router(),
+        sending.patience(),
+        opened::complete,
+        why -> answered.complete(Optional.of(why)));
     return sending
         .await(answered, ProblemType.UNAVAILABLE)
         .thenApply(refusal -> {
@@ -106,13 +112,14 @@ public final class BackupRoutes {
         })
         .whenComplete((_, failure) -> {
           if (failure != null) {
-            var _ = opened.thenAccept(late -> late.forEach(ShardCopy::close));
+            var _ = opened.thenAccept(GenerationSnapshots::close);
           }
         });
   }
 
-  private static HttpResponse inTurn(RequestContext context, List<ShardCopy> copies) {
-    int first = context.router().keyspace().first();
+  private static HttpResponse inTurn(RequestContext context, GenerationSnapshots snapshots) {
+    List<ShardCopy> copies = snapshots.copies();
+    int first = snapshots.keyspace().first();
     int shards = context.node().routers().keyspaces().shards();
     long now = System.currentTimeMillis();
     return Responses.stream(
@@ -123,8 +130,7 @@ public final class BackupRoutes {
               var head = new CopyStream.Head(first + i, shards, copy.revision(), now);
               return new SnapshotSource(copy, head);
             })
-            .watchTermination(
-                (_, ended) -> ended.whenComplete((_, _) -> copies.forEach(ShardCopy::close))));
+            .watchTermination((_, ended) -> ended.whenComplete((_, _) -> snapshots.close())));
   }
 
   /** Closes a snapshot that was opened after the request had timed out. */

@@ -3,6 +3,7 @@ package dev.memdi.edge.http.data;
 import dev.memdi.access.Need;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Database;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Step;
@@ -65,21 +66,17 @@ public final class ImportRoute {
         .body()
         .read("the body", context.limits().message())
         .thenComposeAsync(
-            body ->
-                execute(
-                    sending,
-                    writes(
-                        new ByteReader(body, context.body().decodeBudget()),
-                        sending.router().shards())),
+            body -> execute(sending, writes(new ByteReader(body, context.body().decodeBudget()))),
             context.backend().executor());
   }
 
-  private static List<Operation> writes(ByteReader in, int max) {
+  /** An import keeps its number of writes if the keyspace gets fewer shards meanwhile. */
+  private static List<Operation> writes(ByteReader in) {
     List<Operation> writes = new ArrayList<>();
     long now = System.currentTimeMillis();
     try {
       while (in.remaining() > 0) {
-        if (writes.size() == max
+        if (writes.size() == Keyspaces.MOST_SHARDS
             || !(OperationCodec.read(in) instanceof Operation.Steps(var checks, var steps))) {
           throw Rejection.invalid("the body may only have steps, once for each shard");
         }

@@ -25,6 +25,8 @@ import dev.memdi.edge.http.route.RequestContext.Sending;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.routing.FeatureCheck;
+import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.SizeCheck;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -204,8 +206,9 @@ final class RestoreRoutes {
   private static CompletionStage<?> write(
       RequestContext context, Sending sending, List<Step> steps, Conditions conditions) {
     Map<Integer, List<Step>> shards = new TreeMap<>();
+    Router pinned = NodeRouter.pin(sending.router()); // the steps of a key must stay together
     for (Step step : steps) {
-      int shard = sending.router().shardOf(step.keys().getFirst());
+      int shard = pinned.shardOf(step.keys().getFirst());
       shards.computeIfAbsent(shard, _ -> new ArrayList<>()).add(step);
     }
     List<Operation.Steps> writes =
