@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * brings back a {@linkplain Elements#mark mark} of all elements.
  */
 final class ElementChanges {
-  /** The number of a collection consists of the revision that created it, and a count. */
-  private static final int COUNT_BITS = 20;
 
   /** From so many changes of one step on, a mark costs less than a record for each. */
   private static final int MANY = 1 << 14;
@@ -92,7 +90,7 @@ final class ElementChanges {
 
   /** Whether this write can create another collection. */
   boolean canCreate() {
-    return created < 1 << COUNT_BITS;
+    return created < 1 << Elements.COUNT_BITS;
   }
 
   /**
@@ -102,7 +100,7 @@ final class ElementChanges {
   long create() {
     long number;
     do {
-      number = (index << COUNT_BITS) + created++;
+      number = (index << Elements.COUNT_BITS) + created++;
     } while (!of(number).isEmpty());
     return number;
   }

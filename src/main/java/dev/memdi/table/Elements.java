@@ -24,6 +24,9 @@ public abstract class Elements {
   /** The elements by their names. */
   public static final int MAIN = 0;
 
+  /** The number of a collection consists of the revision that created it, and a count. */
+  public static final int COUNT_BITS = 20;
+
   /** The length of the number and the part. */
   protected static final int PREFIX = Long.BYTES + 1;
 
@@ -35,6 +38,8 @@ public abstract class Elements {
 
   private static final VarHandle NUMBER =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+  private @Nullable ChangedRows changed;
 
   /** The key of an element in the tree. */
   public static byte[] key(long number, int part, Bytes name) {
@@ -155,6 +160,29 @@ public abstract class Elements {
   public abstract void removeAll(long number);
 
   public abstract OrderedCells cells();
+
+  void recordChangesIn(@Nullable ChangedRows rows) {
+    changed = rows;
+  }
+
+  /** A table's elements report each change. An undo need not, since its rows were reported. */
+  protected final void recordChange(byte[] key) {
+    if (changed != null) {
+      changed.element(key);
+    }
+  }
+
+  protected final void recordRemoval(byte[] from, byte[] to) {
+    if (changed != null) {
+      changed.range(from, to);
+    }
+  }
+
+  protected final void recordRemoval(long number) {
+    if (changed != null) {
+      changed.collection(number);
+    }
+  }
 
   /** The bytes of the names and values of {@code count} elements with that weight in the tree. */
   public static long bytes(long weight, long count) {

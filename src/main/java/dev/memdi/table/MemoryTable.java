@@ -125,16 +125,18 @@ public final class MemoryTable extends Table {
   private final class ElementsInTree extends Elements {
     @Override
     public @Nullable StoredValue put(StoredValue stored) {
-      return elementTree.put(stored);
+      return put(stored.key().array(), stored);
     }
 
     @Override
     public @Nullable StoredValue put(byte[] key, StoredValue stored) {
+      recordChange(key);
       return elementTree.put(key, stored);
     }
 
     @Override
     public @Nullable StoredValue remove(byte[] key) {
+      recordChange(key);
       return elementTree.remove(key);
     }
 
@@ -144,6 +146,7 @@ public final class MemoryTable extends Table {
       if (count <= CellNode.CAPACITY) {
         return super.removeRange(from, to); // after a view, writes would have to copy nodes
       }
+      recordRemoval(from, to);
       Runnable undo = mark();
       long weight = elementTree.weight();
       elementTree.removeRange(from, to);
@@ -158,6 +161,7 @@ public final class MemoryTable extends Table {
 
     @Override
     public void removeAll(long number) {
+      recordRemoval(number);
       elementTree.removeRange(prefix(number), prefix(number + 1));
     }
 

@@ -219,6 +219,11 @@ public final class StoredValue {
     return hasFieldDeadlines() && Cell.firstFieldDeadline(cell) <= shardTime;
   }
 
+  /** The time at which the first field of its hash expires, or {@link #NO_DEADLINE}. */
+  public long firstFieldDeadline() {
+    return hasFieldDeadlines() ? Cell.firstFieldDeadline(cell) : NO_DEADLINE;
+  }
+
   /** The time at which the last field of its hash expires, or {@link #NO_DEADLINE}. */
   public long endOfFields() {
     return hasFieldDeadlines() ? Cell.endOfFields(cell) : NO_DEADLINE;

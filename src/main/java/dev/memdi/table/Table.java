@@ -40,8 +40,20 @@ public abstract class Table implements WritableTable {
   private final TtlCounts ttls = new TtlCounts();
   private long nextDeadline = StoredValue.NO_DEADLINE; // cached, since every command needs it
 
+  private @Nullable ChangedRows changed;
+
   protected Table(Deadlines deadlines) {
     this.deadlines = deadlines;
+  }
+
+  /** Records all further changes there, or nowhere. A {@link #restore} ends that. */
+  public void recordChangesIn(@Nullable ChangedRows rows) {
+    changed = rows;
+    elements().recordChangesIn(rows);
+  }
+
+  public boolean recordsChangesIn(ChangedRows rows) {
+    return rows.equals(changed);
   }
 
   public abstract long count();
@@ -86,6 +98,9 @@ public abstract class Table implements WritableTable {
   @Override
   public @Nullable StoredValue put(byte[] key, StoredValue stored) {
     StoredValue before = putKey(key, stored);
+    if (changed != null) {
+      changed.key(key, before);
+    }
     ttls.replace(before, stored);
     long was = before == null ? StoredValue.NO_DEADLINE : before.nextDeadline();
     long next = stored.nextDeadline();
@@ -104,6 +119,9 @@ public abstract class Table implements WritableTable {
     byte[] bytes = key.bytes().array();
     StoredValue before = removeKey(bytes);
     if (before != null) {
+      if (changed != null) {
+        changed.key(bytes, before);
+      }
       ttls.replace(before, null);
       unschedule(bytes, before.nextDeadline());
     }
@@ -112,6 +130,7 @@ public abstract class Table implements WritableTable {
 
   /** Replaces the contents by those of a view of the same kind of table. */
   public void restore(View view) {
+    recordChangesIn(null);
     deadlines.clear();
     ttls.restore(List.of());
     replace(view, deadlines);

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the scripts of one run their {@code TIME}, in microseconds. It is the shard's time, by
@@ -22,6 +23,9 @@ import java.util.function.BiConsumer;
  * value is a stored format: that time, and the shard's time.
  */
 public final class ScriptClock {
+  /** The start of the hidden keys' names. */
+  public static final String KEY_NAME = Database.CLOCK + "time";
+
   /** Behind an earlier time, it runs slower than the shard's clock until it has caught up. */
   private static final long SLOW_MICROS_PER_MILLI = 900;
 
@@ -89,9 +93,22 @@ public final class ScriptClock {
     }
   }
 
+  /** The later of a shard's own value and that of a shard whose clock is {@code shift} behind. */
+  public static StoredValue later(@Nullable StoredValue own, StoredValue other, long shift) {
+    ByteReader in = other.reader();
+    long micros = in.takeLong();
+    if (own != null && own.reader().takeLong() >= micros) {
+      return own;
+    }
+    ByteWriter out = new ByteWriter();
+    out.putLong(micros);
+    out.putLong(in.takeLong() + shift);
+    return StoredValue.of(other.key(), out, other.revision(), StoredValue.NO_DEADLINE);
+  }
+
   private Key keyOf(int shard) {
     return KEYS.computeIfAbsent(
-            table.shards.count(), all -> Database.hiddenInEachShard(Database.CLOCK + "time", all))
+            table.shards.count(), all -> Database.hiddenInEachShard(KEY_NAME, all))
         .get(shard);
   }
 }

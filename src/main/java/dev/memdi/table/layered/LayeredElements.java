@@ -82,6 +82,7 @@ final class LayeredElements extends Elements {
   @Override
   public @Nullable StoredValue put(StoredValue stored) {
     byte[] key = stored.key().array();
+    recordChange(key);
     StoredValue before = rows.put(key, stored);
     Size size = count(key, before, stored);
     if (before == null) {
@@ -102,6 +103,7 @@ final class LayeredElements extends Elements {
 
   @Override
   public @Nullable StoredValue remove(byte[] key) {
+    recordChange(key);
     StoredValue before = rows.remove(key);
     if (before != null) {
       KeyRange range = new KeyRange(key, OrderedCells.after(key));
@@ -119,6 +121,7 @@ final class LayeredElements extends Elements {
       return super.removeRange(from, to);
     }
     Runnable back = store.markElements();
+    recordRemoval(from, to);
     store.removeRange(range);
     gaps.removed(range, size.count());
     countRange(range, Size.NONE.minus(size));
@@ -146,6 +149,7 @@ final class LayeredElements extends Elements {
 
   @Override
   public void removeAll(long number) {
+    recordRemoval(number);
     List<StoredValue> parts = new ArrayList<>();
     sizes.scan(prefix(number), prefix(number + 1), parts::add);
     for (StoredValue size : parts) {

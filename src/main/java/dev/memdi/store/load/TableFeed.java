@@ -1,0 +1,47 @@
+package dev.memdi.store.load;
+
+import dev.memdi.table.ChangedRows;
+import dev.memdi.table.Table;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes views of a table, each with the rows that have changed since the previous one. Use it on
+ * the table's thread.
+ */
+public final class TableFeed {
+  /**
+   * The table at a log index. Any one thread may read it, and must release the view.
+   *
+   * @param bytes of all keys, elements and values
+   * @param nextDeadline the earliest deadline of a key or a field
+   */
+  public record Capture(
+      long index, Table.View view, ChangedRows changes, long bytes, long nextDeadline) {}
+
+  private final long maxBytes;
+  private @Nullable ChangedRows changes;
+
+  /** Creates a feed whose {@link ChangedRows} have that bound. */
+  public TableFeed(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  /** Returns empty if a snapshot has replaced the table, or if another feed has taken it over. */
+  public Optional<Capture> next(Table table, long index) {
+    if (changes != null && !table.recordsChangesIn(changes)) {
+      return Optional.empty();
+    }
+    ChangedRows before = changes == null ? new ChangedRows(maxBytes) : changes;
+    changes = new ChangedRows(maxBytes);
+    table.recordChangesIn(changes);
+    return Optional.of(
+        new Capture(index, table.view(index), before, table.bytes(), table.nextDeadline()));
+  }
+
+  public void close(Table table) {
+    if (changes != null && table.recordsChangesIn(changes)) {
+      table.recordChangesIn(null);
+    }
+  }
+}
