@@ -5,10 +5,10 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.resharding.ReshardingCodec;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.raft.core.log.Payload;
-import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.TransactionCodec;
 import java.util.List;
 import java.util.NavigableMap;
@@ -87,8 +87,9 @@ final class FollowedLog {
   private static boolean mayChangeKeys(LoggedCommand command) {
     if (command instanceof LoggedCommand.Client client
         && client.write() instanceof Operation.Coordination coordination) {
-      CommitMessage message = TransactionCodec.readMessage(coordination.message());
-      return message.ownEffects().isPresent();
+      // Loads precede every base. A retirement is an effect, so it calls for a point.
+      return !ReshardingCodec.isMessage(coordination.message())
+          && TransactionCodec.readMessage(coordination.message()).ownEffects().isPresent();
     }
     return !(command instanceof LoggedCommand.Forget);
   }

@@ -13,6 +13,7 @@ import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.catalog.entry.Departures;
 import dev.memdi.catalog.entry.Departures.Departure;
+import dev.memdi.catalog.entry.KeyspaceShards;
 import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.routing.Router;
 import java.time.Duration;
@@ -52,10 +53,12 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
   /** Operators removed these nodes from the cluster. */
   public record NodesRemoved(Collection<NodeId> nodes) implements Command {}
 
-  /** The keyspaces that were created at run time and of which this node has data. */
-  public record KeyspacesHeld(List<CreatedKeyspace> keyspaces) implements Command {
+  /** The created keyspaces of which this node has data, and the generations that it has noted. */
+  public record KeyspacesHeld(List<CreatedKeyspace> keyspaces, List<KeyspaceShards> generations)
+      implements Command {
     public KeyspacesHeld {
       keyspaces = List.copyOf(keyspaces);
+      generations = List.copyOf(generations);
     }
   }
 
@@ -91,7 +94,7 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
   private final Crashes crashes = new Crashes();
   private final AwayTimes away = new AwayTimes();
   private ClusterView view = ClusterView.EMPTY;
-  private List<CreatedKeyspace> held = List.of();
+  private KeyspacesHeld held = new KeyspacesHeld(List.of(), List.of());
   private boolean leads;
   private boolean isWriting;
   private boolean writesWaiting; // the write in flight is that of the first waiting operation
@@ -142,7 +145,7 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
       }
       case ProcessEnded(NodeId process) -> crashes.ended(process, clock.epochMillis());
       case NodesRemoved(Collection<NodeId> nodes) -> departures.removed(nodes);
-      case KeyspacesHeld(List<CreatedKeyspace> keyspaces) -> held = keyspaces;
+      case KeyspacesHeld keyspaces -> held = keyspaces;
       case LeaderChanged changed -> leads = changed.isThisNode();
       case Answered(Outcome outcome) -> answered(outcome);
       case TryAgain _, ViewSettled _, Recheck _ -> {}
@@ -190,7 +193,8 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
       return Optional.empty();
     }
     long now = clock.epochMillis();
-    return CatalogReconciler.recoveredKeyspace(catalog, held, node, now)
+    return CatalogReconciler.recoveredKeyspace(catalog, held.keyspaces(), node, now)
+        .or(() -> RecoveredGenerations.next(catalog, held.generations(), node, now))
         .or(() -> leads && !view.nodes().isEmpty() ? reconcileNodes(now) : Optional.empty());
   }
 

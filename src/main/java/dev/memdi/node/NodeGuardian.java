@@ -367,8 +367,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       created.shards().forEach(this::tellAssignment);
       forwardView();
     }
-    catalog.ifPresent(
-        present -> present.writer().tell(new CatalogWriter.KeyspacesHeld(created.held(changed))));
+    catalog.ifPresent(present ->
+        present.writer().tell(new CatalogWriter.KeyspacesHeld(created.held(changed), List.of())));
   }
 
   private void forwardView() {

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.api.resharding.ReshardingCodec;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.replay.ShardReplay;
 import dev.memdi.store.transaction.BatchId;
@@ -89,6 +90,7 @@ final class KnownCommits {
       entry.forEachCommand(command -> {
         if (command instanceof LoggedCommand.Client client
             && client.write() instanceof Operation.Coordination(Bytes message)
+            && !ReshardingCodec.isMessage(message)
             && TransactionCodec.readMessage(message) instanceof CommitMessage.Release release
             && isUnknown(release.id())) {
           release.effects().map(ShardEffects::read).ifPresent(applied::add);
