@@ -20,7 +20,7 @@ import java.util.List;
  * <p>Requests stay in the {@link ExecQueue} until they are answered. So a later batch retries the
  * requests of an aborted one.
  */
-sealed interface Batch permits ExecBatch, BlindBatch, BackupBatch, FreezeBatch {
+sealed interface Batch permits ExecBatch, BlindBatch, BackupBatch, FreezeBatch, RetirementBatch {
   /** Receives the result of the prepare phase. A batch makes at most one call. */
   interface Listener {
     void prepared(Draft draft);

@@ -2,10 +2,15 @@ package dev.memdi.coordination;
 
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
+import dev.memdi.api.resharding.Retirement;
+import dev.memdi.api.resharding.RetirementResult;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.control.ControlRequest;
 import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.CommitReply;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +30,8 @@ final class BatchScheduler {
   private final ExecQueue queue;
   private final Runnable wakeUp;
   private Freeze freeze = Freeze.NONE; // the home's, which is constant within an epoch
+  private Optional<ShardGeneration> successor = Optional.empty(); // likewise
+  private volatile @Nullable WaitingRetirement retirement;
   private long homeTime = Long.MIN_VALUE; // when the latest request arrived
   private boolean retryScheduled;
   private boolean contended;
@@ -42,8 +49,9 @@ final class BatchScheduler {
   }
 
   /** Ends all waits, since the coordinator has cancelled the timers of the previous epoch. */
-  void beginEpoch(Freeze ofHome) {
-    freeze = ofHome;
+  void beginEpoch(CommitReply.Begun begun) {
+    freeze = begun.freeze();
+    successor = begun.successor();
     retryScheduled = false;
     awaitedBlindRequests = 0;
   }
@@ -52,10 +60,33 @@ final class BatchScheduler {
     homeTime = Math.max(homeTime, shardTime);
   }
 
+  /** Makes a retirement the next batch, unless another one is in flight. */
+  void add(WaitingRetirement request) {
+    WaitingRetirement earlier = retirement;
+    if (earlier == null || earlier.hasEnded()) {
+      retirement = request;
+    } else {
+      request.end(RetirementResult.TIMED_OUT);
+    }
+  }
+
+  /** The coordinator has stopped. Any thread may call it. */
+  void abandonRetirement() {
+    Optional.ofNullable(retirement).ifPresent(request -> request.end(RetirementResult.NOT_LEADER));
+  }
+
   /** Returns the batch to start now, or null. The first request in line decides its kind. */
   @Nullable Batch next(Supplier<BatchId> ids) {
+    Batch retiring = retirementBatch(ids);
+    if (retiring != null) {
+      return retiring;
+    }
     List<WaitingExec> requests = queue.next(messenger.unresponsive(), context.host().millis());
-    requests.forEach(request -> request.applyFreeze(freeze.at(homeTime)));
+    if (successor.isPresent()) {
+      requests.forEach(request -> request.refusal = successor.map(Retirement::refusal));
+    } else {
+      requests.forEach(request -> request.applyFreeze(freeze.at(homeTime)));
+    }
     List<WaitingExec> blind = requests.stream().filter(this::isBlind).toList();
     if (!blind.isEmpty() && isBlind(requests.getFirst()) && blind.size() >= awaitedBlindRequests) {
       awaitedBlindRequests = 0;
@@ -73,6 +104,23 @@ final class BatchScheduler {
     return size == 0
         ? ownBatch(requests.getFirst(), ids)
         : new ExecBatch(context, this, ids.get(), requests.subList(0, Math.min(size, maxRequests)));
+  }
+
+  private @Nullable Batch retirementBatch(Supplier<BatchId> ids) {
+    WaitingRetirement request = retirement;
+    if (request == null) {
+      return null;
+    }
+    if (successor.isPresent()) {
+      boolean same = successor.get().equals(request.successor);
+      request.end(same ? RetirementResult.RETIRED : RetirementResult.CANCELLED);
+    } else if (!messenger.unresponsive().isEmpty()) {
+      request.end(RetirementResult.TIMED_OUT); // it would lock the other shards in vain
+    } else if (!request.hasEnded()) {
+      return new RetirementBatch(context, ids.get(), request, freeze);
+    }
+    retirement = null;
+    return null;
   }
 
   private @Nullable Batch ownBatch(WaitingExec request, Supplier<BatchId> ids) {

@@ -8,6 +8,9 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.api.resharding.RetirementHook;
+import dev.memdi.api.resharding.RetirementResult;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.Scripts;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.environment.CoordinatorEvent;
@@ -64,6 +67,24 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
 
   /** The shard has taken part in two-phase commit, so a new coordinator must run recovery. */
   public record Used() implements Command {}
+
+  /**
+   * Asks the coordinator of shard 0 for one try to retire all shards.
+   *
+   * @param timeout for the locks and the hook together. Clients wait meanwhile
+   * @param whenDone is called at most once, on any thread
+   */
+  public record Retire(
+      ShardGeneration successor,
+      Duration timeout,
+      RetirementHook hook,
+      Consumer<RetirementResult> whenDone)
+      implements Command {
+    public Retire(
+        ShardGeneration successor, RetirementHook hook, Consumer<RetirementResult> whenDone) {
+      this(successor, CoordinatorLimits.LOCK_TIMEOUT, hook, whenDone);
+    }
+  }
 
   /** The keyspace was dropped. */
   public record Stop() implements Command {}
@@ -292,6 +313,11 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
           proceedSoon();
         }
       }
+      case Retire retire when current != null && home == 0 -> {
+        current.add(new WaitingRetirement(retire));
+        proceedSoon();
+      }
+      case Retire retire -> retire.whenDone.accept(RetirementResult.NOT_LEADER);
       case Proceed _ -> {
         proceeding = false;
         Optional.ofNullable(current).ifPresent(TransactionCoordinator::proceed);

@@ -60,6 +60,7 @@ interface CoordinatorHost {
   /** Reports events for the metrics. */
   void count(CoordinatorEvent event, int times);
 
+  /** Any thread may call it. */
   void schedule(Duration delay, Runnable task);
 
   /** Sends the outcomes of requests to their edges. */

@@ -86,6 +86,10 @@ final class TransactionCoordinator {
     }
   }
 
+  void add(WaitingRetirement request) {
+    scheduler.add(request);
+  }
+
   /** Whether a batch or a recovery is in flight. Its end calls {@link #proceed}. */
   boolean isBusy() {
     return busy;
@@ -150,9 +154,10 @@ final class TransactionCoordinator {
     abandonRun();
   }
 
-  /** Cancels a run that is suspended for a fetch. Any thread may call it. */
+  /** Cancels a run that is suspended for a fetch, and ends a retirement. Any thread may call it. */
   void abandonRun() {
     Optional.ofNullable(current).ifPresent(Batch::abandon);
+    scheduler.abandonRetirement();
   }
 
   private void begin(long above) {
@@ -165,7 +170,7 @@ final class TransactionCoordinator {
         reply -> {
           CommitReply.Begun begun = (CommitReply.Begun) reply;
           epoch = begun.epoch();
-          scheduler.beginEpoch(begun.freeze());
+          scheduler.beginEpoch(begun);
           lastBatchNumber = 0;
           amended = List.of();
           suspectsStaleLock = true;

@@ -9,7 +9,8 @@
  *                                       │    ├─ ExecBatch       scripts and transactions
  *                                       │    ├─ BlindBatch      sets that read nothing
  *                                       │    ├─ BackupBatch     snapshots of all shards
- *                                       │    └─ FreezeBatch     freezes and pauses
+ *                                       │    ├─ FreezeBatch     freezes and pauses
+ *                                       │    └─ RetirementBatch the switch of a resharding
  *   edges  ◄─ answers ──────────────────┼─ ExecReplies
  *   shards ◄─ Begin, Lock, Commit, … ───┴─ ShardMessenger
  *

@@ -358,9 +358,13 @@ final class RequestBatcher {
             : Props.empty());
   }
 
-  /** A learner passes the reads on. If it knows no leader, their session retries them. */
+  /**
+   * A learner or a loading follower passes the reads on. If it knows no leader, their session
+   * retries them.
+   */
   void readLocal(Replicator.ReadLocal read) {
-    if (driver.readPermit().servesLocalReads()) {
+    if (driver.readPermit().servesLocalReads()
+        && (core().isLeader() || !table.lifecycle().isLoading())) {
       readHere(read);
     } else {
       driver

@@ -32,6 +32,7 @@ final class EntryAnswers implements StateMachine.OutcomeListener {
   private @Nullable CommittedEntry entry;
   private int checked; // the burst that was last compared with the local session
   private boolean local;
+  private boolean awaitsOpening; // a held write has met a loading shard
   private Optional<BatchId> heldBy = Optional.empty(); // the lock that the first held write has met
 
   EntryAnswers(
@@ -58,7 +59,9 @@ final class EntryAnswers implements StateMachine.OutcomeListener {
   /** The entry is applied. {@code proposer} gets the held writes if it has ended their lock. */
   void end(Consumer<Burst> proposer) {
     entry = null;
-    if (heldBy.isPresent() && !heldBy.equals(lockedBy())) {
+    if ((heldBy.isPresent() && !heldBy.equals(lockedBy()))
+        || (awaitsOpening && !state.lifecycle().isLoading())) {
+      awaitsOpening = false;
       heldBy = Optional.empty();
       heldWrites.propose(proposer); // before the coordinator learns that it may proceed
     }
@@ -97,6 +100,7 @@ final class EntryAnswers implements StateMachine.OutcomeListener {
   public void held(int burst, LoggedCommand.Client write) {
     requester(burst).ifPresent(requester -> heldWrites.add(write, requester));
     heldBy = heldBy.or(this::lockedBy);
+    awaitsOpening = state.lifecycle().isLoading();
   }
 
   @Override

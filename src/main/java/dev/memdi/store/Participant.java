@@ -8,6 +8,7 @@ import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.store.history.Causes;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
@@ -38,6 +39,7 @@ final class Participant {
   private final Table table;
   private final Sessions sessions;
   private final UnconfirmedPops pops;
+  private final ReshardingState resharding;
   private final WriteExecutor executor;
   private final WriteTransaction transaction;
   private ParticipantState state = ParticipantState.UNUSED;
@@ -50,11 +52,13 @@ final class Participant {
       Table table,
       Sessions sessions,
       UnconfirmedPops pops,
+      ReshardingState resharding,
       WriteExecutor executor) {
     this.rules = rules;
     this.table = table;
     this.sessions = sessions;
     this.pops = pops;
+    this.resharding = resharding;
     this.executor = executor;
     this.transaction = executor.transaction();
   }
@@ -119,7 +123,8 @@ final class Participant {
     if (held != null && awaitsRelease(held.id()) && rules.keepsLockUntilFlushed()) {
       state = state.with(held);
     }
-    return new CommitReply.Begun(epoch, state.decision(), freeze);
+    return new CommitReply.Begun(
+        epoch, state.decision(), freeze, resharding.lifecycle().successor());
   }
 
   /** Whether that is this home's last decision, and it has a flush to apply like other shards. */
@@ -131,6 +136,9 @@ final class Participant {
   }
 
   private CommitReply lock(CommitMessage.Lock lock, WriteBounds.Room room, long index) {
+    if (resharding.lifecycle().isRetired()) {
+      return new CommitReply.Fenced(state.epoch()); // the next Begin reports the retirement
+    }
     BatchId id = lock.id();
     ShardLock held = lock();
     if (held != null && held.id().isAfter(id)) {
@@ -172,13 +180,21 @@ final class Participant {
       return new CommitReply.Rejected(List.of());
     }
     commit.amended().forEach(sessions::amend);
+    if (resharding.lifecycle().isRetired()) {
+      return new CommitReply.Rejected(
+          commit.answers().stream()
+              .map(it -> it.with(resharding.storedOrRefusal(it.incarnation(), it.sequence())))
+              .toList());
+    }
     List<BatchAnswer> settled = new ArrayList<>();
     for (BatchAnswer answer : commit.answers()) {
       if (sessions.isSettled(answer.incarnation(), answer.sequence())) {
         settled.add(answer.with(keep(answer)));
       }
     }
-    if (!settled.isEmpty() || !holds(commit.checks())) {
+    boolean cancelled =
+        effects.flatMap(ShardEffects::successor).filter(resharding::forbids).isPresent();
+    if (cancelled || !settled.isEmpty() || !holds(commit.checks())) {
       state = rules.finishesRejected() ? state.finishing(id) : state;
       return new CommitReply.Rejected(settled);
     }
@@ -240,8 +256,14 @@ final class Participant {
     return more;
   }
 
-  /** An accepted loss may have taken a part of the lock, and the state that the batch has read. */
+  /**
+   * An accepted loss may have taken a part of the lock, and the state that the batch has read. A
+   * retirement holds even then, since the successor already serves the keys.
+   */
   private static boolean covers(@Nullable ShardLock lock, BatchId id, ShardEffects effects) {
+    if (effects.successor().isPresent()) {
+      return true;
+    }
     return lock != null
         && lock.id().equals(id)
         && effects.writes().stream().allMatch(write -> lock.holds(new Key(write.stored().key())));
@@ -266,7 +288,16 @@ final class Participant {
     }
   }
 
+  /** The shard's coordinator must begin again, and then runs no further request. */
+  private void retire(ShardGeneration successor) {
+    if (!resharding.lifecycle().isRetired()) {
+      resharding.retire(successor);
+      state = state.withEpoch(state.epoch() + 1);
+    }
+  }
+
   private void apply(ShardEffects effects) {
+    effects.successor().ifPresent(this::retire);
     effects.freeze().ifPresent(this::apply);
     effects.sets().ifPresent(this::apply);
     // All keys give up their collections first, since others may have got them by a rename.

@@ -8,6 +8,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.store.eviction.Evictor;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.transaction.BatchId;
@@ -52,6 +53,7 @@ public final class PublishedTable {
   private volatile int wantedFor; // further changes; a lost update does no harm
   private volatile @Nullable BatchId lockedBy;
   private volatile boolean delaysAcks;
+  private volatile ShardLifecycle lifecycle = ShardLifecycle.INITIAL;
   private volatile long footprint;
   private volatile long appliedIndex;
   private volatile long lastChange;
@@ -72,6 +74,7 @@ public final class PublishedTable {
     private final Table.Cached table;
     private final @Nullable ShardLock lock;
     private final Freeze freeze;
+    private final boolean isOpen;
     private final StoreBounds bounds;
     private final StoreRules rules;
     private final KeyAccesses accesses;
@@ -83,14 +86,18 @@ public final class PublishedTable {
       this.table = state.cached();
       this.lock = state.transactions().lock().orElse(null);
       this.freeze = state.freeze();
+      this.isOpen = state.lifecycle().isOpen();
       this.bounds = bounds;
       this.rules = state.rules();
       this.accesses = state.accesses();
     }
 
-    /** A table that the caller may change; empty if the data are in a storage engine. */
+    /**
+     * A table that the caller may change; empty if the data are in a storage engine, or the shard
+     * is not open. A loading replica may have the revision of a key without all its elements.
+     */
     public Optional<Table> copy() {
-      return MemoryTable.copyOf(table);
+      return isOpen ? MemoryTable.copyOf(table) : Optional.empty();
     }
 
     public long appliedIndex() {
@@ -109,7 +116,8 @@ public final class PublishedTable {
         boolean hidesDue,
         Assurance assurance,
         LoopBudget budget) {
-      if (freeze.at(shardTime).stopsReads()
+      if (!isOpen
+          || freeze.at(shardTime).stopsReads()
           || (lock != null && !hidesDue && lock.blocks(read) && rules.waitsForLock(read))) {
         return null;
       }
@@ -264,7 +272,12 @@ public final class PublishedTable {
     return Optional.ofNullable(lockedBy);
   }
 
-  /** Whether a write may meet a lock or a freeze, at {@link #appliedIndex} or later. */
+  /** The state at {@link #appliedIndex} or later. */
+  public ShardLifecycle lifecycle() {
+    return lifecycle;
+  }
+
+  /** Whether a write may be held or refused, at {@link #appliedIndex} or later. */
   public boolean delaysAcks() {
     return delaysAcks;
   }
@@ -361,8 +374,10 @@ public final class PublishedTable {
     footprint = state.footprint();
     lockedBy = state.transactions().lock().map(ShardLock::id).orElse(null); // before the index
     boolean isOpen = state.freeze().at(state.stamp()) == Freeze.State.OPEN;
+    lifecycle = state.lifecycle();
     delaysAcks =
-        (lockedBy != null && state.rules().locksDelayAcks())
+        !state.lifecycle().isOpen()
+            || (lockedBy != null && state.rules().locksDelayAcks())
             || (!isOpen && state.rules().freezesDelayAcks());
     appliedIndex = state.appliedIndex();
     lastChange = state.lastChange();

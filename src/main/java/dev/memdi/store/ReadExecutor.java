@@ -83,6 +83,7 @@ final class ReadExecutor {
         read.reads(),
         one -> {
           if (!needless.contains(read.replyTo(), one)
+              && !state.resharding().awaitsOpening(one.read()) // its session retries it
               && !refuses(read.replyTo(), one, read.shardTime())) {
             Outcome outcome = outcome(one, read.shardTime(), stale);
             answer(read.replyTo(), one, outcome, read.arrivedNanos(), late);
@@ -90,8 +91,12 @@ final class ReadExecutor {
         });
   }
 
-  /** Answers a read that a freeze or a pause stops. Returns whether it is one. */
+  /** Answers a read that a retirement, a freeze or a pause stops. Returns whether it is one. */
   private boolean refuses(ActorRef<Answers> replyTo, NumberedRead one, long shardTime) {
+    if (state.resharding().refuses(one.read())) {
+      replies.add(replyTo, one.sequence(), state.resharding().refusal());
+      return true;
+    }
     Freeze.State present = state.freeze().at(shardTime);
     boolean stops = FrozenOperations.stops(present, one.read());
     if (stops) {

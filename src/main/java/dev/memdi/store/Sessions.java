@@ -4,6 +4,7 @@ import dev.memdi.api.ClientSession;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.resharding.SessionMarks;
 import dev.memdi.store.transaction.BatchAnswer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -47,6 +48,11 @@ final class Sessions {
     /** A huge result is left out, since a snapshot would encode it in one piece. */
     Outcome forSnapshot(int index) {
       return kept.sizeAt(index) > LARGEST_IN_SNAPSHOT ? DROPPED : kept.outcomeAt(index);
+    }
+
+    /** The highest settled sequence number. */
+    private long mark() {
+      return kept.size() == 0 ? floor - 1 : kept.sequenceAt(kept.size() - 1);
     }
 
     private void raiseFloor(long stated, StoreRules rules) {
@@ -163,6 +169,21 @@ final class Sessions {
     Session session = open.get(incarnation);
     return isClosed(incarnation)
         || (session != null && (sequence < session.floor || session.kept.get(sequence) != null));
+  }
+
+  /** The outcome of a {@linkplain #isSettled settled} command, or null. It changes no session. */
+  @Nullable Outcome settledOutcome(long incarnation, long sequence) {
+    Session session = open.get(incarnation);
+    if (session == null) {
+      return isClosed(incarnation) ? CLOSED : null;
+    }
+    return sequence < session.floor ? BELOW_FLOOR : session.kept.get(sequence);
+  }
+
+  SessionMarks marks() {
+    SortedMap<Long, Long> marks = new TreeMap<>();
+    ofClients().forEach((id, session) -> marks.put(id, session.mark()));
+    return new SessionMarks(marks, new TreeSet<>(closed.headSet(0L)));
   }
 
   /** Closes the session for good and, if it is a client's, all earlier ones of its series. */

@@ -8,6 +8,8 @@ import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
+import dev.memdi.api.resharding.ReshardingCodec;
+import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.command.Popped;
 import dev.memdi.store.transaction.ParticipantState;
 import dev.memdi.store.transaction.TransactionCodec;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   chunk = version | shard | index | stamp | chunkBytes | number | of | rows… | CRC32C 4 bytes
- *   rows  = the state of two-phase commit if it is in use, then unconfirmed pops,
+ *   rows  = the states of two-phase commit, freeze and resharding if in use, then unconfirmed pops,
  *           then closed incarnations, then each session followed by its outcomes,
  *           then keys in order, then the elements of collections in order
  * </pre>
@@ -59,6 +61,7 @@ public final class ShardSnapshot {
   static final int ROW_TRANSACTIONS = 8;
   static final int ROW_UNCONFIRMED = 9;
   static final int ROW_FREEZE = 10;
+  static final int ROW_LIFECYCLE = 11;
 
   /** A row of the session data. */
   sealed interface Row {}
@@ -66,6 +69,8 @@ public final class ShardSnapshot {
   record Transactions(ParticipantState state) implements Row {}
 
   record Frozen(Freeze freeze) implements Row {}
+
+  record Lifecycle(ShardLifecycle lifecycle) implements Row {}
 
   record Unconfirmed(Popped popped) implements Row {}
 
@@ -142,6 +147,15 @@ public final class ShardSnapshot {
   /** The shard time of the last entry that the snapshot includes. */
   public long stampMillis() {
     return stamp;
+  }
+
+  public ShardLifecycle lifecycle() {
+    for (Row row : sessions) {
+      if (row instanceof Lifecycle(ShardLifecycle lifecycle)) {
+        return lifecycle;
+      }
+    }
+    return ShardLifecycle.INITIAL;
   }
 
   /** What a storage engine may lack of this state; empty for a table in memory. */
@@ -234,6 +248,10 @@ public final class ShardSnapshot {
       case Frozen(Freeze freeze) -> {
         out.putByte(ROW_FREEZE);
         freeze.write(out);
+      }
+      case Lifecycle(ShardLifecycle lifecycle) -> {
+        out.putByte(ROW_LIFECYCLE);
+        ReshardingCodec.write(lifecycle, out);
       }
       case Unconfirmed(Popped popped) -> {
         out.putByte(ROW_UNCONFIRMED);

@@ -6,6 +6,7 @@ import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
+import dev.memdi.api.resharding.ReshardingCodec;
 import dev.memdi.command.Popped;
 import dev.memdi.store.transaction.TransactionCodec;
 import dev.memdi.table.MemoryTable;
@@ -185,6 +186,8 @@ public final class SnapshotAssembler {
       case ShardSnapshot.ROW_UNCONFIRMED ->
           new ShardSnapshot.Unconfirmed(new Popped(OperationCodec.readCall(in)));
       case ShardSnapshot.ROW_FREEZE -> new ShardSnapshot.Frozen(Freeze.read(in));
+      case ShardSnapshot.ROW_LIFECYCLE ->
+          new ShardSnapshot.Lifecycle(ReshardingCodec.readLifecycle(in));
       case ShardSnapshot.ROW_CLOSED -> new ShardSnapshot.Closed(in.takeLong());
       case ShardSnapshot.ROW_SESSION -> new ShardSnapshot.Session(in.takeLong(), in.takeSigned());
       case ShardSnapshot.ROW_KEPT -> new ShardSnapshot.Kept(in.takeSigned(), OutcomeCodec.read(in));

@@ -11,10 +11,14 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
+import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.api.resharding.ReshardingCodec;
+import dev.memdi.api.resharding.ShardLifecycle;
+import dev.memdi.api.resharding.ShardStatus;
 import dev.memdi.command.PopReceipt;
 import dev.memdi.command.Popped;
 import dev.memdi.command.control.ControlCodec;
@@ -53,6 +57,7 @@ public final class StateMachine implements WaitedKeys.Source {
   private final History history;
   private final WriteExecutor executor;
   private final SetRunExecutor runs;
+  private final ReshardingState resharding;
   private final Participant participant;
   private final LoopBudget budget;
   private long appliedIndex;
@@ -99,7 +104,10 @@ public final class StateMachine implements WaitedKeys.Source {
         new TableReader(
             table, this::unchanged, this::appliedIndex, this::stamp, this::accesses, budget);
     this.runs = new SetRunExecutor(table, executor);
-    this.participant = new Participant(rules, table, sessions, pops, executor);
+    this.resharding =
+        new ReshardingState(
+            rules.resharding(), table, sessions, pops, history, executor.transaction());
+    this.participant = new Participant(rules, table, sessions, pops, resharding, executor);
   }
 
   /** Changes the size of the history, to at most that many bytes. */
@@ -181,6 +189,11 @@ public final class StateMachine implements WaitedKeys.Source {
 
   private void apply(LoggedCommand command, long index, int burst, OutcomeListener outcomes) {
     switch (command) {
+      case LoggedCommand.Client client when resharding.refuses(client.write()) ->
+          outcomes.answered(
+              burst,
+              client.sequence(),
+              resharding.storedOrRefusal(client.incarnation(), client.sequence()));
       case LoggedCommand.Client client
           when client.indices() == 1
               && isLocked(client.write())
@@ -197,12 +210,14 @@ public final class StateMachine implements WaitedKeys.Source {
         outcomes.answered(burst, client.sequence(), outcome);
       }
       case LoggedCommand.Expire(long untilMillis) -> {
-        executor.expire(rules.expiresUntil(untilMillis, stamp), index, this::isLocked);
+        if (resharding.expiresKeys()) {
+          executor.expire(rules.expiresUntil(untilMillis, stamp), index, this::isLocked);
+        }
         outcomes.expired(untilMillis);
       }
       case LoggedCommand.Evict(Map<Key, Long> revisions) -> {
         evictions++;
-        if (freeze().at(stamp) == Freeze.State.OPEN) {
+        if (takesWrites(stamp)) {
           evicted += executor.evict(revisions, index, stamp, this::isLocked);
         }
       }
@@ -221,7 +236,10 @@ public final class StateMachine implements WaitedKeys.Source {
           : runs.execute(run, client.bounds(), index, stamp);
     }
     if (client.write() instanceof Operation.Coordination message) {
-      return participant.apply(message, client.bounds().room(), index, stamp, outcomes);
+      WriteBounds.Room room = client.bounds().room();
+      return ReshardingCodec.isMessage(message.message())
+          ? resharding.apply(ReshardingCodec.readMessage(message.message()), room, index, stamp)
+          : participant.apply(message, room, index, stamp, outcomes);
     }
     List<Step> steps = Popped.stepsOf(client.write());
     PopReceipt receipt = PopReceipt.of(steps);
@@ -250,14 +268,35 @@ public final class StateMachine implements WaitedKeys.Source {
     return participant.state();
   }
 
+  public ShardLifecycle lifecycle() {
+    return resharding.lifecycle();
+  }
+
+  ReshardingState resharding() {
+    return resharding;
+  }
+
+  /** Whether the shard is open, and neither frozen nor paused at that time. */
+  boolean takesWrites(long shardTime) {
+    return lifecycle().isOpen() && freeze().at(shardTime) == Freeze.State.OPEN;
+  }
+
   @Override
+  public boolean refusesClients() {
+    return freeze().frozen() || lifecycle().isRetired();
+  }
+
   public Freeze freeze() {
     return participant.freeze();
   }
 
-  /** Ends a freeze or a pause without an entry. Only for a state that is not replicated. */
+  /**
+   * Ends a freeze, a pause, a loading or a retirement without an entry. Only for a state that is
+   * not replicated.
+   */
   public void forgetFreeze() {
     participant.restore(Freeze.NONE);
+    resharding.restore(ShardLifecycle.INITIAL);
   }
 
   /** Grows whenever a batch makes progress and keeps its lock. It is not replicated. */
@@ -284,10 +323,11 @@ public final class StateMachine implements WaitedKeys.Source {
     return rules;
   }
 
-  /** Whether an operation must wait for a coordinator. */
+  /** Whether an operation must wait for a coordinator, or for the end of the loading. */
   boolean isLocked(Operation operation) {
     ShardLock lock = participant.lock();
-    return lock != null && lock.blocks(operation) && rules.waitsForLock(operation);
+    return (lock != null && lock.blocks(operation) && rules.waitsForLock(operation))
+        || resharding.awaitsOpening(operation);
   }
 
   private boolean isLocked(Key key) {
@@ -331,7 +371,7 @@ public final class StateMachine implements WaitedKeys.Source {
 
   /** The earliest shard time at which a key or a field expires, or {@link Long#MAX_VALUE}. */
   public long nextDeadline() {
-    return table.nextDeadline();
+    return resharding.expiresKeys() ? table.nextDeadline() : StoredValue.NO_DEADLINE;
   }
 
   /** Whether that write of an edge was applied, or can't be applied any more. */
@@ -370,6 +410,9 @@ public final class StateMachine implements WaitedKeys.Source {
   Result read(Operation.Read read, long shardTime, long pageBytes, long answerBytes, long allowed) {
     if (ControlCodec.decode(read) instanceof ControlRequest.QueryFreeze) {
       return freeze().answer(shardTime);
+    }
+    if (read instanceof Operation.Fetch && read.equals(ShardStatus.QUERY)) {
+      return resharding.answerQuery(appliedIndex, Math.max(shardTime, stamp));
     }
     Result result = reader.read(read, shardTime, pageBytes, answerBytes, allowed);
     if (accesses().isOn()) {
@@ -410,7 +453,7 @@ public final class StateMachine implements WaitedKeys.Source {
 
   /** Whether a read at that shard time depends on an expired key that was not removed yet. */
   public boolean touchesDue(Operation.Read read, long shardTime) {
-    return reader.touchesDue(read, shardTime);
+    return resharding.expiresKeys() && reader.touchesDue(read, shardTime);
   }
 
   /**
@@ -465,6 +508,9 @@ public final class StateMachine implements WaitedKeys.Source {
     if (!freeze().equals(Freeze.NONE) && rules.snapshotsIncludeFreeze()) {
       sessionRows.add(new ShardSnapshot.Frozen(freeze()));
     }
+    if (!lifecycle().equals(ShardLifecycle.INITIAL)) {
+      sessionRows.add(new ShardSnapshot.Lifecycle(lifecycle()));
+    }
     if (rules.snapshotsIncludeSessions()) {
       pops.all().forEach(popped -> sessionRows.add(new ShardSnapshot.Unconfirmed(popped)));
       for (long incarnation : sessions.closed()) {
@@ -512,12 +558,14 @@ public final class StateMachine implements WaitedKeys.Source {
     pops.clear();
     participant.restore(ParticipantState.UNUSED);
     participant.restore(Freeze.NONE);
+    resharding.restore(ShardLifecycle.INITIAL);
     Sessions.Session session = null;
     long edge = 0;
     for (ShardSnapshot.Row row : snapshot.sessions()) {
       switch (row) {
         case ShardSnapshot.Transactions(ParticipantState state) -> participant.restore(state);
         case ShardSnapshot.Frozen(Freeze freeze) -> participant.restore(freeze);
+        case ShardSnapshot.Lifecycle(ShardLifecycle lifecycle) -> resharding.restore(lifecycle);
         case ShardSnapshot.Unconfirmed(Popped popped) -> pops.add(List.of(popped));
         case ShardSnapshot.Closed(long incarnation) -> sessions.forget(incarnation);
         case ShardSnapshot.Session(long incarnation, long floor) -> {

@@ -239,7 +239,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
         new Evictor(
             table,
             state.accesses(),
-            () -> isOpen() ? publishedTable.demand() : null,
+            () -> state.takesWrites(expiry.shardTime()) ? publishedTable.demand() : null,
             proposer,
             this::reviewEvictionSoon,
             clock);
@@ -497,18 +497,15 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   private void agePops() {
     boolean holdsReceipts = state.transactions().lock().filter(ShardLock::isWhole).isPresent();
-    if (leadingSince.isPresent() && !holdsReceipts && isOpen()) {
+    // A retired shard also reports its overdue pops. The session returns them to the successor.
+    boolean returnsPops = state.freeze().at(expiry.shardTime()) == Freeze.State.OPEN;
+    if (leadingSince.isPresent() && !holdsReceipts && returnsPops) {
       List<Popped> overdue = state.pops().tick();
       if (!overdue.isEmpty()) {
         session.ifPresent(own -> own.overdue().accept(overdue));
       }
     }
     armPopTimer();
-  }
-
-  /** Whether the leader may evict keys and return popped elements. */
-  private boolean isOpen() {
-    return state.freeze().at(expiry.shardTime()) == Freeze.State.OPEN;
   }
 
   private void reviewEvictionSoon() {

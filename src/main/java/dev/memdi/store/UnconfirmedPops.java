@@ -69,6 +69,10 @@ final class UnconfirmedPops {
     return overdue;
   }
 
+  int size() {
+    return held.size();
+  }
+
   boolean isEmpty() {
     return held.isEmpty();
   }

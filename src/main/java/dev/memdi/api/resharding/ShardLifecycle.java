@@ -10,7 +10,7 @@ import java.util.TreeMap;
  *
  * @param successor present if and only if the shard is retired
  * @param cancelled the latest generation that must not succeed this shard; only shard 0 has one
- * @param openedAt the index of the first {@link ReshardingMessage.Open}, or 0
+ * @param openedAt the index at which the loading has ended, or 0
  * @param loads the number of applied loads by source, while the shard is loading
  */
 public record ShardLifecycle(
@@ -65,7 +65,7 @@ public record ShardLifecycle(
   }
 
   public ShardLifecycle open(long index) {
-    return openedAt != 0 || isRetired()
+    return !isLoading()
         ? this
         : new ShardLifecycle(Phase.OPEN, successor, cancelled, index, INITIAL.loads);
   }

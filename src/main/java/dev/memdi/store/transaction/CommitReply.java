@@ -2,6 +2,7 @@ package dev.memdi.store.transaction;
 
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.resharding.ShardGeneration;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,8 +13,15 @@ public sealed interface CommitReply {
    * The coordinator has that epoch, and must first complete the last decision.
    *
    * @param freeze that of the home, for the whole epoch
+   * @param successor present if the home is retired
    */
-  record Begun(long epoch, Optional<CommitDecision> last, Freeze freeze) implements CommitReply {}
+  record Begun(
+      long epoch, Optional<CommitDecision> last, Freeze freeze, Optional<ShardGeneration> successor)
+      implements CommitReply {
+    public Begun(long epoch, Optional<CommitDecision> last, Freeze freeze) {
+      this(epoch, last, freeze, Optional.empty());
+    }
+  }
 
   /** The keys are locked, and have these revisions; 0 for an absent key. */
   record Locked(long index, long shardTime, WriteBounds.Room room, List<Long> revisions)
@@ -25,7 +33,8 @@ public sealed interface CommitReply {
   record Applied(long index) implements CommitReply {}
 
   /**
-   * The batch is not committed, and never will be. A check has failed, or requests were settled.
+   * The batch is not committed, and never will be. A check has failed, requests were settled, or
+   * the successor was cancelled. A retired home rejects every batch, and settles all its requests.
    *
    * @param settled the requests that had an outcome before, with that outcome
    */

@@ -7,6 +7,8 @@ import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.resharding.ReshardingCodec;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.table.StoredValue;
 import java.util.List;
 import java.util.Optional;
@@ -20,18 +22,23 @@ import java.util.function.Consumer;
  * @param sets the plain sets of a batch that has read nothing, in their order
  * @param flushed prefixes whose keys go before the writes, each within the prefix's database
  * @param freeze a batch with one has no other effects
+ * @param successor retires the shard. A batch with one has no other effects
  */
 public record ShardEffects(
     long shardTime,
     List<KeyWrite> writes,
     Optional<SetRun> sets,
     List<Bytes> flushed,
-    Optional<FreezeChange> freeze) {
+    Optional<FreezeChange> freeze,
+    Optional<ShardGeneration> successor) {
   /** In place of the time, it tells that prefixes come first. No shard has that time. */
   private static final long WITH_FLUSH = Long.MIN_VALUE;
 
   /** In place of the time, it tells that only a {@link FreezeChange} follows. */
   private static final long FREEZE = Long.MIN_VALUE + 1;
+
+  /** In place of the time, it tells that only the successor follows. */
+  private static final long RETIRE = Long.MIN_VALUE + 2;
 
   private static final int SMALL_CHANGE = 16; // bytes
 
@@ -86,11 +93,16 @@ public record ShardEffects(
 
   public ShardEffects(
       long shardTime, List<KeyWrite> writes, Optional<SetRun> sets, List<Bytes> flushed) {
-    this(shardTime, writes, sets, flushed, Optional.empty());
+    this(shardTime, writes, sets, flushed, Optional.empty(), Optional.empty());
   }
 
   public ShardEffects(FreezeChange freeze) {
-    this(0, List.of(), Optional.empty(), List.of(), Optional.of(freeze));
+    this(0, List.of(), Optional.empty(), List.of(), Optional.of(freeze), Optional.empty());
+  }
+
+  public static ShardEffects retire(ShardGeneration successor) {
+    return new ShardEffects(
+        0, List.of(), Optional.empty(), List.of(), Optional.empty(), Optional.of(successor));
   }
 
   /** Whether encoded effects have a flush. */
@@ -116,6 +128,11 @@ public record ShardEffects(
       freeze.get().write(out);
       return out.toBytes();
     }
+    if (successor.isPresent()) {
+      out.putSigned(RETIRE);
+      ReshardingCodec.write(successor.get(), out);
+      return out.toBytes();
+    }
     if (!flushed.isEmpty()) {
       out.putSigned(WITH_FLUSH);
       TransactionCodec.putAll(flushed, out, out::putBytes);
@@ -134,6 +151,9 @@ public record ShardEffects(
     long first = in.takeSigned();
     if (first == FREEZE) {
       return new ShardEffects(FreezeChange.read(in));
+    }
+    if (first == RETIRE) {
+      return retire(ReshardingCodec.readGeneration(in));
     }
     List<Bytes> flushed = first == WITH_FLUSH ? in.takeList("prefixes", in::takeBytes) : List.of();
     long shardTime = first == WITH_FLUSH ? in.takeSigned() : first;

@@ -3,6 +3,7 @@ package dev.memdi.store.transaction;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.resharding.ReshardingCodec;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.command.registry.KeyUses.Use;
 import java.util.Collection;
@@ -79,7 +80,8 @@ public final class ShardLock {
   public boolean blocks(Operation operation) {
     return switch (operation) {
       case Operation.Coordination(Bytes message) ->
-          TransactionCodec.homeOf(message) != id.home()
+          !ReshardingCodec.isMessage(message)
+              && TransactionCodec.homeOf(message) != id.home()
               && blocks(TransactionCodec.readMessage(message));
       case Operation.Exec exec -> // no shard executes it, so its patterns do not count
           exec.keys().stream().anyMatch(key -> holds(key, Use.READ));

@@ -13,6 +13,8 @@ import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
+import dev.memdi.api.resharding.ReshardingCodec;
+import dev.memdi.api.resharding.ShardGeneration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +28,8 @@ import java.util.stream.Stream;
 
 /**
  * Encodes and decodes the messages and the state of two-phase commit. They are stored on disk, so
- * tags never change. A message begins with its tag and its home.
+ * tags never change. A message begins with its tag and its home. Tags from 32 on belong to {@link
+ * ReshardingCodec}.
  */
 public final class TransactionCodec {
   private static final int BEGIN = 1;
@@ -127,13 +130,18 @@ public final class TransactionCodec {
   public static Result result(CommitReply reply) {
     ByteWriter out = new ByteWriter();
     switch (reply) {
-      case CommitReply.Begun(long epoch, Optional<CommitDecision> last, Freeze freeze) -> {
+      case CommitReply.Begun(
+              long epoch,
+              Optional<CommitDecision> last,
+              Freeze freeze,
+              Optional<ShardGeneration> successor) -> {
         out.putByte(BEGUN);
         out.putVarint(epoch);
         putOptional(last, out, decision -> putDecision(decision, out));
-        if (!freeze.equals(Freeze.NONE)) {
+        if (!freeze.equals(Freeze.NONE) || successor.isPresent()) {
           freeze.write(out);
         }
+        successor.ifPresent(generation -> ReshardingCodec.write(generation, out));
       }
       case CommitReply.Locked locked -> {
         out.putByte(LOCKED);
@@ -167,7 +175,10 @@ public final class TransactionCodec {
           new CommitReply.Begun(
               in.takeVarint(),
               takeOptional(in, () -> takeDecision(in)),
-              in.remaining() == 0 ? Freeze.NONE : Freeze.read(in));
+              in.remaining() == 0 ? Freeze.NONE : Freeze.read(in),
+              in.remaining() == 0
+                  ? Optional.empty()
+                  : Optional.of(ReshardingCodec.readGeneration(in)));
       case LOCKED ->
           new CommitReply.Locked(
               in.takeVarint(),

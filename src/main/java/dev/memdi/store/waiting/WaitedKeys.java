@@ -4,7 +4,6 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Revision;
-import dev.memdi.api.codec.Freeze;
 import dev.memdi.store.history.HistoryRecord;
 import java.time.Duration;
 import java.util.Collections;
@@ -25,9 +24,9 @@ public final class WaitedKeys {
   public interface Source {
     long appliedIndex();
 
-    /** While it is frozen, all polls are answered, so that their commands meet the refusal. */
-    default Freeze freeze() {
-      return Freeze.NONE;
+    /** If so, all polls are answered, so that their commands meet the refusal. */
+    default boolean refusesClients() {
+      return false;
     }
 
     /** Whether all changes from that revision on are known. */
@@ -67,7 +66,7 @@ public final class WaitedKeys {
       Poll known = polls.getOrDefault(key, Map.of()).get(replyTo);
       if (known != null && known.from() <= from) {
         keep(key, replyTo, new Poll(known.from(), nowNanos));
-      } else if (source.hasChanges(from) && !(source.freeze().frozen() && from <= reviewed)) {
+      } else if (source.hasChanges(from) && !(source.refusesClients() && from <= reviewed)) {
         fresh.put(key, from);
       } else {
         tell(replyTo, key, source.appliedIndex());
@@ -103,7 +102,7 @@ public final class WaitedKeys {
       sweptNanos = nowNanos;
       return;
     }
-    if (source.hasChanges(from) && !(source.freeze().frozen() && from <= reviewed)) {
+    if (source.hasChanges(from) && !(source.refusesClients() && from <= reviewed)) {
       source.visitChanges(
           from,
           change -> {
