@@ -8,7 +8,9 @@ import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.resharding.Retirement;
 import dev.memdi.command.Popped;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.routing.BlockingCall.KeyShards;
@@ -50,6 +52,16 @@ public final class BlockedClients {
   /** The leader on this node has pops that their nodes have neither confirmed nor renewed. */
   public record Overdue(List<Popped> pops) implements Event {}
 
+  /** The keyspace has several generations, which this router reaches. */
+  record Resharding(NodeRouter router) implements Event {}
+
+  /**
+   * The successor of this shard serves.
+   *
+   * @param keepsWrites false only in tests: see {@code UNANSWERED_WRITES_STAY}
+   */
+  record Retired(Refusal retirement, boolean keepsWrites) implements Event {}
+
   record Drain(Runnable then) implements Event {}
 
   /** See {@link Router#report}. */
@@ -82,6 +94,7 @@ public final class BlockedClients {
   private final PopReturns returns;
   private final PopTickets tickets;
   private Siblings siblings;
+  private @Nullable NodeRouter keyspace; // null until it has had several generations
   private boolean checking; // the timer for LEADER_CHECK runs
   private long checks;
 
@@ -103,7 +116,7 @@ public final class BlockedClients {
     this.returns = new PopReturns(host);
     this.tickets = new PopTickets(host, clock);
     this.siblings = new Siblings(List.of(self), new LongAdder());
-    core.onPops(tickets::add, late -> report(siblings.sessions(), late, Delivery.FAILED));
+    core.onPops(tickets::add, late -> reportToAll(late, Delivery.FAILED));
   }
 
   WaitingCalls calls() {
@@ -124,9 +137,30 @@ public final class BlockedClients {
       case Siblings all -> siblings = all;
       case Reported reported -> reported(reported.pops(), reported.delivery());
       case Overdue(List<Popped> pops) ->
-          report(siblings.sessions(), pops.stream().filter(tickets::add).toList(), Delivery.FAILED);
+          reportToAll(pops.stream().filter(tickets::add).toList(), Delivery.FAILED);
+      case Resharding(NodeRouter router) -> keyspace = router;
+      case Retired(Refusal retirement, boolean keepsWrites) -> {
+        retire(retirement);
+        core.requests()
+            .remove(it -> !keepsWrites && it.size() != SessionWindow.Size.COORDINATION)
+            .forEach(it -> core.requests().refuse(it, retirement));
+      }
       case Drain drain -> drain(drain);
       case Due due -> due.task().run();
+    }
+  }
+
+  /** Passes calls and returns on to the successor, as soon as they have no write in flight. */
+  void retire(Refusal retirement) {
+    calls.retire(retirement);
+    returns.retire(pops -> reportToAll(pops, Delivery.FAILED));
+  }
+
+  private void reportToAll(List<Popped> pops, Delivery delivery) {
+    if (keyspace == null) {
+      report(siblings.sessions(), pops, delivery);
+    } else {
+      keyspace.report(pops, delivery);
     }
   }
 
@@ -231,7 +265,14 @@ public final class BlockedClients {
     public void write(Operation operation, Consumer<Outcome> whenDone) {
       Request request =
           new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, SessionCore.FOREVER);
-      session.submit(new Submission(request, whenDone).with(Submission.Purpose.REDELIVERY));
+      Consumer<Outcome> follow =
+          outcome -> {
+            if (keyspace != null) {
+              Retirement.successorIn(outcome).ifPresent(keyspace::follow);
+            }
+          };
+      session.submit(
+          new Submission(request, follow.andThen(whenDone)).with(Submission.Purpose.REDELIVERY));
     }
 
     @Override
@@ -242,7 +283,7 @@ public final class BlockedClients {
     @Override
     public void settled(Popped popped, boolean isBack) {
       siblings.returned().add(isBack ? popped.size() : 0);
-      report(siblings.sessions(), List.of(popped), Delivery.RECEIVED);
+      reportToAll(List.of(popped), Delivery.RECEIVED);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.Ack;
+import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Consistency;
@@ -9,9 +10,12 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.resharding.Retirement;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.registry.DataCommands;
@@ -19,6 +23,7 @@ import dev.memdi.raft.DirectReads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -55,6 +60,17 @@ public final class BlockingCall {
     }
   }
 
+  /**
+   * The state of a call that has found nothing. It outlasts a resharding, so that the call keeps
+   * its deadline, and the stream IDs for which {@code $} stood.
+   */
+  record Wait(long sinceNanos, ReplyValue.Blocked blocked, Assurance assurance) {
+    boolean hasTimedOut(long now) {
+      return blocked.timeoutMillis() > 0
+          && (now - sinceNanos) / 1_000_000 >= blocked.timeoutMillis();
+    }
+  }
+
   private final Step.Call step;
   private final Request request;
   private final DataCommand command;
@@ -62,6 +78,8 @@ public final class BlockingCall {
   private Consumer<Outcome> whenDone;
   private Supplier<Optional<Refusal>> guard = Optional::empty;
   private @Nullable KeyShards shards;
+  private @Nullable Wait earlierWait; // in a retired shard
+  private @Nullable Consumer<ShardGeneration> whenRetired;
   private Runnable whenWaiting = () -> {};
   private volatile Runnable whenEnding = () -> {};
   private volatile @Nullable Refusal ending;
@@ -153,8 +171,34 @@ public final class BlockingCall {
 
   /** Delivers the outcome. For routers. */
   public void complete(Outcome outcome) {
+    Optional<ShardGeneration> successor = Retirement.successorIn(outcome);
+    if (whenRetired != null && successor.isPresent()) {
+      whenRetired.accept(successor.get());
+      return;
+    }
     waiting = false;
     whenDone.accept(ofStep(outcome));
+  }
+
+  /** The outcome of a call that has ended without an element. */
+  Outcome outcomeAtEnd(@Nullable Wait wait) {
+    Refusal why = Objects.requireNonNullElse(ending, CANCELLED);
+    return why.equals(TIMED_OUT) && wait != null
+        ? new Outcome.Done(new Result.Replied(wait.blocked().otherwise()), wait.assurance())
+        : new Outcome.Refused(why);
+  }
+
+  /** Sets the router that takes the call over if its outcome is a {@link Retirement}. */
+  void whenRetired(Consumer<ShardGeneration> router) {
+    whenRetired = router;
+  }
+
+  void leave(@Nullable Wait wait) {
+    earlierWait = wait;
+  }
+
+  @Nullable Wait earlierWait() {
+    return earlierWait;
   }
 
   /** The outcome of the only step of an attempt. */
@@ -194,7 +238,7 @@ public final class BlockingCall {
   }
 
   /** Marks the call as spanning several shards, so that a coordinator runs its attempts. */
-  void span(KeyShards ofKeyspace) {
+  void span(@Nullable KeyShards ofKeyspace) {
     shards = ofKeyspace;
   }
 

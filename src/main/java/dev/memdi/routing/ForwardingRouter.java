@@ -52,6 +52,11 @@ public abstract class ForwardingRouter extends NodeRouter {
   }
 
   @Override
+  public ShardGeneration initial() {
+    return initialOf(delegate());
+  }
+
+  @Override
   public void follow(ShardGeneration successor) {
     if (delegate() instanceof NodeRouter own) {
       own.follow(successor);

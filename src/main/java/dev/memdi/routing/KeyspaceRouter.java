@@ -1,62 +1,108 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.Clock;
 import dev.memdi.api.Keyspace;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.resharding.ReshardingRules;
+import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardGeneration;
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** The router of a keyspace with leaders. It follows the serving generation. Thread-safe. */
+/**
+ * The router of a keyspace with leaders. It stays valid across reshardings, and follows the serving
+ * generation. So two calls may see different shards, unless they use a {@link #pinned} view.
+ * Thread-safe.
+ */
 public final class KeyspaceRouter extends ForwardingRouter {
-  private final Map<ShardGeneration, ShardRouter> generations = new ConcurrentHashMap<>();
-  private volatile ShardRouter serving;
+  private final GenerationSwitch generations;
 
+  /**
+   * @param initial the generation with which the keyspace was created
+   * @param timer runs a task after a delay, on any thread
+   * @param whenNamed asks the node to start and {@link #add} the successor of a retired shard. It
+   *     runs on any thread, also if the node has that generation already
+   */
   public KeyspaceRouter(
       ShardRouter serving,
+      ShardGeneration initial,
       ReshardingRules rules,
+      Clock clock,
       BiConsumer<Duration, Runnable> timer,
       Consumer<ShardGeneration> whenNamed) {
-    this.serving = serving;
-    add(serving);
+    this.generations = new GenerationSwitch(serving, initial, rules, clock, timer, whenNamed);
   }
 
+  /**
+   * Adds a generation that this node has started. A retired one must be added before clients can
+   * reach its successor, or a Java client's retry might be applied twice.
+   */
   public void add(ShardRouter shards) {
-    generations.put(ShardGeneration.of(shards.keyspace()), shards);
+    generations.add(shards);
   }
 
+  /** The catalog says that a generation is open. An outdated report is ignored. */
   public void serve(ShardGeneration generation) {
-    serving = generations.getOrDefault(generation, serving);
+    generations.serve(generation);
   }
 
+  /** Removes a retired or cancelled generation, ends its sessions, and forwards their requests. */
   public void remove(ShardGeneration generation) {
     generations.remove(generation);
   }
 
-  public void changed(Keyspace keyspace) {}
+  /** The keyspace has another name or quota. */
+  public void changed(Keyspace keyspace) {
+    generations.changed(keyspace);
+  }
 
+  /** The router of one generation's shards, which forwards nothing. */
   public Optional<ShardRouter> shardsOf(ShardGeneration generation) {
-    return Optional.ofNullable(generations.get(generation));
+    return generations.at(generation.first()).map(GenerationRouter::own);
+  }
+
+  /** Makes all views refuse their requests, or serve again if the refusal is null. */
+  void refuseAll(@Nullable Refusal refusal) {
+    generations.refuseAll(refusal);
   }
 
   @Override
   protected Router delegate() {
-    return serving;
+    return generations.serving();
   }
 
   @Override
   public Router pinned() {
-    return serving;
+    return generations.serving();
   }
 
   @Override
-  public Optional<Router> pinnedAt(int first) {
-    return generations.values().stream()
-        .filter(it -> it.keyspace().first() == first)
-        .findFirst()
-        .map(it -> it);
+  protected Router around(Router view) {
+    return view;
+  }
+
+  @Override
+  public void submit(Submission submission) {
+    RoutedRequest.submit(submission, null, generations);
+  }
+
+  @Override
+  public void copyAll(
+      Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
+    pinned()
+        .copyAll(
+            timeout,
+            whenOpen,
+            refusal -> {
+              if (Retirement.successorIn(refusal).isPresent()) {
+                copyAll(timeout, whenOpen, whenRefused);
+              } else {
+                whenRefused.accept(refusal);
+              }
+            });
   }
 }

@@ -52,6 +52,16 @@ public abstract class NodeRouter implements Router {
    */
   public void follow(ShardGeneration successor) {}
 
+  /** The generation with which the keyspace was created. It identifies the keyspace for good. */
+  public ShardGeneration initial() {
+    return ShardGeneration.of(keyspace());
+  }
+
+  /** Returns {@link #initial} of any router. */
+  public static ShardGeneration initialOf(Router router) {
+    return router instanceof NodeRouter own ? own.initial() : ShardGeneration.of(router.keyspace());
+  }
+
   /** Final, since an override would miss the requests that come as a {@link Submission}. */
   @Override
   public final void submit(Request request, Consumer<Outcome> whenDone) {

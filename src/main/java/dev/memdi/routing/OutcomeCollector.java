@@ -7,9 +7,11 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
+import dev.memdi.api.resharding.Retirement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -66,9 +68,21 @@ public final class OutcomeCollector {
 
   private Outcome join(List<Outcome> all) {
     List<Outcome.Done> done = new ArrayList<>();
-    for (Outcome outcome : all) {
-      switch (outcome) {
-        case Outcome.Done part -> done.add(part);
+    List<Result> results = new ArrayList<>();
+    for (int i = 0; i < all.size(); i++) {
+      switch (all.get(i)) {
+        case Outcome.Done part -> {
+          done.add(part);
+          results.add(part.result());
+        }
+        // The RoutedRequest forwards these sets, but only if it is certain that all others are
+        // done.
+        case Outcome.Refused(Refusal why)
+            when operation instanceof Operation.SetMany
+                && Retirement.successorIn(why).isPresent() ->
+            results.add(
+                new Result.Many(
+                    Collections.nCopies(parts.get(i).positions().size(), new Result.Failed(why))));
         case Outcome.Refused refused -> {
           return operation instanceof Operation.Write ? partly(all, refused) : refused;
         }
@@ -77,7 +91,10 @@ public final class OutcomeCollector {
         }
       }
     }
-    Result joined = joinResults(done.stream().map(Outcome.Done::result).toList());
+    if (done.isEmpty()) {
+      return all.getFirst();
+    }
+    Result joined = joinResults(results);
     long size = operation instanceof Operation.GetMany ? SizeEstimate.of(joined) : 0;
     Assurance weakest =
         done.stream().map(Outcome.Done::assurance).reduce(OutcomeCollector::weaker).orElseThrow();

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +47,8 @@ final class PopReturns {
   private final Host host;
   private final Deque<Popped> waiting = new ArrayDeque<>();
   private boolean busy; // a write is in flight or scheduled
+  private boolean inFlight;
+  private @Nullable Consumer<List<Popped>> successor;
 
   PopReturns(Host host) {
     this.host = host;
@@ -63,7 +66,19 @@ final class PopReturns {
     }
   }
 
+  /** The shard is retired, so all further pops go to {@code next}. */
+  void retire(Consumer<List<Popped>> next) {
+    successor = next;
+    if (!inFlight) {
+      send();
+    }
+  }
+
   private void send() {
+    if (successor != null && !waiting.isEmpty()) {
+      successor.accept(List.copyOf(waiting).reversed());
+      waiting.clear();
+    }
     List<Popped> sent = new ArrayList<>();
     List<Step> steps = new ArrayList<>();
     long bytes = 0;
@@ -77,12 +92,14 @@ final class PopReturns {
       sent.add(waiting.removeFirst());
     }
     busy = !sent.isEmpty();
+    inFlight = busy;
     if (busy) {
       host.write(new Operation.Steps(List.of(), steps), outcome -> answered(sent, outcome));
     }
   }
 
   private void answered(List<Popped> sent, Outcome outcome) {
+    inFlight = false;
     List<Popped> again = new ArrayList<>();
     for (int i = 0; i < sent.size(); i++) {
       Outcome own =
@@ -107,6 +124,8 @@ final class PopReturns {
     again.reversed().forEach(waiting::addFirst);
     if (waiting.isEmpty()) {
       busy = false;
+    } else if (successor != null) {
+      send();
     } else {
       host.schedule(this, again.isEmpty() ? Duration.ZERO : PAUSE, this::send);
     }

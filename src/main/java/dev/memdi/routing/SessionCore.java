@@ -308,6 +308,20 @@ final class SessionCore {
         .forEach(pending -> requests.giveUp(pending, refusal, "the keyspace was dropped"));
   }
 
+  /**
+   * Completes all operations, since their generation was dropped. A client's write may always go to
+   * the successor, which has closed each session that this shard knew.
+   */
+  void removed(Refusal refusal) {
+    for (PendingOperation pending : requests.remove(_ -> true)) {
+      if (pending.session() == PendingOperation.OWN) {
+        requests.giveUp(pending, refusal, "shard " + shard + " was dropped after a resharding");
+      } else {
+        requests.refuse(pending, refusal);
+      }
+    }
+  }
+
   /** Returns all memory to the node's budgets. */
   void stopped() {
     requests.all().forEach(PendingOperation::releaseReservation);

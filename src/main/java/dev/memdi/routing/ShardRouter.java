@@ -58,6 +58,7 @@ public final class ShardRouter extends NodeRouter {
   private final ClusterLimits limits;
   private final ExecRouting coordinators;
   private final ScriptKills kills;
+  private final OpenDownloads downloads = new OpenDownloads();
 
   private ShardRouter(
       Keyspace keyspace,
@@ -136,7 +137,7 @@ public final class ShardRouter extends NodeRouter {
       submission.refuse(refusal.get());
     } else if (submission.shard() != Submission.ANY_SHARD) {
       send(submission.shard(), withAck(submission));
-    } else if (!coordinators.isNeededFor(operation) || !hasCoordinators()) {
+    } else if (!needsCoordinator(operation)) {
       split(withAck(submission));
     } else if (ScriptKills.isKill(operation)) {
       kills.kill(submission.whenDone());
@@ -191,7 +192,7 @@ public final class ShardRouter extends NodeRouter {
   @Override
   public void block(BlockingCall call) {
     Request request = call.request();
-    boolean spans = hasCoordinators() && coordinators.isNeededFor(request.operation());
+    boolean spans = needsCoordinator(request.operation());
     if (keyspace.isLeaderless()
         || FeatureCheck.ofKeyspace(keyspace, request).isPresent()
         || (!spans && refuseAcrossShards(request.operation()).isPresent())) {
@@ -199,9 +200,7 @@ public final class ShardRouter extends NodeRouter {
       return;
     }
     var session = sessions.get(spans ? 0 : shardOf(request.operation().keys().getFirst()));
-    if (spans) {
-      call.span(new KeyShards(sessions, reads));
-    }
+    call.span(spans ? new KeyShards(sessions, reads) : null);
     if (spans && request.operation() instanceof Operation.Read) {
       call.observe(whenDone -> outcome -> whenDone.accept(ExecRouting.ofRead(outcome)));
     }
@@ -261,6 +260,14 @@ public final class ShardRouter extends NodeRouter {
     return outcome instanceof Outcome.Done(Result result, Assurance.Acknowledged quorum)
         ? new Outcome.Done(result, new Assurance.Acknowledged(Ack.DISK))
         : outcome;
+  }
+
+  void tellSessions(ShardSession.Command command) {
+    sessions.forEach(session -> session.tell(command));
+  }
+
+  boolean needsCoordinator(Operation operation) {
+    return coordinators.isNeededFor(operation) && hasCoordinators();
   }
 
   private boolean hasCoordinators() {
@@ -374,7 +381,14 @@ public final class ShardRouter extends NodeRouter {
 
   @Override
   public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
-    sessions.get(shard).tell(new ShardSession.OpenSnapshot(whenDone));
+    sessions
+        .get(shard)
+        .tell(new ShardSession.OpenSnapshot(opening -> whenDone.accept(downloads.add(opening))));
+  }
+
+  /** Whether this node is reading a snapshot of these shards. */
+  public boolean hasOpenSnapshots() {
+    return !downloads.isEmpty();
   }
 
   @Override
@@ -398,7 +412,11 @@ public final class ShardRouter extends NodeRouter {
             case Outcome.Done done ->
                 sessions
                     .getFirst()
-                    .tell(new ShardSession.ResumeSnapshots(done.result(), whenOpen, whenRefused));
+                    .tell(
+                        new ShardSession.ResumeSnapshots(
+                            done.result(),
+                            all -> whenOpen.accept(downloads.add(all)),
+                            whenRefused));
             case Outcome.Refused(Refusal refusal) -> // the level may have been unknown
                 whenRefused.accept(hasCoordinators() ? refusal : new Refusal.CrossShard());
             case Outcome.Unknown(String why) -> whenRefused.accept(new Refusal.Unavailable(why));

@@ -65,6 +65,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
           ViewChanged,
           Assigned,
           Dropped,
+          Removed,
           Ended,
           Answered,
           Rejected,
@@ -118,6 +119,9 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   /** The keyspace of that name was dropped, and this shard with it. */
   public record Dropped(String keyspace) implements Command {}
+
+  /** The generation of this shard was dropped, and its keyspace continues. */
+  record Removed(Refusal refusal) implements Command {}
 
   private record Ended() implements Command {}
 
@@ -255,7 +259,15 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       case ReadLog read -> spawn(LogQuery.create(read, refs, search.possibleLeaders()));
       case Tick _ -> tick();
       case Dropped dropped -> {
-        return dropped(Refusal.Invalid.noKeyspace(dropped.keyspace()));
+        Refusal refusal = Refusal.Invalid.noKeyspace(dropped.keyspace());
+        blocked.calls().endAll(refusal);
+        core.dropped(refusal);
+        return end(refusal);
+      }
+      case Removed(Refusal refusal) -> {
+        blocked.retire(refusal);
+        core.removed(refusal);
+        return end(refusal);
       }
       case Ended _ -> {}
     }
@@ -402,9 +414,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
         search.leaderOfReplica().map(refs::replica));
   }
 
-  private Behavior<Command> dropped(Refusal refusal) {
-    blocked.calls().endAll(refusal);
-    core.dropped(refusal);
+  private Behavior<Command> end(Refusal refusal) {
     backlog.refuseAll(refusal);
     timers.cancelAll();
     return refusing(shard, refusal);

@@ -4,6 +4,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -51,6 +52,11 @@ public record Submission(
 
   public Submission with(Operation other) {
     return new Submission(request.of(other), shard, pacing, purpose, givesUp, whenBusy, whenDone);
+  }
+
+  Submission within(Duration timeout) {
+    return new Submission(
+        request.within(timeout), shard, pacing, purpose, givesUp, whenBusy, whenDone);
   }
 
   public Submission with(Pacing other) {

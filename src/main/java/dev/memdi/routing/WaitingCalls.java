@@ -11,6 +11,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.resharding.Retirement;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.registry.DataCommands;
@@ -72,6 +73,12 @@ final class WaitingCalls {
       this.call = call;
       this.sinceNanos = sinceNanos;
     }
+
+    BlockingCall.@Nullable Wait state() {
+      return blocked == null || assurance == null
+          ? null
+          : new BlockingCall.Wait(sinceNanos, blocked, assurance);
+    }
   }
 
   private static final class Queue {
@@ -107,6 +114,7 @@ final class WaitingCalls {
   private final Map<Key, Map<Object, Queue>> queues = new LinkedHashMap<>();
   private final SequencedSet<Queue> touched = new LinkedHashSet<>();
   private @Nullable KeyShards shards; // null until a call spans several shards
+  private @Nullable Refusal retirement;
 
   /**
    * @param waiting counts the calls that have found nothing
@@ -120,7 +128,12 @@ final class WaitingCalls {
 
   /** Makes the first attempt of a call, but not before the calls that are due at its keys. */
   void add(BlockingCall call) {
-    Waiter waiter = new Waiter(call, clock.nanos());
+    if (retirement != null) {
+      call.complete(new Outcome.Refused(retirement));
+      return;
+    }
+    BlockingCall.Wait earlier = call.earlierWait();
+    Waiter waiter = new Waiter(call, earlier == null ? clock.nanos() : earlier.sinceNanos());
     waiters.put(call, waiter);
     shards = call.shards() == null ? shards : call.shards();
     // A coordinator may be stuck while this shard serves, so its calls have queues of their own.
@@ -138,11 +151,35 @@ final class WaitingCalls {
         touch(queue);
       }
     }
-    if (!behind) {
+    if (earlier != null) {
+      resume(waiter, earlier);
+    } else if (!behind) {
       attempt(waiter);
     }
     if (call.ending() != null) {
       end(call);
+    }
+  }
+
+  /** Continues a wait that began in a retired shard, whose revisions mean nothing here. */
+  private void resume(Waiter waiter, BlockingCall.Wait earlier) {
+    waiter.blocked = earlier.blocked();
+    waiter.assurance = earlier.assurance();
+    waiter.queues.keySet().forEach(queue -> queue.tried = true);
+    waiting.increment();
+    if (earlier.blocked().timeoutMillis() > 0) {
+      timeOutAfter(waiter, earlier.blocked().timeoutMillis());
+    }
+    attempt(waiter);
+  }
+
+  /** Passes each call back to its router, as soon as it has no attempt in flight. */
+  void retire(Refusal refusal) {
+    retirement = refusal;
+    for (Waiter waiter : List.copyOf(waiters.values())) {
+      if (waiter.attempt == null) {
+        finish(waiter, new Outcome.Refused(refusal));
+      }
     }
   }
 
@@ -320,6 +357,8 @@ final class WaitingCalls {
     }
     if (waiter.call.ending() != null) {
       giveUp(waiter);
+    } else if (retirement != null) {
+      finish(waiter, new Outcome.Refused(retirement));
     } else {
       waiter.queues.keySet().forEach(this::touch);
     }
@@ -328,7 +367,7 @@ final class WaitingCalls {
   /** Whether a refusal suggests an unresponsive shard, which also delays a coordinator's queue. */
   private static boolean stalls(Waiter waiter, Refusal refusal) {
     return refusal instanceof Refusal.Unavailable
-        ? !refusal.equals(BlockingCall.CANCELLED)
+        ? !refusal.equals(BlockingCall.CANCELLED) && Retirement.successorIn(refusal).isEmpty()
         : waiter.blocked == null && refusal.equals(Refusal.Busy.TRANSACTIONS);
   }
 
@@ -403,12 +442,7 @@ final class WaitingCalls {
   }
 
   private void giveUp(Waiter waiter) {
-    Refusal why = Optional.ofNullable(waiter.call.ending()).orElse(BlockingCall.CANCELLED);
-    finish(
-        waiter,
-        why.equals(BlockingCall.TIMED_OUT) && waiter.blocked != null && waiter.assurance != null
-            ? new Outcome.Done(new Result.Replied(waiter.blocked.otherwise()), waiter.assurance)
-            : new Outcome.Refused(why));
+    finish(waiter, waiter.call.outcomeAtEnd(waiter.state()));
   }
 
   private void finish(Waiter waiter, Outcome outcome) {
@@ -430,6 +464,7 @@ final class WaitingCalls {
       waiting.decrement();
       host.unschedule(waiter.call);
     }
+    waiter.call.leave(waiter.state());
     waiter.call.complete(outcome);
   }
 }

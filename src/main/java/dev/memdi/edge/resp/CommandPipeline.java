@@ -28,6 +28,7 @@ import dev.memdi.routing.ExecRouting;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.command.CommandBatch;
 import dev.memdi.routing.command.PipelineOrder;
+import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.routing.guard.PlainSets;
 import dev.memdi.routing.guard.SetRuns;
 import io.netty.channel.ChannelHandlerContext;
@@ -156,14 +157,15 @@ final class CommandPipeline {
   /** Starts the next batch if it has only plain {@code SET}s, and these can stay bytes. */
   boolean startPlainSets() {
     PlainSets sets = inbox.plainSets(batchSize.limit(), usualCommands);
+    GuardedRouter router = client.router().pinned();
     if (sets == null
         || !CommandDispatcher.runsUnchanged(set, client, backend)
-        || (!sets.areOfOneShard(client.router().shards()) && isOrdered())) {
+        || (!sets.areOfOneShard(router.shards()) && isOrdered())) {
       return false;
     }
     CommandBatch.Options options = client.options();
     if (!runs.submit(
-        client.router(),
+        router,
         client.database(),
         sets,
         options.ack(),
@@ -290,10 +292,10 @@ final class CommandPipeline {
     record = new BatchRecord(backend, client, usualCommands);
     boolean ordered = isOrdered();
     CommandBatch batch = newBatch(ordered);
-    Router.@Nullable Glance[] glances = new Router.Glance[client.router().shards()];
+    Router.@Nullable Glance[] glances = new Router.Glance[batch.router().shards()];
     ReplyWriter out = newWriter();
     List<Supplier<Reply>> waiting = new ArrayList<>(); // all replies from the first pending one on
-    WriteOrder writes = new WriteOrder(client, backend, ordered);
+    WriteOrder writes = new WriteOrder(client, batch.router(), backend, ordered);
     long now = backend.clock().epochMillis();
     boolean subscribed = client.isSubscribed();
     long weight = 0;
@@ -492,7 +494,7 @@ final class CommandPipeline {
       List<Supplier<Reply>> waiting) {
     boolean coordinated =
         batch.extendsLastRead(keyed.steps())
-            || (!command.keys().isOneKey() && needsCoordinator(keyed.steps()));
+            || (!command.keys().isOneKey() && needsCoordinator(keyed.steps(), batch.router()));
     Outcome outcome =
         waiting.isEmpty() && !coordinated ? glance(keyed.steps(), batch, glances) : null;
     if (outcome != null) {
@@ -510,9 +512,9 @@ final class CommandPipeline {
   }
 
   /** A client that accepts stale reads gets {@code MGET} and {@code EXISTS} shard by shard. */
-  private boolean needsCoordinator(List<Step> steps) {
-    return ExecRouting.isNeededFor(steps, client.router())
-        && client.router().has(Feature.TRANSACTIONS)
+  private boolean needsCoordinator(List<Step> steps, Router router) {
+    return ExecRouting.isNeededFor(steps, router)
+        && router.has(Feature.TRANSACTIONS)
         && (client.readsAtLeaders() || !CommandBatch.arePlainReads(steps));
   }
 
@@ -557,11 +559,11 @@ final class CommandPipeline {
     if (read == null) {
       return null;
     }
-    int shard = client.router().shardOf(CommandBatch.firstKey(steps.getFirst()));
+    int shard = batch.router().shardOf(CommandBatch.firstKey(steps.getFirst()));
     Router.Glance glance = shard == glancedShard || !batch.isOrdered() ? glances[shard] : null;
     glancedShard = shard;
     if (glance == null && !backend.memory().isTight()) {
-      glance = client.router().glance(shard, batch.options().consistencyOf(shard));
+      glance = batch.router().glance(shard, batch.options().consistencyOf(shard));
     }
     glances[shard] = glance;
     return glance == null ? null : glance.read(read);

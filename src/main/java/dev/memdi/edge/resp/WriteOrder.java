@@ -8,6 +8,7 @@ import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.RespBackend;
+import dev.memdi.routing.Router;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.List;
  */
 final class WriteOrder {
   private final Client client;
+  private final Router router; // of the batch
   private final RespBackend backend;
   private final boolean ordered;
   private final List<Call> unplaced = new ArrayList<>(); // most batches never need their shards
@@ -29,7 +31,8 @@ final class WriteOrder {
   private boolean publishes;
   private boolean hasMessages;
 
-  WriteOrder(Client client, RespBackend backend, boolean ordered) {
+  WriteOrder(Client client, Router router, RespBackend backend, boolean ordered) {
+    this.router = router;
     this.client = client;
     this.backend = backend;
     this.ordered = ordered;
@@ -50,7 +53,7 @@ final class WriteOrder {
       return !publishes || command.isIn(Category.PUBSUB);
     }
     if (!command.has(Command.Flag.WRITE)
-        || client.router().shards() == 1
+        || router.shards() == 1
         || client.transaction().isPresent()) {
       return true;
     }
@@ -80,11 +83,11 @@ final class WriteOrder {
     return all.cardinality() > 1;
   }
 
-  private static BitSet shardsOf(Call call) {
+  private BitSet shardsOf(Call call) {
     BitSet found = new BitSet();
     for (KeySpec.Use use : call.command().keys().find(call.words())) {
       // a name has the same shard in each database
-      found.set(call.shardOf(new Key(call.argument(use.position()))));
+      found.set(router.shardOf(new Key(call.argument(use.position()))));
     }
     return found;
   }

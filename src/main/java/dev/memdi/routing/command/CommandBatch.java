@@ -21,6 +21,7 @@ import dev.memdi.command.registry.KeyUses;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.ExecRouting;
 import dev.memdi.routing.FeatureCheck;
+import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
@@ -147,13 +148,18 @@ public final class CommandBatch {
   private int forgotten; // steps
 
   public CommandBatch(Router router, Options options) {
-    this(router, options, null);
+    this(NodeRouter.pin(router), options, null);
   }
 
   CommandBatch(Router router, Options options, @Nullable PipelineRounds rounds) {
     this.rounds = rounds;
     this.router = router;
     this.options = options;
+  }
+
+  /** The pinned router whose shards divide this batch. */
+  public Router router() {
+    return router;
   }
 
   public Options options() {

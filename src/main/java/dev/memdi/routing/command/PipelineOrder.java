@@ -5,6 +5,7 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +23,8 @@ public final class PipelineOrder {
   private volatile boolean asking;
 
   public CommandBatch batch(Router router, CommandBatch.Options options) {
-    return new CommandBatch(router, options, new PipelineRounds(router, options, this));
+    Router pinned = NodeRouter.pin(router);
+    return new CommandBatch(pinned, options, new PipelineRounds(pinned, options, this));
   }
 
   void coordinatorFailed() {

@@ -131,6 +131,11 @@ public final class GuardedRouter extends NodeRouter {
   }
 
   @Override
+  public ShardGeneration initial() {
+    return initialOf(router);
+  }
+
+  @Override
   public void follow(ShardGeneration successor) {
     if (router instanceof NodeRouter own) {
       own.follow(successor);

@@ -60,7 +60,7 @@ public final class SetRuns {
       Duration timeout,
       BooleanSupplier givesUp,
       Consumer<List<Outcome>> whenDone) {
-    Router router = guard.unguardedFor(sets);
+    Router router = guard.pinned().unguardedFor(sets);
     if (router == null
         || ack == Ack.LEADER // only a single set is answered before its commit
         || !router.knowsCluster() // plain sets need not wait for that
@@ -105,7 +105,7 @@ public final class SetRuns {
       }
     }
 
-    @SuppressWarnings("ReferenceEquality") // a keyspace has one router
+    @SuppressWarnings("ReferenceEquality") // a generation has one router
     boolean isFor(Router otherRouter, Ack otherAck, Duration otherTimeout) {
       return router == otherRouter && ack == otherAck && timeout.equals(otherTimeout);
     }

@@ -33,6 +33,7 @@ import dev.memdi.command.scan.Glob;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.time.Duration;
@@ -240,9 +241,9 @@ public final class GuardedNode {
                 .<Operation.Read>mapToObj(n -> new Operation.Count(Database.prefix(n)))
                 .toList());
     CompletableFuture<long[]> sizes = CompletableFuture.completedFuture(new long[Database.COUNT]);
-    Router router = node.routers().named(keyspace.name()).orElse(null);
+    Router router = node.routers().named(keyspace.name()).map(NodeRouter::pin).orElse(null);
     for (int shard = 0; router != null && shard < router.shards(); shard++) {
-      int number = keyspace.first() + shard;
+      int number = router.keyspace().first() + shard;
       CompletableFuture<Outcome> read = new CompletableFuture<>();
       if (replicas.stream().anyMatch(own -> own.shard() == number && own.keys() > 0)) {
         router.readOwnReplica(shard, counts, timeout, read::complete);
@@ -252,7 +253,17 @@ public final class GuardedNode {
       }
       sizes = sizes.thenCombine(read, GuardedNode::addCounts);
     }
-    return sizes;
+    return sizes.thenCompose(found ->
+        router == null || isServing(router)
+            ? CompletableFuture.completedFuture(found)
+            : databaseSizes(keyspace, replicas, timeout));
+  }
+
+  private boolean isServing(Router pinned) {
+    return node.routers()
+        .named(pinned.keyspace().name())
+        .filter(now -> now.keyspace().first() == pinned.keyspace().first())
+        .isPresent();
   }
 
   /** The number of loaded scripts in this node's replica of shard 0; needs {@link Need#STATUS}. */

@@ -42,6 +42,7 @@ public final class WatchedKeys {
   private final List<Operation.UnchangedSince> absent = new ArrayList<>();
   private long weight;
   private boolean hasFailed;
+  private int generation; // the first shard of those whose histories the absent keys rely on
 
   /** The approximate memory of the keys. */
   long weight() {
@@ -76,6 +77,7 @@ public final class WatchedKeys {
             found.put(keys.get(i), revision(batch.answers(i)));
           }
           found.keySet().removeAll(revisions.keySet());
+          generation = absent.isEmpty() ? client.router().keyspace().first() : generation;
           return noteAbsent(absentByShard(found, client).iterator(), found, client);
         });
   }
@@ -150,7 +152,14 @@ public final class WatchedKeys {
     return absent.isEmpty()
         ? rest.get()
         : readHistory(
-            absent.removeLast(), Consistency.LINEARIZABLE, client, _ -> ifIntact(client, rest));
+            absent.removeLast(),
+            Consistency.LINEARIZABLE,
+            client,
+            _ -> {
+              // The shards of a later generation do not know what happened before the switch.
+              hasFailed = client.router().keyspace().first() != generation;
+              return ifIntact(client, rest);
+            });
   }
 
   private static Plan readHistory(

@@ -75,7 +75,7 @@ public record Call(
 
   /** The refusal of a command that may add data, if a shard of its keys is known to be full. */
   public Optional<Refusal.Busy> lackOfRoom() {
-    Router router = client.router();
+    Router router = client.router().pinned();
     return command.has(Command.Flag.DENYOOM) && router.isMemoryFull()
         ? router.lackOfRoom(
             keys().stream().mapToInt(key -> router.shardOf(Database.key(database(), key))))

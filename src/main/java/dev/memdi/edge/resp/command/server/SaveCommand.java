@@ -8,6 +8,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.api.resharding.Retirement;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -16,6 +17,7 @@ import dev.memdi.edge.resp.dispatch.Command.Flag;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.routing.Router;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -82,11 +84,11 @@ public final class SaveCommand {
     if (!HAS_WARNED.getAndSet(true)) { // a script for Redis may now copy an old dump.rdb
       LOG.warn("{} writes no file: for a file, run memdi backup or memdi export", call.option(0));
     }
-    return commitFrom(0, call, reply);
+    return commitFrom(0, call.client().router().pinned(), call, reply);
   }
 
-  private static Plan commitFrom(int shard, Call call, Reply reply) {
-    if (shard == call.client().router().shards()) {
+  private static Plan commitFrom(int shard, Router router, Call call, Reply reply) {
+    if (shard == router.shards()) {
       return Plan.now(reply);
     }
     Request request =
@@ -94,10 +96,12 @@ public final class SaveCommand {
                 NOTHING, Ack.QUORUM, Consistency.LINEARIZABLE, call.client().options().timeout())
             .patiently();
     return Plan.<Outcome>after(
-        whenDone -> call.client().router().submit(shard, request, whenDone),
+        whenDone -> router.submit(shard, request, whenDone),
         outcome ->
             switch (outcome) {
-              case Outcome.Done _ -> commitFrom(shard + 1, call, reply);
+              case Outcome.Done _ -> commitFrom(shard + 1, router, call, reply);
+              case Outcome.Refused _ when Retirement.successorIn(outcome).isPresent() ->
+                  save(call, reply);
               case Outcome.Refused refused -> throw new CommandException(refused.refusal());
               case Outcome.Unknown unknown -> throw new CommandException(unknown);
             });

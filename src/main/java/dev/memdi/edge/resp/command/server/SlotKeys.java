@@ -6,6 +6,7 @@ import dev.memdi.api.HashSlot;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.CollectionPart;
+import dev.memdi.api.resharding.Retirement;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.scan.KeyList;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -72,11 +73,15 @@ record SlotKeys(
   }
 
   private void begin() {
-    router.copyForNames(
-        HashSlot.shardOf(slot, router.shards()),
+    GuardedRouter pinned = router.pinned();
+    pinned.copyForNames(
+        HashSlot.shardOf(slot, pinned.shards()),
         opening -> {
           switch (opening) {
             case ShardCopy.Opening.Opened(ShardCopy snapshot) -> next(snapshot);
+            case ShardCopy.Opening.Refused(Refusal refusal)
+                when Retirement.successorIn(refusal).isPresent() ->
+                begin();
             case ShardCopy.Opening.Refused(Refusal refusal) ->
                 whenDone.accept(Reply.error(CommandException.line(refusal)));
           }

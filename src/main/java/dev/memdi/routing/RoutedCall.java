@@ -1,0 +1,32 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.Refusal;
+
+/** Blocks a call in the serving generation, and again in the successor if that one retires. */
+record RoutedCall(BlockingCall call, GenerationSwitch generations)
+    implements GenerationSwitch.Routed {
+  void start() {
+    call.whenRetired(successor -> {
+      generations.follow(successor);
+      generations.route(this, false);
+    });
+    generations.route(this, false);
+  }
+
+  @Override
+  public void sendTo(GenerationRouter target) {
+    target.delegate().block(call);
+  }
+
+  @Override
+  public boolean hasExpired(long now) {
+    BlockingCall.Wait wait = call.earlierWait();
+    return call.ending() != null || (wait != null && wait.hasTimedOut(now));
+  }
+
+  @Override
+  public void refuse(Refusal refusal) {
+    call.timeOut(); // unless it has another reason to end
+    call.complete(call.outcomeAtEnd(call.earlierWait()));
+  }
+}
