@@ -5,6 +5,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.codec.CopyStream;
+import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.command.Popped;
 import dev.memdi.engine.Engine;
 import dev.memdi.engine.EngineException;
@@ -209,7 +210,8 @@ public final class ShardReplay implements AutoCloseable {
   }
 
   /**
-   * Applies a write that no log has, at the next index, even if the shard is frozen.
+   * Applies a write that no log has, at the next index, even if the shard is frozen, loading or
+   * retired.
    *
    * @return whether it has removed a part of a flush, so that it must be repeated
    */
@@ -227,6 +229,10 @@ public final class ShardReplay implements AutoCloseable {
   /** The shard's part in two-phase commit. */
   public ParticipantState transactions() {
     return state.transactions();
+  }
+
+  public ShardLifecycle lifecycle() {
+    return state.lifecycle();
   }
 
   /** The pops that no node has confirmed, in the order of the log. */

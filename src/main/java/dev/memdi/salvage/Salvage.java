@@ -22,37 +22,63 @@ public final class Salvage {
   private final Survivors survivors;
   private final SalvageRules rules;
   private final SalvageOutput out;
-  private final Map<String, List<ShardLogs>> shards = new HashMap<>();
+  private final ShardReplay.Spill spill;
+  private final List<StoredKeyspace> keyspaces = new ArrayList<>();
+  private final Map<String, GenerationChoice> choices = new HashMap<>();
   private final Map<String, List<PartitionSalvage>> partitions = new HashMap<>();
   private final SalvageReport report = new SalvageReport();
   private long shardTime;
 
   /**
+   * @param spill for a shard without a storage engine that outgrows the heap
    * @param out gets only progress until {@link #run}
    * @throws IOException also if the logs are of different clusters
    */
-  public Salvage(Survivors survivors, SalvageRules rules, SalvageOutput out) throws IOException {
+  public Salvage(
+      Survivors survivors, SalvageRules rules, ShardReplay.Spill spill, SalvageOutput out)
+      throws IOException {
     this.survivors = survivors;
     this.rules = rules;
+    this.spill = spill;
     this.out = out;
     for (StoredKeyspace stored : survivors.keyspaces()) {
-      Keyspace keyspace = stored.keyspace();
-      List<ShardLogs> withLeaders = new ArrayList<>();
-      List<PartitionSalvage> without = new ArrayList<>();
-      for (int i = 0; keyspace.isOnDisk() && i < keyspace.shards(); i++) {
-        out.progress(
-            "%s: checking logs, %d of %d".formatted(stored.name(), i + 1, keyspace.shards()));
-        if (stored.leaderless().isPresent()) {
-          without.add(new PartitionSalvage(survivors, stored, i, out));
-        } else {
-          ShardLogs logs = new ShardLogs(survivors.nodes(), keyspace, keyspace.first() + i, rules);
-          shardTime = Math.max(shardTime, logs.best().map(ShardLogs.Replica::stamp).orElse(0L));
-          withLeaders.add(logs);
-        }
+      if (stored.leaderless().isPresent()) {
+        addLeaderless(stored);
+      } else {
+        addWithLeaders(stored);
       }
-      shards.put(stored.name(), withLeaders);
-      partitions.put(stored.name(), without);
     }
+  }
+
+  private void addWithLeaders(StoredKeyspace stored) throws IOException {
+    GenerationChoice choice =
+        new GenerationChoice(
+            stored,
+            rules,
+            generation ->
+                new GenerationLogs(survivors.nodes(), stored.in(generation), rules, spill, out));
+    for (ShardLogs logs : choice.logs().shards) {
+      shardTime = Math.max(shardTime, logs.best().map(ShardLogs.Replica::stamp).orElse(0L));
+    }
+    choices.put(stored.name(), choice);
+    keyspaces.add(choice.logs().keyspace);
+  }
+
+  private void addLeaderless(StoredKeyspace stored) throws IOException {
+    Keyspace keyspace = stored.keyspace();
+    List<PartitionSalvage> all = new ArrayList<>();
+    for (int i = 0; keyspace.isOnDisk() && i < keyspace.shards(); i++) {
+      out.progress(
+          "%s: checking logs, %d of %d".formatted(stored.name(), i + 1, keyspace.shards()));
+      all.add(new PartitionSalvage(survivors, stored, i, out));
+    }
+    partitions.put(stored.name(), all);
+    keyspaces.add(stored);
+  }
+
+  /** The keyspaces, with the shards that {@link #run} passes on. */
+  public List<StoredKeyspace> keyspaces() {
+    return List.copyOf(keyspaces);
   }
 
   /** The newest stamp of all shards, or 0. TTLs count from it, since an idle shard's is old. */
@@ -63,7 +89,7 @@ public final class Salvage {
   /** The shards and partitions that are missing or damaged, as far as that is known yet. */
   public List<String> losses() {
     SalvageReport known = new SalvageReport();
-    survivors.keyspaces().forEach(keyspace -> judge(keyspace, known));
+    keyspaces.forEach(keyspace -> judge(keyspace, known));
     return known.losses();
   }
 
@@ -71,13 +97,12 @@ public final class Salvage {
    * Passes on all keys. Call it once.
    *
    * @param nowMillis the wall clock, by which leaderless keys expire
-   * @param spill for a shard without a storage engine that outgrows the heap
    * @throws dev.memdi.engine.EngineException if a store in the scratch directory fails
    */
-  public SalvageReport run(long nowMillis, ShardReplay.Spill spill) throws IOException {
+  public SalvageReport run(long nowMillis) throws IOException {
     report.warnings.addAll(survivors.warnings());
     int number = 0;
-    for (StoredKeyspace keyspace : survivors.keyspaces()) {
+    for (StoredKeyspace keyspace : keyspaces) {
       if (!keyspace.keyspace().isOnDisk()) {
         for (int i = 0; i < keyspace.keyspace().shards(); i++) {
           out.beginShard(number++, 0);
@@ -95,7 +120,9 @@ public final class Salvage {
             "keyspace %s is leaderless, so it may lack writes that only other nodes had"
                 .formatted(keyspace.name()));
       } else {
-        ShardSalvage ofKeyspace = new ShardSalvage(keyspace, rules, spill, shardTime, out, report);
+        ShardSalvage ofKeyspace =
+            new ShardSalvage(
+                choiceOf(keyspace).orElseThrow(), rules, spill, shardTime, out, report);
         for (ShardLogs logs : shardsOf(keyspace)) {
           ofKeyspace.salvage(logs, number++);
         }
@@ -110,11 +137,17 @@ public final class Salvage {
    * provided that no directory is an older copy.
    */
   public boolean hasMajorities() {
-    return shards.values().stream().flatMap(List::stream).allMatch(ShardLogs::hasMajority);
+    return choices.values().stream()
+        .allMatch(choice ->
+            choice.isNewest() && choice.logs().shards.stream().allMatch(ShardLogs::hasMajority));
+  }
+
+  private Optional<GenerationChoice> choiceOf(StoredKeyspace keyspace) {
+    return Optional.ofNullable(choices.get(keyspace.name()));
   }
 
   private List<ShardLogs> shardsOf(StoredKeyspace keyspace) {
-    return shards.getOrDefault(keyspace.name(), List.of());
+    return choiceOf(keyspace).map(choice -> choice.logs().shards).orElse(List.of());
   }
 
   private List<PartitionSalvage> partitionsOf(StoredKeyspace keyspace) {
@@ -122,6 +155,7 @@ public final class Salvage {
   }
 
   private void judge(StoredKeyspace keyspace, SalvageReport into) {
+    choiceOf(keyspace).ifPresent(choice -> choice.judge(into));
     List<String> unsure = new ArrayList<>();
     for (ShardLogs logs : shardsOf(keyspace)) {
       String name = ShardSalvage.name(keyspace, logs.shard);

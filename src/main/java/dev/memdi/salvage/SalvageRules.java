@@ -21,4 +21,14 @@ public interface SalvageRules {
   default boolean completesDecisions() {
     return true;
   }
+
+  /** Whether a generation has served, although no node has noted that. Only the logs know. */
+  default boolean hasServed(boolean isOpenedOrNamed) {
+    return isOpenedOrNamed;
+  }
+
+  /** A replica of a new shard may lack keys that a majority had at the switch. */
+  default boolean requiresAllLoads() {
+    return true;
+  }
 }

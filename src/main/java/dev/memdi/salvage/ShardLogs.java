@@ -2,14 +2,19 @@ package dev.memdi.salvage;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
+import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.ReadOnlyLogs;
+import dev.memdi.durable.journal.Chunked;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
 import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.storage.DurableFold;
 import dev.memdi.raft.storage.LogEvent;
 import dev.memdi.raft.wire.LogSerializer;
+import dev.memdi.replay.ShardReplay;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,6 +47,33 @@ final class ShardLogs implements ReplicaAttempts.Candidates<ShardLogs.Replica> {
 
     String ending() {
       return stamp == 0 ? "is empty" : "ends at " + Instant.ofEpochMilli(stamp);
+    }
+
+    /** Applies the whole log, since it has no commit index. Returns its entries. */
+    List<Entry> replayInto(ShardReplay replay, Runnable stepped) {
+      DurableLog.Recovered<DurableState> stored = copy.read(FORMAT).recovered();
+      if (stored.chunks().isPresent()) {
+        Chunked.Chunks chunks = stored.chunks().get();
+        try {
+          for (int i = 0; i < chunks.count(); i++) {
+            replay.addChunk(chunks.chunk(i));
+            stepped.run();
+          }
+        } finally {
+          chunks.release();
+        }
+      }
+      Log log = stored.state().log();
+      if (replay.appliedIndex() < log.baseIndex()) {
+        throw new IllegalStateException(
+            "its snapshot up to index " + log.baseIndex() + " is missing");
+      }
+      List<Entry> entries = log.between(log.baseIndex(), log.lastIndex());
+      for (Entry entry : entries) {
+        replay.apply(entry);
+        stepped.run();
+      }
+      return entries;
     }
   }
 

@@ -5,12 +5,9 @@ import static dev.memdi.salvage.SalvageReport.counted;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Operation;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.command.Popped;
-import dev.memdi.durable.DurableLog;
-import dev.memdi.durable.journal.Chunked;
-import dev.memdi.raft.core.DurableState;
 import dev.memdi.raft.core.log.Entry;
-import dev.memdi.raft.core.log.Log;
 import dev.memdi.replay.ShardReplay;
 import dev.memdi.salvage.Survivors.StoredKeyspace;
 import java.io.IOException;
@@ -20,6 +17,7 @@ import java.util.Optional;
 
 /** Replays the shards of one keyspace with leaders. The first shard must come first. */
 final class ShardSalvage {
+  private final GenerationChoice choice;
   private final StoredKeyspace keyspace;
   private final SalvageRules rules;
   private final ShardReplay.Spill spill;
@@ -32,13 +30,14 @@ final class ShardSalvage {
   private SalvageReport ofAttempt = new SalvageReport(); // counts only if its keys stay
 
   ShardSalvage(
-      StoredKeyspace keyspace,
+      GenerationChoice choice,
       SalvageRules rules,
       ShardReplay.Spill spill,
       long shardTime,
       SalvageOutput out,
       SalvageReport report) {
-    this.keyspace = keyspace;
+    this.choice = choice;
+    this.keyspace = choice.logs().keyspace;
     this.rules = rules;
     this.spill = spill;
     this.shardTime = shardTime;
@@ -75,11 +74,7 @@ final class ShardSalvage {
       throws IOException {
     ofAttempt = new SalvageReport();
     try (Survivors.Copies copies = replica.node().stores().of(keyspace);
-        ShardReplay replay =
-            copies
-                .stores()
-                .map(stores -> ShardReplay.inStores(shard, stores))
-                .orElseGet(() -> ShardReplay.inHeap(shard, spill))) {
+        ShardReplay replay = copies.replay(shard, spill)) {
       export(replica, replay, shard, to);
     }
   }
@@ -101,8 +96,8 @@ final class ShardSalvage {
           }
           progress.run();
         };
-    List<Entry> entries =
-        replay(replica.copy().read(ShardLogs.FORMAT).recovered(), replay, stepped);
+    List<Entry> entries = replica.replayInto(replay, stepped);
+    judge(replay.lifecycle(), name, own);
     long revision = replay.appliedIndex();
     if (own == 0) {
       commits = Optional.of(known);
@@ -127,36 +122,25 @@ final class ShardSalvage {
     replay.export(shardTime, page -> to.page(page.entries(), page.collections()));
   }
 
-  /** Applies the whole log, since it has no commit index. Returns its entries. */
-  private static List<Entry> replay(
-      DurableLog.Recovered<DurableState> stored, ShardReplay replay, Runnable stepped) {
-    if (stored.chunks().isPresent()) {
-      Chunked.Chunks chunks = stored.chunks().get();
-      try {
-        for (int i = 0; i < chunks.count(); i++) {
-          replay.addChunk(chunks.chunk(i));
-          stepped.run();
-        }
-      } finally {
-        chunks.release();
-      }
+  private void judge(ShardLifecycle lifecycle, String name, int own) {
+    if (lifecycle.isLoading()
+        && rules.requiresAllLoads()
+        && !choice.logs().shards.get(own).hasMajority()) {
+      ofAttempt.losses.add(name + " may lack any of its keys: its log ends during a resharding");
     }
-    Log log = stored.state().log();
-    if (replay.appliedIndex() < log.baseIndex()) {
-      throw new IllegalStateException(
-          "its snapshot up to index " + log.baseIndex() + " is missing");
-    }
-    List<Entry> entries = log.between(log.baseIndex(), log.lastIndex());
-    for (Entry entry : entries) {
-      replay.apply(entry);
-      stepped.run();
-    }
-    return entries;
+    lifecycle
+        .successor()
+        .filter(next -> !choice.knows(next))
+        .ifPresent(next ->
+            ofAttempt.losses.add(
+                "%s was replaced by the shards %d to %d, which are in none of these directories"
+                    .formatted(name, next.first(), next.end() - 1)));
   }
 
   /** Puts unconfirmed pops back, as the shard's next leader would. Returns their elements. */
   private int returnPops(int own, ShardReplay replay) {
-    List<Popped> pops = new ArrayList<>(popsOfFirst);
+    List<Popped> pops = new ArrayList<>(choice.popsOfRetired());
+    pops.addAll(popsOfFirst);
     if (own > 0) {
       pops.addAll(replay.unconfirmedPops());
     }

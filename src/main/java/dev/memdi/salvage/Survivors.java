@@ -2,9 +2,12 @@ package dev.memdi.salvage;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.KeyspaceShards;
 import dev.memdi.catalog.entry.SettingEntries;
 import dev.memdi.durable.ReadOnlyLogs;
+import dev.memdi.replay.ShardReplay;
 import dev.memdi.table.layered.ReplicaStores;
 import java.io.Closeable;
 import java.io.IOException;
@@ -56,6 +59,12 @@ public record Survivors(
   public record Copies(Optional<ReplicaStores> stores, Runnable deletion) implements AutoCloseable {
     public static final Copies NONE = new Copies(Optional.empty(), () -> {});
 
+    ShardReplay replay(int shard, ShardReplay.Spill spill) {
+      return stores
+          .map(own -> ShardReplay.inStores(shard, own))
+          .orElseGet(() -> ShardReplay.inHeap(shard, spill));
+    }
+
     @Override
     public void close() {
       deletion.run();
@@ -67,13 +76,19 @@ public record Survivors(
    *
    * @param name in the backup, where no two keyspaces may have the same
    * @param id under which the directories note its engine
+   * @param notes its generations, as each node and each cached catalog has them
    */
   public record StoredKeyspace(
       String name,
       String id,
       Keyspace keyspace,
       Optional<LeaderlessKeyspace> leaderless,
-      String engine) {}
+      String engine,
+      List<KeyspaceShards> notes) {
+    StoredKeyspace in(ShardGeneration generation) {
+      return new StoredKeyspace(name, id, generation.applyTo(keyspace), leaderless, engine, notes);
+    }
+  }
 
   /** The value that an operator has given to a setting of a keyspace, such as {@code eviction}. */
   public Optional<String> setting(StoredKeyspace keyspace, String name) {

@@ -70,10 +70,11 @@ final class SimSalvage {
       for (SimNode machine : machines) {
         nodes.add(open(machine));
       }
-      var stored = new Survivors.StoredKeyspace("default", "", keyspace, Optional.empty(), "sim");
+      var stored =
+          new Survivors.StoredKeyspace("default", "", keyspace, Optional.empty(), "sim", List.of());
       var survivors =
           new Survivors(nodes, List.of(stored), ClusterCatalog.NONE, List.of(), () -> {});
-      report = new Salvage(survivors, rules, values).run(0, ShardReplay.Spill.NEVER);
+      report = new Salvage(survivors, rules, ShardReplay.Spill.NEVER, values).run(0);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {

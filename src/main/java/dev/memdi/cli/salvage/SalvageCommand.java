@@ -145,7 +145,8 @@ public final class SalvageCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     ProgressPrinter err = new ProgressPrinter(spec.commandLine().getErr());
     try (SalvagedBackup backup = new SalvagedBackup(file, survivors, err)) {
-      Salvage salvage = new Salvage(survivors, SalvageRules.SOUND, backup);
+      var spill = new ShardReplay.Spill(scratch, Runtime.getRuntime().maxMemory());
+      Salvage salvage = new Salvage(survivors, SalvageRules.SOUND, spill, backup);
       if (!acceptLoss && !salvage.losses().isEmpty()) {
         return refuse(survivors, salvage.losses(), err);
       }
@@ -153,8 +154,9 @@ public final class SalvageCommand implements Callable<Integer> {
       SalvageReport report;
       String summary;
       try {
-        backup.begin(salvage.shardTime() == 0 ? now : salvage.shardTime(), now);
-        report = salvage.run(now, new ShardReplay.Spill(scratch, Runtime.getRuntime().maxMemory()));
+        backup.begin(
+            salvage.keyspaces(), salvage.shardTime() == 0 ? now : salvage.shardTime(), now);
+        report = salvage.run(now);
         if (!acceptLoss && !report.losses().isEmpty()) {
           return refuse(survivors, report.losses(), err);
         }

@@ -26,8 +26,9 @@ final class SalvagedBackup implements SalvageOutput, Closeable {
       List.of("ack", "read", "on-majority-loss", "eviction", "redeliver");
 
   private final Path file;
-  private final List<Part.Keyspace> keyspaces;
+  private final Survivors survivors;
   private final ProgressPrinter progress;
+  private List<Part.Keyspace> keyspaces = List.of();
   private @Nullable BackupWriter writer;
   private BackupWriter.@Nullable Mark start; // of the present shard
   private long shardTime;
@@ -37,7 +38,7 @@ final class SalvagedBackup implements SalvageOutput, Closeable {
 
   SalvagedBackup(Path file, Survivors survivors, ProgressPrinter progress) {
     this.file = file;
-    this.keyspaces = survivors.keyspaces().stream().map(it -> part(it, survivors)).toList();
+    this.survivors = survivors;
     this.progress = progress;
   }
 
@@ -60,7 +61,9 @@ final class SalvagedBackup implements SalvageOutput, Closeable {
   }
 
   /** TTLs count from {@code shardTime} with leaders, and from {@code nowMillis} without. */
-  void begin(long shardTime, long nowMillis) throws IOException {
+  void begin(List<Survivors.StoredKeyspace> stored, long shardTime, long nowMillis)
+      throws IOException {
+    this.keyspaces = stored.stream().map(it -> part(it, survivors)).toList();
     this.shardTime = shardTime;
     this.nowMillis = nowMillis;
     writer = BackupWriter.create(file, new Part.Header(keyspaces, shardTime));

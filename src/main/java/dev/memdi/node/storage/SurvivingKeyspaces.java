@@ -12,6 +12,7 @@ import dev.memdi.api.Quota;
 import dev.memdi.api.Siblings;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
+import dev.memdi.catalog.entry.KeyspaceShards;
 import dev.memdi.salvage.Survivors.StoredKeyspace;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Finds the keyspaces of a cluster in its data directories, of which some may be outdated. */
 final class SurvivingKeyspaces {
@@ -153,7 +155,13 @@ final class SurvivingKeyspaces {
             .flatMap(node -> Optional.ofNullable(node.engines().get(id)).stream())
             .findFirst()
             .orElse(engine);
-    found.add(new StoredKeyspace(name, id, keyspace, leaderless, noted));
+    List<KeyspaceShards> generations =
+        nodes.stream()
+            .flatMap(node -> Stream.of(node.created(), node.catalog().keyspaces()))
+            .flatMap(list -> list.generations().values().stream())
+            .filter(note -> note.id() == keyspace.first())
+            .toList();
+    found.add(new StoredKeyspace(name, id, keyspace, leaderless, noted, generations));
   }
 
   private boolean isTaken(String name) {
