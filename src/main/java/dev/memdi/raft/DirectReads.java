@@ -165,6 +165,13 @@ public final class DirectReads {
     return current == null ? Optional.empty() : Optional.of(current.publishedTable);
   }
 
+  /** Whether this node's replica takes itself for the leader, and has applied any entry. */
+  public boolean leads() {
+    Opening current = opening;
+    Permit permit = current == null ? null : current.permit;
+    return permit != null && permit.core().isLeader() && appliedIndex() > 0;
+  }
+
   /** See {@link PublishedTable#lastChange}; 0 if there is no replica. */
   public long lastChange() {
     Opening current = opening;

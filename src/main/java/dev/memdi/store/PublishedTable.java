@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +63,7 @@ public final class PublishedTable {
   private volatile @Nullable LongSupplier maxDelta;
   private volatile Runnable whenFull = () -> {};
   private volatile Consumer<Runnable> whenBusy = _ -> {};
+  private volatile Consumer<ObjLongConsumer<Table>> tableTasks = _ -> {};
   private volatile boolean busy;
   private volatile boolean abandoned;
   private volatile Evictor.@Nullable Demand demand;
@@ -318,6 +320,18 @@ public final class PublishedTable {
    */
   public void onBusy(Consumer<Runnable> reporter) {
     whenBusy = reporter;
+  }
+
+  /**
+   * Has the store run a short task between two entries, with its table and its applied index. Call
+   * it only after the store has applied an entry. The task is lost if the store has stopped.
+   */
+  public void withTable(ObjLongConsumer<Table> task) {
+    tableTasks.accept(task);
+  }
+
+  void runTableTasksBy(Consumer<ObjLongConsumer<Table>> store) {
+    tableTasks = store;
   }
 
   void reportBusy(Runnable toOwnSession) {

@@ -19,6 +19,7 @@ import dev.memdi.api.resharding.ShardStatus;
 import dev.memdi.command.PopReceipt;
 import dev.memdi.command.Popped;
 import dev.memdi.command.registry.KeyUses;
+import dev.memdi.store.load.LoadApplier;
 import dev.memdi.table.Table;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -138,6 +139,7 @@ final class ReshardingState {
 
   private void open(long index) {
     if (lifecycle.isLoading()) {
+      LoadApplier.finish(table);
       history.restart(index + 1); // only the previous generation knows the earlier changes
     }
     lifecycle = lifecycle.open(index);
@@ -168,6 +170,7 @@ final class ReshardingState {
   }
 
   private void applyRows(ReshardingMessage.Load load, long index) {
-    throw new IllegalStateException("no format of rows for load " + load.number() + " at " + index);
+    transaction.budget().spend(load.rows().length() / 16); // first, since nothing undoes a load
+    LoadApplier.apply(load.rows(), table, index, rules);
   }
 }

@@ -230,6 +230,9 @@ public final class Store extends AbstractBehavior<Store.Command> {
     this.publishedTable = publishedTable;
     this.state = new StateMachine(shard, bounds.historyBytes(), rules, table);
     state.limitReads(bounds.commandMemory());
+    ActorRef<Command> self = context.getSelf();
+    publishedTable.runTableTasksBy(
+        task -> self.tell(new Run(() -> task.accept(table, state.appliedIndex()))));
     AnswerBatcher replies = new AnswerBatcher(shard, bounds.pieceBytes(), delivery);
     this.watches = new PendingWatches(shard, bounds, delivery);
     this.waited = new WaitedKeys(shard, state, rules.pollsSeeEarlierChanges());

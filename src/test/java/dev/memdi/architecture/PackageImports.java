@@ -116,6 +116,17 @@ record PackageImports(String name, List<String> mayImport) {
           row("durable", "api", "config", "compression"),
           row("store", "command", "engine", "table", "api", "config"),
           row("coordination", "api", "command", "raft", "routing", "store", "table"),
+          row(
+              "resharding.copy",
+              "api",
+              "cluster",
+              "config",
+              "coordination",
+              "engine",
+              "raft",
+              "routing",
+              "store",
+              "table"),
           row("table", "api", "engine"),
           row("replay", "api", "command", "engine", "raft.core", "store", "table"),
           row(
@@ -190,6 +201,7 @@ record PackageImports(String name, List<String> mayImport) {
               ROOT, // for CannotStartException, which is released
               "command",
               "coordination",
+              "resharding.copy",
               "lua",
               "script",
               "api",

@@ -15,7 +15,8 @@ public record PeerNote(Topic topic, int kind, long number, Bytes name, Bytes bod
     PRIMARY,
     EVICTION,
     /** Kills the long scripts of the keyspace with that name. No bytes answer that it has none. */
-    SCRIPTS
+    SCRIPTS,
+    RESHARDING_COPY
   }
 
   /** The publishers of larger messages pause while a queue is full. */

@@ -26,6 +26,7 @@ import dev.memdi.raft.environment.GroupCommit;
 import dev.memdi.raft.environment.MovePace;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.RevisionClock;
+import dev.memdi.resharding.copy.CopyService;
 import dev.memdi.routing.BlockedClients;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.ShardSession;
@@ -74,6 +75,7 @@ public final class ShardSpawner {
   private final RevisionClock revisions;
   private final LuaScripts lua;
   private final Peers peers;
+  private final CopyService copies;
 
   public ShardSpawner(
       ActorContext<?> context, NodeParts parts, MessageSender sender, Channels channels) {
@@ -111,6 +113,20 @@ public final class ShardSpawner {
             parts.clock(),
             new MoveRate(
                 parts.clock(), () -> parts.settings().placement().rate(), parts.cpuLoad()));
+    this.copies =
+        CopyService.spawn(
+            context,
+            peers,
+            parts.clock(),
+            new CopyService.Setup(
+                pace,
+                parts.settings().limits().commandMemory() / 4,
+                parts.storeRules().resharding()));
+  }
+
+  /** This node's part in the copies of reshardings. */
+  public CopyService copies() {
+    return copies;
   }
 
   /**

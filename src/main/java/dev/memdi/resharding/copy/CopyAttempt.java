@@ -32,7 +32,11 @@ public interface CopyAttempt {
    * @param pause how long the old shards were locked, as far as is known
    * @param problem why the switch was aborted or is in doubt; the copy then continues
    */
-  record SwitchResult(Duration pause, Optional<String> problem) {}
+  record SwitchResult(Duration pause, Optional<String> problem) {
+    static SwitchResult failed(String problem) {
+      return new SwitchResult(Duration.ZERO, Optional.of(problem));
+    }
+  }
 
   Progress progress();
 

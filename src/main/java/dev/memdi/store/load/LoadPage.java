@@ -34,10 +34,6 @@ public final class LoadPage {
     this.shift = shift;
   }
 
-  public long shift() {
-    return shift;
-  }
-
   public int size() {
     return out.size();
   }

@@ -1,0 +1,344 @@
+package dev.memdi.resharding.copy;
+
+import dev.memdi.api.Operation;
+import dev.memdi.api.resharding.ReshardingMessage;
+import dev.memdi.api.resharding.ReshardingRules.Rule;
+import dev.memdi.api.resharding.ShardStatus;
+import dev.memdi.routing.NodeRouter;
+import dev.memdi.store.PublishedTable;
+import dev.memdi.store.load.LoadPage;
+import dev.memdi.store.load.TableCopy;
+import dev.memdi.store.load.TableFeed;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the rounds of a {@link TableCopy} on this node's replica of one old shard. A round ends when
+ * the new shards have applied all its loads.
+ *
+ * <p>Only the scan obeys the rate of moves. Changes are sent as fast as clients make them, or the
+ * copy would never catch up.
+ */
+final class Copier {
+  private static final int MAX_PAGE_BYTES = 256 << 10;
+  private static final int MIN_PAGE_BYTES = 16 << 10;
+  private static final int ALL_PAGES_BYTES = 4 << 20;
+  private static final long MIN_CHANGE_BYTES = 1 << 20;
+
+  /** The time that each round may spend on the scan. */
+  private static final long SCAN_MILLIS = 200;
+
+  /** A switch pauses clients for up to two rounds. */
+  private static final long SHORT_ROUND_MILLIS = 200;
+
+  private static final Duration BETWEEN_ROUNDS = Duration.ofMillis(20);
+  private static final Duration WHILE_AWAITED = Duration.ofMillis(1);
+  private static final Duration MAX_CATCH_UP = Duration.ofMinutes(5);
+  private static final String OUTRUN =
+      "clients write faster than the changes can be copied; retry at a lower load";
+
+  /** What the new shards have after a round: the whole table at that index. */
+  record Copied(long index, long nextDeadline, SortedMap<Integer, LoadStream.Position> targets) {}
+
+  private record Waiter(long index, TaskScope scope, Consumer<Copied> then) {}
+
+  private final int source;
+  private final LocalGeneration from;
+  private final LocalGeneration to;
+  private final CopyWorker worker;
+  private final CopyService.Setup setup;
+  private final TaskScope scope;
+  private final ShardCalls newShards;
+  private final Optional<PublishedTable> replica;
+  private final TableFeed feed;
+  private final List<Integer> targets;
+  private final int pageBytes;
+  private final SortedMap<Integer, LoadPage> pages = new TreeMap<>();
+  private final SortedMap<Integer, LoadStream> streams = new TreeMap<>();
+  private final TableCopy copy;
+  private final List<Waiter> waiters = new ArrayList<>();
+  private @Nullable Round round;
+  private @Nullable Copied copied;
+  private Optional<String> failure = Optional.empty();
+  private boolean betweenRounds;
+  private long pauses; // a waiter may end a pause before its timer
+  private boolean ready;
+  private long onTrackAt; // when it last scanned, or had a short round
+  private long tableBytes;
+  private int unpacedBytes; // scanned, and not yet counted against the rate
+
+  Copier(
+      int source,
+      LocalGeneration from,
+      LocalGeneration to,
+      CopyWorker worker,
+      CopyService.Setup setup) {
+    this.source = source;
+    this.from = from;
+    this.to = to;
+    this.worker = worker;
+    this.setup = setup;
+    this.scope = new TaskScope(worker, this::ended);
+    this.newShards = new ShardCalls(to.router(), scope);
+    this.replica = from.replicas().get(source).table();
+    this.feed =
+        new TableFeed(Math.max(MIN_CHANGE_BYTES, setup.changeBytes() / from.generation().shards()));
+    this.targets = TableCopy.targets(source, from.generation(), to.generation());
+    this.pageBytes =
+        Math.clamp(
+            ALL_PAGES_BYTES / Math.max(from.generation().shards(), to.generation().shards()),
+            MIN_PAGE_BYTES,
+            MAX_PAGE_BYTES);
+    this.copy = new TableCopy(to.generation(), pages, pageBytes, setup.rules());
+  }
+
+  void start() {
+    scope.run(() -> measureClocks(DeadlineShift.SAMPLES, new TreeMap<>()));
+  }
+
+  void stop() {
+    scope.end();
+  }
+
+  void fail(String why) {
+    scope.fail(why);
+  }
+
+  int source() {
+    return source;
+  }
+
+  NodeRouter oldRouter() {
+    return from.router();
+  }
+
+  NodeRouter newRouter() {
+    return to.router();
+  }
+
+  /** Also checks the replica, since a store that has stopped answers nothing. */
+  CopyAttempt.Progress review() {
+    if (replica.isEmpty() || !replica.equals(from.replicas().get(source).table())) {
+      fail("the replica that was being copied has stopped or moved");
+    }
+    long bytes = copy.isScanned() ? tableBytes : Math.min(tableBytes, copy.scannedBytes());
+    return new CopyAttempt.Progress(bytes, tableBytes, ready, failure);
+  }
+
+  /**
+   * Runs {@code then} in the caller's scope once the new shards have all changes up to an index.
+   */
+  void whenCopied(long index, TaskScope caller, Consumer<Copied> then) {
+    if (scope.hasEnded()) {
+      caller.fail(failure.orElse("the copy was stopped"));
+      return;
+    }
+    waiters.add(new Waiter(index, caller, then));
+    answerWaiters();
+    resume();
+  }
+
+  /** Reads the old clock before the new ones, so that a delay can only overstate their lead. */
+  private void measureClocks(int samples, Map<Integer, Long> leads) {
+    Operation begin = new ReshardingMessage.BeginLoading().operation();
+    new ShardCalls(from.router(), scope)
+        .send(
+            source,
+            ShardStatus.QUERY,
+            old ->
+                newShards.sendToAll(
+                    targets,
+                    begin,
+                    statuses -> {
+                      statuses.forEach((target, status) ->
+                          leads.merge(target, status.shardTime() - old.shardTime(), Math::min));
+                      if (samples > 1) {
+                        measureClocks(samples - 1, leads);
+                      } else {
+                        leads.forEach((target, lead) ->
+                            openStream(target, lead, Objects.requireNonNull(statuses.get(target))));
+                        scope.run(() -> capture(this::begin));
+                      }
+                    }));
+  }
+
+  private void openStream(int target, long lead, ShardStatus status) {
+    if (!status.lifecycle().isLoading() || status.lifecycle().lastLoad(source) > 0) {
+      fail(newShards.nameOf(target) + " was used by an earlier attempt");
+    }
+    LoadPage page = new LoadPage(follows(Rule.DEADLINES_ARE_SHIFTED) ? DeadlineShift.of(lead) : 0);
+    pages.put(target, page);
+    streams.put(
+        target,
+        new LoadStream(
+            newShards, source, target, page, status.appliedIndex(), DeadlineShift.of(lead)));
+  }
+
+  private void resume() {
+    if (betweenRounds) {
+      betweenRounds = false;
+      capture(this::begin);
+    }
+  }
+
+  private void capture(Consumer<TableFeed.Capture> then) {
+    replica.ifPresent(store ->
+        store.withTable((table, index) -> {
+          Optional<TableFeed.Capture> capture = feed.next(table, index);
+          worker.execute(() -> captured(capture, then));
+        }));
+  }
+
+  private void captured(Optional<TableFeed.Capture> capture, Consumer<TableFeed.Capture> then) {
+    if (capture.isEmpty()) {
+      fail("the replica that was being copied fell behind, and has installed a snapshot");
+    } else if (scope.hasEnded() || capture.get().changes().hasOverflowed()) {
+      capture.get().view().release();
+      fail(OUTRUN);
+    } else {
+      scope.run(() -> then.accept(capture.get()));
+    }
+  }
+
+  private void begin(TableFeed.Capture capture) {
+    tableBytes = capture.bytes();
+    round = new Round(capture);
+    round.proceed();
+  }
+
+  private void pause() {
+    betweenRounds = true;
+    long pause = ++pauses;
+    scope.schedule(
+        waiters.isEmpty() ? BETWEEN_ROUNDS : WHILE_AWAITED,
+        () -> {
+          if (pause == pauses) {
+            resume();
+          }
+        });
+  }
+
+  private void answerWaiters() {
+    Copied last = copied;
+    waiters.removeIf(waiter -> {
+      if (last == null || last.index() < waiter.index()) {
+        return waiter.scope().hasEnded();
+      }
+      waiter.scope().execute(() -> waiter.then().accept(last));
+      return true;
+    });
+  }
+
+  private void ended(Optional<String> why) {
+    failure = why;
+    ready = false;
+    if (round != null) {
+      round.capture.view().release();
+      round = null;
+    }
+    replica.ifPresent(store -> store.withTable((table, _) -> feed.close(table)));
+    waiters.forEach(waiter -> waiter.scope().fail(why.orElse("the copy was stopped")));
+    waiters.clear();
+  }
+
+  private boolean follows(Rule rule) {
+    return setup.rules().follows(rule);
+  }
+
+  private final class Round {
+    private final TableFeed.Capture capture;
+    private final TableCopy.Round rows;
+    private final long startedAt = scope.millis();
+    private long scanUntil = startedAt + SCAN_MILLIS;
+    private int steps; // each fills at most one page
+    private boolean written;
+    private boolean throttled;
+
+    Round(TableFeed.Capture capture) {
+      this.capture = capture;
+      this.rows = copy.begin(capture);
+    }
+
+    /** Fills at most one page, so that the node's other copiers get their turns. */
+    void proceed() {
+      if (!equals(round)) {
+        return;
+      }
+      send(pageBytes);
+      if (!written
+          && streams.values().stream().allMatch(stream -> stream.unsentBytes() < pageBytes)) {
+        written = !write();
+        if (!written) {
+          scope.execute(this::proceed);
+        }
+      }
+      if (written) {
+        send(1);
+        if (streams.values().stream().allMatch(LoadStream::isIdle)) {
+          end();
+        }
+      }
+    }
+
+    private void send(int minBytes) {
+      streams.values().forEach(stream -> stream.send(minBytes, this::proceed));
+    }
+
+    /** Returns false if this round has nothing more to write. */
+    private boolean write() {
+      if (rows.hasChanges()) {
+        rows.writeChanges();
+        scanUntil = scope.millis() + SCAN_MILLIS;
+      } else if (copy.isScanned() || scope.millis() > scanUntil) {
+        return false;
+      } else if (setup.pace().allows(unpacedBytes)) {
+        int before = unsentBytes();
+        rows.scan();
+        unpacedBytes = unsentBytes() - before;
+        onTrackAt = scope.millis();
+      } else {
+        throttled = true;
+        return false;
+      }
+      steps++;
+      return true;
+    }
+
+    private int unsentBytes() {
+      return streams.values().stream().mapToInt(LoadStream::unsentBytes).sum();
+    }
+
+    private void end() {
+      round = null;
+      capture.view().release();
+      if (copy.isScanned()) {
+        SortedMap<Integer, LoadStream.Position> positions = new TreeMap<>();
+        streams.forEach((target, stream) -> positions.put(target, stream.applied()));
+        copied = new Copied(capture.index(), capture.nextDeadline(), positions);
+        ready = steps <= 1 || scope.millis() - startedAt <= SHORT_ROUND_MILLIS;
+        onTrackAt = ready ? scope.millis() : onTrackAt;
+      }
+      answerWaiters();
+      if (copy.isScanned() && scope.millis() - onTrackAt > MAX_CATCH_UP.toMillis()) {
+        fail(OUTRUN);
+      } else if (steps > 0 && !follows(Rule.CHANGES_DURING_A_ROUND_ARE_KEPT)) {
+        capture(dropped -> {
+          dropped.view().release();
+          pause();
+        });
+      } else if (throttled || steps == 0 || (ready && waiters.isEmpty())) {
+        pause();
+      } else {
+        capture(Copier.this::begin);
+      }
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package dev.memdi.resharding.copy;
+
+import dev.memdi.api.Keyspaces;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.resharding.ShardGeneration;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An attempt on its driver's node. It polls all nodes, and starts each old shard's copier on the
+ * first node that reports leading that shard. A copier stays there, whoever leads later.
+ */
+final class DrivenAttempt implements CopyAttempt {
+  /** The attempt fails if a copier is silent for this long. */
+  static final Duration MAX_SILENCE = Duration.ofSeconds(10);
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration MAX_START = Duration.ofMinutes(1);
+  private static final Progress NONE = new Progress(0, 0, false, Optional.empty());
+
+  private record Placed(NodeId node, Progress progress, long heardAt) {}
+
+  private final ShardGeneration from;
+  private final ShardGeneration to;
+  private final CopyWorker worker;
+  private final CopyMessenger messenger;
+  private final TaskScope scope;
+  private final long startedAt;
+  private final SortedMap<Integer, Placed> copiers = new TreeMap<>();
+  private @Nullable NodeId firstLeader; // of old shard 0
+  private volatile Progress progress = NONE;
+
+  DrivenAttempt(
+      ShardGeneration from,
+      ShardGeneration to,
+      CopyWorker worker,
+      CopyMessenger messenger,
+      Runnable whenEnded) {
+    this.from = from;
+    this.to = to;
+    this.worker = worker;
+    this.messenger = messenger;
+    this.startedAt = worker.millis();
+    this.scope =
+        new TaskScope(
+            worker,
+            failure -> {
+              publish(failure.or(() -> Optional.of("the copy was stopped")));
+              messenger.sendToAll(to, new CopyMessage.Stop());
+              whenEnded.run();
+            });
+  }
+
+  @Override
+  public Progress progress() {
+    return progress;
+  }
+
+  @Override
+  public void trySwitch(Consumer<SwitchResult> whenDone) {
+    worker.execute(() -> {
+      if (scope.hasEnded() || firstLeader == null || copiers.size() < from.shards()) {
+        whenDone.accept(SwitchResult.failed(progress.failure().orElse("the copy has not begun")));
+      } else {
+        long call = messenger.expect(firstLeader, SwitchRun.TIMEOUT, whenDone);
+        messenger.send(
+            firstLeader,
+            to,
+            new CopyMessage.Switch(
+                call, from, copiers.values().stream().map(Placed::node).toList()));
+      }
+    });
+  }
+
+  @Override
+  public void stop() {
+    scope.execute(scope::end);
+  }
+
+  void poll() {
+    messenger.sendToAll(to, new CopyMessage.Poll(from));
+    scope.schedule(POLL_INTERVAL, this::poll);
+    for (int source = 0; source < from.shards(); source++) {
+      Placed copier = copiers.get(source);
+      if (copier == null && worker.millis() - startedAt > MAX_START.toMillis()) {
+        scope.fail(nameOf(source) + " has no leader that has started the new shards");
+      } else if (copier != null && worker.millis() - copier.heardAt() > MAX_SILENCE.toMillis()) {
+        fail(source, copier.node(), "the node does not answer");
+      }
+    }
+  }
+
+  void reported(NodeId node, CopyMessage.Report report) {
+    for (int source : report.led()) {
+      firstLeader = source == 0 ? node : firstLeader;
+      if (copiers.putIfAbsent(source, new Placed(node, NONE, worker.millis())) == null) {
+        messenger.send(node, to, new CopyMessage.Start(from, source));
+      }
+    }
+    report
+        .copiers()
+        .forEach((source, latest) ->
+            copiers.computeIfPresent(
+                source,
+                (_, known) ->
+                    known.node().equals(node) ? new Placed(node, latest, worker.millis()) : known));
+    publish(Optional.empty());
+    copiers.forEach((source, copier) ->
+        copier.progress().failure().ifPresent(why -> fail(source, copier.node(), why)));
+  }
+
+  void nodeLeft(NodeId node) {
+    copiers.forEach((source, copier) -> {
+      if (copier.node().equals(node)) {
+        fail(source, node, "the node has stopped");
+      }
+    });
+  }
+
+  private void fail(int source, NodeId node, String why) {
+    scope.fail(
+        "the copy of %s on node %s has failed: %s".formatted(nameOf(source), node.name(), why));
+  }
+
+  private String nameOf(int source) {
+    return Keyspaces.nameOf(from.first() + source);
+  }
+
+  private void publish(Optional<String> failure) {
+    List<Progress> all = copiers.values().stream().map(Placed::progress).toList();
+    progress =
+        new Progress(
+            all.stream().mapToLong(Progress::copiedBytes).sum(),
+            all.stream().mapToLong(Progress::totalBytes).sum(),
+            failure.isEmpty()
+                && all.size() == from.shards()
+                && all.stream().allMatch(Progress::ready),
+            failure);
+  }
+}
