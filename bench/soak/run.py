@@ -6,11 +6,13 @@
 Three nodes on disk have TLS, users and --redeliver, and otherwise their default settings. The archiver runs beside
 them. Sidekiq finds the nodes by Sentinel, and BullMQ through conf/haproxy.cfg. Transfers and a cache take both ways.
 The seed chooses the order of the faults and their lengths. Victims also depend on which node is the primary.
+Before a fault, the keyspace begins to go to 8, 3 or 1 shards in turn, if its last old shards are dropped.
 
 The run passes if
   - every acknowledged job has run, and the accounts have exactly the acknowledged transfers;
   - no application stands still for 30 s, unless all nodes are killed, and no process ends by itself;
   - the cluster is well within 30 s after a pause or a cut, and within 180 s after a start;
+  - each resharding ends within 180 s after that;
   - the archive verifies, its last point has the cluster's keys, and an earlier one has what was acknowledged by then;
   - heap, disk, threads and descriptors are level (see levels.py). That is judged only from 45 minutes on.
 
@@ -24,6 +26,7 @@ import faults, restores
 from applications import Applications, install_packages
 from deployment import ROOT, Deployment, Failure
 from levels import Levels
+from reshardings import Reshardings
 
 PROGRAMS = ("unshare", "nsenter", "ip", "nft", "haproxy", "sidekiq", "node", "npm")
 JUDGED_MINUTES = 45
@@ -51,15 +54,19 @@ def enter_namespaces(args):
 def inject_faults(deployment, applications, levels, args, summary):
     seconds, begun = 60 * args.minutes, time.time()
     schedule = faults.Schedule(deployment, random.Random(args.seed))
+    reshardings = Reshardings(deployment, random.Random(args.seed))
+    summary["reshardings"] = reshardings.counts
     while time.time() < begun + seconds:
         start = time.time()
         third = int(3 * (start - begun) / seconds)
+        resharding = reshardings.begin()
         fault = schedule.next(may_end_witness=start < begun + seconds / 4)
-        print("%5.1f min  %s" % ((start - begun) / 60, fault.description), end="")
+        print("%5.1f min  %s" % ((start - begun) / 60, resharding + fault.description), end="")
         fault.inject()
         over = time.time()
         deployment.await_well()
         well = time.time() - over
+        reshardings.await_switch()
         applications.await_progress()
         name, stall = applications.longest_stall(start)
         print("; well %.0f s later; %s stood still for %.1f s" % (well, name, stall))
@@ -70,6 +77,8 @@ def inject_faults(deployment, applications, levels, args, summary):
         row.update(count=row["count"] + 1, longest_stall_s=max(row["longest_stall_s"], round(stall, 1)))
         deployment.sleep(schedule.rest())
         levels.sample(third)
+    if args.minutes >= JUDGED_MINUTES:
+        summary["failures"] += reshardings.lacks()
     return begun
 
 
