@@ -255,7 +255,7 @@ final class Node {
         .sum();
   }
 
-  private JsonNode json(String target) throws IOException, InterruptedException {
+  JsonNode json(String target) throws IOException, InterruptedException {
     HttpResponse<String> response = send("GET", target);
     if (response.statusCode() != 200) {
       throw new IOException("%s: %s".formatted(target, response.body()));

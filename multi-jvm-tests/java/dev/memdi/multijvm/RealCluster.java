@@ -39,6 +39,7 @@ final class RealCluster
   private static final List<String> FIRST_NODES = List.of("a", "b", "c");
 
   private final Map<String, String> settings = new TreeMap<>();
+  private final List<String> jvmOptions = new ArrayList<>();
   private final Wiring wiring;
   private final int shards;
   private final List<Node> nodes = new ArrayList<>();
@@ -75,6 +76,12 @@ final class RealCluster
   /** Adds a setting for every node. */
   RealCluster with(String key, Object value) {
     settings.put(key, value.toString());
+    return this;
+  }
+
+  /** Adds options for the JVM of every node. They override the usual ones. */
+  RealCluster withJvmOptions(String... options) {
+    jvmOptions.addAll(List.of(options));
     return this;
   }
 
@@ -247,6 +254,7 @@ final class RealCluster
     Map<String, String> all = new TreeMap<>(settings);
     all.putAll(wiring.settings());
     List<String> options = new ArrayList<>(wiring.jvmOptions(name));
+    options.addAll(jvmOptions);
     triggerProperty.ifPresent(
         property -> options.add("-D%s=%s".formatted(property, triggerFile(name))));
     Node node = new Node(name, wiring.address(name), seeds, all, mainClass, options, logs);

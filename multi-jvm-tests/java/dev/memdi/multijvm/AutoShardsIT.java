@@ -1,0 +1,59 @@
+package dev.memdi.multijvm;
+
+import dev.memdi.testing.Await;
+import java.io.IOException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A cluster with {@code shards = auto} begins with one shard, and grows without a command. */
+@Tag("long")
+class AutoShardsIT {
+  private static final long MEMORY = 192 << 20;
+
+  @RegisterExtension
+  static final RealCluster CLUSTER =
+      RealCluster.direct(1)
+          .balancingSoon()
+          .with("memdi.cluster.shards", "auto")
+          .with("memdi.limits.memory", MEMORY)
+          .with("memdi.resharding.grow-after", "2s")
+          .with("memdi.resharding.drop-after", "2s")
+          .withJvmOptions("-Xmx512m")
+          .preparing(Node::serveResp);
+
+  @Test
+  void dataSpreadsWhenThreeNodesAtAThirdOfTheirMemoryGetAFourth() throws Exception {
+    Node first = CLUSTER.nodes().getFirst();
+    NumberedKeys keys = new NumberedKeys(0, 1_000);
+    while (used(first) < MEMORY / 3) {
+      int written = keys.count();
+      keys = new NumberedKeys(written + 1_000, keys.valueBytes());
+      keys.write(first, written);
+    }
+    long before = used(first);
+    Reshardings.awaitEnd(first, 1);
+
+    try (TimedClients clients = new TimedClients(CLUSTER.nodes(), keys)) {
+      Node fourth = CLUSTER.add("d");
+      fourth.start();
+
+      for (Node node : CLUSTER.nodes()) {
+        Reshardings.awaitEnd(node, 8);
+        Await.until(
+            "five to seven eighths of the data at " + node,
+            () -> {
+              double share = (double) used(node) / before;
+              return Await.unless(0.55 < share && share < 0.95, "it has " + share);
+            });
+      }
+      clients.awaitProgress();
+      clients.judge();
+      keys.check(fourth);
+    }
+  }
+
+  private static long used(Node node) throws IOException, InterruptedException {
+    return node.metric("memdi_memory_used_bytes");
+  }
+}

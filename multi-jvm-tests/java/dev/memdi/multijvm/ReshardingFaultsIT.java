@@ -1,0 +1,137 @@
+package dev.memdi.multijvm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.testing.Await;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Nodes are killed in each phase of a resharding, and only started again. The resharding must end,
+ * with all keys and exactly the acknowledged payments. The simulator covers each step of the
+ * switch, which is too short to aim at.
+ */
+@Tag("long")
+class ReshardingFaultsIT {
+  /** Their copy takes some seconds at the lowest rate. */
+  private static final NumberedKeys KEYS = new NumberedKeys(12_000, 1_000);
+
+  @RegisterExtension
+  static final RealCluster CLUSTER =
+      RealCluster.direct(2)
+          .withDefaultsOn(new PlainDisks())
+          .noticingSilence()
+          .balancingSoon()
+          .with("memdi.cluster.leaders", "spread")
+          .with("memdi.placement.rate", "2MiB")
+          .with("memdi.resharding.drop-after", "3s")
+          .preparing(Node::serveResp);
+
+  enum Victim {
+    DRIVER,
+    COPIER,
+    ALL
+  }
+
+  private enum Phase {
+    REQUESTED,
+    COPYING,
+    SWITCHING,
+    RETIRED,
+    DROPPING,
+    CANCELLING
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void reshardingEndsWithExactSumsWhenNodesAreKilledInAnyPhase(Victim victim) throws Exception {
+    Node node = CLUSTER.nodes().getFirst();
+    try (RawRespClient redis = new RawRespClient(node.respPort())) {
+      assertThat(redis.call("FLUSHALL")).isEqualTo("+OK");
+    }
+    KEYS.write(node, 0);
+    try (Payments payments = new Payments(CLUSTER.nodes())) {
+      for (Phase phase : Phase.values()) {
+        payments.awaitProgress();
+        int before = Reshardings.status(node).path("shards").asInt();
+        int target = before == 2 ? 3 : 2;
+        List<Node> victims = Await.success("the victims", () -> find(victim, node));
+        advanceTo(phase, node, target);
+
+        CLUSTER.killAndStart(victims);
+
+        int expected = phase == Phase.CANCELLING ? before : target;
+        CLUSTER.nodes().forEach(each -> Reshardings.awaitEnd(each, expected));
+        CLUSTER.awaitWhole();
+        KEYS.check(node);
+      }
+      payments.awaitProgress();
+      payments.judge();
+    }
+  }
+
+  private static void advanceTo(Phase phase, Node node, int target) {
+    Reshardings.command(node, "reshard", "--shards", "" + target);
+    switch (phase) {
+      case REQUESTED -> {}
+      case COPYING -> awaitCopy(node);
+      case SWITCHING -> {
+        awaitCopy(node);
+        Reshardings.command(node, "freeze"); // holds the switch back
+        Reshardings.await(
+            node, "the end of the copy", it -> it.path("phase").asText().equals("switching"));
+        Reshardings.command(node, "thaw");
+      }
+      case RETIRED ->
+          Reshardings.await(node, "the switch", it -> it.path("retiredShards").asInt() > 0);
+      case DROPPING ->
+          Reshardings.await(
+              node,
+              "the drop",
+              it -> it.path("shards").asInt() == target && it.path("retiredShards").asInt() == 0);
+      case CANCELLING -> {
+        awaitCopy(node);
+        Reshardings.command(node, "reshard", "--cancel");
+      }
+    }
+  }
+
+  private static void awaitCopy(Node node) {
+    Reshardings.await(
+        node,
+        "a part of the copy",
+        it -> it.path("phase").asText().equals("copying") && it.path("copiedBytes").asLong() > 0);
+  }
+
+  /** The driver runs beside the balancer, and the leader of each old shard copies it. */
+  private static List<Node> find(Victim victim, Node witness) throws Exception {
+    JsonNode placement = witness.json("/cluster/placement");
+    Node driver = named(placement.path("balancer").path("node"));
+    return switch (victim) {
+      case DRIVER -> List.of(driver);
+      case COPIER ->
+          List.of(
+              witness
+                  .cluster()
+                  .path("shards")
+                  .valueStream()
+                  .map(shard -> named(shard.path("leader")))
+                  .filter(leader -> leader != driver)
+                  .findFirst()
+                  .orElseThrow());
+      case ALL -> CLUSTER.nodes();
+    };
+  }
+
+  private static Node named(JsonNode name) {
+    return CLUSTER.nodes().stream()
+        .filter(node -> node.name().equals(name.asText()))
+        .findFirst()
+        .orElseThrow();
+  }
+}
