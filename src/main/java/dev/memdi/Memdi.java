@@ -51,7 +51,6 @@ import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
-import dev.memdi.routing.ShardRouter;
 import dev.memdi.routing.StoredData;
 import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.store.StoreRules;
@@ -152,17 +151,7 @@ public final class Memdi implements Extension {
                 storeRules,
                 stored.records(onDisk, board::created, board::dropped),
                 engines);
-    this.routers =
-        ShardRouter.ofKeyspaces(
-                settings.cluster().keyspaces(),
-                parts.inOrder(),
-                parts.reads(),
-                settings.limits().message(),
-                board.limits(),
-                parts.channels().peers())
-            .and(parts.created())
-            .beside(parts.leaderless())
-            .andInternal(board::keyspaceOf);
+    this.routers = parts.routers().andInternal(board::keyspaceOf);
     this.questions = new PendingWatchPolls(routers);
     var _ = system.getWhenTerminated().thenRun(questions::end);
     this.redis = GatewayConnector.connections(system, settings);

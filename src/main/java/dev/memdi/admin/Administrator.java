@@ -300,7 +300,8 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
                       report -> report.from().equals(self) || view.node(report.from()).isPresent())
                   .toList();
           ClusterReport clusterReport =
-              ClusterReport.of(parts.settings().keyspaces().shards(), view, ofMembers);
+              ClusterReport.of(parts.settings().keyspaces().shards(), view, ofMembers)
+                  .only(shard -> parts.board().stateOf(shard) != ShardState.DROPPED);
           health.found(clusterReport, asked);
           whenDone.accept(clusterReport);
         });
@@ -331,7 +332,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
   }
 
   private boolean isShard(int shard) {
-    return (shard >= 0 && shard < parts.settings().keyspaces().shards())
+    return parts.board().servingShards(parts.settings().keyspaces()).contains(shard)
         || ClusterReport.replica(parts.board().node(), shard).isPresent();
   }
 

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -53,6 +54,19 @@ final class ClusterReport {
                     .distinct())
             .boxed()
             .toList();
+  }
+
+  private ClusterReport(ClusterReport whole, List<Integer> shards) {
+    this.view = whole.view;
+    this.reports = whole.reports;
+    this.shards = shards;
+    findings.putAll(whole.findings);
+    engines.putAll(whole.engines);
+  }
+
+  /** Returns a report that lists only some of the shards. */
+  ClusterReport only(Predicate<Integer> listed) {
+    return new ClusterReport(this, shards.stream().filter(listed).toList());
   }
 
   /** Combines the answers to a status query, including the findings of the nodes. */

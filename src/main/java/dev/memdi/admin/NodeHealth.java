@@ -64,7 +64,12 @@ final class NodeHealth {
     latestAt = clock.nanos();
     duplicateNames.found(clusterReport, view);
     // a query from before the join has reached no other node
-    complete |= view.nodes().size() > 1 && clusterReport.showsAllCreatedShards(board.node());
+    complete |=
+        view.nodes().size() > 1 && serving(clusterReport).showsAllCreatedShards(board.node());
+  }
+
+  private ClusterReport serving(ClusterReport report) {
+    return report.only(shard -> board.stateOf(shard) == ShardState.SERVING);
   }
 
   /**
@@ -204,7 +209,7 @@ final class NodeHealth {
             settings.expect() == 1,
             !board.hasBeenInCluster(),
             board.node().uptime());
-    return new ClusterDiagnosis(cluster(view, unwanted, report), evidence, replicas)
+    return new ClusterDiagnosis(cluster(view, unwanted, serving(report)), evidence, replicas)
         .health()
         .with(report.engines());
   }

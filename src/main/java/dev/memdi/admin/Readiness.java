@@ -11,10 +11,11 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Decides whether a node is ready. It is if, of every shard, it holds a voter that knows its
- * leader, or the shard has enough members without it. If it is not ready, gives the reason as a
+ * Decides whether a node is ready. It is if, of every serving shard, it holds a voter that knows
+ * its leader, or the shard has enough members without it. If it is not ready, gives the reason as a
  * text.
  */
 public final class Readiness {
@@ -29,9 +30,12 @@ public final class Readiness {
   private final ClusterSettings settings;
   private final Optional<ClusterReport> clusterReport;
   private final IntFunction<Optional<String>> leaderMissing;
+  private final List<Status.Replica> serving;
+  private final List<Integer> configured;
 
   private Readiness(
       Status.Node node,
+      NodeReport board,
       ClusterView view,
       ClusterSettings settings,
       Optional<ClusterReport> clusterReport,
@@ -41,11 +45,22 @@ public final class Readiness {
     this.settings = settings;
     this.clusterReport = clusterReport;
     this.leaderMissing = leaderMissing;
+    this.serving = serving(node, board).toList();
+    this.configured = board.servingShards(settings.keyspaces());
   }
 
   /** Judges a node by its own report alone. */
-  public static Status.Node judge(Status.Node node, ClusterSettings settings) {
-    return judge(() -> node, ClusterView.EMPTY, settings, Optional.empty());
+  public static Status.Node judge(Status.Node node, NodeReport board, ClusterSettings settings) {
+    return judged(
+        node,
+        new Readiness(
+                node, board, ClusterView.EMPTY, settings, Optional.empty(), _ -> Optional.empty())
+            .problem(_ -> true));
+  }
+
+  private static Stream<Status.Replica> serving(Status.Node node, NodeReport board) {
+    return node.replicas().stream()
+        .filter(replica -> board.stateOf(replica.shard()) == ShardState.SERVING);
   }
 
   /** Judges a node by its own report and by what is known of the cluster. */
@@ -66,10 +81,14 @@ public final class Readiness {
       Predicate<Status.Replica> count) {
     Status.Node node = report.node();
     Optional<String> problem =
-        new Readiness(node, view, settings, clusterReport, report::leaderMissing)
+        new Readiness(node, report, view, settings, clusterReport, report::leaderMissing)
             .problem(count)
             .or(() -> replaying(node, report))
             .or(() -> report.catchingUp().map("catching up with keyspace "::concat));
+    return judged(node, problem);
+  }
+
+  private static Status.Node judged(Status.Node node, Optional<String> problem) {
     return new Status.Node(
         node.id(),
         node.version(),
@@ -81,7 +100,7 @@ public final class Readiness {
   }
 
   private static Optional<String> replaying(Status.Node node, NodeReport report) {
-    return node.replicas().stream()
+    return serving(node, report)
         .map(Status.Replica::shard)
         .filter(report::isReplaying)
         .findFirst()
@@ -89,12 +108,12 @@ public final class Readiness {
   }
 
   private Optional<String> problem(Predicate<Status.Replica> count) {
-    for (int shard = 0; shard < settings.keyspaces().shards(); shard++) {
+    for (int shard : configured) {
       if (ClusterReport.replica(node, shard).isEmpty()) {
         return Optional.of("the replica of shard %d has failed: restart the node".formatted(shard));
       }
     }
-    for (Status.Replica replica : node.replicas()) {
+    for (Status.Replica replica : serving) {
       Optional<String> problem = problemWith(replica).map(text -> withDamage(text, replica));
       if (problem.isPresent() && count.test(replica)) {
         return problem;
@@ -165,7 +184,7 @@ public final class Readiness {
 
   /** Whether an operator has just created the shard, so that it has never had a leader. */
   private boolean isJustCreated(Status.Replica replica) {
-    return replica.shard() >= Keyspaces.FIRST_CREATED
+    return isOfCreatedKeyspace(replica.shard())
         && replica.lastIndex() == 0
         && leaderMissing.apply(replica.shard()).isEmpty();
   }
@@ -174,12 +193,16 @@ public final class Readiness {
    * Whether other nodes are just bootstrapping the shard. A node that has not reported may lead it.
    */
   private boolean isBeingCreated(int shard) {
-    return shard >= Keyspaces.FIRST_CREATED
+    return isOfCreatedKeyspace(shard)
         && clusterReport
             .filter(report -> report.covers(view))
             .map(report -> report.shard(shard))
             .filter(found -> found.leader().isEmpty() && found.commitIndex() == 0)
             .isPresent();
+  }
+
+  private boolean isOfCreatedKeyspace(int shard) {
+    return shard >= Keyspaces.FIRST_CREATED && !configured.contains(shard);
   }
 
   private String absence(Status.Replica replica) {
@@ -210,7 +233,7 @@ public final class Readiness {
       Optional<String> keyspace) {
     List<String> wanted = keyspace.map(List::of).orElseGet(board::keyspaces);
     List<Status.Replica> replicas =
-        board.node().replicas().stream()
+        serving(board.node(), board)
             .filter(replica ->
                 board
                     .keyspaceOf(replica.shard())

@@ -8,6 +8,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
+import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.catalog.entry.SettingEntries;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.routing.Router;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -89,9 +91,12 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
     switch (command) {
       case CatalogChanged(ClusterCatalog changed) -> {
         catalog = changed;
+        CreatedKeyspaces all = catalog.keyspaces();
         List<Keyspace> created =
-            catalog.keyspaces().inOrder().stream()
+            all.inOrder().stream()
                 .map(CreatedKeyspace::keyspace)
+                .flatMap(initial -> Stream.concat(Stream.of(initial), all.generationsOf(initial)))
+                .distinct()
                 .filter(keyspace -> !Keyspace.isInternal(keyspace.name()))
                 .toList();
         for (String problem :

@@ -59,6 +59,7 @@ public final class LiveSettings implements Supplier<Settings> {
    * @param config also has the keyspaces that were created at run time
    * @param keyspaces all of them with their policies, by name
    * @param requests the defaults for requests, by the name of the keyspace
+   * @param created by the first shard of each generation
    * @param differing the live settings of which this node has its own value
    */
   private record InForce(
@@ -68,7 +69,8 @@ public final class LiveSettings implements Supplier<Settings> {
       Map<String, RequestDefaults> requests,
       Map<String, EvictionPolicy> evictions,
       Set<String> redelivering,
-      Map<String, Keyspace> created,
+      Set<String> configured,
+      Map<Integer, Keyspace> created,
       Agreed agreed,
       SortedMap<String, String> differing) {
     static InForce of(
@@ -93,19 +95,26 @@ public final class LiveSettings implements Supplier<Settings> {
           requests,
           whole.store().evictions(),
           whole.store().redelivering(),
-          agreed.created.stream().collect(Collectors.toMap(Keyspace::name, it -> it, (a, _) -> a)),
+          settings.cluster().keyspaces().inOrder().stream()
+              .map(Keyspace::name)
+              .collect(Collectors.toSet()),
+          agreed.created.stream().collect(Collectors.toMap(Keyspace::first, it -> it, (a, _) -> a)),
           agreed,
           Collections.unmodifiableSortedMap(new TreeMap<>(differing)));
+    }
+
+    boolean isConfigured(Keyspace keyspace) {
+      return !keyspace.isCreated() || configured.contains(keyspace.name());
     }
 
     /** Another keyspace may have had the same name, but never the same shards. */
     EvictionPolicy eviction(Keyspace keyspace) {
       EvictionPolicy policy = evictions.getOrDefault(keyspace.name(), EvictionPolicy.NOEVICTION);
-      if (!policy.evicts() || !keyspace.isCreated()) {
+      if (!policy.evicts() || isConfigured(keyspace)) {
         return policy;
       }
-      Keyspace named = created.get(keyspace.name());
-      return named != null && named.first() == keyspace.first()
+      Keyspace listed = created.get(keyspace.first());
+      return listed != null && listed.name().equals(keyspace.name())
           ? policy
           : EvictionPolicy.NOEVICTION;
     }
@@ -189,7 +198,7 @@ public final class LiveSettings implements Supplier<Settings> {
     Keyspace known = present.keyspaces.get(keyspace.name());
     Keyspace current = known == null ? keyspace : withPolicy(keyspace, known);
     Quota quota = present.agreed.quotas.get(keyspace.name());
-    return quota == null || keyspace.isCreated() ? current : current.with(quota);
+    return quota == null || !present.isConfigured(keyspace) ? current : current.with(quota);
   }
 
   /** Whether the elements that a dead node has popped from that keyspace go back. */
@@ -216,7 +225,7 @@ public final class LiveSettings implements Supplier<Settings> {
       return own.isEmpty();
     }
     InForce present = inForce;
-    Keyspace created = keyspace.isCreated() ? present.created.get(keyspace.name()) : null;
+    Keyspace created = present.created.get(keyspace.first());
     Quota agreed = created == null ? present.agreed.quotas.get(keyspace.name()) : created.quota();
     return present.eviction(keyspace) == policy
         && quota.equals(agreed == null ? Quota.NONE : agreed);
@@ -288,7 +297,8 @@ public final class LiveSettings implements Supplier<Settings> {
    * Puts the settings of the cluster in force. Returns a text for each one that is invalid on this
    * node, which keeps its own value.
    *
-   * @param created the keyspaces that were created at run time, and also have settings
+   * @param created the keyspaces that were created at run time, and also have settings; a resharded
+   *     one with its initial shards, and with those of each generation
    * @param quotas those of the other keyspaces, by name
    */
   public synchronized List<String> follow(

@@ -70,7 +70,7 @@ final class ShardFindings {
   }
 
   /** The other replicas carry on, so these alone make no request fail. */
-  private void addFaults(ReplicaBoard replica) {
+  void addFaults(ReplicaBoard replica) {
     replica.log().failure(List.of()).ifPresent(findings::add);
     if (replica.faults().failure().isPresent()) {
       findings.add(

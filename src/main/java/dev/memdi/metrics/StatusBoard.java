@@ -3,6 +3,7 @@ package dev.memdi.metrics;
 import dev.memdi.admin.LeaderlessReport;
 import dev.memdi.admin.NodeReport;
 import dev.memdi.admin.Readiness;
+import dev.memdi.admin.ShardState;
 import dev.memdi.api.Clock;
 import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Finding;
@@ -63,6 +64,8 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   private final Map<Integer, Shard> shards = new ConcurrentSkipListMap<>();
   private final Map<Integer, Shard> hashed = new ConcurrentHashMap<>(); // the same, for each step
 
+  private final Map<Integer, ShardState> notServing = new ConcurrentHashMap<>();
+  private final Map<String, Keyspace> serving = new ConcurrentHashMap<>(); // the configured ones
   private final LeaderlessBoard leaderless = new LeaderlessBoard();
   private final Findings findings = new Findings();
   private final MeterRegistry registry;
@@ -140,7 +143,13 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
 
   private List<Finding> ofReplicas() {
     ShardFindings found = new ShardFindings(self.name(), memory);
-    shards.values().forEach(shard -> found.add(shard.keyspace(), shard.replica()));
+    shards.forEach((number, shard) -> {
+      if (stateOf(number) == ShardState.SERVING) {
+        found.add(shard.keyspace(), shard.replica());
+      } else {
+        found.addFaults(shard.replica());
+      }
+    });
     found.addCatalog(catalog.replica());
     leaderless.keyspaces().forEach(found::add);
     return found.all();
@@ -247,6 +256,29 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
       memory.forget(shard);
       ShardMeters.remove(shard, registry);
     }
+  }
+
+  @Override
+  public void shardsAre(Keyspace generation, ShardState state) {
+    for (int shard = generation.first(); shard < generation.end(); shard++) {
+      notServing.compute(shard, (_, _) -> state == ShardState.SERVING ? null : state);
+    }
+    if (state == ShardState.SERVING && settings.hasKeyspace(generation.name())) {
+      serving.put(generation.name(), generation);
+    }
+  }
+
+  @Override
+  public ShardState stateOf(int shard) {
+    return notServing.getOrDefault(shard, ShardState.SERVING);
+  }
+
+  @Override
+  public List<Integer> servingShards(Keyspaces configured) {
+    return configured.inOrder().stream()
+        .map(keyspace -> serving.getOrDefault(keyspace.name(), keyspace))
+        .flatMap(keyspace -> IntStream.range(keyspace.first(), keyspace.end()).boxed())
+        .toList();
   }
 
   /** Null if the shard was dropped. */
@@ -442,7 +474,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
         ofKeyspaces().stream().map(ReplicaBoard::replica).flatMap(Optional::stream).toList();
     Duration uptime = Duration.ofNanos(clock.nanos() - startedAt);
     return Readiness.judge(
-        new Status.Node(self, version, uptime, false, "", present, memoryState()), settings);
+        new Status.Node(self, version, uptime, false, "", present, memoryState()), this, settings);
   }
 
   private Status.Memory memoryState() {

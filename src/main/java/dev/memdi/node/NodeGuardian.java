@@ -4,7 +4,6 @@ import dev.memdi.admin.Administrator;
 import dev.memdi.admin.AdministratorClient;
 import dev.memdi.admin.NodeRefs;
 import dev.memdi.api.ClusterView;
-import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Quota;
@@ -25,21 +24,17 @@ import dev.memdi.node.catalog.CatalogReplica;
 import dev.memdi.node.partition.LeaderlessPartitions;
 import dev.memdi.node.parts.EventContext;
 import dev.memdi.node.parts.NodeParts;
-import dev.memdi.node.shard.CreatedShards;
 import dev.memdi.node.shard.LogsSettled;
+import dev.memdi.node.shard.NodeKeyspaces;
 import dev.memdi.node.shard.ShardSpawner;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.pubsub.NodeChannels;
-import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.ShardReplica;
 import dev.memdi.routing.BlockedClients;
 import dev.memdi.routing.LeaderDirectory;
-import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.routing.command.NodeCursors;
-import dev.memdi.store.capacity.KeyspaceUse;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -50,8 +45,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -127,7 +120,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   /** The quotas of the keyspaces in {@code memdi.keyspaces}, by name. Others have none. */
   public record QuotasChanged(Map<String, Quota> quotas) implements Command {}
 
-  record ShardEvent(CreatedShards.Event event) implements Command {}
+  record ShardEvent(NodeKeyspaces.Event event) implements Command {}
 
   record CatalogEvent(CatalogReplica.Event event) implements Command {}
 
@@ -137,30 +130,17 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   /**
    * The actors that serve this node's clients.
    *
-   * @param inOrder the sessions of the configured keyspaces, in the order of their shards
-   * @param reads direct reads that bypass the sessions, in the same order
-   * @param created the routers of the keyspaces that were created at run time
-   * @param leaderless those of the keyspaces without leaders
+   * @param routers of all keyspaces, as they are created, resharded and dropped
    * @param catalog empty if the node has none
    */
   public record Sessions(
-      List<ActorRef<ShardSession.Command>> inOrder,
-      List<DirectReads> reads,
-      Supplier<List<Router>> created,
-      Supplier<List<Router>> leaderless,
+      Routers routers,
       ActorRef<Administrator.Command> administrator,
       Channels channels,
       LeaderDirectory leaders,
-      Optional<CatalogActors> catalog) {
-    public Sessions {
-      inOrder = List.copyOf(inOrder);
-      reads = List.copyOf(reads);
-    }
-  }
+      Optional<CatalogActors> catalog) {}
 
-  private final List<ShardSpawner.ShardActors> shards = new ArrayList<>();
-  private final Map<String, KeyspaceUse> use = new TreeMap<>(); // of the configured keyspaces
-  private final CreatedShards created;
+  private final NodeKeyspaces keyspaces;
   private final LeaderlessPartitions leaderless;
   private final Optional<CatalogActors> catalog;
   private final ActorRef<Administrator.Command> administrator;
@@ -191,7 +171,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             parts.settings().node().holdsData(),
             parts.membership()::stopAsUnfit);
 
-    this.leaders = new LeaderDirectory(parts.settings().cluster().keyspaces().shards());
+    this.leaders = new LeaderDirectory();
     MessageSender sender =
         new MessageSender(
             context.getSystem(),
@@ -206,14 +186,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     pubsub = NodeChannels.spawn(context, peers, !redirects);
     channels = pubsub.channels();
     ShardSpawner spawner = new ShardSpawner(context, parts, sender, channels);
-    for (Keyspace keyspace : parts.settings().cluster().keyspaces().inOrder()) {
-      KeyspaceUse used = new KeyspaceUse(keyspace.first(), keyspace.shards(), Quota.NONE);
-      use.put(keyspace.name(), used);
-      shards.addAll(spawner.spawn(keyspace, Optional.empty(), used, leaders::leaderChanged));
-    }
     leaderless = new LeaderlessPartitions(context, parts, sender);
-    created =
-        new CreatedShards(
+    keyspaces =
+        new NodeKeyspaces(
             new EventContext<>(context, ShardEvent::new), parts, spawner, leaders, leaderless);
     administrator =
         context.spawn(Administrator.create(administratorParts(context, parts)), Administrator.NAME);
@@ -236,7 +211,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         leaderless.agree(
             present.router(),
             present.addTo(client, new Routers(List.of())),
-            () -> created.routers().sequencer()));
+            () -> keyspaces.routers().sequencer()));
   }
 
   public static Behavior<Command> create(NodeParts parts) {
@@ -312,7 +287,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         tellReplicas(new ShardReplica.StepAside());
       }
       case SettlePops(Runnable then) ->
-          BlockedClients.drain(ofKeyspaces().map(ShardSpawner.ShardActors::session).toList(), then);
+          BlockedClients.drain(
+              keyspaces.shards().map(ShardSpawner.ShardActors::session).toList(), then);
       case Settle settle ->
           getContext()
               .spawnAnonymous(
@@ -320,18 +296,18 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       case AssignmentsChanged changed -> {
         if (!changed.equals(assignments)) {
           assignments = changed;
-          ofKeyspaces().forEach(this::tellAssignment);
+          keyspaces.shards().forEach(this::tellAssignment);
           forwardView();
         }
       }
-      case KeyspacesChanged(CreatedKeyspaces changed) -> follow(changed);
-      case ShardEvent(CreatedShards.SaveAgain again) -> follow(again.keyspaces());
-      case QuotasChanged(Map<String, Quota> quotas) ->
-          use.forEach((name, used) -> used.limit(quotas.getOrDefault(name, Quota.NONE)));
-      case ShardEvent(CreatedShards.ReplicaEnded ended) -> created.ended(ended);
+      case KeyspacesChanged(CreatedKeyspaces changed) ->
+          keyspacesChanged(keyspaces.follow(changed));
+      case ShardEvent(NodeKeyspaces.Event event) -> keyspacesChanged(keyspaces.on(event));
+      case QuotasChanged(Map<String, Quota> quotas) -> keyspaces.limit(quotas);
       case CatalogEvent(CatalogReplica.Event event) -> {
         catalog.ifPresent(present -> present.on(event, this::announce));
         if (event instanceof CatalogReplica.Followed followed) {
+          keyspaces.followed(followed.catalog());
           withoutData.catalogChanged(followed.catalog());
           leaderless.catalogChanged(followed.catalog());
         }
@@ -343,10 +319,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private Sessions sessions() {
     return new Sessions(
-        shards.stream().map(ShardSpawner.ShardActors::session).toList(),
-        shards.stream().map(ShardSpawner.ShardActors::reads).toList(),
-        () -> created.routers().forClients(),
-        () -> created.routers().leaderless(),
+        new Routers(keyspaces.configuredRouters())
+            .and(() -> keyspaces.routers().forClients())
+            .beside(() -> keyspaces.routers().leaderless()),
         administrator,
         channels,
         leaders,
@@ -361,18 +336,19 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     self.tell(new CatalogEvent(new CatalogReplica.Followed(changed)));
   }
 
-  private void follow(CreatedKeyspaces changed) {
-    if (created.follow(changed)) {
+  /** Tells new shards what the others know, and the catalog's writer what this node holds. */
+  private void keyspacesChanged(boolean hasNewShards) {
+    if (hasNewShards) {
       tellSessions();
-      created.shards().forEach(this::tellAssignment);
+      keyspaces.shards().forEach(this::tellAssignment);
       forwardView();
     }
-    catalog.ifPresent(present ->
-        present.writer().tell(new CatalogWriter.KeyspacesHeld(created.held(changed), List.of())));
+    catalog.ifPresent(present -> present.writer().tell(keyspaces.held()));
   }
 
   private void forwardView() {
-    ofKeyspaces()
+    keyspaces
+        .shards()
         .forEach(shard ->
             shard
                 .replica()
@@ -393,7 +369,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   private void tellSessions() {
-    ofKeyspaces().forEach(shard -> shard.session().tell(new ShardSession.ViewChanged(view)));
+    keyspaces.shards().forEach(shard -> shard.session().tell(new ShardSession.ViewChanged(view)));
   }
 
   private void tellAssignment(ShardSpawner.ShardActors shard) {
@@ -407,15 +383,11 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   /** The replicas of all keyspaces, and that of the catalog. */
   private Map<Integer, ActorRef<ShardReplica.Command>> replicas() {
     Map<Integer, ActorRef<ShardReplica.Command>> replicas = new TreeMap<>();
-    ofKeyspaces().forEach(shard -> replicas.put(shard.number(), shard.replica()));
+    keyspaces.shards().forEach(shard -> replicas.put(shard.number(), shard.replica()));
     catalog
         .map(CatalogActors::shard)
         .ifPresent(
             shard -> shard.replica().ifPresent(replica -> replicas.put(shard.number(), replica)));
     return replicas;
-  }
-
-  private Stream<ShardSpawner.ShardActors> ofKeyspaces() {
-    return Stream.concat(shards.stream(), created.shards());
   }
 }

@@ -53,6 +53,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
     ReplicaEnvironment environment = replica.environment;
     Peer self = new Peer(initialState.self(), environment.self().address());
     replica.created(created.self());
+    environment.gate().found(replica.shard, true);
     replica.starts++;
     replicator = replica.replicator();
     PublishedTable publishedTable = new PublishedTable();

@@ -61,6 +61,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
     this.bootstrap = ShardBootstrap.blank(replica.environment.self());
     replica.environment.listener().blank(replica.shard);
     replica.environment.use().left(replica.shard);
+    replica.environment.gate().found(replica.shard, !mayBootstrap);
     announcedAt = replica.environment.clock().nanos() - ANNOUNCE_INTERVAL.toNanos();
     askedAt = announcedAt - HOLDS_BACK.toNanos();
     wake();
@@ -181,6 +182,9 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
     announcedAt = replica.environment.clock().nanos();
     List<ShardBootstrap.Send> reports = reports();
     replica.send(reports);
+    if (mayBootstrap && !replica.environment.gate().isOpen()) {
+      return this; // the timer keeps running, since the gate may open
+    }
     if (replica.environment.orderlyStart() && announcedAt - askedAt < HOLDS_BACK.toNanos()) {
       return this;
     }
@@ -233,7 +237,8 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
       }
       rest();
     }
-    return mayBootstrap || message instanceof ShardBootstrap.Message.Declare
+    return (mayBootstrap && replica.environment.gate().isOpen())
+            || message instanceof ShardBootstrap.Message.Declare
         ? react(bootstrap.receive(message, replica.view()))
         : this;
   }

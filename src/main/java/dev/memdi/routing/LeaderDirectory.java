@@ -1,34 +1,23 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.core.log.Peer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
  * The nodes of the cluster and the leaders of its shards, as this node knows them without asking
  * others. The entries may be stale, so they are only hints. Thread-safe.
  */
 public final class LeaderDirectory {
-  private final AtomicReferenceArray<Optional<NodeId>> leaders;
-
-  /** The leaders of shards that were created at run time. */
-  private final Map<Integer, NodeId> others = new ConcurrentHashMap<>();
-
+  private final Map<Integer, NodeId> leaders = new ConcurrentHashMap<>();
   private final Primary primary = new Primary();
   private volatile ClusterView view = ClusterView.EMPTY;
-
-  /** Starts without leaders. The first {@code shards} shards are configured and never dropped. */
-  public LeaderDirectory(int shards) {
-    this.leaders = new AtomicReferenceArray<>(shards);
-    for (int shard = 0; shard < shards; shard++) {
-      leaders.set(shard, Optional.empty());
-    }
-  }
+  private int firstShard;
 
   public void viewChanged(ClusterView changed) {
     view = changed;
@@ -36,18 +25,24 @@ public final class LeaderDirectory {
   }
 
   /** Called when this node's replica of a shard learns of a change. */
-  public void leaderChanged(LeaderChange change) {
-    Optional<NodeId> leader = change.leader().map(Peer::id);
-    if (change.shard() == 0) {
-      leader.ifPresent(id -> primary.firstShardIsLedBy(id.name()));
+  public synchronized void leaderChanged(LeaderChange change) {
+    leaders.compute(change.shard(), (_, _) -> change.leader().map(Peer::id).orElse(null));
+    if (change.shard() == firstShard) {
+      firstShardIs(firstShard);
     }
-    if (change.shard() < leaders.length()) {
-      leaders.set(change.shard(), leader);
-    } else if (leader.isPresent()) {
-      others.put(change.shard(), leader.get());
-    } else {
-      others.remove(change.shard());
-    }
+  }
+
+  /**
+   * Names the first serving shard of the default keyspace, whose leader stands in for the primary.
+   */
+  public synchronized void firstShardIs(int shard) {
+    firstShard = shard;
+    leader(shard).ifPresent(id -> primary.firstShardIsLedBy(id.name()));
+  }
+
+  /** The shards of that keyspace were dropped. */
+  public void forget(Keyspace keyspace) {
+    leaders.keySet().removeIf(keyspace::holds);
   }
 
   /**
@@ -55,7 +50,7 @@ public final class LeaderDirectory {
    * incarnation may be an earlier one of that node, so compare names.
    */
   public Optional<NodeId> leader(int shard) {
-    return shard < leaders.length() ? leaders.get(shard) : Optional.ofNullable(others.get(shard));
+    return Optional.ofNullable(leaders.get(shard));
   }
 
   /** The node that clients should use. */

@@ -17,6 +17,7 @@ import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Member;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.environment.BootstrapGate;
 import dev.memdi.raft.environment.CacheBudget;
 import dev.memdi.raft.environment.ExecListener;
 import dev.memdi.raft.environment.MovePace;
@@ -180,6 +181,7 @@ class ElectionCoordinatorTest {
         LiveSettings.fixed(settings),
         settings.cluster().keyspaces().byDefault(),
         Optional.empty(),
+        BootstrapGate.OPEN,
         /* orderlyStart= */ false,
         SafetyRules.RAFT,
         new ReplicaListener() {

@@ -15,6 +15,7 @@ import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.environment.BootstrapGate;
 import dev.memdi.raft.environment.CacheBudget;
 import dev.memdi.raft.environment.ExecListener;
 import dev.memdi.raft.environment.GroupCommit;
@@ -123,6 +124,7 @@ public final class Stage {
         LiveSettings.fixed(SETTINGS),
         SETTINGS.cluster().keyspaces().byDefault(),
         Optional.empty(),
+        BootstrapGate.OPEN,
         /* orderlyStart= */ false,
         SafetyRules.RAFT,
         listener,

@@ -15,6 +15,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
 import dev.memdi.api.Status;
 import dev.memdi.catalog.entry.CatalogFile;
+import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.cluster.transport.DirectTransport;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
@@ -41,6 +42,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -107,6 +109,7 @@ final class Cluster {
   private final TreeMap<String, Boolean> withoutData = new TreeMap<>(); // and whether others know
   private final TreeSet<NodeId> ofEarlierRelease = new TreeSet<>();
   private final TreeMap<String, CatalogFiles> catalogFiles = new TreeMap<>();
+  private final Map<CatalogFiles, KeyspaceRecords> notes = new HashMap<>(); // on the same disk
   private final TreeMap<String, DataMemory> memories = new TreeMap<>();
   private final TreeMap<String, Life> lives = new TreeMap<>();
   private final TreeSet<NodeId> stoppedGracefully = new TreeSet<>();
@@ -224,7 +227,7 @@ final class Cluster {
         () -> 0,
         new NoMembership(),
         DirectTransport.NONE,
-        KeyspaceRecords.NONE,
+        storedCatalog(machine).map(this::records).orElse(KeyspaceRecords.NONE),
         /* orderlyStart= */ hasCatalog, // otherwise all initial voters compete, which is harder
         hasCatalog,
         storedCatalog(machine),
@@ -251,19 +254,7 @@ final class Cluster {
                   this::down));
           guardian.tell(new NodeGuardian.DescribeSessions(context.getSelf()));
           return Behaviors.receiveMessage(sessions -> {
-            lives(
-                new Life(
-                    machine,
-                    id,
-                    guardian,
-                    Routers.of(
-                            settings.cluster().keyspaces(),
-                            sessions.inOrder(),
-                            sessions.reads(),
-                            Long.MAX_VALUE)
-                        .and(sessions.created())
-                        .beside(sessions.leaderless()),
-                    sessions.catalog()));
+            lives(new Life(machine, id, guardian, sessions.routers(), sessions.catalog()));
             return Behaviors.same();
           });
         }),
@@ -300,6 +291,25 @@ final class Cluster {
     return scenario.isOnDisk() && !withoutData.containsKey(machine.name())
         ? Optional.of(catalogFiles(machine.name()))
         : Optional.empty();
+  }
+
+  /** Without a catalog, a test gives a restarted node its keyspaces. */
+  private KeyspaceRecords records(CatalogFiles disk) {
+    return hasCatalog ? notes.computeIfAbsent(disk, _ -> new KeptRecords()) : KeyspaceRecords.NONE;
+  }
+
+  private static final class KeptRecords implements KeyspaceRecords {
+    private CreatedKeyspaces noted = CreatedKeyspaces.NONE;
+
+    @Override
+    public CreatedKeyspaces load() {
+      return noted;
+    }
+
+    @Override
+    public void save(CreatedKeyspaces keyspaces) {
+      noted = CreatedKeyspaces.parse(keyspaces.toString());
+    }
   }
 
   /** These files survive restarts of the node, as long as its disk does. */

@@ -108,10 +108,12 @@ public record CreatedKeyspaces(
 
   /** Each keyspace with leaders, once for each of its generations. */
   public List<Keyspace> allGenerations(Keyspaces configured) {
-    return initial(configured).stream()
-        .flatMap(
-            keyspace -> shardsOf(keyspace).listed().stream().map(each -> each.applyTo(keyspace)))
-        .toList();
+    return initial(configured).stream().flatMap(this::generationsOf).toList();
+  }
+
+  /** The keyspace once for each of its generations. */
+  public Stream<Keyspace> generationsOf(Keyspace initial) {
+    return shardsOf(initial).listed().stream().map(each -> each.applyTo(initial));
   }
 
   /** The number of shards that may serve at once, however the running reshardings end. */

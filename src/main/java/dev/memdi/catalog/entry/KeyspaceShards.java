@@ -96,6 +96,49 @@ public record KeyspaceShards(
     return new KeyspaceShards(id, serving, loading, retired, initialVoters, others);
   }
 
+  /**
+   * Returns a node's record after it has read the catalog. That may be an outdated cache, or be
+   * rebuilt from one, so the serving generation never goes back, and a dropped one never returns.
+   */
+  public KeyspaceShards following(CreatedKeyspaces catalog) {
+    KeyspaceShards other = catalog.generations().get(id);
+    if (other == null || serving.isAfter(other.serving)) {
+      return this;
+    }
+    return new KeyspaceShards(
+            id,
+            other.serving,
+            other.loading,
+            other.retired.stream()
+                .filter(old -> retired.contains(old) || !serving.isAfter(old))
+                .toList(),
+            other.initialVoters,
+            List.of())
+        .withLost(loading.filter(own -> catalog.mayLack(own.first())))
+        .holding(Stream.concat(listed().stream(), unlisted.stream()));
+  }
+
+  /** Keeps a loading generation that a rebuilt catalog lacks. It may have begun to serve. */
+  private KeyspaceShards withLost(Optional<ShardGeneration> lost) {
+    return loading.isEmpty() && lost.filter(each -> each.isAfter(serving)).isPresent()
+        ? new KeyspaceShards(id, serving, lost, retired, List.of(), unlisted)
+        : this;
+  }
+
+  /**
+   * Whether it is proven that a node with this record may delete a generation: a later one serves,
+   * or the catalog has numbered it and no longer lists it.
+   */
+  public boolean isObsolete(ShardGeneration generation, CreatedKeyspaces catalog) {
+    KeyspaceShards other = catalog.generations().get(id);
+    boolean isCancelled =
+        other != null
+            && generation.first() < catalog.next()
+            && !catalog.mayLack(generation.first())
+            && !other.listed().contains(generation);
+    return !listed().contains(generation) && (serving.isAfter(generation) || isCancelled);
+  }
+
   /** The retired, serving and loading generations, the oldest first. */
   public List<ShardGeneration> listed() {
     return Stream.concat(retired.stream(), Stream.concat(Stream.of(serving), loading.stream()))

@@ -125,7 +125,8 @@ public final class NodeEngines implements KeyspaceEngines {
 
   @Override
   public String engineOf(Keyspace keyspace) {
-    return byFirstShard.getOrDefault(keyspace.first(), settings.engines().of(keyspace.name()));
+    Choice named = choices.get(keyspace.name()); // for later generations, and configured keyspaces
+    return byFirstShard.getOrDefault(keyspace.first(), named == null ? MEMORY : named.engine);
   }
 
   /** A catalog that was rebuilt from an old cache may not know the engine that has the data. */

@@ -20,6 +20,7 @@ import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.ShardReplica;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.environment.BootstrapGate;
 import dev.memdi.raft.environment.CacheBudget;
 import dev.memdi.raft.environment.ExecListener;
 import dev.memdi.raft.environment.GroupCommit;
@@ -45,6 +46,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -132,16 +134,16 @@ public final class ShardSpawner {
   /**
    * Creates the actors of a keyspace's shards, in their order.
    *
-   * @param initialVoters the initial voters of the shards, if the catalog names them
+   * @param initialVoters the initial voters of each shard, if the catalog names them
    * @param use counts what the replicas hold
    * @param leaders receives each change of a leader
    */
   public List<ShardActors> spawn(
       Keyspace keyspace,
-      Optional<ShardBootstrap.InitialVoters> initialVoters,
+      IntFunction<Optional<ShardBootstrap.InitialVoters>> initialVoters,
+      BootstrapGate gate,
       KeyspaceUse use,
       Consumer<LeaderChange> leaders) {
-    followPolicy(keyspace, use);
     List<NodeSession> sessions =
         IntStream.range(keyspace.first(), keyspace.end()).mapToObj(this::session).toList();
     BlockedClients.Siblings siblings =
@@ -162,7 +164,8 @@ public final class ShardSpawner {
           replica(
               keyspace,
               shard,
-              initialVoters,
+              initialVoters.apply(shard),
+              gate,
               use,
               groups,
               session.reads(),
@@ -260,6 +263,7 @@ public final class ShardSpawner {
         keyspace,
         shard,
         initialVoters,
+        BootstrapGate.OPEN,
         use,
         groupCommit(),
         direct,
@@ -272,6 +276,7 @@ public final class ShardSpawner {
       Keyspace keyspace,
       int shard,
       Optional<ShardBootstrap.InitialVoters> initialVoters,
+      BootstrapGate gate,
       KeyspaceUse use,
       GroupCommit groups,
       DirectReads direct,
@@ -287,7 +292,7 @@ public final class ShardSpawner {
     Optional<ReplicaStores> engine = parts.engines().storesOf(keyspace.name(), shard);
     return context.spawn(
         ShardReplica.create(
-            environment(keyspace, initialVoters, use, groups, engine, execs),
+            environment(keyspace, initialVoters, gate, use, groups, engine, execs),
             shard,
             stores(use, engine, coordinator, session),
             direct,
@@ -299,6 +304,7 @@ public final class ShardSpawner {
   private ReplicaEnvironment environment(
       Keyspace keyspace,
       Optional<ShardBootstrap.InitialVoters> initialVoters,
+      BootstrapGate gate,
       KeyspaceUse use,
       GroupCommit groups,
       Optional<ReplicaStores> engine,
@@ -312,6 +318,7 @@ public final class ShardSpawner {
         parts.live(),
         keyspace,
         initialVoters,
+        gate,
         parts.orderlyStart(),
         parts.rules(),
         parts.replicaListener(),

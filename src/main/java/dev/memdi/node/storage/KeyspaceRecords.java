@@ -15,8 +15,15 @@ public interface KeyspaceRecords {
     return CreatedKeyspaces.NONE;
   }
 
-  /** Stores the keyspaces for {@link #load}; they are durable when this returns. */
+  /** Stores the keyspaces for {@link #load}. */
   default void save(CreatedKeyspaces keyspaces) throws IOException {}
+
+  /**
+   * False while a database has not confirmed the last {@link #save}, which must then be retried.
+   */
+  default boolean isDurable() {
+    return true;
+  }
 
   /** The data on disk of the keyspaces that are or were in the configuration. */
   default StoredData.Source configured() {

@@ -47,6 +47,7 @@ public record ReplicaEnvironment(
     LiveSettings settings,
     Keyspace keyspace,
     Optional<ShardBootstrap.InitialVoters> agreedVoters,
+    BootstrapGate gate,
     boolean orderlyStart,
     SafetyRules rules,
     ReplicaListener listener,

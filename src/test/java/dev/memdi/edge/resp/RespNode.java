@@ -103,7 +103,7 @@ public final class RespNode implements AutoCloseable {
   /** Serves a node's data, but with the admission and the lifetime of {@code system}. */
   static int serve(
       ActorSystem<?> system, Memdi node, String settings, Routers routers, Access access) {
-    LeaderDirectory leaders = new LeaderDirectory(node.routers().keyspaces().shards());
+    LeaderDirectory leaders = new LeaderDirectory();
     return serve(system, node, settings, routers, access, leaders, node.administration());
   }
 
@@ -129,7 +129,7 @@ public final class RespNode implements AutoCloseable {
   }
 
   static RespEdge edgeOf(Memdi node, String settings, Routers routers) {
-    LeaderDirectory leaders = new LeaderDirectory(node.routers().keyspaces().shards());
+    LeaderDirectory leaders = new LeaderDirectory();
     return edge(
         node.system(), node, settings, routers, FixedAccess.OPEN, leaders, node.administration());
   }

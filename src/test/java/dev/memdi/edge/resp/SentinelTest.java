@@ -29,7 +29,7 @@ class SentinelTest {
   private static final String SWITCH = "mymaster 10.0.0.2 6379 ::3 6380";
 
   private final Memdi node = SharedClusters.oneNode().node(0);
-  private final LeaderDirectory leaders = new LeaderDirectory(node.routers().keyspaces().shards());
+  private final LeaderDirectory leaders = new LeaderDirectory();
   private final FixedAccess access = new FixedAccess();
   private final int sentinelPort = Ports.free();
   private int redisPort;

@@ -23,7 +23,7 @@ class OutagesTest {
   private static final NodeId OTHER = new NodeId("b", 1);
   private static final Keyspace HOME = Keyspaces.single(2, Durability.MEMORY).byDefault();
 
-  private final LeaderDirectory leaders = new LeaderDirectory(2);
+  private final LeaderDirectory leaders = new LeaderDirectory();
   private final List<CompletableFuture<Optional<String>>> probes = new ArrayList<>();
   private final Outages outages =
       new Outages(

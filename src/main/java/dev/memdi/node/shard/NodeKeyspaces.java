@@ -1,25 +1,25 @@
 package dev.memdi.node.shard;
 
 import dev.memdi.api.Keyspace;
-import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.api.Quota;
+import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.catalog.CatalogWriter;
+import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
-import dev.memdi.cluster.peer.Peers;
+import dev.memdi.catalog.entry.KeyspaceShards;
 import dev.memdi.config.ClusterSettings;
-import dev.memdi.coordination.CoordinatorActor;
 import dev.memdi.node.partition.KeyspacePartitions;
 import dev.memdi.node.partition.LeaderlessPartitions;
 import dev.memdi.node.parts.EventContext;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.storage.KeyspaceConflict;
 import dev.memdi.node.storage.KeyspaceRecords;
-import dev.memdi.raft.ShardReplica;
 import dev.memdi.routing.CreatedRouter;
+import dev.memdi.routing.KeyspaceRouter;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardRouter;
-import dev.memdi.routing.ShardSession;
-import dev.memdi.store.capacity.KeyspaceUse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,48 +30,57 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * Starts and ends the shards of keyspaces that are created and dropped at run time, as the catalog
- * says. A node that was away starts with those that it had, and learns the rest from the catalog.
+ * Starts and ends the shards of all keyspaces, as the configuration and the catalog say. A node
+ * that was away starts with those that it had, and learns the rest from the catalog.
  *
  * <pre>
  *   created:  noted on disk ──► replicas start ──► requests are routed to them
  *   dropped:  requests are refused ──► replicas end, logs are deleted ──► noted on disk
  * </pre>
  */
-public final class CreatedShards {
+public final class NodeKeyspaces {
   public sealed interface Event {}
 
   /** The replica of a shard, or a partition, has stopped. */
-  public record ReplicaEnded(int firstOfKeyspace, int shard) implements Event {}
+  record ReplicaEnded(int firstOfKeyspace, int shard) implements Event {}
 
   /** It is time for another attempt to write the list of keyspaces. */
-  public record SaveAgain(CreatedKeyspaces keyspaces) implements Event {}
+  record SaveAgain() implements Event {}
+
+  /** A retired shard has refused a request of this node. The catalog may not know of that yet. */
+  record SuccessorNamed(int firstOfKeyspace, ShardGeneration successor) implements Event {}
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final EventContext<?, Event> events;
   private final ActorContext<?> context;
-  private final ShardSpawner spawner;
-  private final LeaderDirectory leaders;
+  private final ShardedKeyspace.Host host;
   private final LeaderlessPartitions leaderless;
   private final KeyspaceRecords records;
   private final ClusterSettings configured;
   private final KeyspaceConflict conflict;
   private final NodeParts parts;
-  private final Map<Integer, RunningKeyspace> running = new TreeMap<>(); // by the first shard
+  private final CreatedKeyspaces noted; // by the last run of this node
+  // both by the first initial shard: the keyspaces with leaders, and the created ones
+  private final Map<Integer, ShardedKeyspace> sharded = new ConcurrentSkipListMap<>();
+  private final Map<Integer, RunningKeyspace> running = new TreeMap<>();
   private final Set<Integer> gone = new HashSet<>(); // the first shards of dropped keyspaces
   private final Map<String, CreatedRouter> routers = new HashMap<>(); // also of dropped keyspaces
   private CreatedKeyspaces counted; // the catalog's latest list
-  private boolean unsaved;
+  private CreatedKeyspaces received = CreatedKeyspaces.NONE; // the same, but never from the disk
+  private CreatedKeyspaces offered = CreatedKeyspaces.NONE; // the last list, even if it was ignored
+  private CreatedKeyspaces lastSaved;
+  private boolean savesAgain;
   private boolean lost;
   private volatile UsableRouters live;
 
-  public CreatedShards(
+  public NodeKeyspaces(
       EventContext<?, Event> events,
       NodeParts parts,
       ShardSpawner spawner,
@@ -80,27 +89,95 @@ public final class CreatedShards {
     this.events = events;
     this.context = events.actor();
     this.parts = parts;
-    this.spawner = spawner;
-    this.leaders = leaders;
+    this.host = new ShardedKeyspace.Host(events, parts, spawner, leaders);
     this.leaderless = leaderless;
     this.live = UsableRouters.of(leaderless.configured(), List.of());
     this.records = parts.keyspaceRecords();
     this.configured = parts.settings().cluster();
     this.conflict = new KeyspaceConflict(configured::hasKeyspace, parts.membership()::stopAsUnfit);
-    this.counted = records.load();
+    this.noted = records.load();
+    this.counted = noted;
+    this.lastSaved = noted;
+    configured.keyspaces().inOrder().forEach(keyspace -> startShards(keyspace, Optional.empty()));
     counted.inOrder().forEach(this::start);
+    sharded.values().forEach(keyspace -> keyspace.apply(received, true));
     show();
+  }
+
+  /** The routers of the configured keyspaces with leaders. They follow reshardings. */
+  public List<Router> configuredRouters() {
+    return configured.keyspaces().inOrder().stream()
+        .<Router>flatMap(keyspace -> routerOf(keyspace.first()).stream())
+        .toList();
+  }
+
+  private Optional<KeyspaceRouter> routerOf(int id) {
+    return shardsOf(id).map(ShardedKeyspace::router);
+  }
+
+  /** The router to one generation, which forwards nothing; empty if it is not here. Thread-safe. */
+  public Optional<ShardRouter> routerOf(ShardGeneration generation) {
+    return sharded.values().stream()
+        .flatMap(keyspace -> keyspace.router().shardsOf(generation).stream())
+        .findFirst();
+  }
+
+  private Optional<ShardedKeyspace> shardsOf(int id) {
+    return Optional.ofNullable(sharded.get(id));
+  }
+
+  private List<KeyspaceShards> generations() {
+    return sharded.values().stream().flatMap(keyspace -> keyspace.note().stream()).toList();
+  }
+
+  /** Applies the quotas of the configured keyspaces, which are given by name. */
+  public void limit(Map<String, Quota> quotas) {
+    for (Keyspace keyspace : configured.keyspaces().inOrder()) {
+      shardsOf(keyspace.first())
+          .ifPresent(shards -> shards.limit(quotas.getOrDefault(keyspace.name(), Quota.NONE)));
+    }
+  }
+
+  /** All parts of the node have acted on that catalog. */
+  public void followed(ClusterCatalog catalog) {
+    if (catalog.has(parts.self().id())) {
+      sharded.values().forEach(ShardedKeyspace::catalogIsCurrent);
+    }
+  }
+
+  /** Handles an event. Returns whether any shard was started. */
+  public boolean on(Event event) {
+    return switch (event) {
+      case SaveAgain _ -> {
+        savesAgain = false;
+        yield update();
+      }
+      case SuccessorNamed(int id, ShardGeneration successor) ->
+          shardsOf(id).map(keyspace -> keyspace.learn(successor)).orElse(false) && update();
+      case ReplicaEnded(
+              int id,
+              int shard) -> { // it was dropped, it failed, or the node is stopping
+        shardsOf(id).ifPresent(keyspace -> keyspace.ended(shard));
+        Optional.ofNullable(running.get(id)).ifPresent(present -> present.deleting.remove(shard));
+        forgetDeleted();
+        yield false;
+      }
+    };
   }
 
   /**
    * The keyspaces of which this node has data, also those that the catalog does not list. Empty if
    * another catalog has numbered their shards.
    */
-  public List<CreatedKeyspace> held(CreatedKeyspaces catalog) {
-    return running.values().stream()
-        .filter(present -> !present.dropping && catalog.equals(counted))
-        .map(present -> present.created)
-        .toList();
+  public CatalogWriter.KeyspacesHeld held() {
+    return offered.equals(counted)
+        ? new CatalogWriter.KeyspacesHeld(
+            running.values().stream()
+                .filter(present -> !present.dropping)
+                .map(present -> present.created)
+                .toList(),
+            generations())
+        : new CatalogWriter.KeyspacesHeld(List.of(), List.of());
   }
 
   /** Thread-safe. */
@@ -110,9 +187,7 @@ public final class CreatedShards {
 
   /** The shards whose replicas have not ended. */
   public Stream<ShardSpawner.ShardActors> shards() {
-    return running.values().stream()
-        .flatMap(keyspace ->
-            keyspace.shards.stream().filter(shard -> keyspace.left.contains(shard.number())));
+    return sharded.values().stream().flatMap(ShardedKeyspace::shards);
   }
 
   /**
@@ -120,7 +195,8 @@ public final class CreatedShards {
    * started.
    */
   public boolean follow(CreatedKeyspaces catalog) {
-    if (conflict.stopsNode(catalog) || catalog.isEmpty() || (catalog.equals(counted) && !unsaved)) {
+    offered = catalog;
+    if (conflict.stopsNode(catalog) || catalog.isEmpty() || catalog.equals(received)) {
       return false;
     }
     if (!counted.isContinuedBy(catalog)) { // an outdated list, or another catalog
@@ -135,6 +211,7 @@ public final class CreatedShards {
       return false;
     }
     counted = catalog;
+    received = catalog;
     for (RunningKeyspace present : List.copyOf(running.values())) {
       CreatedKeyspace created = present.created;
       if (!present.dropping
@@ -144,8 +221,13 @@ public final class CreatedShards {
       }
     }
     catalog.inOrder().forEach(this::change);
+    sharded.values().forEach(keyspace -> keyspace.learn(catalog));
+    return update();
+  }
+
+  private boolean update() {
     List<CreatedKeyspace> added =
-        catalog.inOrder().stream()
+        received.inOrder().stream()
             .filter(created -> !running.containsKey(created.keyspace().first()))
             .filter(created -> !gone.contains(created.keyspace().first())) // in an outdated list
             .filter(this::isUsable)
@@ -154,8 +236,17 @@ public final class CreatedShards {
     if (saved) {
       added.forEach(this::start);
     }
+    boolean started = saved && !added.isEmpty();
+    boolean isDurable = saved && records.isDurable();
+    if (!isDurable) {
+      saveLater();
+    }
+    for (ShardedKeyspace keyspace : sharded.values()) {
+      started |= keyspace.apply(received, isDurable);
+    }
+    forgetDeleted();
     show();
-    return saved && !added.isEmpty();
+    return started;
   }
 
   /** Applies a new quota, or a new name that a rebuilt catalog has given to the keyspace. */
@@ -164,11 +255,11 @@ public final class CreatedShards {
     if (present != null && !present.dropping && !present.created.equals(changed)) {
       boolean isRenamed = !present.created.keyspace().name().equals(changed.keyspace().name());
       present.created = changed;
-      present.use.limit(changed.keyspace().quota());
+      shardsOf(changed.keyspace().first()).ifPresent(shards -> shards.changed(changed.keyspace()));
       if (isRenamed) {
-        spawner.followPolicy(changed.keyspace(), present.use);
+
         hide(present); // until it is shown with that name
-        announce(changed.keyspace());
+        announce(counted.serving(changed.keyspace()));
       }
       present.router.ifPresent(router -> router.changed(changed.keyspace()));
     }
@@ -187,44 +278,57 @@ public final class CreatedShards {
   private boolean save(List<CreatedKeyspace> added) {
     List<CreatedKeyspace> all = new ArrayList<>(added);
     running.values().forEach(present -> all.add(present.created));
+    List<KeyspaceShards> generations = new ArrayList<>(generations());
+    added.forEach(created -> known(created.keyspace()).ifPresent(generations::add));
+    CreatedKeyspaces note =
+        new CreatedKeyspaces(counted.origin(), counted.next(), all).withGenerations(generations);
     try {
-      records.save(new CreatedKeyspaces(counted.origin(), counted.next(), all));
-      unsaved = false;
+      if (!note.equals(lastSaved) || !records.isDurable()) {
+        records.save(note);
+        lastSaved = note;
+      }
       return true;
     } catch (IOException e) {
-      unsaved = true;
+      lastSaved = CreatedKeyspaces.NONE; // the disk may have either note
       context.getLog().error("can't write the list of keyspaces to the data directory", e);
-      events.tellAfter(PAUSE, new SaveAgain(counted));
+      saveLater();
       return false;
     }
   }
 
+  private void saveLater() {
+    if (!savesAgain) {
+      savesAgain = true;
+      events.tellAfter(PAUSE, new SaveAgain());
+    }
+  }
+
+  /** The record with which a keyspace starts. */
+  private Optional<KeyspaceShards> known(Keyspace initial) {
+    return Optional.ofNullable(noted.generations().get(initial.first()))
+        .map(own -> own.following(received))
+        .or(() -> Optional.ofNullable(received.generations().get(initial.first())));
+  }
+
+  private void startShards(Keyspace initial, Optional<CreatedKeyspace> created) {
+    sharded.put(initial.first(), new ShardedKeyspace(host, initial, created, known(initial)));
+  }
+
   private void start(CreatedKeyspace created) {
     Keyspace keyspace = created.keyspace();
-    parts.engines().starting(created);
     if (created.leaderless().isPresent()) {
+      parts.engines().starting(created);
       boolean isInitialVoter =
           created.initialVoters().stream().anyMatch(voter -> voter.id().equals(parts.self().id()));
       running.put(
           keyspace.first(),
           new RunningKeyspace(
-              created, leaderless.start(created.leaderless().get(), isInitialVoter)));
+              created, Optional.of(leaderless.start(created.leaderless().get(), isInitialVoter))));
       context.getLog().info("keyspace {} is here, without leaders", keyspace.name());
       return;
     }
-    records.starting(keyspace);
-    KeyspaceUse use = new KeyspaceUse(keyspace.first(), keyspace.shards(), keyspace.quota());
-    List<ShardSpawner.ShardActors> shards =
-        spawner.spawn(
-            keyspace,
-            Optional.of(ShardSpawner.initialVoters(created.initialVoters())),
-            use,
-            leaders::leaderChanged);
-    for (ShardSpawner.ShardActors shard : shards) {
-      events.tellWhenStopped(shard.replica(), new ReplicaEnded(keyspace.first(), shard.number()));
-    }
-    running.put(keyspace.first(), new RunningKeyspace(created, shards, use));
-    announce(keyspace);
+    startShards(keyspace, Optional.of(created));
+    running.put(keyspace.first(), new RunningKeyspace(created, Optional.empty()));
   }
 
   private void announce(Keyspace keyspace) {
@@ -244,7 +348,11 @@ public final class CreatedShards {
 
   /** Reuses the router of a dropped keyspace with the same name, since clients may have kept it. */
   private void serve(RunningKeyspace present) {
-    Router shards = present.router(parts, spawner.peers());
+    Router shards =
+        present
+            .partitions
+            .map(partitions -> partitions.router(present.created.leaderless().orElseThrow()))
+            .orElseGet(() -> routerOf(present.created.number()).orElseThrow());
     String name = shards.keyspace().name();
     CreatedRouter router = routers.get(name);
     if (router == null || !router.serve(shards)) {
@@ -262,33 +370,34 @@ public final class CreatedShards {
     int first = present.created.keyspace().first();
     List<ActorRef<?>> deletions = present.partitions.map(leaderless::drop).orElse(List.of());
     for (int i = 0; i < deletions.size(); i++) {
+      present.deleting.add(first + i);
       events.tellWhenStopped(deletions.get(i), new ReplicaEnded(first, first + i));
     }
-    for (ShardSpawner.ShardActors shard : present.shards) {
-      shard.session().tell(new ShardSession.Dropped(name));
-      shard.coordinator().tell(new CoordinatorActor.Stop());
-      shard.replica().tell(new ShardReplica.Drop());
-    }
-    finishIfOver(present);
+    shardsOf(first).ifPresent(ShardedKeyspace::drop);
   }
 
-  /** A replica has ended: it was dropped, it failed, or the node is stopping. */
-  public void ended(ReplicaEnded ended) {
-    RunningKeyspace present = running.get(ended.firstOfKeyspace());
-    // a replica that has failed leaves its log: the next run of the node deletes it
-    if (present != null && (present.dropping || !present.created.keyspace().isOnDisk())) {
-      present.left.remove(ended.shard());
-      finishIfOver(present);
+  private void forgetDeleted() {
+    boolean changed = false;
+    for (ShardedKeyspace keyspace : sharded.values()) {
+      changed |= keyspace.forgetDeleted();
     }
-  }
-
-  private void finishIfOver(RunningKeyspace present) {
-    if (present.dropping && present.left.isEmpty()) {
-      running.remove(present.created.keyspace().first());
-      gone.add(present.created.keyspace().first());
-      present.partitions.ifPresent(leaderless::ended);
-      records.dropped(present.created.keyspace());
-      parts.engines().dropped(present.created);
+    sharded.values().removeIf(ShardedKeyspace::isDeleted);
+    for (RunningKeyspace present : List.copyOf(running.values())) {
+      Keyspace keyspace = present.created.keyspace();
+      if (present.dropping
+          && present.deleting.isEmpty()
+          && !sharded.containsKey(keyspace.first())) {
+        running.remove(keyspace.first());
+        gone.add(keyspace.first());
+        present.partitions.ifPresent(partitions -> {
+          leaderless.ended(partitions);
+          records.dropped(keyspace);
+        });
+        parts.engines().dropped(present.created);
+        changed = true;
+      }
+    }
+    if (changed) {
       save(List.of());
     }
   }
@@ -319,44 +428,13 @@ public final class CreatedShards {
   private static final class RunningKeyspace {
     CreatedKeyspace created;
     Optional<CreatedRouter> router = Optional.empty(); // while clients can use it
-    final List<ShardSpawner.ShardActors> shards;
     final Optional<KeyspacePartitions> partitions; // if it has no leaders
-    final KeyspaceUse use;
-    final Set<Integer> left = new HashSet<>();
+    final Set<Integer> deleting = new HashSet<>(); // partitions
     boolean dropping;
 
-    RunningKeyspace(
-        CreatedKeyspace created, List<ShardSpawner.ShardActors> shards, KeyspaceUse use) {
+    RunningKeyspace(CreatedKeyspace created, Optional<KeyspacePartitions> partitions) {
       this.created = created;
-      this.shards = shards;
-      this.partitions = Optional.empty();
-      this.use = use;
-      shards.forEach(shard -> left.add(shard.number()));
-    }
-
-    /** A leaderless keyspace. */
-    RunningKeyspace(CreatedKeyspace created, KeyspacePartitions partitions) {
-      this.created = created;
-      this.shards = List.of();
-      this.partitions = Optional.of(partitions);
-      this.use = new KeyspaceUse(LeaderlessKeyspace.PARTITIONS, created.keyspace().quota());
-      for (int i = 0; i < LeaderlessKeyspace.PARTITIONS; i++) {
-        left.add(created.keyspace().first() + i);
-      }
-    }
-
-    /** A new router to its shards or partitions. */
-    Router router(NodeParts parts, Peers peers) {
-      return partitions
-          .map(present -> present.router(created.leaderless().orElseThrow()))
-          .orElseGet(() ->
-              ShardRouter.ofShards(
-                  created.keyspace(),
-                  shards.stream().map(ShardSpawner.ShardActors::session).toList(),
-                  shards.stream().map(ShardSpawner.ShardActors::reads).toList(),
-                  parts.settings().limits().message(),
-                  parts.limits(),
-                  peers));
+      this.partitions = partitions;
     }
   }
 }

@@ -1,0 +1,287 @@
+package dev.memdi.node.shard;
+
+import dev.memdi.admin.ShardState;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Quota;
+import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.catalog.entry.CreatedKeyspace;
+import dev.memdi.catalog.entry.CreatedKeyspaces;
+import dev.memdi.catalog.entry.KeyspaceShards;
+import dev.memdi.node.parts.EventContext;
+import dev.memdi.node.parts.NodeParts;
+import dev.memdi.raft.core.ShardBootstrap;
+import dev.memdi.routing.KeyspaceRouter;
+import dev.memdi.routing.LeaderDirectory;
+import dev.memdi.routing.ShardRouter;
+import dev.memdi.routing.ShardSession;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+
+/**
+ * The generations of a keyspace with leaders on this node, whether it is configured or created.
+ * Each change has three steps: {@link #learn} it, save the {@link #note}, and {@link #apply} it.
+ */
+final class ShardedKeyspace {
+  /** The parts of the node that all keyspaces share. */
+  record Host(
+      EventContext<?, NodeKeyspaces.Event> events,
+      NodeParts parts,
+      ShardSpawner spawner,
+      LeaderDirectory leaders) {}
+
+  private static final Comparator<ShardGeneration> BY_AGE =
+      Comparator.comparingInt(ShardGeneration::first);
+
+  private final Host host;
+  private final NodeParts parts;
+  private final Optional<CreatedKeyspace> created;
+  private final Map<ShardGeneration, RunningGeneration> running =
+      new ConcurrentSkipListMap<>(BY_AGE);
+  private final Set<ShardGeneration> dropped = new TreeSet<>(BY_AGE);
+  private final KeyspaceRouter router;
+  private Keyspace initial;
+  private Quota quota;
+  private volatile KeyspaceShards record;
+  private volatile boolean isRecorded;
+  private boolean hasCurrentCatalog;
+  private boolean isDropped;
+
+  /**
+   * Starts the serving generation. {@link #apply} starts the others.
+   *
+   * @param created empty for a configured keyspace
+   */
+  ShardedKeyspace(
+      Host host,
+      Keyspace initial,
+      Optional<CreatedKeyspace> created,
+      Optional<KeyspaceShards> known) {
+    this.host = host;
+    this.parts = host.parts();
+    this.initial = initial;
+    this.created = created;
+    this.quota = initial.quota();
+    this.record = known.orElse(KeyspaceShards.initial(initial));
+    this.isRecorded = known.isPresent();
+    this.router =
+        new KeyspaceRouter(
+            start(record.serving()),
+            ShardGeneration.of(initial),
+            parts.storeRules().resharding(),
+            parts.clock(),
+            new LoopScheduler(host.events().actor())::schedule,
+            successor ->
+                host.events().tell(new NodeKeyspaces.SuccessorNamed(initial.first(), successor)));
+    if (created.isEmpty() && held().noneMatch(ShardGeneration.of(initial)::equals)) {
+      parts
+          .board()
+          .shardsAre(initial, ShardState.DROPPED); // the board begins with the configured shards
+      parts.keyspaceRecords().dropped(initial);
+    }
+  }
+
+  KeyspaceRouter router() {
+    return router;
+  }
+
+  /** The record for this node's disk; empty if there is nothing to note. */
+  Optional<KeyspaceShards> note() {
+    return Optional.of(record).filter(_ -> isRecorded);
+  }
+
+  private Stream<ShardGeneration> held() {
+    return Stream.concat(record.listed().stream(), record.unlisted().stream());
+  }
+
+  Stream<ShardSpawner.ShardActors> shards() {
+    return running.values().stream().flatMap(RunningGeneration::present);
+  }
+
+  void limit(Quota changed) {
+    quota = changed;
+    running.values().forEach(generation -> generation.use.limit(changed));
+  }
+
+  /** Applies a new quota or name of a created keyspace. */
+  void changed(Keyspace keyspace) {
+    initial = keyspace;
+    limit(keyspace.quota());
+    running.values().forEach(generation -> host.spawner().followPolicy(keyspace, generation.use));
+    router.changed(keyspace);
+  }
+
+  void learn(CreatedKeyspaces catalog) {
+    if (!isDropped) {
+      isRecorded |= catalog.generations().containsKey(record.id());
+      KeyspaceShards next = record.following(catalog);
+      // an outdated catalog may still list a cancelled generation
+      record =
+          next.loading().filter(dropped::contains).isPresent()
+              ? next.cancelled().holding(held())
+              : next;
+    }
+  }
+
+  /** A retired shard has named its successor. Returns whether that is new to this node. */
+  boolean learn(ShardGeneration successor) {
+    if (isDropped
+        || !successor.isAfter(record.serving())
+        || dropped.contains(successor)
+        || running.containsKey(successor)) {
+      return false;
+    }
+    record = record.holding(Stream.concat(held(), Stream.of(successor)));
+    isRecorded = true;
+    return true;
+  }
+
+  /**
+   * Starts, routes to and drops generations. Returns whether any was started. They start even if
+   * the note is not on disk, since a node with a failing disk must still forward requests.
+   *
+   * @param catalog as this run of the node has received it
+   * @param isSaved whether the note is on disk. Before that nothing is deleted, since a restarted
+   *     node would take the missing shards for new ones
+   */
+  boolean apply(CreatedKeyspaces catalog, boolean isSaved) {
+    if (isDropped) {
+      return false;
+    }
+    List<ShardGeneration> added =
+        held().filter(each -> !running.containsKey(each)).sorted(BY_AGE).toList();
+    added.forEach(generation -> router.add(start(generation)));
+    router.serve(record.serving());
+    // first, so that the node is never ready for lack of any serving shard
+    parts.board().shardsAre(record.serving().applyTo(initial), ShardState.SERVING);
+    if (record.id() == 0) {
+      host.leaders().firstShardIs(record.serving().first());
+    }
+    running.forEach((generation, actors) -> {
+      if (record.isObsolete(generation, catalog) && dropped.add(generation)) {
+        router.remove(generation);
+      }
+      parts.board().shardsAre(actors.keyspace, stateOf(generation));
+      if (isSaved && dropped.contains(generation)) {
+        actors.delete();
+      }
+    });
+    updateGates();
+    return !added.isEmpty();
+  }
+
+  private ShardState stateOf(ShardGeneration generation) {
+    if (dropped.contains(generation)) {
+      return ShardState.DROPPED;
+    }
+    return generation.equals(record.serving()) ? ShardState.SERVING : ShardState.STANDBY;
+  }
+
+  /** The node has followed a catalog that was written after its start. */
+  void catalogIsCurrent() {
+    hasCurrentCatalog = true;
+    updateGates();
+  }
+
+  private void updateGates() {
+    running.forEach((generation, actors) -> actors.allowBootstrap(mayBootstrap(generation)));
+  }
+
+  /**
+   * Shards in memory start empty after all nodes have restarted, and an empty shard accepts writes.
+   * These would be lost if a later generation serves, so only the serving one may start again.
+   */
+  private boolean mayBootstrap(ShardGeneration generation) {
+    boolean mayBeReplaced = held().anyMatch(other -> other.isAfter(generation));
+    return generation.equals(record.serving()) && (hasCurrentCatalog || !mayBeReplaced);
+  }
+
+  private ShardRouter start(ShardGeneration generation) {
+    Keyspace keyspace = generation.applyTo(initial);
+    RunningGeneration actors = new RunningGeneration(keyspace, quota);
+    actors.allowBootstrap(mayBootstrap(generation));
+    // engines are found by name, which may have changed or be shared after a rebuild of the catalog
+    created.ifPresent(first ->
+        parts
+            .engines()
+            .starting(
+                new CreatedKeyspace(initial, first.initialVoters()).withEngine(first.engine())));
+    parts.board().shardsAre(keyspace, stateOf(generation));
+    if (keyspace.isCreated()) {
+      parts.keyspaceRecords().starting(keyspace);
+      host.events()
+          .actor()
+          .getLog()
+          .info(
+              "keyspace {} has the shards {} to {}",
+              keyspace.name(),
+              keyspace.first(),
+              keyspace.end() - 1);
+    }
+    host.spawner().followPolicy(initial, actors.use);
+    actors.shards.addAll(
+        host.spawner()
+            .spawn(
+                keyspace, this::initialVoters, actors, actors.use, host.leaders()::leaderChanged));
+    for (ShardSpawner.ShardActors shard : actors.shards) {
+      host.events()
+          .tellWhenStopped(
+              shard.replica(), new NodeKeyspaces.ReplicaEnded(record.id(), shard.number()));
+    }
+    running.put(generation, actors);
+    return ShardRouter.ofShards(
+        keyspace,
+        actors.shards.stream().map(ShardSpawner.ShardActors::session).toList(),
+        actors.shards.stream().map(ShardSpawner.ShardActors::reads).toList(),
+        parts.settings().limits().message(),
+        parts.limits(),
+        host.spawner().peers());
+  }
+
+  private Optional<ShardBootstrap.InitialVoters> initialVoters(int shard) {
+    return (initial.holds(shard)
+            ? created.map(CreatedKeyspace::initialVoters)
+            : Optional.of(record.initialVotersOf(shard)))
+        .filter(voters -> !voters.isEmpty())
+        .map(ShardSpawner::initialVoters);
+  }
+
+  /** The keyspace was dropped: deletes all its generations. */
+  void drop() {
+    isDropped = true;
+    running.forEach((generation, actors) -> {
+      if (dropped.add(generation)) {
+        actors.shards.forEach(
+            shard -> shard.session().tell(new ShardSession.Dropped(initial.name())));
+      }
+      parts.board().shardsAre(actors.keyspace, ShardState.DROPPED);
+      actors.delete();
+    });
+  }
+
+  void ended(int shard) {
+    running.values().forEach(generation -> generation.ended(shard));
+  }
+
+  /** Forgets the generations whose data is deleted. Returns whether there were any. */
+  boolean forgetDeleted() {
+    List<RunningGeneration> deleted =
+        running.values().stream().filter(RunningGeneration::isDeleted).toList();
+    for (RunningGeneration generation : deleted) {
+      running.values().remove(generation);
+      record = record.holding(running.keySet().stream());
+      host.leaders().forget(generation.keyspace);
+      parts.keyspaceRecords().dropped(generation.keyspace);
+    }
+    return !deleted.isEmpty();
+  }
+
+  boolean isDeleted() {
+    return running.isEmpty();
+  }
+}

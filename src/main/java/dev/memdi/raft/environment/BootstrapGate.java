@@ -1,0 +1,16 @@
+package dev.memdi.raft.environment;
+
+/**
+ * Lets a node keep its blank replicas from bootstrapping a shard. A bootstrap needs the promise of
+ * every node, so one closed gate prevents it. Agreed initial voters and invited replicas start
+ * regardless. Thread-safe.
+ */
+@FunctionalInterface
+public interface BootstrapGate {
+  BootstrapGate OPEN = () -> true;
+
+  boolean isOpen();
+
+  /** A replica has read its log, or has joined. {@code exists} if it has any trace of the shard. */
+  default void found(int shard, boolean exists) {}
+}
