@@ -79,9 +79,8 @@ public final class Watch implements AutoCloseable {
       while (!closed) {
         Runnable next = arrived.poll(CHECKS_SHARDS_MILLIS, TimeUnit.MILLISECONDS);
         int shards = backend.shards();
-        if (shards != progress.shards()) {
-          progress = progress.restarted(shards);
-          askAll();
+        if (shards != progress.shards() && !backend.continuesWatches()) {
+          switchTo(progress.restarted(shards));
         } else if (next != null) {
           next.run();
         }
@@ -101,6 +100,12 @@ public final class Watch implements AutoCloseable {
     begun.completeExceptionally(why);
   }
 
+  private void switchTo(WatchProgress next) {
+    progress = next;
+    refusedSince = OptionalLong.empty();
+    askAll();
+  }
+
   private void askAll() {
     for (int shard = 0; shard < progress.shards(); shard++) {
       ask(shard);
@@ -112,6 +117,7 @@ public final class Watch implements AutoCloseable {
     backend.ask(
         progress.question(shard),
         changes -> inbox.execute(() -> report(shard, changes)),
+        next -> inbox.execute(() -> switchTo(progress.continued(next, begun.isDone()))),
         refusal -> inbox.execute(() -> refused(shard, refusal)));
   }
 
@@ -152,7 +158,14 @@ public final class Watch implements AutoCloseable {
       }
       change.accept(event);
     }
-    if (begun.isDone() || !progress.isKnown(shard)) {
+    if (progress.hasEnded(shard)) {
+      if (progress.endedShards() == progress.shards()) {
+        ask(shard); // for the continuation
+      }
+    } else if (changes.gap() && progress.endedShards() > 0) {
+      // the cluster may have lost its memory, and then the ended shards serve again
+      switchTo(progress.restarted(progress.shards()));
+    } else if (begun.isDone() || !progress.isKnown(shard)) {
       ask(shard);
     }
   }

@@ -13,6 +13,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
+import dev.memdi.api.resharding.Continuation;
 import dev.memdi.client.protocol.ChangesQuestion;
 import java.time.Duration;
 import java.util.List;
@@ -73,7 +74,10 @@ class KeyWatchTest {
 
     @Override
     public void ask(
-        ChangesQuestion question, Consumer<Changes> whenDone, Consumer<Refusal> whenRefused) {
+        ChangesQuestion question,
+        Consumer<Changes> whenDone,
+        Consumer<Continuation> whenContinued,
+        Consumer<Refusal> whenRefused) {
       asked.add(new Asked(Thread.currentThread(), question, whenDone, whenRefused));
     }
   }
@@ -252,7 +256,8 @@ class KeyWatchTest {
 
       for (int shard = 0; shard < count; shard++) {
         Asked present = shards.asked.take();
-        assertThat(present.question()).isEqualTo(new ChangesQuestion(shard, shard, Bytes.EMPTY, 0));
+        assertThat(present.question())
+            .isEqualTo(new ChangesQuestion(shard, shard, Bytes.EMPTY, 0).withShards(count));
         assertThat(gaps).as("a reload before the position is known would miss writes").isEmpty();
         present.answer(50);
         assertThat(gaps.take()).isEqualTo(new Changes.Gap(shard, 0, 50));

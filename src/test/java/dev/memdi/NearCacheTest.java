@@ -15,6 +15,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.resharding.Continuation;
 import dev.memdi.client.protocol.ChangesQuestion;
 import dev.memdi.testing.Await;
 import java.time.Duration;
@@ -63,7 +64,11 @@ class NearCacheTest {
     }
 
     @Override
-    public void ask(ChangesQuestion question, Consumer<Changes> answer, Consumer<Refusal> refuse) {
+    public void ask(
+        ChangesQuestion question,
+        Consumer<Changes> answer,
+        Consumer<Continuation> whenContinued,
+        Consumer<Refusal> refuse) {
       if (question.from() == 0) {
         answer.accept(new Changes(0, 2, 2, false, List.of()));
       } else {

@@ -5,6 +5,7 @@ import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
 import dev.memdi.api.KeyspaceInfo;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.resharding.Continuation;
 import dev.memdi.client.Backend;
 import dev.memdi.client.RedisConnections;
 import dev.memdi.client.protocol.ChangesQuestion;
@@ -16,6 +17,11 @@ abstract class NoOtherReads implements Backend {
   @Override
   public KeyspaceInfo info() {
     throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public boolean continuesWatches() {
+    return false;
   }
 
   @Override
@@ -45,7 +51,10 @@ abstract class NoOtherReads implements Backend {
 
   @Override
   public void ask(
-      ChangesQuestion question, Consumer<Changes> whenDone, Consumer<Refusal> whenRefused) {
+      ChangesQuestion question,
+      Consumer<Changes> whenDone,
+      Consumer<Continuation> whenContinued,
+      Consumer<Refusal> whenRefused) {
     throw new UnsupportedOperationException("this keyspace has no history");
   }
 }

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
  * from}.
  *
  * <p>Without a gap, a {@code next} before {@code from} means that this replica has not reached that
- * revision yet; 0 means that it has no data of the shard.
+ * revision yet; 0 means that it has no data of the shard. {@link Long#MAX_VALUE} means that a
+ * resharding has retired the shard, and that this is its last piece.
  */
 public record Changes(int shard, long from, long next, boolean gap, List<Event> events) {
   public Changes {

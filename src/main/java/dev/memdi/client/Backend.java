@@ -9,6 +9,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.resharding.Continuation;
 import dev.memdi.client.protocol.ChangesQuestion;
 import java.time.Duration;
 import java.util.List;
@@ -54,6 +55,11 @@ public interface Backend {
 
   int shards();
 
+  /**
+   * Whether a watch gets a {@link Continuation} if the shards change. Earlier releases send none.
+   */
+  boolean continuesWatches();
+
   /** The name of the keyspace. */
   String keyspace();
 
@@ -63,9 +69,13 @@ public interface Backend {
   KeyspaceInfo info();
 
   /**
-   * Long-polls for changes, and calls exactly one of the two callbacks. Without any changes, the
-   * answer comes after some seconds, also if there is no node to answer. The number of the shard in
-   * the answer is that in the cluster.
+   * Long-polls for changes, and calls exactly one of the callbacks. Without any changes, the answer
+   * comes after some seconds, also if there is no node to answer. The number of the shard in the
+   * answer is that in the cluster.
    */
-  void ask(ChangesQuestion question, Consumer<Changes> whenDone, Consumer<Refusal> whenRefused);
+  void ask(
+      ChangesQuestion question,
+      Consumer<Changes> whenDone,
+      Consumer<Continuation> whenContinued,
+      Consumer<Refusal> whenRefused);
 }

@@ -9,6 +9,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.resharding.Continuation;
 import dev.memdi.client.protocol.ChangesQuestion;
 import dev.memdi.client.protocol.ClientRequest;
 import dev.memdi.client.protocol.ClusterMap;
@@ -188,18 +189,28 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     @Override
+    public boolean continuesWatches() {
+      return maps.of(keyspace).level() >= ClusterMap.GENERATIONS;
+    }
+
+    @Override
     public int shards() {
       return maps.of(keyspace).leaders().size();
     }
 
     @Override
     public void ask(
-        ChangesQuestion question, Consumer<Changes> whenDone, Consumer<Refusal> whenRefused) {
+        ChangesQuestion question,
+        Consumer<Changes> whenDone,
+        Consumer<Continuation> whenContinued,
+        Consumer<Refusal> whenRefused) {
       if (closed) {
         whenRefused.accept(new Refusal.Unavailable(CLOSED));
       } else {
         maps.confirm(keyspace);
-        execute(new PendingChanges(keyspace, question, whenDone, whenRefused, System.nanoTime()));
+        execute(
+            new PendingChanges(
+                keyspace, question, whenDone, whenContinued, whenRefused, System.nanoTime()));
       }
     }
 

@@ -1,7 +1,5 @@
 package dev.memdi.client;
 
-import dev.memdi.api.HashSlot;
-import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.client.protocol.ClientRequest;
 import dev.memdi.client.protocol.ClusterMap;
@@ -73,17 +71,7 @@ final class ClusterMaps {
 
   /** The shard that decides which node is asked; see {@link ClientRequest}. */
   int shardOf(String keyspace, Operation operation) {
-    List<Key> keys = operation.keys();
-    if (keys.isEmpty()) {
-      return ClientRequest.ANY;
-    }
-    int shards = of(keyspace).leaders().size();
-    int first = HashSlot.shardOf(HashSlot.of(keys.getFirst()), shards);
-    boolean spansShards =
-        (operation instanceof Operation.Batch || operation instanceof Operation.Steps)
-            && keys.size() > 1
-            && keys.stream().anyMatch(key -> HashSlot.shardOf(HashSlot.of(key), shards) != first);
-    return spansShards ? 0 : first; // the leader of shard 0 coordinates such writes
+    return ClientRequest.shardOf(operation, of(keyspace).leaders().size());
   }
 
   /** The name of the leader of a shard; empty if it is unknown. */

@@ -151,7 +151,7 @@ public final class NodeSocket {
 
   /** The command that requests the map of a keyspace, or of the node's default keyspace. */
   static List<String> mapCommand(Optional<String> keyspace) {
-    String version = Integer.toString(ClusterMap.VERSION_WITH_EVICTIONS);
+    String version = Integer.toString(ClusterMap.VERSION_WITH_GENERATIONS);
     return keyspace
         .map(name -> List.of("MEMDI", "HELLO", version, name))
         .orElse(List.of("MEMDI", "HELLO", version));

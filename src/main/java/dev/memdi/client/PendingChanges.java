@@ -2,11 +2,13 @@ package dev.memdi.client;
 
 import dev.memdi.api.Changes;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.resharding.Continuation;
 import dev.memdi.client.protocol.ChangesAnswer;
 import dev.memdi.client.protocol.ChangesQuestion;
 import dev.memdi.client.protocol.ChangesRequest;
 import dev.memdi.client.protocol.ClientMessage;
 import dev.memdi.client.protocol.ClusterMap;
+import dev.memdi.client.protocol.ContinuationAnswer;
 import dev.memdi.client.protocol.NodeAnswer;
 import java.time.Duration;
 import java.util.List;
@@ -17,20 +19,31 @@ import java.util.function.Consumer;
  * A poll for changes. Without an answer, it ends as if nothing had changed, and the watch polls
  * again.
  */
-final class PendingChanges extends PendingRead<Changes> {
+final class PendingChanges extends PendingRead<NodeAnswer> {
   /** A node answers earlier, even if it has to ask several others. */
   private static final long LONGEST = Duration.ofMinutes(1).toNanos();
 
   private final String keyspace;
   private final ChangesQuestion question;
+  private volatile boolean nodeKnowsGenerations;
 
   PendingChanges(
       String keyspace,
       ChangesQuestion question,
       Consumer<Changes> whenDone,
+      Consumer<Continuation> whenContinued,
       Consumer<Refusal> whenRefused,
       long now) {
-    super(now + LONGEST, whenDone, whenRefused);
+    super(
+        now + LONGEST,
+        answer -> {
+          if (answer instanceof ContinuationAnswer found) {
+            whenContinued.accept(found.continuation());
+          } else {
+            whenDone.accept(((ChangesAnswer) answer).changes());
+          }
+        },
+        whenRefused);
     this.keyspace = keyspace;
     this.question = question;
   }
@@ -47,7 +60,13 @@ final class PendingChanges extends PendingRead<Changes> {
 
   @Override
   public ClientMessage message(long sequence, long now) {
-    return new ChangesRequest(sequence, keyspace, question);
+    return new ChangesRequest(
+        sequence, keyspace, nodeKnowsGenerations ? question : question.withShards(0));
+  }
+
+  @Override
+  public void chosen(int level) {
+    nodeKnowsGenerations = level >= ClusterMap.GENERATIONS;
   }
 
   @Override
@@ -56,12 +75,16 @@ final class PendingChanges extends PendingRead<Changes> {
   }
 
   @Override
-  Optional<Changes> found(NodeAnswer answer) {
-    return answer instanceof ChangesAnswer found ? Optional.of(found.changes()) : Optional.empty();
+  Optional<NodeAnswer> found(NodeAnswer answer) {
+    return Optional.of(answer)
+        .filter(it -> it instanceof ChangesAnswer || it instanceof ContinuationAnswer);
   }
 
   @Override
-  Changes nothing() {
-    return new Changes(question.number(), question.from(), question.from(), false, List.of());
+  NodeAnswer nothing() {
+    return new ChangesAnswer(
+        0,
+        false,
+        new Changes(question.number(), question.from(), question.from(), false, List.of()));
   }
 }

@@ -50,9 +50,8 @@ abstract sealed class PendingRead<T> implements PendingCall
     return true;
   }
 
-  /** The message is the same for every protocol level. */
   @Override
-  public final void chosen(int level) {}
+  public void chosen(int level) {}
 
   /** A read has no session. */
   @Override

@@ -2,8 +2,12 @@ package dev.memdi.client;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
+import dev.memdi.api.resharding.Continuation;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.client.protocol.ChangesQuestion;
+import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -16,15 +20,24 @@ public final class WatchProgress {
 
   /** Starts at the present. */
   public WatchProgress(int shards, Bytes prefix) {
-    this(shards, prefix, ChangesQuestion.UNKNOWN);
+    this(shards, shard -> new ChangesQuestion(shard, ChangesQuestion.UNKNOWN, prefix, 0), false);
   }
 
-  private WatchProgress(int shards, Bytes prefix, int first) {
-    isRestarted = first != ChangesQuestion.UNKNOWN;
-    next = new ChangesQuestion[shards];
-    for (int shard = 0; shard < shards; shard++) {
-      next[shard] = new ChangesQuestion(shard, isRestarted ? first + shard : first, prefix, 0);
-    }
+  private WatchProgress(int shards, IntFunction<ChangesQuestion> first, boolean isRestarted) {
+    this.isRestarted = isRestarted;
+    this.next = new ChangesQuestion[shards];
+    Arrays.setAll(next, shard -> first.apply(shard).withShards(shards));
+  }
+
+  /** Continues in other shards. At their present, a watch that has begun reports gaps. */
+  public WatchProgress continued(Continuation start, boolean hasBegun) {
+    ShardGeneration generation = start.generation();
+    return new WatchProgress(
+        generation.shards(),
+        shard ->
+            new ChangesQuestion(
+                shard, generation.first() + shard, next[0].prefix(), start.position(shard)),
+        hasBegun);
   }
 
   /**
@@ -33,7 +46,16 @@ public final class WatchProgress {
    * still refuse the watch of a dropped keyspace.
    */
   public WatchProgress restarted(int shards) {
-    return new WatchProgress(shards, next[0].prefix(), next[0].number());
+    return continued(Continuation.atPresent(new ShardGeneration(next[0].number(), shards)), true);
+  }
+
+  /** Whether the watch has read the last page of this retired shard. */
+  public boolean hasEnded(int shard) {
+    return next[shard].from() == Continuation.END;
+  }
+
+  public long endedShards() {
+    return IntStream.range(0, next.length).filter(this::hasEnded).count();
   }
 
   public int shards() {
@@ -61,7 +83,8 @@ public final class WatchProgress {
     boolean gap = answer.gap() && asked.from() > 0;
     long end = Math.max(gap ? answer.from() : asked.from(), answer.next());
     if (end > 0) {
-      next[shard] = new ChangesQuestion(shard, answer.shard(), asked.prefix(), end);
+      next[shard] =
+          new ChangesQuestion(shard, answer.shard(), asked.prefix(), end, false, next.length);
     }
     if (isRestarted && asked.from() == 0 && end > 0) {
       return Optional.of(new Changes.Gap(answer.shard(), 0, end));

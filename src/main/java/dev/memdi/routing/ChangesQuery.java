@@ -1,6 +1,7 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.Changes;
+import dev.memdi.api.resharding.Continuation;
 import dev.memdi.raft.ShardReplica;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +36,9 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
   private record FirstArrivedAgain(Changes changes) implements Command {}
 
   private record TimedOut() implements Command {}
+
+  /** The shard was dropped, so its replicas will not answer. */
+  record Cancel() implements Command {}
 
   private record MayEnd() implements Command {}
 
@@ -91,6 +95,7 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
     return switch (command) {
       case Arrived(Changes changes) -> isAnswer(changes) ? done(changes) : notHere(changes);
       case FirstArrivedAgain(Changes changes) -> isAnswer(changes) ? done(changes) : idle(changes);
+      case Cancel() -> done(nothing());
       case TimedOut() -> askNext();
       case MayEnd() -> over ? done(nothing()) : this;
     };
@@ -98,7 +103,8 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
 
   private boolean isAnswer(Changes changes) {
     boolean isPresent = question.from() == 0 && changes.next() > 0;
-    return isPresent || changes.gap() || !changes.events().isEmpty();
+    boolean ends = Continuation.isLastPage(changes) && question.from() != Continuation.END;
+    return isPresent || ends || changes.gap() || !changes.events().isEmpty();
   }
 
   private Behavior<Command> notHere(Changes changes) {

@@ -15,6 +15,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
+import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.Popped;
 import dev.memdi.raft.LogPage;
@@ -54,6 +55,11 @@ public abstract class ForwardingRouter extends NodeRouter {
   @Override
   public ShardGeneration initial() {
     return initialOf(delegate());
+  }
+
+  @Override
+  public void continueAfter(ShardGeneration ended, Consumer<Optional<Continuation>> whenDone) {
+    continueAfter(delegate(), ended, whenDone);
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.FreezeChange;
+import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.Popped;
@@ -86,6 +87,11 @@ final class GenerationRouter extends ForwardingRouter {
   @Override
   public Optional<Router> pinnedAt(int first) {
     return generations.at(first).filter(GenerationRouter::isRunning).map(view -> view);
+  }
+
+  @Override
+  public void continueAfter(ShardGeneration ended, Consumer<Optional<Continuation>> whenDone) {
+    generations.continuations().find(ended, whenDone);
   }
 
   @Override

@@ -103,6 +103,7 @@ final class GenerationSwitch {
   private final Clock clock;
   private final BiConsumer<Duration, Runnable> timer;
   private final Consumer<ShardGeneration> whenNamed;
+  private final Continuations continuations;
   private final AtomicLong lastOrder = new AtomicLong();
 
   // Written under the lock.
@@ -134,6 +135,7 @@ final class GenerationSwitch {
     this.rules = rules;
     this.clock = clock;
     this.timer = timer;
+    this.continuations = new Continuations(this, timer);
     this.whenNamed = whenNamed;
     this.serving = new GenerationRouter(shards, this);
     this.direct = serving;
@@ -148,6 +150,10 @@ final class GenerationSwitch {
 
   boolean follows(Rule rule) {
     return rules.follows(rule);
+  }
+
+  Continuations continuations() {
+    return continuations;
   }
 
   long now() {

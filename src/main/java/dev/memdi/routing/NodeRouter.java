@@ -2,6 +2,7 @@ package dev.memdi.routing;
 
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.ShardGeneration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -51,6 +52,25 @@ public abstract class NodeRouter implements Router {
    * client: a generation that is opened too early lacks data.
    */
   public void follow(ShardGeneration successor) {}
+
+  /**
+   * Finds where a watch continues that has read all of a generation. If that is retired, this node
+   * serves a later one by then. If it is open or dropped, the answer is the present of the serving
+   * generation. It is empty if a shard does not answer in time.
+   */
+  public void continueAfter(ShardGeneration generation, Consumer<Optional<Continuation>> whenDone) {
+    whenDone.accept(Optional.of(Continuation.atPresent(ShardGeneration.of(keyspace()))));
+  }
+
+  /** Calls {@link #continueAfter(ShardGeneration, Consumer)} of any router. */
+  public static void continueAfter(
+      Router router, ShardGeneration generation, Consumer<Optional<Continuation>> whenDone) {
+    if (router instanceof NodeRouter own) {
+      own.continueAfter(generation, whenDone);
+    } else {
+      whenDone.accept(Optional.of(Continuation.atPresent(ShardGeneration.of(router.keyspace()))));
+    }
+  }
 
   /** The generation with which the keyspace was created. It identifies the keyspace for good. */
   public ShardGeneration initial() {

@@ -3,6 +3,7 @@ package dev.memdi.routing;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
 import dev.memdi.api.Status;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.config.RequestDefaults;
 import java.time.Duration;
 import java.util.List;
@@ -44,23 +45,42 @@ public record QuorumRead(Key key, boolean all, Duration timeout) {
       Consumer<Copies> whenDone) {
     Duration round = among(SHORTEST, left, longest);
     Duration rest = left.minus(round);
-    int shard = router.shardOf(key);
+    Router view = NodeRouter.pin(router);
+    ShardGeneration generation = ShardGeneration.of(view.keyspace());
+    Consumer<Copies> retry =
+        tooFew -> {
+          if (rest.isPositive()) {
+            ask(administration, router, rest, longest.multipliedBy(2), whenDone);
+          } else {
+            whenDone.accept(tooFew);
+          }
+        };
+    Runnable askSuccessor =
+        () -> {
+          if (ShardGeneration.of(router.keyspace()).isAfter(generation)) {
+            ask(administration, router, left, longest, whenDone);
+          } else {
+            retry.accept(ReplicaReads.NO_VOTERS);
+          }
+        };
     var _ =
-        voters(administration, router.keyspace().first() + shard)
+        voters(administration, generation.first() + view.shardOf(key))
             .exceptionally(_ -> List.of())
             .thenAccept(voters -> {
               // Without known voters, the round ends at its timeout.
               int needed = all ? Math.max(1, voters.size()) : voters.size() / 2 + 1;
-              router.copies(
+              view.copies(
                   key,
                   voters,
                   needed,
                   round,
                   copies -> {
-                    if (copies.copies().size() >= needed || !rest.isPositive()) {
+                    if (copies.copies().size() >= needed) {
                       whenDone.accept(copies);
+                    } else if (!voters.isEmpty() && copies.equals(ReplicaReads.NO_VOTERS)) {
+                      NodeRouter.continueAfter(router, generation, _ -> askSuccessor.run());
                     } else {
-                      ask(administration, router, rest, longest.multipliedBy(2), whenDone);
+                      retry.accept(copies);
                     }
                   });
             });

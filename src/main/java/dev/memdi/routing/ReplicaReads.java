@@ -10,6 +10,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
+import dev.memdi.api.resharding.Retirement;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.ShardReplica;
@@ -24,11 +25,16 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Reads a key from several replicas at once, until enough have answered or time is up. */
 final class ReplicaReads {
+  /** The answer for a retired shard, whose voters no longer hold the key. */
+  static final Copies NO_VOTERS = new Copies(0, List.of());
+
   private sealed interface Command {}
 
   private record Read(Copies.Copy copy) implements Command {}
 
   private record TimeUp() implements Command {}
+
+  private record Retired() implements Command {}
 
   /** For the child that reads from one replica. */
   private sealed interface Reply {}
@@ -44,10 +50,9 @@ final class ReplicaReads {
       ShardSession.ReadReplicas question, ReplicaRefs refs, List<Peer> peers) {
     return Behaviors.<Command>withTimers(timers ->
             Behaviors.setup(context -> {
-              ActorRef<Copies.Copy> answers = context.messageAdapter(Copies.Copy.class, Read::new);
               for (Peer peer : peers) {
                 if (question.voters().contains(peer.id().name())) {
-                  context.spawnAnonymous(readOne(refs, peer, question.key(), answers));
+                  context.spawnAnonymous(readOne(refs, peer, question.key(), context.getSelf()));
                 }
               }
               timers.startSingleTimer(new TimeUp(), question.timeout());
@@ -67,6 +72,12 @@ final class ReplicaReads {
               return copies.size() < question.needed() ? Behaviors.same() : end(question, copies);
             })
         .onMessage(TimeUp.class, up -> end(question, copies))
+        .onMessage(
+            Retired.class,
+            _ -> {
+              question.whenDone().accept(NO_VOTERS);
+              return Behaviors.stopped();
+            })
         .build();
   }
 
@@ -81,7 +92,7 @@ final class ReplicaReads {
    * first, which dates the absence of a key. A replica without data causes no reply.
    */
   private static Behavior<Void> readOne(
-      ReplicaRefs refs, Peer peer, Key key, ActorRef<Copies.Copy> replyTo) {
+      ReplicaRefs refs, Peer peer, Key key, ActorRef<Command> replyTo) {
     return Behaviors.<Reply>setup(
             context -> {
               ActorRef<Changes> present = context.messageAdapter(Changes.class, IsAt::new);
@@ -99,7 +110,7 @@ final class ReplicaReads {
       Peer peer,
       Key key,
       Changes present,
-      ActorRef<Copies.Copy> replyTo) {
+      ActorRef<Command> replyTo) {
     if (present.next() == 0) {
       return Behaviors.stopped();
     }
@@ -115,8 +126,11 @@ final class ReplicaReads {
                   outcome instanceof Outcome.Done(Result.Found there, Assurance _)
                       ? Optional.of(there)
                       : Optional.empty();
-              if (outcome instanceof Outcome.Done || isCollection(outcome)) {
-                replyTo.tell(new Copies.Copy(peer.id().name(), present.next() - 1, found));
+              if (Retirement.successorIn(outcome).isPresent()) {
+                replyTo.tell(new Retired());
+              } else if (outcome instanceof Outcome.Done || isCollection(outcome)) {
+                replyTo.tell(
+                    new Read(new Copies.Copy(peer.id().name(), present.next() - 1, found)));
               }
               return Behaviors.stopped();
             })

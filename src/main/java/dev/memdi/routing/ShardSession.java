@@ -141,6 +141,8 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   /** How long the session of a dropped keyspace stays, to refuse late requests. */
   private static final Duration LINGERS = Duration.ofMinutes(1);
 
+  private static final String POLL_NAME = "changes-";
+
   private final Peer self;
   private final int shard;
   private final Clock clock;
@@ -156,6 +158,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   private boolean flushing;
   private boolean ticking;
+  private long polls;
 
   private ShardSession(
       ActorContext<Command> context,
@@ -249,7 +252,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       case ViewChanged changed -> viewChanged(changed.view());
       case Assigned assigned -> search.assignedTo(assigned.nodes());
       case ReadOwnReplica read -> readOwnReplica(read);
-      case Poll poll -> spawn(changesQuery(poll));
+      case Poll poll -> getContext().spawn(changesQuery(poll), POLL_NAME + ++polls);
       case OpenSnapshot open ->
           spawn(SnapshotDownload.create(shard, refs, search.possibleLeaders(), open.whenDone()));
       case ResumeSnapshots(Result opened, var whenOpen, _) ->
@@ -415,6 +418,9 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   }
 
   private Behavior<Command> end(Refusal refusal) {
+    getContext().getChildren().stream()
+        .filter(child -> child.path().name().startsWith(POLL_NAME))
+        .forEach(query -> query.<Object>unsafeUpcast().tell(new ChangesQuery.Cancel()));
     backlog.refuseAll(refusal);
     timers.cancelAll();
     return refusing(shard, refusal);

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.ChangeDetail;
+import dev.memdi.api.resharding.Continuation;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -99,10 +100,21 @@ final class PendingWatches {
   }
 
   private boolean tell(Parked watch, StateMachine state) {
+    if (state.lifecycle().isLoading()) {
+      return false; // the history begins at the opening
+    }
     if (watch.from == 0) {
       return tellPresent(watch, state);
     }
     Changes changes = state.changes(watch.prefix, watch.next, bounds.pieceBytes(), watch.detail);
+    long present = state.appliedIndex() + 1;
+    if (state.lifecycle().isRetired() && changes.next() >= present) {
+      // No replica hands out a position after the retirement, so that is from another life.
+      boolean isBeyond = watch.from > present && watch.from != Continuation.END;
+      long from = isBeyond ? present : changes.gap() ? changes.from() : watch.from;
+      tell(watch, new Changes(shard, from, Continuation.END, from != watch.from, changes.events()));
+      return true;
+    }
     if (changes.gap()) {
       tell(watch, changes);
       return true;
@@ -119,7 +131,8 @@ final class PendingWatches {
   private boolean tellPresent(Parked watch, StateMachine state) {
     long present = state.appliedIndex() + 1;
     if (present > 1) {
-      watch.replyTo.tell(new Changes(shard, present, present, false, List.of()));
+      long next = state.lifecycle().isRetired() ? Continuation.END : present;
+      watch.replyTo.tell(new Changes(shard, present, next, false, List.of()));
     }
     return present > 1;
   }

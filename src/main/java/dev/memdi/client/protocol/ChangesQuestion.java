@@ -4,6 +4,8 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Key;
+import dev.memdi.api.Keyspaces;
+import dev.memdi.api.resharding.ShardGeneration;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,18 +17,50 @@ import java.util.Optional;
  *     created again has other numbers.
  * @param from 0 to get the current revision
  * @param isOfKey whether a blocking command asks, which waits for the key {@code prefix}
+ * @param shards the number of shards that the watch reads. It is 0 for a blocking command, and if
+ *     the client or the node knows no generations.
  */
-public record ChangesQuestion(int shard, int number, Bytes prefix, long from, boolean isOfKey) {
+public record ChangesQuestion(
+    int shard, int number, Bytes prefix, long from, boolean isOfKey, int shards) {
   public static final int UNKNOWN = -1;
 
-  /** The poll of a watch. */
+  /** The poll of a watch that knows no generations. */
   public ChangesQuestion(int shard, int number, Bytes prefix, long from) {
-    this(shard, number, prefix, from, false);
+    this(shard, number, prefix, from, false, 0);
   }
 
   /** The poll of a blocking command. */
   public static ChangesQuestion ofKey(int shard, Key key, long from) {
-    return new ChangesQuestion(shard, UNKNOWN, key.bytes(), from, true);
+    return new ChangesQuestion(shard, UNKNOWN, key.bytes(), from, true, 0);
+  }
+
+  public ChangesQuestion withShards(int count) {
+    return new ChangesQuestion(shard, number, prefix, from, isOfKey, count);
+  }
+
+  public boolean namesGeneration() {
+    return shards > 0;
+  }
+
+  /** The generation that the watch reads. A new watch assumes the keyspace's initial one. */
+  public ShardGeneration generation(ShardGeneration initial) {
+    return new ShardGeneration(first(initial), shards);
+  }
+
+  private int first(ShardGeneration initial) {
+    return number == UNKNOWN ? initial.first() : number - shard;
+  }
+
+  /** Whether the shard may belong to the keyspace that began with this generation. */
+  public boolean belongsTo(ShardGeneration initial) {
+    int first = first(initial);
+    if (!namesGeneration()) {
+      return isOfKey || (first == initial.first() && shard < initial.shards());
+    }
+    boolean mayBeSuccessor =
+        first >= Math.max(initial.first(), Keyspaces.FIRST_CREATED)
+            && first < Keyspaces.FIRST_LEADERLESS;
+    return shard < shards && (first == initial.first() || mayBeSuccessor);
   }
 
   /**

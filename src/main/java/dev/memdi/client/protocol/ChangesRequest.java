@@ -1,5 +1,6 @@
 package dev.memdi.client.protocol;
 
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 
@@ -14,6 +15,11 @@ public record ChangesRequest(long sequence, String keyspace, ChangesQuestion que
   /** For nodes of {@link ClusterMap#COMMANDS} or later. */
   static final int KIND_OF_KEY = 5;
 
+  /**
+   * For nodes of {@link ClusterMap#GENERATIONS} or later. It may get a {@link ContinuationAnswer}.
+   */
+  static final int KIND_OF_GENERATION = 6;
+
   @Override
   public int shard() {
     return question.shard();
@@ -21,16 +27,20 @@ public record ChangesRequest(long sequence, String keyspace, ChangesQuestion que
 
   @Override
   public void write(ByteWriter out) {
-    out.putByte(question.isOfKey() ? KIND_OF_KEY : KIND);
+    out.putByte(
+        question.isOfKey() ? KIND_OF_KEY : question.namesGeneration() ? KIND_OF_GENERATION : KIND);
     out.putVarint(sequence);
     out.putText(keyspace);
     out.putVarint(question.shard());
     out.putVarint(question.number() + 1L);
     out.putBytes(question.prefix());
     out.putVarint(question.from());
+    if (question.namesGeneration()) {
+      out.putVarint(question.shards());
+    }
   }
 
-  static ChangesRequest read(ByteReader in, boolean isOfKey) {
+  static ChangesRequest read(ByteReader in, int kind) {
     return new ChangesRequest(
         in.takeVarint(),
         in.takeText(),
@@ -39,6 +49,9 @@ public record ChangesRequest(long sequence, String keyspace, ChangesQuestion que
             (int) in.takeUpTo(Integer.MAX_VALUE, "a shard") - 1,
             in.takeBytes(),
             in.takeUpTo(Long.MAX_VALUE, "a revision"),
-            isOfKey));
+            kind == KIND_OF_KEY,
+            kind == KIND_OF_GENERATION
+                ? (int) in.takeUpTo(Keyspaces.MOST_SHARDS, "the number of shards")
+                : 0));
   }
 }

@@ -36,8 +36,10 @@ public sealed interface ClientMessage
       messages.add(
           switch (kind) {
             case ClientRequest.KIND -> ClientRequest.read(in);
-            case ChangesRequest.KIND -> ChangesRequest.read(in, false);
-            case ChangesRequest.KIND_OF_KEY -> ChangesRequest.read(in, true);
+            case ChangesRequest.KIND,
+                ChangesRequest.KIND_OF_KEY,
+                ChangesRequest.KIND_OF_GENERATION ->
+                ChangesRequest.read(in, kind);
             case NumberedRequest.KIND -> NumberedRequest.read(in);
             case QuorumReadRequest.KIND -> QuorumReadRequest.read(in);
             default -> throw new MalformedBytesException("unknown kind of request " + kind);

@@ -1,9 +1,13 @@
 package dev.memdi.client.protocol;
 
+import dev.memdi.api.HashSlot;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
 import dev.memdi.api.Request;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.OperationCodec;
+import java.util.List;
 
 /**
  * A request of a client.
@@ -38,5 +42,19 @@ public record ClientRequest(long sequence, String keyspace, int shard, Request r
     int shard = (int) in.takeUpTo(Integer.MAX_VALUE, "a shard") - 1;
     RequestOptions options = RequestOptions.read(in);
     return new ClientRequest(sequence, keyspace, shard, options.with(OperationCodec.read(in)));
+  }
+
+  /** The shard whose leader should get an operation; {@link #ANY} if it has no keys. */
+  public static int shardOf(Operation operation, int shards) {
+    List<Key> keys = operation.keys();
+    if (keys.isEmpty()) {
+      return ANY;
+    }
+    int first = HashSlot.shardOf(HashSlot.of(keys.getFirst()), shards);
+    boolean spansShards =
+        (operation instanceof Operation.Batch || operation instanceof Operation.Steps)
+            && keys.size() > 1
+            && keys.stream().anyMatch(key -> HashSlot.shardOf(HashSlot.of(key), shards) != first);
+    return spansShards ? 0 : first; // the leader of shard 0 coordinates such writes
   }
 }

@@ -47,6 +47,12 @@ public record ClusterMap(
   /** A client sends this if it also knows {@link dev.memdi.api.Cause#EVICTED}. */
   public static final int VERSION_WITH_EVICTIONS = 3;
 
+  /**
+   * A client sends this if it follows reshardings. The maps of other clients keep the initial
+   * number of shards.
+   */
+  public static final int VERSION_WITH_GENERATIONS = 4;
+
   /** The lowest protocol level of a node that answers a {@link ChangesRequest}. */
   public static final int WATCHES = 1;
 
@@ -67,6 +73,9 @@ public record ClusterMap(
 
   /** The lowest protocol level of a node that lets a client's request wait for a long command. */
   public static final int LONG_COMMANDS = 7;
+
+  /** The lowest protocol level of a node that tells a watch which shards to read. */
+  public static final int GENERATIONS = 8;
 
   /** The address of a node for clients. */
   public record Node(String name, String host, int port) {}

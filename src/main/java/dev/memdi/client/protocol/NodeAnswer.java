@@ -7,7 +7,7 @@ import dev.memdi.api.codec.MalformedBytesException;
 
 /** The answer to a {@link ClientMessage}: its number, a byte of flags, and the content. */
 public sealed interface NodeAnswer
-    permits ClientAnswer, ChangesAnswer, QuorumReadAnswer, UnknownSession {
+    permits ClientAnswer, ChangesAnswer, ContinuationAnswer, QuorumReadAnswer, UnknownSession {
   /** The first word of each push message with answers. */
   Bytes PUSH = Bytes.utf8("memdi");
 
@@ -26,6 +26,9 @@ public sealed interface NodeAnswer
   /** There is no content: see {@link UnknownSession}. */
   int NO_SESSION = 16;
 
+  /** The content is a {@link ContinuationAnswer}. */
+  int CONTINUATION = 32;
+
   long sequence();
 
   /** Whether another node leads the shard. */
@@ -43,6 +46,7 @@ public sealed interface NodeAnswer
       case 0 -> ClientAnswer.read(sequence, moved, in);
       case CHANGES -> ChangesAnswer.read(sequence, moved, false, in);
       case CHANGES | CAUSES -> ChangesAnswer.read(sequence, moved, true, in);
+      case CONTINUATION -> ContinuationAnswer.read(sequence, in);
       case NO_SESSION -> new UnknownSession(sequence, moved);
       case QUORUM_READ -> QuorumReadAnswer.read(sequence, moved, in);
       default -> throw new MalformedBytesException("unknown kind of answer " + flags);

@@ -16,7 +16,8 @@ public record PeerNote(Topic topic, int kind, long number, Bytes name, Bytes bod
     EVICTION,
     /** Kills the long scripts of the keyspace with that name. No bytes answer that it has none. */
     SCRIPTS,
-    RESHARDING_COPY
+    RESHARDING_COPY,
+    WATCHES
   }
 
   /** The publishers of larger messages pause while a queue is full. */

@@ -19,6 +19,7 @@ import dev.memdi.edge.listen.Listeners;
 import dev.memdi.edge.listen.ProtocolCheck;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.Clients;
+import dev.memdi.edge.resp.client.LegacyPolls;
 import dev.memdi.edge.resp.client.SessionNumbers;
 import dev.memdi.edge.resp.client.Tracking;
 import dev.memdi.edge.resp.client.UnguardedNode;
@@ -47,6 +48,7 @@ import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.command.NodeCursors;
 import dev.memdi.routing.memory.InputBudget;
+import dev.memdi.routing.watch.LegacyWatches;
 import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.tls.ClientTls;
 import dev.memdi.tls.Tls;
@@ -196,6 +198,7 @@ public final class RespEdge {
             subscriptions,
             new KeyspaceEvents(routers.home(resp.keyspace()), subscriptions),
             new Tracking(routers, threads.next()),
+            new LegacyPolls(LegacyWatches.serve(channels.peers(), clock), threads.next()),
             new NodeParameters(),
             NodeCursors.of(system),
             new SessionNumbers(

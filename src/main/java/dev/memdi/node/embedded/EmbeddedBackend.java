@@ -11,6 +11,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.resharding.Continuation;
 import dev.memdi.client.Backend;
 import dev.memdi.client.RedisConnections;
 import dev.memdi.client.protocol.ChangesQuestion;
@@ -110,13 +111,21 @@ public record EmbeddedBackend(
   }
 
   @Override
+  public boolean continuesWatches() {
+    return true;
+  }
+
+  @Override
   public int shards() {
     return router.shards();
   }
 
   @Override
   public void ask(
-      ChangesQuestion question, Consumer<Changes> whenDone, Consumer<Refusal> whenRefused) {
-    questions.ask(router, question, whenDone, whenRefused);
+      ChangesQuestion question,
+      Consumer<Changes> whenDone,
+      Consumer<Continuation> whenContinued,
+      Consumer<Refusal> whenRefused) {
+    questions.ask(router, question, whenDone, whenContinued, whenRefused);
   }
 }

@@ -1,12 +1,15 @@
 package dev.memdi.node.embedded;
 
 import dev.memdi.api.Changes;
-import dev.memdi.api.Keyspace;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.resharding.Continuation;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.client.protocol.ChangesQuestion;
+import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
+import dev.memdi.routing.watch.ChangePolls;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,24 +30,20 @@ public final class PendingWatchPolls {
   }
 
   private final class Question {
-    private final Consumer<Changes> whenDone;
     private final Consumer<Refusal> whenRefused;
 
-    Question(Consumer<Changes> whenDone, Consumer<Refusal> whenRefused) {
-      this.whenDone = whenDone;
+    Question(Consumer<Refusal> whenRefused) {
       this.whenRefused = whenRefused;
     }
 
-    void answer(Changes changes) {
+    <T> void answer(Consumer<T> callback, T answer) {
       if (open.remove(this)) {
-        whenDone.accept(changes);
+        callback.accept(answer);
       }
     }
 
     void refuse(Refusal why) {
-      if (open.remove(this)) {
-        whenRefused.accept(why);
-      }
+      answer(whenRefused, why);
     }
   }
 
@@ -52,22 +51,28 @@ public final class PendingWatchPolls {
       Router router,
       ChangesQuestion asked,
       Consumer<Changes> whenDone,
+      Consumer<Continuation> whenContinued,
       Consumer<Refusal> whenRefused) {
-    Question question = new Question(whenDone, whenRefused);
+    Question question = new Question(whenRefused);
     open.add(question);
-    Keyspace keyspace = router.keyspace();
-    int number = keyspace.first() + asked.shard();
-    boolean isOther = asked.number() != ChangesQuestion.UNKNOWN && asked.number() != number;
+    String keyspace = router.keyspace().name();
+    ShardGeneration initial = NodeRouter.initialOf(router);
+    boolean exists =
+        routers.named(keyspace).map(NodeRouter::initialOf).filter(initial::equals).isPresent();
     if (over) {
       refuseAll();
-    } else if (isOther || routers.of(number).isEmpty()) {
-      question.refuse(Refusal.Invalid.noKeyspace(keyspace.name()));
+    } else if (!exists || !asked.belongsTo(initial)) {
+      question.refuse(Refusal.Invalid.noKeyspace(keyspace));
     } else {
-      router.changes(
-          asked.shard(),
-          asked.prefix(),
-          asked.from(),
-          changes -> question.answer(changes.ofValues(true).ofShard(number)));
+      ShardGeneration generation = asked.generation(initial);
+      int number = generation.first() + asked.shard();
+      ChangePolls.ofPrefix(router, asked.prefix())
+          .poll(
+              generation,
+              asked.shard(),
+              asked.from(),
+              changes -> question.answer(whenDone, changes.ofValues(true).ofShard(number)),
+              next -> question.answer(whenContinued, next));
     }
   }
 

@@ -26,6 +26,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.Popped;
 import dev.memdi.command.control.ControlCodec;
@@ -133,6 +134,11 @@ public final class GuardedRouter extends NodeRouter {
   @Override
   public ShardGeneration initial() {
     return initialOf(router);
+  }
+
+  @Override
+  public void continueAfter(ShardGeneration ended, Consumer<Optional<Continuation>> whenDone) {
+    continueAfter(router, ended, whenDone);
   }
 
   @Override

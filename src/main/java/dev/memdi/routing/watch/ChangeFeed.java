@@ -2,12 +2,18 @@ package dev.memdi.routing.watch;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
+import dev.memdi.api.resharding.Continuation;
+import dev.memdi.api.resharding.ReshardingRules;
+import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Polls all shards of a keyspace for one watch, and hands out their changes with resume tokens. It
@@ -17,6 +23,9 @@ import java.util.function.Consumer;
  *
  * <p>A watch from the present first asks every shard for its current revision. Until then there is
  * no token to resume from, so there are no changes.
+ *
+ * <p>The feed follows reshardings as {@link ChangePolls} describes. A token does not record that a
+ * shard has ended: a resumed watch finds that out again.
  */
 public final class ChangeFeed {
   /** The next thing to send. A resume from its token continues exactly after it. */
@@ -33,20 +42,48 @@ public final class ChangeFeed {
   /** The history lacks changes. */
   public record Missed(Changes.Gap gap, String token) implements Item {}
 
-  private final Router router;
-  private final Bytes prefix;
-  private final WatchPositions positions;
+  /** The answer to a poll, on its way to the feed's thread. */
+  public static final class Answer {
+    private final WatchPositions asked;
+    private final Runnable effect;
+
+    private Answer(WatchPositions asked, Runnable effect) {
+      this.asked = asked;
+      this.effect = effect;
+    }
+  }
+
+  private final ChangePolls polls;
+  private final ShardGeneration initial;
+  private final UnaryOperator<Changes> filter;
+  private final ReshardingRules rules;
+  private final BitSet ended = new BitSet(); // retired shards whose last page was taken
   private final Deque<Integer> idle = new ArrayDeque<>();
   private final Deque<Changes> pages = new ArrayDeque<>();
+  private WatchPositions positions;
+  private int gapsDue; // one for each shard, after the feed has lost its generation
+  private String tokenBeforeGaps = "";
   private boolean gapTaken; // of the first page
   private int eventsTaken; // of the first page
   private boolean tokenTaken;
   private boolean hasMoved = true; // since the last token
 
-  private ChangeFeed(Router router, Bytes prefix, WatchPositions positions) {
-    this.router = router;
-    this.prefix = prefix;
+  private ChangeFeed(
+      ChangePolls polls,
+      ShardGeneration initial,
+      WatchPositions positions,
+      UnaryOperator<Changes> filter,
+      ReshardingRules rules) {
+    this.polls = polls;
+    this.initial = initial;
     this.positions = positions;
+    this.filter = filter;
+    this.rules = rules;
+    makeAllIdle();
+  }
+
+  private void makeAllIdle() {
+    idle.clear();
     for (int shard = 0; shard < positions.shards(); shard++) {
       idle.add(shard);
     }
@@ -58,34 +95,88 @@ public final class ChangeFeed {
    * @param from a resume token, {@code start}, or empty for the present
    */
   public static Optional<ChangeFeed> of(Router router, Bytes prefix, String from) {
-    int shards = router.shards();
+    return of(router, prefix, from, ReshardingRules.ALL);
+  }
+
+  /** Creates a feed that may break rules, for tests. */
+  public static Optional<ChangeFeed> of(
+      Router router, Bytes prefix, String from, ReshardingRules rules) {
+    return create(router, prefix, from, Changes::ofValues, rules);
+  }
+
+  /** Creates a feed that does not apply {@link Changes#ofValues()}. */
+  public static Optional<ChangeFeed> unfiltered(Router router, Bytes prefix, String from) {
+    return create(router, prefix, from, page -> page, ReshardingRules.ALL);
+  }
+
+  private static Optional<ChangeFeed> create(
+      Router router,
+      Bytes prefix,
+      String from,
+      UnaryOperator<Changes> filter,
+      ReshardingRules rules) {
+    ShardGeneration initial = NodeRouter.initialOf(router);
+    ShardGeneration serving = ShardGeneration.of(router.keyspace());
     Optional<WatchPositions> positions =
         switch (from) {
-          case "" -> Optional.of(WatchPositions.present(shards));
-          case "start" -> Optional.of(WatchPositions.start(shards));
-          default -> WatchPositions.parse(from, shards);
+          case "" -> Optional.of(WatchPositions.present(serving));
+          case "start" -> Optional.of(WatchPositions.start(serving));
+          default -> WatchPositions.parse(from, initial);
         };
-    return positions.map(valid -> new ChangeFeed(router, prefix, valid));
+    ChangePolls polls = ChangePolls.ofPrefix(router, prefix);
+    return positions.map(valid -> new ChangeFeed(polls, initial, valid, filter, rules));
   }
 
   /**
    * Requests changes from the shards that have no open request and no waiting page.
    *
-   * @param whenDone gets each page on any thread, and must pass it to {@link #arrived} later
+   * @param whenDone gets each answer on any thread, and must pass it to {@link #arrived} later
    */
-  public void ask(Consumer<Changes> whenDone) {
+  public void ask(Consumer<Answer> whenDone) {
+    WatchPositions asked = positions;
     for (int left = idle.size(); left > 0; left--) {
       int shard = idle.remove();
       if (positions.known() || positions.of(shard) == 0) {
-        router.changes(
-            shard, prefix, positions.of(shard), changes -> whenDone.accept(changes.ofValues()));
+        polls.poll(
+            asked.generation(),
+            shard,
+            ended.get(shard) ? Continuation.END : asked.of(shard),
+            page -> {
+              Changes shown = filter.apply(page);
+              whenDone.accept(new Answer(asked, () -> add(shown)));
+            },
+            next -> whenDone.accept(new Answer(asked, () -> continueAt(next))));
       } else {
         idle.add(shard); // its changes would have no resume token yet
       }
     }
   }
 
-  public void arrived(Changes page) {
+  public void arrived(Answer answer) {
+    if (answer.asked.equals(positions)) { // else the feed has left that generation
+      answer.effect.run();
+    }
+  }
+
+  private void continueAt(Continuation next) {
+    if (next.isAtPresent() || gapsDue > 0) {
+      tokenBeforeGaps = token().orElse(tokenBeforeGaps);
+      gapsDue =
+          tokenBeforeGaps.isEmpty() ? 0 : next.generation().shards(); // none before it has begun
+    }
+    positions =
+        rules.follows(ReshardingRules.Rule.WATCHES_CONTINUE_AT_THE_OPENING)
+            ? WatchPositions.at(next)
+            : WatchPositions.present(next.generation());
+    pages.clear();
+    ended.clear();
+    gapTaken = false;
+    eventsTaken = 0;
+    hasMoved = true;
+    makeAllIdle();
+  }
+
+  private void add(Changes page) {
     if (positions.of(page.shard()) == 0 || (!page.gap() && page.events().isEmpty())) {
       finish(page);
     } else {
@@ -94,20 +185,51 @@ public final class ChangeFeed {
   }
 
   private void finish(Changes page) {
-    hasMoved |= positions.advance(page.shard(), page.next());
+    if (Continuation.isLastPage(page)) {
+      ended.set(page.shard());
+      if (ended.cardinality() < positions.shards()
+          && rules.follows(ReshardingRules.Rule.WATCHES_DRAIN_ALL_OLD_SHARDS)) {
+        return; // only the last shard to end asks for the continuation
+      }
+    } else {
+      hasMoved |= positions.advance(page.shard(), page.next());
+    }
     idle.add(page.shard());
   }
 
   public boolean hasNext() {
-    return !pages.isEmpty();
+    return gapsDue > 0 ? positions.known() : !pages.isEmpty();
+  }
+
+  /**
+   * Takes a whole page, for an owner that never calls {@link #next}; there must be one. Only its
+   * gap and its events have a meaning.
+   */
+  public Changes nextPage() {
+    if (gapsDue > 0) {
+      gapsDue = 0;
+      return new Changes(0, positions.of(0), positions.of(0), true, List.of());
+    }
+    Changes page = pages.remove();
+    positions.move(
+        page.shard(),
+        page.events().isEmpty() ? page.from() : page.events().getLast().revision().index() + 1);
+    finish(page);
+    return page;
   }
 
   /** Takes the next item; there must be one. */
   public Item next() {
-    Changes page = pages.element();
-    Item item = page.gap() && !gapTaken ? gap(page) : revision(page);
     tokenTaken = true;
     hasMoved = false;
+    if (gapsDue > 0) {
+      int shard = positions.shards() - gapsDue--;
+      // a client that resumes between these gaps must get them again
+      return new Missed(
+          new Changes.Gap(number(shard), 0, positions.of(shard)), token().orElse(tokenBeforeGaps));
+    }
+    Changes page = pages.element();
+    Item item = page.gap() && !gapTaken ? gap(page) : revision(page);
     if (eventsTaken == page.events().size()) {
       gapTaken = false;
       eventsTaken = 0;
@@ -120,7 +242,8 @@ public final class ChangeFeed {
     gapTaken = true;
     long asked = positions.of(page.shard());
     positions.move(page.shard(), page.from());
-    return new Missed(new Changes.Gap(number(page), asked, page.from()), positions.token());
+    return new Missed(
+        new Changes.Gap(number(page.shard()), asked, page.from()), positions.token(initial));
   }
 
   private Item revision(Changes page) {
@@ -130,27 +253,40 @@ public final class ChangeFeed {
     while (eventsTaken < events.size() && events.get(eventsTaken).revision().index() == revision) {
       eventsTaken++;
     }
-    positions.advance(page.shard(), eventsTaken == events.size() ? page.next() : revision + 1);
+    boolean reachesNext = eventsTaken == events.size() && !Continuation.isLastPage(page);
+    positions.advance(page.shard(), reachesNext ? page.next() : revision + 1);
     return new Changed(
-        number(page), revision, events.subList(first, eventsTaken), positions.token());
+        number(page.shard()),
+        revision,
+        events.subList(first, eventsTaken),
+        positions.token(initial));
   }
 
-  private int number(Changes page) {
-    return router.keyspace().first() + page.shard();
+  private int number(int shard) {
+    return positions.generation().first() + shard;
+  }
+
+  private boolean hasToken() {
+    return positions.known() && gapsDue == 0;
+  }
+
+  /** The token that resumes after all that was taken; empty while there is none. */
+  public Optional<String> token() {
+    return hasToken() ? Optional.of(positions.token(initial)) : Optional.empty();
   }
 
   /** Whether there is a token, and the client has none yet. It needs one to resume. */
   public boolean isFirstTokenDue() {
-    return !tokenTaken && positions.known();
+    return !tokenTaken && hasToken();
   }
 
   /** Takes the present token, unless an item or an earlier call has returned it. */
   public Optional<String> newToken() {
-    if (!hasMoved || !positions.known()) {
+    if (!hasMoved || !hasToken()) {
       return Optional.empty();
     }
     tokenTaken = true;
     hasMoved = false;
-    return Optional.of(positions.token());
+    return token();
   }
 }

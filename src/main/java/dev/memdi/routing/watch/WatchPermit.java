@@ -5,23 +5,27 @@ import dev.memdi.access.Prefixes;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Keyspace;
+import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 
 /** Remembers the keyspace of a watch, and the keys that its caller could read when it began. */
 public final class WatchPermit {
   private final Caller caller;
   private final Routers routers;
-  private final Keyspace keyspace;
+  private final String keyspace;
+  private final ShardGeneration initial;
   private final Bytes prefix;
   private final Prefixes first;
   private volatile User last;
   private volatile boolean changed;
 
-  public WatchPermit(Caller caller, Routers routers, Keyspace keyspace, Bytes prefix) {
+  public WatchPermit(Caller caller, Routers routers, Router router, Bytes prefix) {
     this.caller = caller;
     this.routers = routers;
-    this.keyspace = keyspace;
+    this.keyspace = router.keyspace().name();
+    this.initial = NodeRouter.initialOf(router);
     this.prefix = prefix;
     this.last = caller.user();
     this.first = readable(last);
@@ -29,7 +33,7 @@ public final class WatchPermit {
 
   private Prefixes readable(User user) {
     return user.grants().commands().allow("get")
-        ? user.grants().keys(Verb.READ, keyspace.name()).within(prefix)
+        ? user.grants().keys(Verb.READ, keyspace).within(prefix)
         : Prefixes.NONE;
   }
 
@@ -51,6 +55,6 @@ public final class WatchPermit {
 
   /** Whether the keyspace was not dropped, even if there is another one of its name. */
   public boolean hasKeyspace() {
-    return routers.of(keyspace.first()).isPresent();
+    return routers.named(keyspace).map(NodeRouter::initialOf).filter(initial::equals).isPresent();
   }
 }

@@ -1,45 +1,63 @@
 package dev.memdi.routing.watch;
 
 import dev.memdi.api.Keyspaces;
+import dev.memdi.api.resharding.Continuation;
+import dev.memdi.api.resharding.ShardGeneration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.StringJoiner;
 
 /**
  * The position of a watch in each shard: the first revision that it has not seen. 0 stands for the
  * present while its revision is unknown. The resume token is the list of positions in the order of
- * the shards, separated by dots. Belongs to one watch and is not thread-safe.
+ * the shards, separated by dots. After a resharding, the number of the generation's first shard and
+ * a hyphen precede them. Belongs to one watch and is not thread-safe.
  */
 public final class WatchPositions {
-  /** In characters: 18 digits and a dot for each shard. */
-  public static final int LONGEST_TOKEN = Keyspaces.MOST_SHARDS * (18 + 1);
+  /** In characters: the generation, and 18 digits and a dot for each shard. */
+  public static final int LONGEST_TOKEN = 10 + Keyspaces.MOST_SHARDS * (18 + 1);
 
+  private final ShardGeneration generation;
   private final long[] next;
   private int unknown;
 
-  private WatchPositions(long[] next) {
+  private WatchPositions(ShardGeneration generation, long[] next) {
+    this.generation = generation;
     this.next = next;
     for (long position : next) {
       unknown += position == 0 ? 1 : 0;
     }
   }
 
+  static WatchPositions at(Continuation start) {
+    long[] next = new long[start.generation().shards()];
+    Arrays.setAll(next, start::position);
+    return new WatchPositions(start.generation(), next);
+  }
+
   /** Starts at the present. */
-  static WatchPositions present(int shards) {
-    return new WatchPositions(new long[shards]);
+  static WatchPositions present(ShardGeneration generation) {
+    return at(Continuation.atPresent(generation));
   }
 
   /** Starts at the beginning of the history. */
-  static WatchPositions start(int shards) {
-    long[] next = new long[shards];
-    Arrays.fill(next, 1);
-    return new WatchPositions(next);
+  static WatchPositions start(ShardGeneration generation) {
+    return at(new Continuation(generation, Collections.nCopies(generation.shards(), 1L)));
   }
 
-  /** Parses a resume token; empty if it is not valid for a keyspace with {@code shards} shards. */
-  static Optional<WatchPositions> parse(String token, int shards) {
-    String[] parts = token.split("\\.", -1);
-    if (parts.length != shards) {
+  /**
+   * Parses a resume token; empty if it is not valid for a keyspace that began as {@code initial}.
+   */
+  static Optional<WatchPositions> parse(String token, ShardGeneration initial) {
+    int hyphen = token.indexOf('-');
+    String[] parts = token.substring(hyphen + 1).split("\\.", -1);
+    int shards = parts.length;
+    Optional<ShardGeneration> generation =
+        hyphen < 0
+            ? Optional.of(initial).filter(it -> it.shards() == shards)
+            : ShardGeneration.parse(token.substring(0, hyphen) + "x" + shards);
+    if (generation.isEmpty()) {
       return Optional.empty();
     }
     long[] next = new long[shards];
@@ -55,7 +73,11 @@ public final class WatchPositions {
         return Optional.empty(); // a token is sent only when all positions are known
       }
     }
-    return Optional.of(new WatchPositions(next));
+    return Optional.of(new WatchPositions(generation.get(), next));
+  }
+
+  ShardGeneration generation() {
+    return generation;
   }
 
   int shards() {
@@ -86,8 +108,10 @@ public final class WatchPositions {
     next[shard] = to;
   }
 
-  String token() {
-    StringJoiner token = new StringJoiner(".");
+  /** The token of the initial generation has no number, so that nodes of all releases accept it. */
+  String token(ShardGeneration initial) {
+    StringJoiner token =
+        new StringJoiner(".", generation.equals(initial) ? "" : generation.first() + "-", "");
     for (long position : next) {
       token.add(Long.toString(position));
     }

@@ -22,6 +22,7 @@ import dev.memdi.api.WriteNumber;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.resharding.Continuation;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -50,6 +51,8 @@ class ClientProtocolTest {
             new SessionTicket(-7, 8)),
         new QuorumReadRequest(9, "default", 3, Key.utf8("k"), true, Duration.ofMillis(250)),
         new ChangesRequest(2, "default", new ChangesQuestion(3, 11, Bytes.utf8("k"), 7)),
+        new ChangesRequest(
+            2, "", new ChangesQuestion(3, 1030, Bytes.EMPTY, Continuation.END).withShards(4)),
         new ChangesRequest(3, "", new ChangesQuestion(0, ChangesQuestion.UNKNOWN, Bytes.EMPTY, 0)));
   }
 

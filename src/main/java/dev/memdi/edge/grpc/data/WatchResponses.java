@@ -45,7 +45,7 @@ final class WatchResponses implements ResponseSource<WatchResponse> {
     this.router = router;
     this.prefix = prefix;
     this.feed = feed;
-    this.permit = new WatchPermit(call.caller(), call.routers(), router.keyspace(), prefix);
+    this.permit = new WatchPermit(call.caller(), call.routers(), router, prefix);
     this.loop = call.loop();
   }
 
@@ -82,11 +82,11 @@ final class WatchResponses implements ResponseSource<WatchResponse> {
   }
 
   /** Runs on any thread. */
-  private void arrived(Changes page) {
+  private void arrived(ChangeFeed.Answer answer) {
     var _ = permit.hasSamePermissions(); // it remembers a change until the client reads again
     try {
       loop.execute(() -> {
-        feed.arrived(page);
+        feed.arrived(answer);
         respond(false);
       });
     } catch (RejectedExecutionException _) {

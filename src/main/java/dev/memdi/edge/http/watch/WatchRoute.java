@@ -75,8 +75,7 @@ public final class WatchRoute {
     int database = context.database();
     context.rejectIf(((GuardedRouter) router).refuseAll(Database.key(database, prefix).bytes()));
     WatchPermit permit =
-        new WatchPermit(
-            context.node().caller(), context.node().routers(), router.keyspace(), prefix);
+        new WatchPermit(context.node().caller(), context.node().routers(), router, prefix);
     ShutdownSignal client = new ShutdownSignal();
     List<ShutdownSignal> endings = List.of(context.backend().ending(), client);
     WatchStream watch =
@@ -106,6 +105,11 @@ public final class WatchRoute {
     @Override
     protected Router delegate() {
       return router;
+    }
+
+    @Override
+    protected Router around(Router view) {
+      return new OneDatabase(view, database);
     }
 
     @Override

@@ -84,7 +84,7 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
   /** The stream of one watch; runs on one thread at a time. */
   final class Logic extends TimerGraphStageLogic {
     private final ChangeFeed feed = begin();
-    private final AsyncCallback<Changes> arrived = createAsyncCallback(this::arrived);
+    private final AsyncCallback<ChangeFeed.Answer> arrived = createAsyncCallback(this::arrived);
     private final AsyncCallback<Done> end = createAsyncCallback(done -> completeStage());
     private final List<Runnable> over = new ArrayList<>();
     private boolean opened;
@@ -128,8 +128,8 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
       }
     }
 
-    private void arrived(Changes changes) {
-      feed.arrived(changes);
+    private void arrived(ChangeFeed.Answer answer) {
+      feed.arrived(answer);
       if (!allowed.getAsBoolean()) {
         completeStage();
       } else if (isAvailable(out)) {

@@ -4,6 +4,7 @@ import dev.memdi.access.Caller;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
+import dev.memdi.client.protocol.ClusterMap;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.edge.resp.client.ClientStats.ClientFlag;
@@ -35,7 +36,7 @@ public final class Client {
   private final ClientChannels channels = new ClientChannels();
   private volatile String name = "";
   private volatile int version = 2;
-  private volatile boolean knowsEvictions;
+  private volatile long javaProtocol; // the version of MEMDI HELLO
   private volatile int database;
   private volatile GuardedNode node;
   private volatile GuardedRouter router;
@@ -147,16 +148,21 @@ public final class Client {
 
   /** Whether it is a Java client that can decode the cause of an eviction. */
   public boolean knowsEvictions() {
-    return knowsEvictions;
+    return javaProtocol >= ClusterMap.VERSION_WITH_EVICTIONS;
+  }
+
+  /** Whether it is a Java client that follows reshardings. */
+  public boolean knowsGenerations() {
+    return javaProtocol >= ClusterMap.VERSION_WITH_GENERATIONS;
   }
 
   /** Whether it is memdi's Java client. One of memdi 0.1 shows that with its first request. */
   public boolean isJavaClient() {
-    return knowsEvictions || answers.areUsed();
+    return knowsEvictions() || answers.areUsed();
   }
 
-  public void setKnowsEvictions(boolean knows) {
-    knowsEvictions = knows;
+  public void setJavaProtocol(long chosen) {
+    javaProtocol = chosen;
   }
 
   public CommandBatch.Options options() {

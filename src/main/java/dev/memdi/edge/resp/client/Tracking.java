@@ -1,5 +1,7 @@
 package dev.memdi.edge.resp.client;
 
+import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import java.util.Map;
@@ -14,7 +16,10 @@ import java.util.function.ToIntFunction;
 public final class Tracking {
   private final Routers routers;
   private final ScheduledExecutorService thread;
-  private final Map<Integer, TrackingTable> tables = new ConcurrentHashMap<>(); // by first shard
+
+  /** By the initial generation, which identifies a keyspace. */
+  private final Map<ShardGeneration, TrackingTable> tables = new ConcurrentHashMap<>();
+
   private volatile long maxKeys;
 
   public Tracking(Routers routers, ScheduledExecutorService thread) {
@@ -24,10 +29,14 @@ public final class Tracking {
 
   /** Begins to track the client's keyspace; {@link Tracker#configure} must follow. */
   public synchronized Tracker open(Client client, Clients clients) {
-    int first = client.router().keyspace().first();
-    Router router = routers.of(first).orElse(client.router()); // if dropped, it refuses everything
+    ShardGeneration initial = NodeRouter.initialOf(client.router());
+    Router router =
+        routers
+            .named(client.router().keyspace().name())
+            .filter(it -> NodeRouter.initialOf(it).equals(initial))
+            .orElse(client.router()); // if dropped, it refuses everything
     TrackingTable table =
-        tables.computeIfAbsent(first, _ -> new TrackingTable(this, router, thread));
+        tables.computeIfAbsent(initial, _ -> new TrackingTable(this, router, thread));
     Tracker tracker = new Tracker(client, clients.redirects(), table);
     synchronized (table) {
       table.trackers.add(tracker);
@@ -52,7 +61,7 @@ public final class Tracking {
 
   /** A client has emptied a database. Clients of other nodes get the deleted keys. */
   public void flushed(Client by) {
-    TrackingTable table = tables.get(by.router().keyspace().first());
+    TrackingTable table = tables.get(NodeRouter.initialOf(by.router()));
     if (table != null && by.router().changeable().isAll()) {
       table.invalidateAll(true);
     }

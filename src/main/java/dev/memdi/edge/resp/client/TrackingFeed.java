@@ -10,6 +10,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.resharding.Continuation;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +41,7 @@ final class TrackingFeed {
   private final Request probe;
   private long next; // the first revision that was not reported; 0 before the first page
   private long target = UNKNOWN; // the leader's revision after the tick probedAt
+  private boolean stopped;
   private long polls;
   private long ticks;
   private long probedAt;
@@ -63,6 +65,9 @@ final class TrackingFeed {
 
   /** Asks for the next page. An earlier poll may still answer first. */
   void poll() {
+    if (stopped) {
+      return;
+    }
     long from = next;
     long number = ++polls;
     router.changedKeys(
@@ -76,7 +81,11 @@ final class TrackingFeed {
   }
 
   private void arrived(Changes page, long from, boolean counts) {
-    if (from != next || !counts) {
+    if (stopped || from != next || !counts) {
+      return;
+    }
+    if (Continuation.isLastPage(page)) {
+      table.retired(this::poll); // which invalidates all keys, also those of this page
       return;
     }
     next = Math.max(page.gap() ? page.from() : from, page.next());
@@ -86,6 +95,10 @@ final class TrackingFeed {
     }
     table.changed(shard, page.events(), next);
     poll();
+  }
+
+  void stop() {
+    stopped = true;
   }
 
   void probe() {
@@ -124,7 +137,10 @@ final class TrackingFeed {
    * all that is missing, or the poll waits at a node that has failed. A new one covers both cases.
    */
   private void compare(Changes present, long wanted) {
-    if (target == wanted && present.next() > wanted && isStill()) {
+    if (target == wanted
+        && present.next() > wanted
+        && !Continuation.isLastPage(present)
+        && isStill()) {
       poll();
       confirm();
     }

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Database;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import java.util.ArrayDeque;
@@ -33,7 +34,7 @@ final class TrackingTable {
 
   private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
-  final CompletableFuture<Void> begun;
+  final CompletableFuture<Void> begun = new CompletableFuture<>();
   final Set<Tracker> trackers = new HashSet<>();
   final Set<Tracker> broadcasts = new HashSet<>();
   final LinkedHashMap<Bytes, Set<Tracker>> readers = new LinkedHashMap<>(); // oldest first
@@ -43,12 +44,14 @@ final class TrackingTable {
 
   private final Tracking node;
   private final Router router;
-  private final long[] reported; // by shard: its feed has reported all changes up to this revision
   private final Queue<Waiter> waiters = new ArrayDeque<>();
   private final ScheduledExecutorService thread;
   private final List<TrackingFeed> feeds = new ArrayList<>();
   private final long[] changedAt = new long[1 << 16]; // by the hash of a name
   private final long[] revisions = new long[1 << 16]; // the highest ones, likewise
+  private Router view; // of the generation that the feeds follow
+  private long[] reported; // by shard: its feed has reported all changes up to this revision
+  private boolean switching; // the feeds of a new generation have not begun
   private long allChangedAt;
   private long bytes;
   private long ticks;
@@ -58,14 +61,65 @@ final class TrackingTable {
   TrackingTable(Tracking node, Router router, ScheduledExecutorService thread) {
     this.node = node;
     this.router = router;
-    this.reported = new long[router.shards()];
+    this.view = NodeRouter.pin(router);
+    this.reported = new long[view.shards()];
     this.thread = thread;
-    IntStream.range(0, router.shards()).forEach(n -> feeds.add(new TrackingFeed(this, router, n)));
-    this.begun =
-        CompletableFuture.allOf(
-            feeds.stream().map(feed -> feed.begun).toArray(CompletableFuture<?>[]::new));
-    after(0, () -> feeds.forEach(TrackingFeed::poll));
+    after(0, this::startFeeds);
     after(TICK_MILLIS, this::tick);
+  }
+
+  private synchronized void startFeeds() {
+    feeds.forEach(TrackingFeed::stop);
+    feeds.clear();
+    IntStream.range(0, view.shards()).forEach(n -> feeds.add(new TrackingFeed(this, view, n)));
+    var _ =
+        CompletableFuture.allOf(
+                feeds.stream().map(feed -> feed.begun).toArray(CompletableFuture<?>[]::new))
+            .thenRun(this::feedsBegun);
+    feeds.forEach(TrackingFeed::poll);
+  }
+
+  /** An earlier invalidation would let clients cache values whose changes the feeds then miss. */
+  private void feedsBegun() {
+    boolean isFirst = begun.complete(null);
+    synchronized (this) {
+      if (switching && !isFirst) {
+        invalidateAll(false);
+      }
+      switching = false;
+    }
+  }
+
+  /** A feed has read its retired shard to the end. */
+  void retired(Runnable retry) {
+    NodeRouter.continueAfter(
+        router,
+        ShardGeneration.of(view.keyspace()),
+        _ ->
+            after(
+                0,
+                () -> {
+                  followRouter();
+                  retry.run();
+                }));
+  }
+
+  /** Moves the feeds to the present of the serving generation, if that has changed. */
+  private synchronized void followRouter() {
+    if (isViewOutdated()) {
+      view = NodeRouter.pin(router);
+      reported = new long[view.shards()];
+      switching = true;
+      List<Waiter> earlier = List.copyOf(waiters);
+      waiters.clear();
+      earlier.forEach(
+          waiter -> waiters.add(new Waiter(applied(), waiter.sinceTick(), waiter.then())));
+      startFeeds();
+    }
+  }
+
+  private boolean isViewOutdated() {
+    return router.keyspace().first() != view.keyspace().first();
   }
 
   /** Runs {@code work} on the table's thread, unless the table is closed by then. */
@@ -92,6 +146,7 @@ final class TrackingTable {
 
   private synchronized void tick() {
     after(TICK_MILLIS, this::tick);
+    followRouter();
     feeds.forEach(TrackingFeed::tick);
     ticks++;
     releaseWaiters();
@@ -100,22 +155,26 @@ final class TrackingTable {
 
   /** Whether all changes that this node's replicas have applied are reported. */
   boolean isCurrent() {
-    return hasReported(shard -> NodeRouter.lastChangeOf(router, shard));
+    return hasReported(shard -> NodeRouter.lastChangeOf(view, shard));
   }
 
   /** Runs {@code then} when the changes applied so far are reported, or after two ticks. */
   void whenCurrent(Runnable then) {
-    List<Long> applied =
-        IntStream.range(0, reported.length)
-            .mapToObj(shard -> NodeRouter.lastChangeOf(router, shard))
-            .toList();
-    waiters.add(new Waiter(applied, ticks, then));
+    waiters.add(new Waiter(applied(), ticks, then));
     releaseWaiters();
   }
 
-  private boolean hasReported(IntToLongFunction revisionOfShard) {
+  private List<Long> applied() {
     return IntStream.range(0, reported.length)
-        .allMatch(shard -> reported[shard] >= revisionOfShard.applyAsLong(shard));
+        .mapToObj(shard -> NodeRouter.lastChangeOf(view, shard))
+        .toList();
+  }
+
+  private boolean hasReported(IntToLongFunction revisionOfShard) {
+    return !switching
+        && !isViewOutdated()
+        && IntStream.range(0, reported.length)
+            .allMatch(shard -> reported[shard] >= revisionOfShard.applyAsLong(shard));
   }
 
   /** A feed that is stuck must not stop the commands of clients. */

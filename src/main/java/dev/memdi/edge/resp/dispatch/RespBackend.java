@@ -9,6 +9,7 @@ import dev.memdi.command.scan.Cursors;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.resp.client.Clients;
+import dev.memdi.edge.resp.client.LegacyPolls;
 import dev.memdi.edge.resp.client.SessionNumbers;
 import dev.memdi.edge.resp.client.Tracking;
 import dev.memdi.edge.resp.cluster.MinReplicas;
@@ -52,6 +53,7 @@ public record RespBackend(
     Subscriptions subscriptions,
     KeyspaceEvents events,
     Tracking tracking,
+    LegacyPolls legacyPolls,
     NodeParameters parameters,
     Cursors cursors,
     SessionNumbers sessions,
@@ -87,6 +89,7 @@ public record RespBackend(
         new Subscriptions(),
         events,
         tracking,
+        legacyPolls,
         parameters,
         cursors,
         sessions,
@@ -118,6 +121,7 @@ public record RespBackend(
         subscriptions,
         events,
         tracking,
+        legacyPolls,
         parameters,
         cursors,
         sessions,

@@ -4,9 +4,15 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Database;
+import dev.memdi.api.resharding.Continuation;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.watch.ChangePolls;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -22,12 +28,15 @@ public final class KeyspaceEvents {
   private static final List<Bytes> KEYEVENT = channels("__keyevent@");
 
   private final Router router;
+  private final ChangePolls polls;
   private final Subscriptions subscriptions;
   private volatile EventClasses classes = EventClasses.NONE;
-  private int generation; // number of the current watch; changes when it starts or ends
+  private CompletableFuture<Void> watching = new CompletableFuture<>(); // all shards have answered
+  private int watchNumber; // number of the current watch; changes when it starts or ends
 
   public KeyspaceEvents(Router router, Subscriptions subscriptions) {
     this.router = router;
+    this.polls = ChangePolls.withoutValues(router);
     this.subscriptions = subscriptions;
   }
 
@@ -47,45 +56,64 @@ public final class KeyspaceEvents {
     boolean watched = classes.any();
     classes = chosen;
     if (!chosen.any()) {
-      generation++;
+      watchNumber++;
+      watching.complete(null);
       whenWatching.run();
     } else if (watched) {
       whenWatching.run();
     } else {
-      int begun = ++generation;
-      AtomicInteger shards = new AtomicInteger(router.shards());
-      for (int shard = 0; shard < router.shards(); shard++) {
-        router.changes(
-            shard,
-            Bytes.EMPTY,
-            0,
-            present -> {
-              poll(begun, present);
-              if (shards.decrementAndGet() == 0) {
-                whenWatching.run();
-              }
-            });
+      watching = new CompletableFuture<>();
+      var _ = watching.thenRun(whenWatching);
+      continueAt(watchNumber, Continuation.atPresent(ShardGeneration.of(router.keyspace())));
+    }
+  }
+
+  /** Replaces the watch with the number {@code begun}, unless that has ended. */
+  private synchronized void continueAt(int begun, Continuation start) {
+    if (!isStale(begun)) {
+      GenerationWatch watch = new GenerationWatch(++watchNumber, start.generation(), watching);
+      for (int shard = 0; shard < start.generation().shards(); shard++) {
+        watch.poll(shard, start.position(shard));
       }
     }
   }
 
-  private void poll(int begun, Changes last) {
-    if (isStale(begun)) {
-      return;
+  /** Polls the shards of one generation. */
+  private final class GenerationWatch {
+    private final int number;
+    private final ShardGeneration generation;
+    private final CompletableFuture<Void> watching;
+    private final Set<Integer> answered = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger ended = new AtomicInteger();
+
+    GenerationWatch(int number, ShardGeneration generation, CompletableFuture<Void> watching) {
+      this.number = number;
+      this.generation = generation;
+      this.watching = watching;
     }
-    router.changedKeys(
-        last.shard(),
-        last.next(),
-        changes -> {
-          if (!isStale(begun)) {
-            changes.events().forEach(this::publish);
-            poll(begun, changes);
-          }
-        });
+
+    void poll(int shard, long from) {
+      polls.poll(generation, shard, from, this::arrived, next -> continueAt(number, next));
+    }
+
+    private void arrived(Changes page) {
+      if (isStale(number)) {
+        return;
+      }
+      page.events().forEach(KeyspaceEvents.this::publish);
+      if (!Continuation.isLastPage(page) || ended.incrementAndGet() >= generation.shards()) {
+        poll(page.shard(), page.next());
+      }
+      if (answered.add(page.shard())
+          && answered.size() == generation.shards()
+          && !isStale(number)) {
+        watching.complete(null);
+      }
+    }
   }
 
   private synchronized boolean isStale(int begun) {
-    return begun != generation;
+    return begun != watchNumber;
   }
 
   private void publish(Changes.Event event) {

@@ -1,18 +1,22 @@
 package dev.memdi.edge.resp.command.memdi;
 
 import dev.memdi.api.Changes;
+import dev.memdi.api.HashSlot;
+import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.SizeEstimate;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.client.protocol.ChangesAnswer;
 import dev.memdi.client.protocol.ChangesQuestion;
 import dev.memdi.client.protocol.ChangesRequest;
 import dev.memdi.client.protocol.ClientAnswer;
 import dev.memdi.client.protocol.ClientMessage;
 import dev.memdi.client.protocol.ClientRequest;
+import dev.memdi.client.protocol.ContinuationAnswer;
 import dev.memdi.client.protocol.NodeAnswer;
 import dev.memdi.client.protocol.NumberedRequest;
 import dev.memdi.client.protocol.QuorumReadAnswer;
@@ -20,15 +24,18 @@ import dev.memdi.client.protocol.QuorumReadRequest;
 import dev.memdi.client.protocol.UnknownSession;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.LegacyPolls;
 import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.routing.ClusterLimits;
 import dev.memdi.routing.FeatureCheck;
+import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.QuorumRead;
 import dev.memdi.routing.guard.GuardedRouter;
+import dev.memdi.routing.watch.ChangePolls;
 import dev.memdi.statistics.RequestTally;
-import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Executes the messages in one {@code MEMDI DO} of a Java client, and pushes their answers.
@@ -149,7 +156,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
 
   private void pollChanges(ChangesRequest message, GuardedRouter router) {
     ChangesQuestion poll = message.question();
-    int number = router.keyspace().first() + poll.shard();
+
     Optional<Refusal> refusal = check(poll, router);
     if (refusal.isPresent()) {
       refuse(message, refusal.get());
@@ -160,42 +167,67 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
         .add(() -> {
           long reserved = answers().begin(OPEN_POLL + poll.prefix().length(), false);
           answers().waive();
-          router.changes(
-              poll.shard(),
-              poll.prefix(),
-              poll.from(),
-              changes -> {
-                Changes sent =
-                    answers().hasCapacity()
-                        ? poll.answer(changes, client.knowsEvictions())
-                        : noneYet(poll);
-                NodeAnswer answer =
-                    new ChangesAnswer(
-                        message.sequence(), isMoved(message, router), sent.ofShard(number));
+          startPoll(
+              message,
+              router,
+              answer -> {
                 answers().owe();
                 answers().end(reserved, false, answer);
               });
         });
   }
 
+  private void startPoll(
+      ChangesRequest message, GuardedRouter router, Consumer<NodeAnswer> whenDone) {
+    ChangesQuestion poll = message.question();
+    ShardGeneration initial = NodeRouter.initialOf(router);
+    Consumer<Changes> send =
+        changes -> {
+          // a client that is behind with reading gets an empty page, and polls again
+          Changes sent =
+              answers().hasCapacity()
+                  ? poll.answer(changes, client.knowsEvictions())
+                  : ChangePolls.nothing(changes.shard(), poll.from());
+          whenDone.accept(new ChangesAnswer(message.sequence(), isMoved(message, router), sent));
+        };
+    if (poll.isOfKey()) {
+      ChangePolls.pollKey(router, new Key(poll.prefix()), poll.from(), send);
+    } else if (poll.namesGeneration()) {
+      ShardGeneration generation = poll.generation(initial);
+      ChangePolls.ofPrefix(router, poll.prefix())
+          .poll(
+              generation,
+              poll.shard(),
+              poll.from(),
+              changes -> send.accept(changes.ofShard(generation.first() + poll.shard())),
+              next -> whenDone.accept(new ContinuationAnswer(message.sequence(), next)));
+    } else {
+      backend
+          .legacyPolls()
+          .poll(
+              new LegacyPolls.Poll(
+                  client.id(),
+                  router,
+                  poll,
+                  () ->
+                      client
+                          .node()
+                          .router(message.keyspace())
+                          .filter(now -> check(poll, now).isEmpty())
+                          .isPresent(),
+                  changes -> send.accept(changes.ofShard(initial.first() + poll.shard()))));
+    }
+  }
+
   private Optional<Refusal> check(ChangesQuestion poll, GuardedRouter router) {
-    Keyspace keyspace = router.keyspace();
-    boolean isOther =
-        poll.number() != ChangesQuestion.UNKNOWN
-            && poll.number() != keyspace.first() + poll.shard();
-    if (isOther || poll.shard() >= keyspace.shards()) {
-      return Optional.of(Refusal.Invalid.otherKeyspace(keyspace.name(), keyspace.shards()));
+    if (!poll.belongsTo(NodeRouter.initialOf(router))) {
+      return Optional.of(Refusal.Invalid.otherKeyspace(router.keyspace().name(), router.shards()));
     }
     int longest = backend.settings().limits().key();
     int length = poll.prefix().length();
     return length > longest
         ? Optional.of(new Refusal.TooLarge("the prefix", length, longest))
         : router.refuseAll(poll.prefix());
-  }
-
-  /** An empty answer for a client that is behind with reading. It then polls again. */
-  private static Changes noneYet(ChangesQuestion poll) {
-    return new Changes(poll.shard(), poll.from(), poll.from(), false, List.of());
   }
 
   /**
@@ -219,9 +251,30 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
   private boolean isMoved(ClientMessage message, GuardedRouter router) {
     Keyspace keyspace = router.keyspace();
     int shard = message.shard();
+    if (shard >= 0 && keyspace.first() != NodeRouter.initialOf(router).first()) {
+      shard =
+          servingShard(
+              message,
+              MemdiCommands.shardsShownTo(client, router, keyspace),
+              ShardGeneration.of(keyspace));
+    }
     return shard >= 0
         && shard < keyspace.shards()
         && backend.redirection().canMove(keyspace.first() + shard);
+  }
+
+  /** After a resharding, the client may have chosen its shard by the map of any generation. */
+  private static int servingShard(ClientMessage message, int shown, ShardGeneration serving) {
+    if (shown % serving.shards() != 0) {
+      return ClientRequest.ANY; // no map can lead this client to the leaders
+    }
+    int shard =
+        switch (message) {
+          case ClientRequest asked -> ClientRequest.shardOf(asked.request().operation(), shown);
+          case QuorumReadRequest read -> HashSlot.shardOf(HashSlot.of(read.key()), shown);
+          default -> message.shard();
+        };
+    return Math.floorDiv(shard, shown / serving.shards());
   }
 
   private PushedAnswers answers() {
