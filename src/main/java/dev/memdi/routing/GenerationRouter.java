@@ -4,6 +4,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.Revision;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.Retirement;
@@ -145,6 +146,17 @@ final class GenerationRouter extends ForwardingRouter {
   public void copyAll(
       Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
     delegate.copyAll(timeout, whenOpen, refusal -> passOn(refusal, timeout, whenRefused));
+  }
+
+  @Override
+  public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
+    new RetirementChecks(this, generations).copy(shard, whenDone);
+  }
+
+  @Override
+  public void raise(
+      int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
+    new RetirementChecks(this, generations).raise(shard, floor, timeout, whenDone);
   }
 
   /** Passes a refusal on. A retirement first waits until the successor serves. */

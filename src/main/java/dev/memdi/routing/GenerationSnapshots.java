@@ -2,7 +2,6 @@ package dev.memdi.routing;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.resharding.Retirement;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,11 +24,8 @@ public record GenerationSnapshots(Keyspace keyspace, List<ShardCopy> copies) {
         timeout,
         copies -> whenOpen.accept(new GenerationSnapshots(keyspace, copies)),
         refusal -> {
-          if (router.keyspace().first() > keyspace.first()) {
+          if (router.keyspace().first() > keyspace.first()) { // a successor serves by now
             open(router, timeout, whenOpen, whenRefused);
-          } else if (Retirement.successorIn(refusal).isPresent()) {
-            whenRefused.accept(
-                new Refusal.Unavailable("the new shards of the keyspace have not answered yet"));
           } else {
             whenRefused.accept(refusal);
           }

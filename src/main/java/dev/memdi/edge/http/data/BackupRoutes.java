@@ -4,6 +4,7 @@ import dev.memdi.access.Need;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.CopyStream;
+import dev.memdi.api.resharding.Retirement;
 import dev.memdi.edge.http.route.GuardedServices;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
@@ -143,6 +144,10 @@ public final class BackupRoutes {
   private static HttpResponse answer(
       GuardedServices node, ShardCopy.Opening opening, int shard, int shards) {
     return switch (opening) {
+      case ShardCopy.Opening.Refused(Refusal why) when Retirement.successorIn(why).isPresent() ->
+          throw new Rejection(
+              ProblemType.UNAVAILABLE,
+              "a resharding has replaced shard %d: list the keyspaces again".formatted(shard));
       case ShardCopy.Opening.Refused refused ->
           throw new Rejection(node.problem(refused.refusal()));
       case ShardCopy.Opening.Opened(ShardCopy copy) -> {
@@ -157,7 +162,7 @@ public final class BackupRoutes {
 
   /** Raises the revisions of a keyspace above those of a backup, before its keys are restored. */
   private static CompletionStage<HttpResponse> raise(RequestContext context) {
-    Router router = context.router();
+    Router router = NodeRouter.pin(context.router());
     if (router.keyspace().isLeaderless()) {
       throw Rejection.invalid(
           "the revisions of a leaderless keyspace follow the wall clock; they can't be raised");
