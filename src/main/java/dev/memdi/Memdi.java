@@ -21,6 +21,7 @@ import dev.memdi.edge.resp.RespEdge;
 import dev.memdi.link.LoopExecutor;
 import dev.memdi.metrics.NodeMeters;
 import dev.memdi.metrics.PlacementMeters;
+import dev.memdi.metrics.ReshardingMeters;
 import dev.memdi.metrics.StatusBoard;
 import dev.memdi.node.NodeGuardian;
 import dev.memdi.node.NodeStart;
@@ -158,6 +159,7 @@ public final class Memdi implements Extension {
     parts
         .catalog()
         .ifPresent(catalog -> PlacementMeters.register(board::node, catalog::assignments, meters));
+    parts.catalog().ifPresent(catalog -> ReshardingMeters.register(catalog::reshardings, meters));
     PlacementMeters.register(parts.leaders().primary(), board.node().id().name(), meters);
     if (parts.catalog().isEmpty()) {
       live.users().begin(new TreeMap<>());

@@ -19,6 +19,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
+import dev.memdi.api.admin.ReshardingStatus;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClusterHealth;
 import dev.memdi.routing.Probe;
@@ -211,6 +212,20 @@ public final class GuardedAdministration implements CommandExecutor {
   @Override
   public CompletionStage<List<ReplicaMove>> moves() {
     return guarded(Verb.STATUS, "see-moves", "", administration::moves);
+  }
+
+  @Override
+  public CompletionStage<List<ReshardingStatus>> reshardings() {
+    return guarded(Verb.STATUS, "see-reshardings", "", administration::reshardings);
+  }
+
+  @Override
+  public CompletionStage<Verdict> planResharding(String keyspace, int shards) {
+    return guarded(
+        Verb.STATUS,
+        "plan-resharding",
+        keyspace,
+        () -> administration.planResharding(keyspace, shards));
   }
 
   @Override

@@ -74,6 +74,11 @@ public interface NodeReport {
   /** Receives the recent reports of other full nodes: see {@link #shortage}. */
   default void fullNodes(Map<String, Shortage> byNode) {}
 
+  /** The disk space that this node's replica of a shard takes. */
+  default long diskBytes(int shard) {
+    return 0;
+  }
+
   /** The memory and disk use of this node's data. */
   default NodeUsage usage() {
     return new NodeUsage(node().id(), node().memory(), 0, List.of());

@@ -17,7 +17,8 @@ public record PlacementConfig(
     Duration replaceInMemoryAfter,
     Duration replaceOnDiskAfter,
     long rate,
-    Duration reportInterval) {
+    Duration reportInterval,
+    ReshardingSettings resharding) {
 
   /** The balancer's interval while something changes. */
   private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(1);
@@ -32,10 +33,12 @@ public record PlacementConfig(
         reader.duration("memdi.placement.replace-in-memory-after"),
         reader.duration("memdi.placement.replace-on-disk-after"),
         reader.bytes("memdi.placement.rate"),
-        reader.duration(INTERVAL));
+        reader.duration(INTERVAL),
+        ReshardingSettings.read(reader));
   }
 
   void check(Problems problems) {
+    resharding.check(problems);
     checkSilence(problems, "memdi.placement.replace-in-memory-after", replaceInMemoryAfter);
     checkSilence(problems, "memdi.placement.replace-on-disk-after", replaceOnDiskAfter);
     problems.expect(

@@ -15,4 +15,5 @@ public record HealthJson(
     @OmitIfEmpty Optional<String> primary,
     @OmitIfEmpty List<String> warnings,
     @OmitIfEmpty Optional<Boolean> zoneAtRisk,
-    @OmitIfEmpty List<EngineUsage> engines) {}
+    @OmitIfEmpty List<EngineUsage> engines,
+    @OmitIfEmpty List<String> reshardings) {}

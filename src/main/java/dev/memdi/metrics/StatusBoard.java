@@ -455,6 +455,12 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   }
 
   @Override
+  public long diskBytes(int shard) {
+    Shard own = shards.get(shard);
+    return own == null ? 0 : own.disk();
+  }
+
+  @Override
   public NodeUsage usage() {
     long disk = catalog.disk() + shards.values().stream().mapToLong(Shard::disk).sum();
     List<NodeUsage.ShardSize> leads =

@@ -200,6 +200,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
                     new EventContext<>(context, CatalogEvent::new),
                     parts,
                     spawner,
+                    keyspaces::routerOf,
                     client,
                     new CatalogActors.ForPrimary(
                         leaders.primary(),

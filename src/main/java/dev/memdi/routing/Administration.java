@@ -13,6 +13,7 @@ import dev.memdi.api.Quota;
 import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
+import dev.memdi.api.admin.ReshardingStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -104,6 +105,18 @@ public interface Administration {
   /** The moves of replicas that have not ended yet. */
   default CompletionStage<List<ReplicaMove>> moves() {
     return CompletableFuture.failedFuture(new IllegalStateException("there is no catalog"));
+  }
+
+  /** The shards of each keyspace with leaders, and their change, by this node's cached catalog. */
+  default CompletionStage<List<ReshardingStatus>> reshardings() {
+    return CompletableFuture.completedFuture(List.of());
+  }
+
+  /**
+   * Checks {@link AdminCommand.ReshardKeyspace} and reports the space it needs. Changes nothing.
+   */
+  default CompletionStage<Verdict> planResharding(String keyspace, int shards) {
+    return CompletableFuture.completedFuture(new Verdict.Impossible("there is no catalog"));
   }
 
   /** The settings that were changed for the whole cluster. */

@@ -59,7 +59,10 @@ final class ImportRules {
       classes()
           .that()
           .resideInAnyPackage(
-              "dev.memdi.raft.core..", "dev.memdi.leaderless.core..", "dev.memdi.placement.core..")
+              "dev.memdi.raft.core..",
+              "dev.memdi.leaderless.core..",
+              "dev.memdi.placement.core..",
+              "dev.memdi.resharding.core..")
           .should()
           .onlyDependOnClassesThat(
               or(
@@ -69,7 +72,8 @@ final class ImportRules {
                       "dev.memdi.api..",
                       "dev.memdi.raft.core..",
                       "dev.memdi.leaderless.core..",
-                      "dev.memdi.placement.core..")))
+                      "dev.memdi.placement.core..",
+                      "dev.memdi.resharding.core..")))
           .because("a core decides: it has no actor, clock, random, logger, thread or I/O");
 
   static final ArchRule PEKKO_HTTP_ONLY_IN_EDGE_HTTP =

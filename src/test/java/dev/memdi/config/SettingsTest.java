@@ -167,7 +167,8 @@ class SettingsTest {
                     Duration.ofSeconds(30),
                     Duration.ofMinutes(10),
                     64 << 20,
-                    Duration.ofSeconds(10)),
+                    Duration.ofSeconds(10),
+                    new ReshardingSettings(Duration.ofMinutes(10), Duration.ofMinutes(1))),
                 settings.placement()));
   }
 

@@ -198,6 +198,7 @@ class RecordJsonTest {
                 Optional.empty(),
                 List.of(),
                 Optional.empty(),
+                List.of(),
                 List.of()));
     assertThat(read("{}", PlacementJson.Node.class).memory())
         .isEqualTo(ClusterPlacement.Space.UNKNOWN);

@@ -32,6 +32,8 @@ public sealed interface AdminCommand {
       case CreateLeaderlessKeyspace c -> "create-keyspace";
       case LimitKeyspace c -> "limit-keyspace";
       case ChangeEngine c -> "change-engine";
+      case ReshardKeyspace c -> "reshard-keyspace";
+      case CancelResharding c -> "cancel-resharding";
       case DropKeyspace c -> "drop-keyspace";
       case FreezeKeyspace c -> "freeze-keyspace";
       case ThawKeyspace c -> "thaw-keyspace";
@@ -60,6 +62,8 @@ public sealed interface AdminCommand {
       case CreateLeaderlessKeyspace c -> c.keyspace().name();
       case LimitKeyspace c -> c.name();
       case ChangeEngine c -> c.name() + " to " + c.engine();
+      case ReshardKeyspace c -> c.name() + " to " + c.shards();
+      case CancelResharding c -> c.name();
       case DropKeyspace c -> c.name();
       case FreezeKeyspace c -> c.name();
       case ThawKeyspace c -> c.name();
@@ -153,6 +157,15 @@ public sealed interface AdminCommand {
    * its data into the engine at its next start.
    */
   record ChangeEngine(String name, String engine) implements AdminCommand {}
+
+  /**
+   * Gives a keyspace with leaders another number of shards, and ends its automatic growth. Runs in
+   * the background, and retries after failures; {@link ReshardingStatus} shows the progress.
+   */
+  record ReshardKeyspace(String name, int shards) implements AdminCommand {}
+
+  /** Cancels a resharding that has not switched yet, and ends the keyspace's automatic growth. */
+  record CancelResharding(String name) implements AdminCommand {}
 
   /** Replaces the whole quota of a keyspace. */
   record LimitKeyspace(String name, Quota quota) implements AdminCommand {}

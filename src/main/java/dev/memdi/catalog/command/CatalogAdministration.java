@@ -21,12 +21,14 @@ import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Result;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
+import dev.memdi.api.admin.ReshardingStatus;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.command.CatalogClient.Plan;
 import dev.memdi.catalog.entry.CachedCatalog;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.catalog.entry.ReshardingEntries;
 import dev.memdi.catalog.entry.SettingEntries;
 import dev.memdi.catalog.rebuild.Generations;
 import dev.memdi.config.ClusterSettings;
@@ -83,6 +85,7 @@ public final class CatalogAdministration implements CommandExecutor {
       IntSupplier level,
       EngineSupport engines,
       Primary primary,
+      ReshardingPlanner planner,
       Clock clock) {}
 
   private final Administration administration;
@@ -145,6 +148,9 @@ public final class CatalogAdministration implements CommandExecutor {
           keyspaces().changeEngine(name, engine);
       case AdminCommand.LimitKeyspace(String name, Quota quota) -> keyspaces().limit(name, quota);
       case AdminCommand.DropKeyspace(String name) -> keyspaces().drop(name);
+      case AdminCommand.ReshardKeyspace(String name, int shards) ->
+          resharding().reshard(name, shards);
+      case AdminCommand.CancelResharding(String name) -> resharding().cancel(name);
       case AdminCommand.FreezeKeyspace(String name) -> freezes().freeze(name);
       case AdminCommand.ThawKeyspace(String name) -> freezes().thaw(name);
       case AdminCommand.PauseClients(long millis, boolean reads) -> freezes().pause(millis, reads);
@@ -277,6 +283,16 @@ public final class CatalogAdministration implements CommandExecutor {
         parts.engines());
   }
 
+  private KeyspaceReshardings resharding() {
+    CatalogClient client = begin();
+    return new KeyspaceReshardings(
+        client,
+        new CatalogSpread(this::catalogState, client),
+        parts.cluster(),
+        parts.level(),
+        parts.planner());
+  }
+
   private KeyspaceFreezes freezes() {
     return new KeyspaceFreezes(parts.keyspaces(), parts.level(), timeout);
   }
@@ -351,6 +367,18 @@ public final class CatalogAdministration implements CommandExecutor {
   }
 
   @Override
+  public CompletionStage<List<ReshardingStatus>> reshardings() {
+    ClusterCatalog cached = parts.cache().get();
+    return CompletableFuture.completedFuture(
+        cached.isKnown() ? ReshardingEntries.statuses(cached, parts.cluster()) : List.of());
+  }
+
+  @Override
+  public CompletionStage<Verdict> planResharding(String keyspace, int shards) {
+    return resharding().dryRun(keyspace, shards);
+  }
+
+  @Override
   public CompletionStage<List<ClusterSetting>> settings() {
     return known().thenApply(SettingEntries::list);
   }
@@ -387,6 +415,7 @@ public final class CatalogAdministration implements CommandExecutor {
     return administration
         .health(replicas)
         .thenApply(this::withFilesOfUsers)
+        .thenCombine(reshardings(), CatalogAdministration::withGrowthWarnings)
         .thenCombine(
             freezes().warnings(),
             (health, warnings) -> {
@@ -395,6 +424,14 @@ public final class CatalogAdministration implements CommandExecutor {
               }
               return health;
             });
+  }
+
+  private static ClusterHealth withGrowthWarnings(
+      ClusterHealth health, List<ReshardingStatus> keyspaces) {
+    for (ReshardingStatus keyspace : keyspaces) {
+      health = keyspace.warning().isEmpty() ? health : health.withWarning(keyspace.warning());
+    }
+    return health;
   }
 
   private ClusterHealth withFilesOfUsers(ClusterHealth health) {

@@ -114,10 +114,7 @@ record CatalogClient(Router router, CachedCatalog cache, Deadline deadline) {
       String advice) {
     return read(prefix)
         .thenCompose(planner)
-        .exceptionally(failure ->
-            Plan.impossible(
-                String.valueOf(
-                    Optional.ofNullable(failure.getCause()).orElse(failure).getMessage())))
+        .exceptionally(failure -> Plan.impossible(reason(failure)))
         .thenCompose(plan ->
             plan.write()
                 .map(write -> write(write, _ -> answer(plan.verdict()), onConflict, advice))
@@ -170,6 +167,11 @@ record CatalogClient(Router router, CachedCatalog cache, Deadline deadline) {
               case Outcome.Unknown(String why) ->
                   CompletableFuture.failedFuture(new IllegalStateException(why + "; " + advice));
             });
+  }
+
+  /** The message of a failed stage. */
+  static String reason(Throwable failure) {
+    return String.valueOf(Optional.ofNullable(failure.getCause()).orElse(failure).getMessage());
   }
 
   static CompletionStage<Verdict> answer(Verdict verdict) {

@@ -19,6 +19,7 @@ import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.catalog.entry.PartitionEntries;
 import dev.memdi.catalog.entry.QuotaEntries;
+import dev.memdi.catalog.entry.ReshardingEntries;
 import dev.memdi.catalog.entry.SettingEntries;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.routing.Administration.Verdict;
@@ -200,6 +201,7 @@ final class KeyspacePlan {
     if (present.generations().containsKey(found.get().number())) {
       changes.add(Operation.Delete.of(ClusterCatalog.keyOfShards(found.get().number())));
     }
+    changes.add(Operation.Delete.of(ReshardingEntries.keyOf(name)));
     for (Key key : assignmentKeys(found.get())) {
       if (found.get().leaderless().isPresent() || catalog.entries().containsKey(key)) {
         changes.add(new Operation.Delete(key, Condition.ALWAYS));

@@ -10,6 +10,7 @@ import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.TextTable;
 import dev.memdi.json.KeyspacesJson;
 import dev.memdi.json.PlacementJson;
+import dev.memdi.json.ReshardingsJson;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -24,15 +25,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code memdi keyspace}: creates, lists, limits, freezes and drops keyspaces. */
+/** {@code memdi keyspace}: creates, lists, limits, reshards, freezes and drops keyspaces. */
 @Command(
     name = "keyspace",
-    description = "Creates, lists, limits, freezes and drops keyspaces while the cluster runs.",
+    description = "Creates, lists, limits, reshards, freezes and drops keyspaces.",
     subcommands = {
       KeyspaceCommand.Create.class,
       KeyspaceCommand.ListAll.class,
       KeyspaceCommand.Limit.class,
       KeyspaceCommand.ChangeEngine.class,
+      ReshardCommand.class,
       KeyspaceCommand.FreezeOne.class,
       KeyspaceCommand.Thaw.class,
       KeyspaceCommand.Drop.class
@@ -195,7 +197,7 @@ public final class KeyspaceCommand extends CommandGroup {
               "SIZE");
       for (KeyspacesJson.Entry keyspace : list.keyspaces()) {
         List<PlacementJson.Shard> own =
-            shards.stream().filter(shard -> shard.keyspace().equals(keyspace.keyspace())).toList();
+            shards.stream().filter(shard -> serves(shard, keyspace)).toList();
         table.add(
             keyspace.keyspace(),
             keyspace.mode().isEmpty() ? "leader" : keyspace.mode(),
@@ -214,6 +216,7 @@ public final class KeyspaceCommand extends CommandGroup {
             PlacementText.bytes(keyspace.bytes().or(() -> sum(own, PlacementJson.Shard::bytes))));
       }
       table.print(out());
+      printReshardings(node);
       ShardCommands.Shards.explainSequencer(shards, out());
       for (KeyspacesJson.Unused unused : list.unused()) {
         out()
@@ -221,6 +224,24 @@ public final class KeyspaceCommand extends CommandGroup {
                 "Warning: keyspace %1$s has unused data on the disks of %2$s. Correct the"
                     + " configuration to use it again, or delete it: memdi keyspace drop %1$s%n",
                 unused.keyspace(), String.join(", ", unused.nodes()));
+      }
+    }
+
+    /** During a resharding, other shards of the keyspace hold a second copy of its keys. */
+    private static boolean serves(PlacementJson.Shard shard, KeyspacesJson.Entry keyspace) {
+      int index = shard.shard() - keyspace.firstShard();
+      return shard.keyspace().equals(keyspace.keyspace())
+          && index >= 0
+          && index < keyspace.shards();
+    }
+
+    private void printReshardings(NodeClient node) throws IOException {
+      try {
+        node.get(ReshardingsJson.ROUTE, ReshardingsJson.class).keyspaces().stream()
+            .filter(each -> !each.isIdle())
+            .forEach(each -> out().println("Resharding: " + each.summary()));
+      } catch (NodeClient.RefusedException _) {
+        // nodes of earlier releases lack the route
       }
     }
 

@@ -44,6 +44,7 @@ public final class MonitoringCommands {
           health.problems().forEach(problem -> out().println("  " + problem));
         }
         health.primary().ifPresent(name -> out().println("Primary: " + name));
+        health.reshardings().forEach(line -> out().println("Resharding: " + line));
         health.warnings().forEach(warning -> out().println("Warning: " + warning));
         if (!health.engines().isEmpty()) {
           printEngines(health.engines());

@@ -1,7 +1,7 @@
 package dev.memdi.cli.terminal;
 
+import dev.memdi.api.ByteSize;
 import java.io.PrintWriter;
-import java.util.Locale;
 
 /** Prints the progress of a long task every few seconds. */
 public final class ProgressPrinter {
@@ -34,16 +34,6 @@ public final class ProgressPrinter {
 
   /** As in {@code 1.5 MiB}. */
   public static String bytes(long bytes) {
-    if (bytes < 1024) {
-      return bytes + " B";
-    }
-    String[] units = {"KiB", "MiB", "GiB", "TiB"};
-    double size = bytes / 1024.0;
-    int unit = 0;
-    while (size >= 1024 && unit < units.length - 1) {
-      size /= 1024;
-      unit++;
-    }
-    return String.format(Locale.ROOT, "%.1f %s", size, units[unit]);
+    return ByteSize.text(bytes);
   }
 }

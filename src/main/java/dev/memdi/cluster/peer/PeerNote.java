@@ -17,7 +17,9 @@ public record PeerNote(Topic topic, int kind, long number, Bytes name, Bytes bod
     /** Kills the long scripts of the keyspace with that name. No bytes answer that it has none. */
     SCRIPTS,
     RESHARDING_COPY,
-    WATCHES
+    WATCHES,
+    /** The resharding driver asks how full the nodes are. */
+    SPACE
   }
 
   /** The publishers of larger messages pause while a queue is full. */

@@ -5,7 +5,9 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
+import dev.memdi.api.admin.ReshardingStatus;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.catalog.CatalogFileWriter;
 import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.RemovalStarter;
@@ -14,6 +16,7 @@ import dev.memdi.catalog.command.CatalogAdministration;
 import dev.memdi.catalog.entry.CachedCatalog;
 import dev.memdi.catalog.entry.CatalogFile;
 import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.ReshardingEntries;
 import dev.memdi.catalog.entry.UserEntries;
 import dev.memdi.catalog.rebuild.Generations;
 import dev.memdi.catalog.rebuild.PersistedGeneration;
@@ -30,16 +33,19 @@ import dev.memdi.placement.Balancer;
 import dev.memdi.placement.NodeDescription;
 import dev.memdi.placement.PrimaryMonitor;
 import dev.memdi.placement.core.PlacementSettings;
+import dev.memdi.resharding.ReshardingDriver;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Primary;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
+import dev.memdi.routing.ShardRouter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -64,6 +70,7 @@ public record CatalogActors(
     Optional<ActorRef<Balancer.Command>> balancer,
     Optional<ActorRef<CatalogFileWriter.Command>> fileWriter,
     ActorRef<PrimaryMonitor.Command> monitor,
+    ActorRef<ReshardingDriver.Command> driver,
     Primary primary,
     Router router,
     CachedCatalog cached,
@@ -81,6 +88,7 @@ public record CatalogActors(
       EventContext<?, CatalogReplica.Event> events,
       NodeParts parts,
       ShardSpawner spawner,
+      Function<ShardGeneration, Optional<ShardRouter>> shardRouters,
       Administration administration,
       ForPrimary forPrimary,
       Consumer<ClusterCatalog> restored) {
@@ -129,10 +137,32 @@ public record CatalogActors(
         balancer,
         spawnFileWriter(context, parts, router),
         PrimaryMonitor.spawn(context, monitorParts(parts, forPrimary, router)),
+        spawnDriver(context, parts, router, forPrimary.peers(), shardRouters, spawner),
         forPrimary.primary(),
         router,
         new CachedCatalog(cached),
         parts);
+  }
+
+  private static ActorRef<ReshardingDriver.Command> spawnDriver(
+      ActorContext<?> context,
+      NodeParts parts,
+      Router router,
+      Peers peers,
+      Function<ShardGeneration, Optional<ShardRouter>> shardRouters,
+      ShardSpawner spawner) {
+    var own =
+        new ReshardingDriver.Parts(
+            parts.clock(),
+            parts.settings().cluster(),
+            parts.settings().placement().resharding(),
+            parts.storeRules().resharding(),
+            router,
+            peers,
+            shardRouters,
+            spawner.copies(),
+            new OwnSpace(parts, shardRouters)::measure);
+    return context.spawn(ReshardingDriver.create(own), "resharding-driver");
   }
 
   private static Optional<ActorRef<CatalogFileWriter.Command>> spawnFileWriter(
@@ -204,6 +234,7 @@ public record CatalogActors(
     monitor.tell(new PrimaryMonitor.CatalogChanged(catalog));
     writer.tell(new CatalogWriter.CatalogChanged(catalog));
     removals.tell(new RemovalStarter.CatalogChanged(catalog));
+    driver.tell(new ReshardingDriver.CatalogChanged(catalog));
     follower.tell(new SettingsFollower.CatalogChanged(catalog));
     fileWriter.ifPresent(disk -> disk.tell(new CatalogFileWriter.CatalogChanged(catalog)));
     balancer.ifPresent(present -> present.tell(new Balancer.CatalogChanged(catalog)));
@@ -257,6 +288,7 @@ public record CatalogActors(
     generations.tell(new Generations.ViewChanged(view));
     writer.tell(new CatalogWriter.ViewChanged(view));
     removals.tell(new RemovalStarter.ViewChanged(view));
+    driver.tell(new ReshardingDriver.ViewChanged(view));
     balancer.ifPresent(present -> present.tell(new Balancer.ViewChanged(view)));
   }
 
@@ -270,12 +302,17 @@ public record CatalogActors(
     monitor.tell(new PrimaryMonitor.LeaderChanged(isThisNode));
     writer.tell(new CatalogWriter.LeaderChanged(isThisNode));
     removals.tell(new RemovalStarter.LeaderChanged(isThisNode));
+    driver.tell(new ReshardingDriver.LeaderChanged(isThisNode));
     balancer.ifPresent(present -> present.tell(new Balancer.LeaderChanged(isThisNode)));
   }
 
   /** The nodes that should hold the replicas of each shard, as this node knows it. */
   public Map<Integer, Seats> assignments() {
     return cached.get().assignments();
+  }
+
+  public List<ReshardingStatus> reshardings() {
+    return ReshardingEntries.statuses(cached.get(), parts.settings().cluster());
   }
 
   /** Adds the catalog's operations to an administration. */
@@ -293,6 +330,7 @@ public record CatalogActors(
             parts.limits()::level,
             parts.engines(),
             primary,
+            ReshardingDriver.planner(driver),
             parts.clock()));
   }
 }

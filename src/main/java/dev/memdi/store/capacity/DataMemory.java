@@ -121,6 +121,12 @@ public final class DataMemory {
     samples.forget(shard);
   }
 
+  /** The heap that this node's replica of a shard takes; 0 in a storage engine. */
+  public long tableBytes(int shard) {
+    Share share = shares.get(shard);
+    return share == null || share.isInEngine() ? 0 : Math.max(0, share.bytes.get());
+  }
+
   public KeySamples samples() {
     return samples;
   }

@@ -78,6 +78,7 @@ class CatalogAdministrationTest {
             () -> level,
             new EngineSupport() {},
             new Primary(),
+            (_, _, _) -> new CompletableFuture<>(),
             new MachineClock()));
   }
 

@@ -172,6 +172,12 @@ public final class FakeAdministration implements Administration {
                       .formatted(name, engine)));
       case AdminCommand.LimitKeyspace(String name, Quota quota) -> limitKeyspace(name, quota);
       case AdminCommand.DropKeyspace(String name) -> dropKeyspace(name);
+      case AdminCommand.ReshardKeyspace(String name, int shards) ->
+          done(
+              new Verdict.Accepted(
+                  "keyspace %s will go from 8 shards to %d".formatted(name, shards)));
+      case AdminCommand.CancelResharding _ ->
+          done(new Verdict.Accepted("the resharding is cancelled"));
       case AdminCommand.FreezeKeyspace(String name) ->
           done(new Verdict.Accepted("keyspace " + name + " is frozen"));
       case AdminCommand.ThawKeyspace(String name) ->

@@ -59,13 +59,13 @@ final class AdminRoute {
     return context
         .sending()
         .await(context.commands().execute(command.apply(context)), ProblemType.UNKNOWN)
-        .thenApply(AdminRoute::response);
+        .thenApply(verdict -> Responses.json(202, accepted(verdict)));
   }
 
-  private static HttpResponse response(Verdict verdict) {
+  /** Rejects the request unless the verdict is positive. */
+  static VerdictJson accepted(Verdict verdict) {
     return switch (verdict) {
-      case Verdict.Accepted accepted ->
-          Responses.json(202, new VerdictJson(accepted.message(), accepted.obstacles()));
+      case Verdict.Accepted accepted -> new VerdictJson(accepted.message(), accepted.obstacles());
       case Verdict.NotFound none -> throw new Rejection(ProblemType.NOT_FOUND, none.message());
       case Verdict.Impossible impossible ->
           throw new Rejection(ProblemType.IMPOSSIBLE, impossible.message());

@@ -11,6 +11,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
+import dev.memdi.api.admin.ReshardingStatus;
 import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
@@ -48,12 +49,7 @@ public final class ClusterRoutes {
     return Stream.of(
         query("/status", Need.STATUS, ClusterRoutes::status, (_, status) -> status),
         query("/cluster", Need.STATUS, context -> admin(context).cluster(), ClusterRoutes::cluster),
-        query(
-            "/cluster/health",
-            Need.STATUS,
-            context ->
-                admin(context).health(context.backend().settings().get().cluster().replicas()),
-            ClusterRoutes::health),
+        query("/cluster/health", Need.STATUS, ClusterRoutes::health, (_, health) -> health),
         query(
             "/cluster/losses",
             Need.STATUS,
@@ -147,7 +143,15 @@ public final class ClusterRoutes {
         cluster, keyspaceOf(context), admin(context).primary(), context.backend().warnings().get());
   }
 
-  private static HealthJson health(RequestContext context, ClusterHealth health) {
+  private static CompletionStage<HealthJson> health(RequestContext context) {
+    return admin(context)
+        .health(context.backend().settings().get().cluster().replicas())
+        .thenCompose(
+            health -> admin(context).reshardings().thenApply(all -> health(context, health, all)));
+  }
+
+  private static HealthJson health(
+      RequestContext context, ClusterHealth health, List<ReshardingStatus> reshardings) {
     return new HealthJson(
         health.isWell(),
         health.summary(),
@@ -157,7 +161,11 @@ public final class ClusterRoutes {
         admin(context).primary(),
         health.warnings(),
         health.zoneAtRisk() ? Optional.of(true) : Optional.empty(),
-        health.engines());
+        health.engines(),
+        reshardings.stream()
+            .filter(each -> each.phase() != ReshardingStatus.Phase.IDLE)
+            .map(ReshardingStatus::summary)
+            .toList());
   }
 
   private static CatalogJson catalog(CatalogState state) {

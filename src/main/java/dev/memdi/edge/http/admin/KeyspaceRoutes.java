@@ -25,6 +25,7 @@ import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.json.KeyspacesJson;
+import dev.memdi.json.ReshardingsJson;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.StoredData;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Routes that list, create, limit and drop keyspaces while the cluster runs. */
+/** Routes that list, create, limit, reshard and drop keyspaces while the cluster runs. */
 public final class KeyspaceRoutes {
   private static final String TEMPLATE = "/cluster/keyspaces/{name}";
   private static final String ENGINE = "engine";
@@ -95,6 +96,26 @@ public final class KeyspaceRoutes {
             DELETE,
             TEMPLATE + "/freeze",
             context -> new AdminCommand.ThawKeyspace(context.path().text())),
+        query(
+            ReshardingsJson.ROUTE,
+            Need.STATUS,
+            context -> context.commands().reshardings(),
+            (_, all) -> ReshardingsJson.of(all)),
+        query(
+            TEMPLATE + "/resharding/plan",
+            Need.STATUS,
+            context -> context.commands().planResharding(context.path().text(), target(context)),
+            (_, verdict) -> AdminRoute.accepted(verdict),
+            "shards"),
+        command(
+            PUT,
+            TEMPLATE + "/resharding",
+            context -> new AdminCommand.ReshardKeyspace(context.path().text(), target(context)),
+            "shards"),
+        command(
+            DELETE,
+            TEMPLATE + "/resharding",
+            context -> new AdminCommand.CancelResharding(context.path().text())),
         command(DELETE, TEMPLATE, context -> new AdminCommand.DropKeyspace(context.path().text())));
   }
 
@@ -241,10 +262,7 @@ public final class KeyspaceRoutes {
     }
     Keyspace standard =
         context.backend().settings().keyspace(context.node().routers().byDefault().keyspace());
-    long shards = context.integer("shards").orElse((long) standard.shards());
-    if (shards < 1 || shards > Keyspaces.MOST_SHARDS) {
-      throw Rejection.invalid("shards: %d is not from 1 to 1024".formatted(shards));
-    }
+    int shards = shards(context).orElse(standard.shards());
     Durability durability =
         context.choice("durability", durabilityOr(standard.durability(), context));
     Ack ack = context.choice("ack", durability.gives(standard.ack()) ? standard.ack() : Ack.QUORUM);
@@ -263,12 +281,28 @@ public final class KeyspaceRoutes {
     return new Keyspace(
         name,
         Keyspaces.FIRST_CREATED,
-        (int) shards,
+        shards,
         durability,
         context.choice("on-majority-loss", standard.onMajorityLoss()),
         ack,
         read,
         quota(context));
+  }
+
+  private static Optional<Integer> shards(RequestContext context) {
+    return context
+        .integer("shards")
+        .map(shards -> {
+          if (shards < 1 || shards > Keyspaces.MOST_SHARDS) {
+            throw Rejection.invalid("shards: %d is not from 1 to 1024".formatted(shards));
+          }
+          return shards.intValue();
+        });
+  }
+
+  private static int target(RequestContext context) {
+    return shards(context)
+        .orElseThrow(() -> Rejection.invalid("name the number of shards, such as shards=8"));
   }
 
   private static String needsLeaderless(String parameter, Enum<?> value) {

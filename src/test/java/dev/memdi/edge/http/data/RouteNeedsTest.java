@@ -114,6 +114,16 @@ class RouteNeedsTest extends HttpEdgeFixture {
           Map.entry(
               "POST /cluster/shards/{n}/leader", new Example("/cluster/shards/0/leader?node=n1")),
           Map.entry("POST /cluster/primary", new Example("/cluster/primary?node=n1")),
+          Map.entry("GET /cluster/reshardings", new Example("/cluster/reshardings")),
+          Map.entry(
+              "GET /cluster/keyspaces/{name}/resharding/plan",
+              new Example("/cluster/keyspaces/orders/resharding/plan?shards=2")),
+          Map.entry(
+              "PUT /cluster/keyspaces/{name}/resharding",
+              new Example("/cluster/keyspaces/orders/resharding?shards=2")),
+          Map.entry(
+              "DELETE /cluster/keyspaces/{name}/resharding",
+              new Example("/cluster/keyspaces/orders/resharding")),
           Map.entry("GET /cluster/moves", new Example("/cluster/moves")),
           Map.entry(
               "POST /cluster/moves", new Example("/cluster/moves?shard=0&from=n1&to=n2:25521")),

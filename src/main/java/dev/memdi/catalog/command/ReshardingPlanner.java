@@ -1,0 +1,23 @@
+package dev.memdi.catalog.command;
+
+import dev.memdi.api.Keyspace;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Checks a resharding against the present state of the nodes. Any thread may call it. */
+@FunctionalInterface
+public interface ReshardingPlanner {
+  /**
+   * The result of the check.
+   *
+   * @param shortage why the copy does not fit
+   * @param needs the space that each node needs
+   * @param obstacles what delays the start, or may disturb clients
+   */
+  record Preview(Optional<String> shortage, List<String> needs, List<String> obstacles) {}
+
+  /** The keyspace is given with its initial shards. */
+  CompletionStage<Preview> preview(ClusterCatalog catalog, Keyspace initial, int shards);
+}

@@ -1,0 +1,100 @@
+package dev.memdi.resharding;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.resharding.ImportMarkers;
+import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.api.resharding.ShardStatus;
+import dev.memdi.command.control.ControlRequest;
+import dev.memdi.routing.ShardRouter;
+import dev.memdi.routing.Submission;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * The driver's requests to the shards of a generation. They complete on any thread, and never fail.
+ */
+record ShardRequests(Function<ShardGeneration, Optional<ShardRouter>> routers) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /** The status of shard 0 after a query or a message; empty without an answer. */
+  CompletionStage<Optional<ShardStatus>> toFirst(ShardGeneration generation, Operation operation) {
+    return submit(generation, 0, operation).thenApply(ShardStatus::in);
+  }
+
+  /** The status of each shard that answers. */
+  CompletionStage<List<ShardStatus>> toAll(ShardGeneration generation, Operation operation) {
+    return submitToAll(generation, operation)
+        .thenApply(all -> all.stream().flatMap(each -> ShardStatus.in(each).stream()).toList());
+  }
+
+  /** The freeze, pause or import for which a resharding waits. */
+  CompletionStage<Optional<String>> obstacle(ShardGeneration generation) {
+    return submitToAll(generation, new ControlRequest.QueryFreeze().operation())
+        .thenCompose(states -> {
+          for (int shard = 0; shard < states.size(); shard++) {
+            Optional<String> obstacle = obstacle(generation.first() + shard, states.get(shard));
+            if (obstacle.isPresent()) {
+              return CompletableFuture.completedFuture(obstacle);
+            }
+          }
+          return submit(generation, Submission.ANY_SHARD, ImportMarkers.query())
+              .thenApply(markers ->
+                  ImportMarkers.areIn(markers)
+                      ? Optional.of(ImportMarkers.OBSTACLE)
+                      : Optional.empty());
+        });
+  }
+
+  private static Optional<String> obstacle(int shard, Outcome freeze) {
+    Optional<Freeze.State> state = Freeze.stateIn(freeze);
+    if (state.isEmpty()) {
+      return Optional.of("shard %d does not answer".formatted(shard));
+    }
+    return switch (state.get()) {
+      case OPEN -> Optional.empty();
+      case PAUSED, WRITES_PAUSED -> Optional.of("its clients are paused");
+      case FROZEN, PARTLY_FROZEN -> Optional.of("it is frozen: run memdi keyspace thaw");
+    };
+  }
+
+  private CompletionStage<List<Outcome>> submitToAll(
+      ShardGeneration generation, Operation operation) {
+    CompletionStage<List<Outcome>> all = CompletableFuture.completedFuture(new ArrayList<>());
+    for (int shard = 0; shard < generation.shards(); shard++) {
+      all =
+          all.thenCombine(
+              submit(generation, shard, operation),
+              (outcomes, next) -> {
+                outcomes.add(next);
+                return outcomes;
+              });
+    }
+    return all;
+  }
+
+  private CompletionStage<Outcome> submit(
+      ShardGeneration generation, int shard, Operation operation) {
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    Submission submission =
+        new Submission(
+                new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, TIMEOUT),
+                outcome::complete)
+            .inShard(shard);
+    routers
+        .apply(generation)
+        .ifPresentOrElse(
+            submission::sendTo, () -> submission.refuse(Refusal.Unavailable.NO_REPLICA));
+    return outcome;
+  }
+}

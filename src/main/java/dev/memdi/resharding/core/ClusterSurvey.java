@@ -1,0 +1,56 @@
+package dev.memdi.resharding.core;
+
+import dev.memdi.api.Seats;
+import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.placement.core.Space;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The nodes of the cluster at one moment.
+ *
+ * @param nodes those that have answered
+ * @param receivers the names of the nodes that may get new replicas
+ * @param replicas how many replicas each shard should have
+ * @param isComplete whether all reachable nodes have answered
+ * @param obstacle the outage, drain, upgrade or other resharding that delays a new attempt
+ */
+public record ClusterSurvey(
+    List<NodeSpace> nodes,
+    SortedSet<String> receivers,
+    int replicas,
+    Map<Integer, Seats> assignments,
+    boolean isComplete,
+    Optional<String> obstacle) {
+
+  List<NodeSpace> candidates() {
+    return nodes.stream().filter(node -> receivers.contains(node.name())).toList();
+  }
+
+  /** The size of each shard, by its largest replica. */
+  List<Space> sizes(ShardGeneration generation) {
+    return IntStream.range(generation.first(), generation.end())
+        .mapToObj(
+            shard -> replicasOf(shard).map(NodeSpace.Replica::size).reduce(Space.NONE, Space::max))
+        .toList();
+  }
+
+  /** False if a shard has keys, or if no node has reported it. */
+  boolean isEmpty(ShardGeneration generation) {
+    return IntStream.range(generation.first(), generation.end())
+        .allMatch(
+            shard -> replicasOf(shard).mapToLong(NodeSpace.Replica::keys).max().orElse(1) == 0);
+  }
+
+  private Stream<NodeSpace.Replica> replicasOf(int shard) {
+    return nodes.stream().flatMap(node -> Stream.ofNullable(node.replicas().get(shard)));
+  }
+
+  boolean hasBackup(ShardGeneration retired) {
+    return nodes.stream().anyMatch(node -> node.backups().contains(retired.first()));
+  }
+}

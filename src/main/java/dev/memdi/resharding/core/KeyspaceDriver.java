@@ -1,0 +1,267 @@
+package dev.memdi.resharding.core;
+
+import dev.memdi.api.resharding.ReshardingRecord;
+import dev.memdi.api.resharding.ReshardingRecord.Progress;
+import dev.memdi.api.resharding.ReshardingRules;
+import dev.memdi.api.resharding.ReshardingRules.Rule;
+import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.api.resharding.ShardLifecycle;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Chooses the steps that give one keyspace its target number of shards. Its own state is only
+ * timers and counters, so another driver may take over at any time, or act at the same time: old
+ * shard 0 decides each attempt, and the catalog follows by conditional writes.
+ *
+ * <p>Times are milliseconds of a monotonic clock.
+ */
+public final class KeyspaceDriver {
+  /** While a copy runs, the driver checks the nodes' space this often. */
+  public static final long POLL = 200;
+
+  private static final long SECOND = 1_000;
+  private static final long MINUTE = 60 * SECOND;
+  private static final long MAX_BACKOFF = 5 * MINUTE;
+  private static final long STALLED_AFTER = 10 * MINUTE;
+
+  /** Each try delays clients, and some causes, such as a clock's jump, last for the attempt. */
+  private static final int MAX_SWITCHES = 5;
+
+  /** Measures for how long a value has stayed the same. */
+  private static final class Age {
+    private long value = Long.MIN_VALUE;
+    private long since;
+
+    long of(long present, long now) {
+      if (value != present) {
+        value = present;
+        since = now;
+      }
+      return now - since;
+    }
+  }
+
+  private static final class Attempt {
+    final int first;
+    final Age standstill = new Age();
+    int switches;
+    long nextSwitch = Long.MIN_VALUE;
+    String switchProblem = "";
+    Optional<Long> pause = Optional.empty();
+    Optional<String> failure = Optional.empty();
+
+    Attempt(int first) {
+      this.first = first;
+    }
+  }
+
+  private final long growAfter;
+  private final long dropAfter;
+  private final ReshardingRules rules;
+  private final Age backoff = new Age();
+  private final Age need = new Age();
+  private final Age silence = new Age();
+  private final SortedMap<Integer, Long> retiredAt = new TreeMap<>();
+  private Attempt attempt = new Attempt(-1);
+  private long nextReport = Long.MIN_VALUE;
+
+  public KeyspaceDriver(Duration growAfter, Duration dropAfter, ReshardingRules rules) {
+    this.growAfter = growAfter.toMillis();
+    this.dropAfter = dropAfter.toMillis();
+    this.rules = rules;
+  }
+
+  public DriverStep next(Observation seen, long now) {
+    if (seen.loading().isPresent()) {
+      // No drop meanwhile: sessions must be closed in a generation before nodes cache its marks.
+      silence.of(-1, now);
+      return drive(seen, seen.loading().get(), now);
+    }
+    String kept = "";
+    if (seen.retired().isPresent()) {
+      Observation.Retired retired = seen.retired().get();
+      if (retired.serving().stream().anyMatch(shard -> shard.lifecycle().isLoading())) {
+        return new DriverStep.Reopen();
+      }
+      kept = whyKept(seen, retired, now);
+      if (kept.isEmpty()) {
+        return new DriverStep.Drop(retired.generation(), closedSessions(retired));
+      }
+    }
+    return seen.record().target() == 0 ? rest(seen, kept, now) : begin(seen, now);
+  }
+
+  /** Takes the result of a {@link DriverStep.Switch}. It is only a hint: old shard 0 decides. */
+  public void switchEnded(Duration pause, Optional<String> problem, long now) {
+    attempt.switches++;
+    attempt.nextSwitch = now + attempt.switches * SECOND;
+    attempt.switchProblem = problem.map("the last switch failed: "::concat).orElse("");
+    attempt.pause = problem.isEmpty() ? Optional.of(pause.toMillis()) : Optional.empty();
+  }
+
+  private DriverStep begin(Observation seen, long now) {
+    ReshardingRecord record = seen.record();
+    Optional<String> obstacle = seen.cluster().obstacle().or(seen::obstacle);
+    boolean isNeedless =
+        !record.manual()
+            && seen.cluster().obstacle().isEmpty()
+            && (!seen.auto() || new Growth(seen.cluster(), seen.generation()).target() == 0);
+    if (isNeedless || record.target() == seen.serving().shards()) {
+      return new DriverStep.Update(record.reached(record.target(), Optional.empty()));
+    }
+    long delay =
+        record.failures() == 0
+            ? 0
+            : Math.min(MAX_BACKOFF, SECOND << Math.min(record.failures() - 1, 20));
+    long left = delay - backoff.of(record.failures(), now);
+    if (obstacle.isPresent()) {
+      return report(seen, Progress.waiting(obstacle.get()), SECOND, now);
+    } else if (left > 0) {
+      return report(
+          seen,
+          Progress.waiting("it retries within %d s".formatted(delay / SECOND)),
+          Math.min(left, 5 * SECOND),
+          now);
+    }
+    CapacityPlan plan = CapacityPlan.of(seen.cluster(), seen.generation(), record.target());
+    return plan.shortage()
+        .map(why -> report(seen, Progress.waiting(why), 5 * SECOND, now))
+        .orElseGet(() -> new DriverStep.Begin(plan.assignments(), record.started(record.target())));
+  }
+
+  private DriverStep drive(Observation seen, Observation.Loading loading, long now) {
+    ShardGeneration to = loading.generation();
+    ReshardingRecord record = seen.record();
+    if (attempt.first != to.first()) {
+      attempt = new Attempt(to.first());
+    }
+    Optional<ShardGeneration> successor = loading.decision().flatMap(ShardLifecycle::successor);
+    if (successor.isPresent()) {
+      retiredAt.put(seen.serving().first(), now);
+      return successor.get().equals(to)
+          ? new DriverStep.Finish(record.reached(to.shards(), attempt.pause))
+          : new DriverStep.Adopt(successor.get()); // a rebuilt catalog had missed a switch
+    }
+    attempt.failure = attempt.failure.or(() -> failure(seen, loading, now));
+    if (loading.decision().filter(state -> state.hasCancelled(to)).isPresent()
+        || (attempt.failure.isPresent() && !rules.follows(Rule.CANCEL_ASKS_THE_OLD_SHARD))) {
+      return new DriverStep.Discard(
+          record.target() == to.shards()
+              ? record.failed(attempt.failure.orElse("another driver cancelled it"))
+              : record.with(Progress.NONE));
+    }
+    String silent = "shard %d does not answer".formatted(seen.serving().first());
+    if (attempt.failure.isPresent()) {
+      boolean explains =
+          loading.decision().isEmpty()
+              && loading.copy().isEmpty()
+              && !record.progress().obstacle().equals(silent);
+      return explains
+          ? new DriverStep.Update(record.with(Progress.waiting(silent)))
+          : new DriverStep.Cancel(to);
+    }
+    Observation.Copy copy = loading.copy().orElseThrow();
+    Optional<String> obstacle =
+        loading.decision().isEmpty() ? Optional.of(silent) : seen.obstacle();
+    if (copy.ready() && obstacle.isEmpty() && now >= attempt.nextSwitch) {
+      return new DriverStep.Switch();
+    }
+    return report(
+        seen,
+        new Progress(
+            copy.copied(), copy.total(), copy.ready(), obstacle.orElse(attempt.switchProblem), ""),
+        POLL,
+        now);
+  }
+
+  private Optional<String> failure(Observation seen, Observation.Loading loading, long now) {
+    if (seen.record().target() != loading.generation().shards()) {
+      return Optional.of("an operator cancelled it");
+    } else if (loading.copy().isEmpty()) {
+      return Optional.of("the catalog's leader changed");
+    } else if (attempt.switches >= MAX_SWITCHES) {
+      return Optional.of(attempt.switchProblem);
+    }
+    Observation.Copy copy = loading.copy().get();
+    long standstill =
+        attempt.standstill.of(copy.ready() ? -1 : Math.min(copy.copied(), copy.total()), now);
+    return !copy.ready() && standstill >= STALLED_AFTER
+        ? Optional.of(
+            "the copy did not catch up with the writes: raise memdi.placement.rate, or write less")
+        : CapacityPlan.overflow(seen.cluster(), seen.generation(), loading.generation())
+            .or(copy::failure);
+  }
+
+  /** Why a retired generation can't be dropped yet; empty if it can. */
+  private String whyKept(Observation seen, Observation.Retired retired, long now) {
+    ShardGeneration old = retired.generation();
+    retiredAt.headMap(old.first()).clear();
+    boolean isSilent = retired.answers().size() < old.shards();
+    boolean othersAnswer =
+        seen.cluster().isComplete() && retired.serving().size() == seen.serving().shards();
+    // Retired shards in memory never return once their replicas have restarted.
+    boolean seemsLost =
+        isSilent
+            && othersAnswer
+            && !seen.serving().isOnDisk()
+            && seen.cluster().obstacle().isEmpty();
+    boolean isLost = silence.of(seemsLost ? old.first() : -1, now) >= MINUTE && seemsLost;
+    if (now - retiredAt.computeIfAbsent(old.first(), _ -> now) < dropAfter) {
+      return "the old shards stay for memdi.resharding.drop-after";
+    } else if ((isSilent && !isLost) || !othersAnswer) {
+      return "a shard or a node does not answer";
+    } else if (retired.answers().stream().anyMatch(shard -> !shard.marks().open().isEmpty())) {
+      return "the old shards have sessions of Java clients";
+    } else if (retired.answers().stream().anyMatch(shard -> shard.unconfirmedPops() > 0)) {
+      return "the old shards have unconfirmed pops";
+    }
+    return seen.cluster().hasBackup(old) ? "a backup reads the old shards" : "";
+  }
+
+  /** A late retry in one of these sessions would run again in shards that do not know it. */
+  private List<Long> closedSessions(Observation.Retired retired) {
+    return rules.follows(Rule.OLD_SESSIONS_ARE_CLOSED)
+        ? retired.answers().stream()
+            .flatMap(shard -> shard.marks().closed().stream())
+            .distinct()
+            .sorted()
+            .toList()
+        : List.of();
+  }
+
+  /** Without a target, only automatic growth and the drop of retired shards remain. */
+  private DriverStep rest(Observation seen, String kept, long now) {
+    ClusterSurvey cluster = seen.cluster();
+    long sleep = kept.isEmpty() ? Math.min(growAfter, MINUTE) : Math.min(dropAfter, 5 * SECOND);
+    String warning = "";
+    if (seen.auto()) {
+      Growth growth = new Growth(cluster, seen.generation());
+      int target = growth.target();
+      long age = need.of(target == 0 ? -1 : seen.serving().first(), now);
+      if (target > 0
+          && (age >= growAfter || cluster.isEmpty(seen.generation()))
+          && CapacityPlan.of(cluster, seen.generation(), target).shortage().isEmpty()) {
+        return new DriverStep.Update(seen.record().started(target));
+      }
+      if (target > 0 || !cluster.isComplete()) {
+        // a starting node or shard may report soon
+        sleep = Math.min(sleep, target > 0 ? Math.max(SECOND, age) : SECOND);
+      }
+      warning = kept.isEmpty() ? growth.warning(seen.serving().name()) : "";
+    }
+    return report(seen, new Progress(0, 0, false, kept, warning), sleep, now);
+  }
+
+  /** Every node saves each change of the catalog, so reports are at least a second apart. */
+  private DriverStep report(Observation seen, Progress progress, long sleep, long now) {
+    if (progress.equals(seen.record().progress()) || now < nextReport) {
+      return new DriverStep.Sleep(sleep);
+    }
+    nextReport = now + SECOND;
+    return new DriverStep.Update(seen.record().with(progress));
+  }
+}
