@@ -9,6 +9,7 @@ import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.catalog.entry.KeyspaceShards;
 import dev.memdi.node.parts.EventContext;
 import dev.memdi.node.parts.NodeParts;
+import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.routing.KeyspaceRouter;
 import dev.memdi.routing.LeaderDirectory;
@@ -234,13 +235,17 @@ final class ShardedKeyspace {
               shard.replica(), new NodeKeyspaces.ReplicaEnded(record.id(), shard.number()));
     }
     running.put(generation, actors);
-    return ShardRouter.ofShards(
-        keyspace,
-        actors.shards.stream().map(ShardSpawner.ShardActors::session).toList(),
-        actors.shards.stream().map(ShardSpawner.ShardActors::reads).toList(),
-        parts.settings().limits().message(),
-        parts.limits(),
-        host.spawner().peers());
+    List<DirectReads> reads = actors.shards.stream().map(ShardSpawner.ShardActors::reads).toList();
+    ShardRouter shards =
+        ShardRouter.ofShards(
+            keyspace,
+            actors.shards.stream().map(ShardSpawner.ShardActors::session).toList(),
+            reads,
+            parts.settings().limits().message(),
+            parts.limits(),
+            host.spawner().peers());
+    host.spawner().copies().started(shards, reads, actors.shards.getFirst().coordinator());
+    return shards;
   }
 
   private Optional<ShardBootstrap.InitialVoters> initialVoters(int shard) {
@@ -276,6 +281,7 @@ final class ShardedKeyspace {
       running.values().remove(generation);
       record = record.holding(running.keySet().stream());
       host.leaders().forget(generation.keyspace);
+      host.spawner().copies().dropped(ShardGeneration.of(generation.keyspace));
       parts.keyspaceRecords().dropped(generation.keyspace);
     }
     return !deleted.isEmpty();

@@ -88,7 +88,7 @@ final class Copier {
     this.setup = setup;
     this.scope = new TaskScope(worker, this::ended);
     this.newShards = new ShardCalls(to.router(), scope);
-    this.replica = from.replicas().get(source).table();
+    this.replica = from.tables().apply(source);
     this.feed =
         new TableFeed(Math.max(MIN_CHANGE_BYTES, setup.changeBytes() / from.generation().shards()));
     this.targets = TableCopy.targets(source, from.generation(), to.generation());
@@ -126,7 +126,7 @@ final class Copier {
 
   /** Also checks the replica, since a store that has stopped answers nothing. */
   CopyAttempt.Progress review() {
-    if (replica.isEmpty() || !replica.equals(from.replicas().get(source).table())) {
+    if (replica.isEmpty() || !replica.equals(from.tables().apply(source))) {
       fail("the replica that was being copied has stopped or moved");
     }
     long bytes = copy.isScanned() ? tableBytes : Math.min(tableBytes, copy.scannedBytes());

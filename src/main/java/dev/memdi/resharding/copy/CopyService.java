@@ -91,7 +91,15 @@ public final class CopyService implements CopyAttempt.Starter {
       NodeRouter router,
       List<DirectReads> replicas,
       ActorRef<CoordinatorActor.Command> coordinator) {
-    LocalGeneration local = new LocalGeneration(router, List.copyOf(replicas), coordinator);
+    started(
+        new LocalGeneration(
+            router,
+            shard -> replicas.get(shard).table(),
+            shard -> replicas.get(shard).leads(),
+            coordinator::tell));
+  }
+
+  void started(LocalGeneration local) {
     worker.execute(() -> generations.put(local.generation(), local));
   }
 

@@ -2,30 +2,32 @@ package dev.memdi.resharding.copy;
 
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.coordination.CoordinatorActor;
-import dev.memdi.raft.DirectReads;
 import dev.memdi.routing.NodeRouter;
+import dev.memdi.store.PublishedTable;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * This node's access to the shards of a generation.
+ * This node's access to the shards of a generation, which are counted from 0.
  *
  * @param router does not forward to other generations
- * @param replicas one for each shard, also if this node has no replica of it
+ * @param tables those of this node's present replicas
  * @param coordinator that of shard 0
  */
 record LocalGeneration(
-    NodeRouter router, List<DirectReads> replicas, ActorRef<CoordinatorActor.Command> coordinator) {
+    NodeRouter router,
+    IntFunction<Optional<PublishedTable>> tables,
+    IntPredicate leads,
+    Consumer<CoordinatorActor.Retire> coordinator) {
   ShardGeneration generation() {
     return ShardGeneration.of(router.keyspace());
   }
 
-  /** The shards that this node leads, counted within the generation. */
   List<Integer> ledShards() {
-    return IntStream.range(0, replicas.size())
-        .filter(shard -> replicas.get(shard).leads())
-        .boxed()
-        .toList();
+    return IntStream.range(0, router.shards()).filter(leads).boxed().toList();
   }
 }

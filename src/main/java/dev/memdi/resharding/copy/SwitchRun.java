@@ -58,7 +58,7 @@ final class SwitchRun {
 
   private void retire(Consumer<SwitchResult> whenDone) {
     from.coordinator()
-        .tell(
+        .accept(
             new CoordinatorActor.Retire(
                 to,
                 (locks, ready) -> worker.execute(() -> locked(locks, ready)),
