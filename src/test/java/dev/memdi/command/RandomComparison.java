@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -162,6 +163,11 @@ public abstract class RandomComparison {
       }
     }
     compareEvents(seed, ours, theirs);
+  }
+
+  /** The generator of commands of each subclass. */
+  public static List<Function<Random, List<String>>> generators() {
+    return all().<Function<Random, List<String>>>map(each -> each::next).toList();
   }
 
   /** A new instance of each subclass, so that none can lack a recording. */

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
  * change. A word that starts with {@code 0x} is binary.
  */
 class CallLogTest {
-  private static final Path FILE = Path.of("src/test/resources/dev/memdi/store/calls.txt");
+  static final Path FILE = Path.of("src/test/resources/dev/memdi/store/calls.txt");
 
   /** The feature level of these calls, whatever the latest one is. */
   private static final int LEVEL = 5;
@@ -104,7 +104,7 @@ class CallLogTest {
         .isEmpty();
   }
 
-  private static List<Bytes> parse(String arguments) {
+  static List<Bytes> parse(String arguments) {
     return Stream.of(arguments.split(" "))
         .map(argument ->
             argument.startsWith("0x")

@@ -4,6 +4,7 @@ import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.table.Table;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -63,6 +64,13 @@ public final class StateMachines {
     var _ = table.look();
     table.changed(state, StoreBounds.DEFAULT);
     return table;
+  }
+
+  /** A published table that runs its tasks at once. */
+  public static PublishedTable withTasks(StateMachine state, Table table) {
+    PublishedTable published = new PublishedTable();
+    published.runTableTasksBy(task -> task.accept(table, state.appliedIndex()));
+    return published;
   }
 
   /** A fingerprint of the whole state: equal for equal states, whatever led to them. */

@@ -105,7 +105,11 @@ public final class SimulatedPeers {
     }
   }
 
-  private void after(long millis, Runnable task) {
+  public long now() {
+    return now;
+  }
+
+  public void after(long millis, Runnable task) {
     events.add(new Event(now + millis, ++count, task));
   }
 

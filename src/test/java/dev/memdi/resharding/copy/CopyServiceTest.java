@@ -1,0 +1,352 @@
+package dev.memdi.resharding.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Assurance;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Changes;
+import dev.memdi.api.Clock;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Durability;
+import dev.memdi.api.Expiry;
+import dev.memdi.api.Key;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.OnMajorityLoss;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Quota;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Revision;
+import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.resharding.ReshardingMessage;
+import dev.memdi.api.resharding.ReshardingRules;
+import dev.memdi.api.resharding.RetirementHook;
+import dev.memdi.api.resharding.RetirementResult;
+import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.cluster.peer.SimulatedPeers;
+import dev.memdi.coordination.CoordinatorActor;
+import dev.memdi.raft.environment.MovePace;
+import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.Submission;
+import dev.memdi.store.PublishedTable;
+import dev.memdi.store.StateMachine;
+import dev.memdi.store.StateMachines;
+import dev.memdi.store.StoreRules;
+import dev.memdi.table.MemoryTable;
+import dev.memdi.table.StoredValue;
+import dev.memdi.table.Table;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Node a drives the copy of two shards into three. Nodes b and c each lead an old shard. */
+class CopyServiceTest {
+  private static final ShardGeneration FROM = new ShardGeneration(0, 2);
+  private static final ShardGeneration TO = new ShardGeneration(2, 3);
+  private static final long OLD_INDEX = 1L << 40;
+  private static final Key KEY = Key.utf8("{06S}"); // in each first shard
+
+  private final SimulatedPeers network = new SimulatedPeers(1);
+  private final Shards old = new Shards(FROM);
+  private final Shards next = new Shards(TO);
+  private final CopyAttempt attempt;
+  private long rate = Long.MAX_VALUE;
+  private Runnable beforeLocks = () -> {};
+  private int locks;
+
+  CopyServiceTest() {
+    CopyService driver = node("a", -1);
+    node("b", 0);
+    node("c", 1);
+    network.showAll();
+    old.all.getLast().state.skipTo(OLD_INDEX);
+    IntStream.range(0, 20).forEach(i -> set(Key.utf8("k" + i), 1, Expiry.KEEP));
+    attempt = driver.start(FROM, TO);
+  }
+
+  @Test
+  void switchCopiesTheLastWriteAndRaisesAllRevisions() {
+    next.first().offset = 7000;
+    next.first().losesAnswers = true;
+    awaitReady();
+    beforeLocks = () -> set(KEY, 1, ttl(60_000));
+    assertThat(trySwitch()).isEmpty();
+    assertThat(next.all.stream().mapToLong(shard -> shard.state.keys()).sum()).isEqualTo(21);
+    assertThat(next.all).allMatch(shard -> shard.state.appliedIndex() > OLD_INDEX);
+    StoredValue original = old.first().table.get(KEY);
+    assertThat(next.first().table.get(KEY).revision()).isEqualTo(original.revision());
+    assertThat(next.first().table.get(KEY).deadline() - original.deadline())
+        .isBetween(7000L, 7100L);
+    attempt.stop();
+    network.settle();
+  }
+
+  @Test
+  void scanObeysTheRateOfMovesAndChangesDoNot() {
+    rate = 500_000;
+    Runnable fill =
+        () -> IntStream.range(0, 30).forEach(i -> set(Key.utf8("{06S}" + i), 100_000, Expiry.KEEP));
+    fill.run();
+    network.run(3000);
+    assertThat(attempt.progress().copiedBytes()).isBetween(1_000_000L, 2_500_000L);
+    awaitReady();
+    beforeLocks = fill;
+    assertThat(trySwitch()).isEmpty();
+  }
+
+  @Test
+  void fastClockPreventsTheSwitchOnlyIfKeysHaveDeadlines() {
+    awaitReady();
+    next.first().offset = 200;
+    set(KEY, 1, ttl(60_000));
+    assertThat(trySwitch()).contains("has run ahead");
+    assertThat(locks).isZero();
+    old.first().apply(Operation.Delete.of(KEY));
+    assertThat(trySwitch()).isEmpty();
+  }
+
+  @Test
+  void switchWaitsUntilAnExpiredKeyHasExpiredInTheNewShard() {
+    awaitReady();
+    next.first().offset = -400;
+    beforeLocks =
+        () -> {
+          set(KEY, 1, ttl(1));
+          old.first().offset++;
+        };
+    assertThat(trySwitch()).isEmpty();
+    assertThat(next.first().table.get(KEY).isDue(next.first().state.stamp())).isTrue();
+  }
+
+  @Test
+  void switchIsDeclinedWhenANewShardHasLostItsLoads() {
+    awaitReady();
+    beforeLocks =
+        () -> {
+          next.all.set(0, new Shard());
+          next.first().apply(new ReshardingMessage.BeginLoading().operation());
+        };
+    assertThat(trySwitch()).contains("has lost copied data");
+    assertFails("has lost copied data");
+  }
+
+  @Test
+  void attemptFailsWhenANewShardIsFull() {
+    next.first().room = WriteBounds.Room.FULL;
+    assertFails("memdi.limits.memory");
+  }
+
+  @Test
+  void attemptFailsWhenAnEarlierOneHasLoaded() {
+    next.first().apply(new ReshardingMessage.BeginLoading().operation());
+    next.first().apply(new ReshardingMessage.Load(0, 1, Bytes.EMPTY).operation());
+    assertFails("earlier attempt");
+  }
+
+  @Test
+  void attemptFailsWhenTheReplicaInstallsASnapshot() {
+    awaitReady();
+    old.first().table.restore(old.first().table.view(0));
+    assertFails("installed a snapshot");
+  }
+
+  @Test
+  void attemptFailsWhenTheReplicaRestarts() {
+    awaitReady();
+    old.all.set(0, new Shard());
+    assertFails("stopped or moved");
+  }
+
+  @Test
+  void attemptFailsWhenTheChangesOverflow() {
+    awaitReady();
+    IntStream.range(0, 40).forEach(i -> set(Key.utf8("{06S}".repeat(6000) + i), 1, Expiry.KEEP));
+    assertFails("clients write faster");
+  }
+
+  @Test
+  void driverAndCopiersGiveUpWhenTheyAreCutOff() {
+    awaitReady();
+    network.setCutOff("a", true);
+    network.run(21_000);
+    set(KEY, 1, Expiry.KEEP);
+    network.run(500);
+    assertThat(next.first().table.get(KEY)).isNull();
+    network.setCutOff("a", false);
+    assertFails("does not answer");
+  }
+
+  private static Expiry ttl(long millis) {
+    return new Expiry.After(Duration.ofMillis(millis));
+  }
+
+  private void set(Key key, int bytes, Expiry expiry) {
+    old.all
+        .get(FROM.shardOf(key))
+        .apply(new Operation.Set(key, Bytes.wrap(new byte[bytes]), expiry, Condition.ALWAYS));
+  }
+
+  private void awaitReady() {
+    network.runUntil(() -> attempt.progress().ready());
+  }
+
+  /** Also checks that no timer is left. */
+  private void assertFails(String why) {
+    network.settle();
+    assertThat(attempt.progress().failure().orElseThrow()).contains(why);
+  }
+
+  private String trySwitch() {
+    List<CopyAttempt.SwitchResult> results = new ArrayList<>();
+    attempt.trySwitch(results::add);
+    network.runUntil(() -> !results.isEmpty());
+    return results.getFirst().problem().orElse("");
+  }
+
+  private void retire(CoordinatorActor.Retire retire) {
+    locks++;
+    beforeLocks.run();
+    old.all.forEach(shard -> shard.apply(new ReshardingMessage.CommitTime().operation()));
+    retire
+        .hook()
+        .locked(
+            old.all.stream()
+                .map(shard ->
+                    new RetirementHook.LockPoint(shard.state.appliedIndex(), shard.state.stamp()))
+                .toList(),
+            ready ->
+                retire
+                    .whenDone()
+                    .accept(ready ? RetirementResult.RETIRED : RetirementResult.DECLINED));
+  }
+
+  private CopyService node(String name, int led) {
+    Worker worker = new Worker();
+    CopyService service =
+        CopyService.create(
+            worker,
+            network.start(name),
+            new CopyService.Setup(new MovePace(worker, () -> rate), 0, ReshardingRules.ALL));
+    for (Shards shards : List.of(old, next)) {
+      service.started(
+          new LocalGeneration(
+              shards,
+              shard -> Optional.of(shards.all.get(shard).published),
+              shard -> shard == led,
+              this::retire));
+    }
+    return service;
+  }
+
+  private final class Worker implements CopyWorker, Clock {
+    @Override
+    public void execute(Runnable task) {
+      network.after(0, task);
+    }
+
+    @Override
+    public void schedule(Duration delay, Runnable task) {
+      network.after(delay.toMillis(), task);
+    }
+
+    @Override
+    public long millis() {
+      return network.now();
+    }
+
+    @Override
+    public long nanos() {
+      return millis() * 1_000_000;
+    }
+
+    @Override
+    public long epochMillis() {
+      return millis();
+    }
+  }
+
+  private final class Shard {
+    final Table table = new MemoryTable();
+    final StateMachine state = new StateMachine(0, 0, StoreRules.SOUND, table);
+    final PublishedTable published = StateMachines.withTasks(state, table);
+    WriteBounds.Room room = WriteBounds.Room.FREE;
+    boolean losesAnswers;
+    long offset;
+    long sequence;
+
+    Outcome apply(Operation operation) {
+      long time = network.now() + offset;
+      if (operation instanceof Operation.Read read) {
+        return new Outcome.Done(state.read(read, time), new Assurance.Linearizable());
+      }
+      BurstEncoder burst = new BurstEncoder(1, WriteBounds.WIDEST.with(room));
+      burst.add(++sequence, (Operation.Write) operation);
+      List<Outcome> outcomes = new ArrayList<>();
+      StateMachines.apply(state, time, burst.build(sequence), 0, outcomes::add);
+      return losesAnswers && sequence % 4 == 3 ? new Outcome.Unknown("lost") : outcomes.getFirst();
+    }
+  }
+
+  private final class Shards extends NodeRouter {
+    final ShardGeneration generation;
+    final List<Shard> all = new ArrayList<>();
+
+    Shards(ShardGeneration generation) {
+      this.generation = generation;
+      IntStream.range(0, generation.shards()).forEach(_ -> all.add(new Shard()));
+    }
+
+    Shard first() {
+      return all.getFirst();
+    }
+
+    @Override
+    public void submit(Submission submission) {
+      network.after(
+          2, () -> submission.complete(all.get(submission.shard()).apply(submission.operation())));
+    }
+
+    @Override
+    public void raise(
+        int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
+      StateMachine state = all.get(shard).state;
+      network.after(100, () -> state.skipTo(Math.max(state.appliedIndex() + 1, floor.index())));
+    }
+
+    @Override
+    public Keyspace keyspace() {
+      return new Keyspace(
+          "copied",
+          generation.first(),
+          generation.shards(),
+          Durability.SYNC,
+          OnMajorityLoss.WAIT,
+          Ack.QUORUM,
+          Consistency.LINEARIZABLE,
+          Quota.NONE);
+    }
+
+    @Override
+    public int shardOf(Key key) {
+      return generation.shardOf(key);
+    }
+
+    @Override
+    public void changes(int shard, Bytes prefix, long from, Consumer<Changes> whenDone) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
+      throw new UnsupportedOperationException();
+    }
+  }
+}
