@@ -142,9 +142,7 @@ class CreatedKeyspacesTest extends OperatedCluster {
 
     drop(2, "brief");
     create(0, "brief", 1);
-    assertThatThrownBy(() -> get(kept.get(KEY)))
-        .hasRootCauseMessage(
-            "there is no keyspace 'brief' with 2 shards any more: select the new one");
+    assertThat(get(kept.get(KEY))).isEmpty();
     assertThat(get(store(1, "brief").get(KEY))).isEmpty();
   }
 }

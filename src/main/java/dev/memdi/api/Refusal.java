@@ -204,7 +204,7 @@ public sealed interface Refusal {
       return RefusalKind.NO_KEYSPACE.with("'%s'".formatted(name));
     }
 
-    /** The keyspace was dropped, and created again with another number of shards. */
+    /** The keyspace was dropped, and created again with other shards or in another mode. */
     public static Invalid otherKeyspace(String name, int shards) {
       return RefusalKind.NO_KEYSPACE.with(
           "'%s' with %d shards any more: select the new one".formatted(name, shards));

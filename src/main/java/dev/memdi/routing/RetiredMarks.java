@@ -99,7 +99,7 @@ final class RetiredMarks {
       if (marks == null) {
         return Coverage.UNKNOWN;
       }
-      covered |= marks.covers(number.session(), number.sequence());
+      covered |= marks.covers(number.session(), number.logged());
     }
     return covered ? Coverage.COVERED : Coverage.NONE;
   }

@@ -1,5 +1,6 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.Ack;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
@@ -13,10 +14,13 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.ChangeDetail;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.cluster.transport.MessageSender;
+import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Settings;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.LogPage;
@@ -143,6 +147,14 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   private static final String POLL_NAME = "changes-";
 
+  /** A leader answers it in every state of its shard. */
+  private static final Request PROBE =
+      new Request(
+          new ControlRequest.QueryFreeze().operation(),
+          Ack.QUORUM,
+          Consistency.LINEARIZABLE,
+          Duration.ofSeconds(5));
+
   private final Peer self;
   private final int shard;
   private final Clock clock;
@@ -159,6 +171,8 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   private boolean flushing;
   private boolean ticking;
   private long polls;
+  private boolean hasHadLeader; // as far as this session has heard
+  private boolean probing;
 
   private ShardSession(
       ActorContext<Command> context,
@@ -328,7 +342,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       return;
     }
     ActorRef<Replicator.Command> replicator = refs.replicator(search.leader().get());
-    for (WriteBursts.WriteBurst burst : core.takeWrites(now)) {
+    for (WriteBursts.WriteBurst burst : takeWrites(now)) {
       Supplier<Replicator.Command> write =
           () ->
               new Replicator.Write(
@@ -347,9 +361,37 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
                 OperationSize.ofReads(reads.reads())));
   }
 
+  /**
+   * The first search for a leader uses a read. A starting node may not know yet that a resharding
+   * has dropped this shard, and can forward only those writes that it has sent nowhere.
+   */
+  private List<WriteBursts.WriteBurst> takeWrites(long now) {
+    int level = core.window().level();
+    boolean hasJoined = level != ClusterLimits.UNKNOWN;
+    if (hasHadLeader || (hasJoined && !Feature.RESHARDING.isIn(level))) {
+      return core.takeWrites(now);
+    }
+    if (!hasJoined) {
+      var _ =
+          search.rejected(Optional.empty()); // nothing is in flight, so nothing would end the guess
+    } else if (!probing && !core.requests().writes().isEmpty()) {
+      probing = core.add(new Submission(PROBE, this::probed), now).isEmpty();
+    }
+    return List.of();
+  }
+
+  private void probed(Outcome outcome) {
+    probing = false;
+    if (outcome instanceof Outcome.Done) {
+      hasHadLeader = true;
+      flushSoon();
+    }
+  }
+
   private void rejected(RejectedBurst rejected) {
     switch (rejected.reason()) {
       case RejectedBurst.Reason.NotLeader notLeader -> {
+        hasHadLeader |= notLeader.leader().isPresent();
         core.requests().notAccepted(rejected.burst());
         if (search.rejected(notLeader.leader())) {
           sendWaiting();
@@ -372,6 +414,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   }
 
   private void leaderChanged(LeaderChange change) {
+    hasHadLeader |= change.leader().isPresent();
     if (search.replicaReported(change, clock.nanos())) {
       core.requests().retry(_ -> true); // the previous leader may have lost them
       blocked.resendPolls();

@@ -7,8 +7,10 @@
  *           sizes
  * </pre>
  *
- * <p>A {@link dev.memdi.routing.CreatedRouter} stands before the {@code ShardRouter} of a keyspace
- * that can be dropped. Watches, snapshots and reads of each replica run in children of the session.
+ * <p>A {@link dev.memdi.routing.KeyspaceRouter} chooses among the {@code ShardRouter}s of a
+ * keyspace's generations. A {@link dev.memdi.routing.CreatedRouter} stands before it if the
+ * keyspace can be dropped. Watches, snapshots and reads of each replica run in children of the
+ * session.
  */
 @NullMarked
 package dev.memdi.routing;

@@ -22,6 +22,8 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
+import dev.memdi.api.resharding.Retirement;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.config.LiveSettings;
@@ -55,6 +57,7 @@ class ShardSessionTest {
   private static final Peer SELF = HERE.peer;
   private static final Peer OTHER = THERE.peer;
   private static final Key KEY = Key.utf8("k");
+  private static final Refusal RETIRED = Retirement.refusal(new ShardGeneration(1024, 1));
 
   private final AtomicLong nanos = new AtomicLong();
   private final Latencies latencies = new Latencies();
@@ -265,6 +268,49 @@ class ShardSessionTest {
     leads(1, SELF);
     HERE.asked.expectMessageClass(Replicator.Write.class);
     assertThat(HERE.polled.receiveMessage().keys()).containsExactly(Map.entry(KEY, 2L));
+  }
+
+  @Test
+  void callKeepsItsDeadlineInTheSuccessor() {
+    TestProbe<Outcome> outcomes = HERE.kit.createTestProbe();
+    TestProbe<ShardGeneration> successors = HERE.kit.createTestProbe();
+    leads(1, SELF);
+    BlockingCall call = block("BLPOP k 100", outcomes.getRef()::tell);
+    call.whenRetired(successors.getRef()::tell);
+    List<Bytes> again = Stream.of("BLPOP", "k", "100").map(Bytes::utf8).toList();
+    answerWrite(
+        1,
+        done(
+            new Result.Replied(
+                new ReplyValue.Blocked(ReplyValue.NULL, 100_000, again, new Revision(1)))));
+    var wake = new Changes.Event(KEY, new Revision(2), Optional.empty(), List.of());
+    HERE.polled.receiveMessage().replyTo().tell(new Changes(0, 2, 3, false, List.of(wake)));
+    answerWrite(2, new Outcome.Refused(RETIRED));
+    successors.receiveMessage();
+    assertThat(call.isWaiting()).isTrue();
+
+    nanos.addAndGet(Duration.ofSeconds(100).toNanos());
+    session.tell(new BlockedClients.Block(call)); // the session plays its own successor
+    outcomes.expectMessage(done(new Result.Replied(ReplyValue.NULL)));
+  }
+
+  @Test
+  void writeCanBeForwardedIfItsShardWasDroppedBeforeTheNodeStarted() {
+    TestProbe<Outcome> outcomes = HERE.kit.createTestProbe();
+    submit(Operation.Set.of(KEY, Bytes.EMPTY), Consistency.LINEARIZABLE, outcomes.getRef()::tell);
+    THERE.asked.expectMessageClass(Replicator.Read.class);
+    session.tell(new ShardSession.Removed(RETIRED));
+    outcomes.expectMessage(new Outcome.Refused(RETIRED));
+  }
+
+  @Test
+  void writeThatADroppedShardMayHaveAppliedIsUnknown() {
+    TestProbe<Outcome> outcomes = HERE.kit.createTestProbe();
+    leads(1, SELF);
+    submit(Operation.Set.of(KEY, Bytes.EMPTY), Consistency.LINEARIZABLE, outcomes.getRef()::tell);
+    HERE.asked.expectMessageClass(Replicator.Write.class);
+    session.tell(new ShardSession.Removed(RETIRED));
+    outcomes.expectMessageClass(Outcome.Unknown.class);
   }
 
   @Test

@@ -45,6 +45,7 @@ import dev.memdi.pubsub.Channels;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.LeaderDirectory;
+import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.command.NodeCursors;
 import dev.memdi.routing.memory.InputBudget;
@@ -321,7 +322,7 @@ public final class RespEdge {
                 .toList();
     return backend
         .outages()
-        .check(used, keyspace -> routers.of(keyspace.first()).isPresent())
+        .check(used, name -> routers.named(name).map(Router::keyspace))
         .thenApply(inDoubt -> {
           shed();
           sentinelPort.ifPresent(RespEdge::shed);

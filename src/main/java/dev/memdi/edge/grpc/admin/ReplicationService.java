@@ -20,6 +20,7 @@ import dev.memdi.grpc.v1.ShardsResponse;
 import dev.memdi.grpc.v1.SnapshotRequest;
 import dev.memdi.grpc.v1.TransferRequest;
 import dev.memdi.routing.QuorumRead;
+import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.time.Duration;
 import java.util.Collections;
@@ -78,7 +79,8 @@ public final class ReplicationService {
     Key key = OperationMessages.key(request.getKey());
     CallFailure.throwIf(router.refuseRead(key));
     CallFailure.throwIf(router.keyspace().refuseLeadersWork("a read of each replica"));
-    int shard = router.keyspace().first() + router.shardOf(key);
+    Router pinned = router.pinned();
+    int shard = pinned.keyspace().first() + pinned.shardOf(key);
     CompletableFuture<Copies> copies = new CompletableFuture<>();
     Duration wait = Collections.min(List.of(WAIT_FOR_REPLICAS, call.patience().dividedBy(2)));
     new QuorumRead(key, true, wait).start(call.administration(), router, copies::complete);

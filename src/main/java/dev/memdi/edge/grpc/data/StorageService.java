@@ -10,6 +10,7 @@ import dev.memdi.grpc.v1.ScanResponse;
 import dev.memdi.grpc.v1.StorageGetRequest;
 import dev.memdi.grpc.v1.StorageGrpc;
 import dev.memdi.grpc.v1.StorageScanRequest;
+import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import io.grpc.Status;
 import java.util.List;
@@ -26,7 +27,7 @@ public final class StorageService {
   }
 
   private static CompletionStage<GetResponse> get(GrpcCall call, StorageGetRequest request) {
-    Router router = call.router(request.getKeyspace());
+    Router router = call.router(request.getKeyspace()).pinned();
     Operation.Read get = OperationMessages.get(request.getKey(), request.getSiblings());
     PendingResponse<GetResponse> response =
         new PendingResponse<>(done -> ResultMessages.get(request.getKey(), done));
@@ -52,6 +53,8 @@ public final class StorageService {
   public static Router router(GrpcCall call, int shard) {
     return call.routers()
         .of(shard)
+        .map(NodeRouter::pin)
+        .filter(router -> router.keyspace().holds(shard))
         .orElseThrow(() ->
             CallFailure.refused(
                 Status.Code.NOT_FOUND, "there is no shard " + Integer.toUnsignedString(shard)));

@@ -25,6 +25,7 @@ import dev.memdi.json.PlacementJson;
 import dev.memdi.json.StatusJson;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClusterHealth;
+import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import java.util.List;
 import java.util.Optional;
@@ -177,7 +178,7 @@ public final class ClusterRoutes {
   private static CompletionStage<Status.Shard> shardOfKey(RequestContext context) {
     String missing = "parameter 'key' is missing: name the key whose shard you look for";
     Key key = context.key(context.bytes("key").orElseThrow(() -> Rejection.invalid(missing)));
-    Router router = context.router();
+    Router router = NodeRouter.pin(context.router());
     var refusal = router.keyspace().refuseLeadersWork("a shard");
     if (refusal.isPresent()) {
       throw new Rejection(Problem.of(refusal.get()));

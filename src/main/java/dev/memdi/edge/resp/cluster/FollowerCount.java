@@ -43,6 +43,11 @@ public final class FollowerCount {
     this.onDisk = onDisk;
   }
 
+  /** This count, or a new one if a resharding has copied the writes into other shards. */
+  public FollowerCount in(Keyspace current) {
+    return current.first() == keyspace.first() ? this : new FollowerCount(current, ack, onDisk);
+  }
+
   /** Returns the count of the shard that has the fewest. */
   long update(List<Status.Node> nodes) {
     Map<Integer, Map<String, Status.Replica>> shards = new HashMap<>();

@@ -50,10 +50,10 @@ public final class Outages {
   private final Function<Probe, CompletionStage<Optional<String>>> probes;
   private final NodeId self;
   private final LeaderDirectory leaders;
-  private final Keyspace home;
+  private volatile Keyspace home;
   private final Supplier<Duration> uptime;
   private final Map<String, Watched> watched = new HashMap<>();
-  private final Map<String, Keyspace> failing = new HashMap<>();
+  private final Set<String> failing = new HashSet<>();
   private boolean isChecking;
   private volatile Set<String> down = Set.of();
   private volatile boolean hasStarted;
@@ -104,20 +104,24 @@ public final class Outages {
   /**
    * Checks the keyspaces that clients use. Does nothing while the last check has not ended.
    *
-   * @param exists whether a keyspace has not been dropped
+   * @param current a keyspace with the shards that serve it now; empty if it was dropped
    * @return whether any has failed its check, so that the next one should come soon
    */
   public synchronized CompletionStage<Boolean> check(
-      Collection<Keyspace> used, Predicate<Keyspace> exists) {
+      Collection<Keyspace> used, Function<String, Optional<Keyspace>> current) {
     if (isChecking) {
       return CompletableFuture.completedStage(false);
     }
-    Map<String, Keyspace> all = new HashMap<>(failing);
-    used.forEach(keyspace -> all.put(keyspace.name(), keyspace));
-    all.put(home.name(), home);
-    all.values().removeIf(keyspace -> keyspace.isLeaderless() || !exists.test(keyspace));
+    home = current.apply(home.name()).orElse(home);
+    Set<String> names = new HashSet<>(failing);
+    used.forEach(keyspace -> names.add(keyspace.name()));
+    names.add(home.name());
+    Map<String, Keyspace> all = new HashMap<>();
+    for (String name : names) {
+      current.apply(name).filter(it -> !it.isLeaderless()).ifPresent(it -> all.put(name, it));
+    }
     watched.keySet().retainAll(all.keySet());
-    failing.keySet().retainAll(all.keySet());
+    failing.retainAll(all.keySet());
     down = Set.copyOf(down.stream().filter(all::containsKey).toList());
     isChecking = true;
     return CompletableFuture.allOf(
@@ -151,7 +155,7 @@ public final class Outages {
     if (state.failures == 0) {
       failing.remove(keyspace.name());
     } else {
-      failing.put(keyspace.name(), keyspace);
+      failing.add(keyspace.name());
     }
     set(
         keyspace.name(),

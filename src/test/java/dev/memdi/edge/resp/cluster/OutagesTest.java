@@ -7,6 +7,7 @@ import dev.memdi.api.Durability;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.routing.LeaderDirectory;
@@ -36,12 +37,14 @@ class OutagesTest {
           HOME,
           () -> Duration.ZERO);
 
+  private Keyspace serving = HOME;
+
   private void ledBy(NodeId leader) {
     leaders.leaderChanged(new LeaderChange(1, 1, Optional.of(new Peer(leader, "h:1"))));
   }
 
   private void check() {
-    var _ = outages.check(List.of(), _ -> true);
+    var _ = outages.check(List.of(), _ -> Optional.of(serving));
   }
 
   private void answer(int times, boolean passes) {
@@ -124,5 +127,14 @@ class OutagesTest {
     check();
     assertThat(probes).isEmpty();
     assertThat(outages.isInTouch()).isTrue();
+  }
+
+  @Test
+  void leadingARetiredShardHidesNoOutage() {
+    ledBy(SELF);
+    check();
+    serving = new ShardGeneration(1024, 3).applyTo(HOME);
+    answer(Outages.FAILURES, false);
+    assertThat(outages.exist()).isTrue();
   }
 }

@@ -99,7 +99,8 @@ public final class WaitCommands {
                 whenDone.accept(answer.apply(held));
               } else {
                 CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS)
-                    .execute(() -> poll(call, count, last, answer, whenDone));
+                    .execute(() ->
+                        poll(call, count.in(call.router().keyspace()), last, answer, whenDone));
               }
             });
   }
