@@ -15,6 +15,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
 import dev.memdi.api.Status;
 import dev.memdi.catalog.entry.CatalogFile;
+import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.cluster.transport.DirectTransport;
 import dev.memdi.config.LiveSettings;
@@ -24,6 +25,8 @@ import dev.memdi.node.catalog.CatalogActors;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.storage.CatalogFiles;
 import dev.memdi.node.storage.KeyspaceRecords;
+import dev.memdi.raft.ReplicaRefs;
+import dev.memdi.raft.Replicator;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.TailState;
 import dev.memdi.raft.core.log.Configuration;
@@ -104,6 +107,7 @@ final class Cluster {
   private final SimEngines engines;
   private final boolean hasCatalog;
   private final SimLinks links;
+  private final Responses responses;
   private final Optional<Directories> directories;
   private final TreeMap<NodeId, SimNode> machines = new TreeMap<>();
   private final TreeMap<String, Boolean> withoutData = new TreeMap<>(); // and whether others know
@@ -117,6 +121,8 @@ final class Cluster {
   private final TreeSet<NodeId> unwanted = new TreeSet<>();
   private final List<Consumer<Life>> deathListeners = new ArrayList<>();
   private Map<Integer, Seats> assignments = new TreeMap<>();
+  private ClusterCatalog catalog = ClusterCatalog.NONE;
+  private CreatedKeyspaces recorded = CreatedKeyspaces.NONE;
   private long removalsSettledAt;
   private long incarnations;
   private boolean requiresCatalog;
@@ -159,6 +165,7 @@ final class Cluster {
     this.engines = new SimEngines(world, scenario, watchers, settings.cluster().keyspaces());
     this.hasCatalog = hasCatalog;
     this.links = new SimLinks(world);
+    this.responses = new Responses(world);
     if (hasCatalog) {
       watchLinks();
     }
@@ -547,7 +554,7 @@ final class Cluster {
   void fillMemory(SimNode machine, Duration lasting) {
     DataMemory memory = memories.get(machine.name());
     // Real nodes learn this from their status board.
-    IntStream.range(0, shards()).forEach(shard -> memory.share(shard).heldBy(true, _ -> true));
+    listedShards().forEach(shard -> memory.share(shard).heldBy(true, _ -> true));
     DataMemory.Share others = memory.share(Integer.MAX_VALUE);
     others.changed(MEMORY_BYTES);
     world.schedule(lasting, () -> others.changed(-MEMORY_BYTES));
@@ -564,6 +571,56 @@ final class Cluster {
 
   Optional<Life> life(SimNode machine) {
     return Optional.ofNullable(lives.get(machine.name()));
+  }
+
+  Responses responses() {
+    return responses;
+  }
+
+  /** The keyspaces and their generations, in the latest catalog that any node has had. */
+  CreatedKeyspaces keyspaces() {
+    for (Life life : lives.values()) {
+      ClusterCatalog cached = life.catalog().map(actors -> actors.cached().get()).orElse(catalog);
+      if (cached.epoch() > catalog.epoch()) {
+        catalog = cached;
+        recorded = cached.keyspaces();
+      }
+    }
+    return recorded;
+  }
+
+  /** The shards of the configured keyspaces, including the loading and the retired ones. */
+  private IntStream listedShards() {
+    CreatedKeyspaces all = keyspaces();
+    if (all.generations().isEmpty()) {
+      return IntStream.range(0, shards());
+    }
+    return settings.cluster().keyspaces().inOrder().stream()
+        .flatMap(keyspace -> all.shardsOf(keyspace).listed().stream())
+        .flatMapToInt(generation -> IntStream.range(generation.first(), generation.end()));
+  }
+
+  int anyShard() {
+    int[] all = listedShards().toArray();
+    return all[world.random().nextInt(all.length)];
+  }
+
+  /** Asks a shard's leader to transfer its leadership, to any voter if there is no target. */
+  void transferLeadership(Life leader, int shard, Optional<NodeId> target) {
+    var address = leader.machine().address();
+    Peer peer = new Peer(leader.id(), address.host().get() + ":" + address.port().get());
+    new ReplicaRefs(leader.machine().system(), shard)
+        .replicator(peer)
+        .tell(new Replicator.TransferLeadership(target));
+  }
+
+  /** The keyspaces and generations that a machine has noted on its disk. */
+  CreatedKeyspaces notes(SimNode machine) {
+    return records(catalogFiles(machine.name())).load();
+  }
+
+  Bug bug() {
+    return scenario.bug();
   }
 
   SimEngines engines() {
@@ -585,13 +642,17 @@ final class Cluster {
   }
 
   private int[] requiredShards() {
-    IntStream catalog = requiresCatalog ? IntStream.of(Keyspaces.SYSTEM_SHARD) : IntStream.empty();
-    return IntStream.concat(IntStream.range(0, shards()), catalog).toArray();
+    IntStream system = requiresCatalog ? IntStream.of(Keyspaces.SYSTEM_SHARD) : IntStream.empty();
+    return IntStream.concat(listedShards(), system).toArray();
   }
 
   private Durability durability(int shard) {
     Keyspaces keyspaces = settings.cluster().keyspaces();
-    return keyspaces.of(shard).orElseGet(keyspaces::system).durability();
+    return keyspaces.inOrder().stream()
+        .filter(each -> recorded.shardsOf(each).listed().stream().anyMatch(it -> it.holds(shard)))
+        .findAny()
+        .orElseGet(keyspaces::system)
+        .durability();
   }
 
   /** The node that leads a shard in the highest term. */

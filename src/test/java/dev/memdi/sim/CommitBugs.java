@@ -3,6 +3,7 @@ package dev.memdi.sim;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.resharding.ReshardingCodec;
 import dev.memdi.store.StoreRules;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
@@ -227,6 +228,7 @@ public final class CommitBugs {
   private static Predicate<Operation> is(Class<? extends CommitMessage> kind) {
     return operation ->
         operation instanceof Operation.Coordination(Bytes message)
+            && !ReshardingCodec.isMessage(message)
             && kind.isInstance(TransactionCodec.readMessage(message));
   }
 

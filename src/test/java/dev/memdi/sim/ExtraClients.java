@@ -4,6 +4,9 @@ package dev.memdi.sim;
 interface ExtraClients {
   void play();
 
+  /** Sends no further requests, so that these clients rest while others finish. */
+  default void stop() {}
+
   /** Stops and checks, after the faults have ended. */
   void finish();
 }

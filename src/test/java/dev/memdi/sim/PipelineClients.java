@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -147,17 +148,26 @@ final class PipelineClients implements ExtraClients {
             ? new PipelineOrder().batch(router, random.nextInt(8) == 0 ? WITH_REVISIONS : OPTIONS)
             : new CommandBatch(router, OPTIONS);
     pipeline.forEach(command -> batch.add(List.of(command.step)));
+    List<Consumer<Outcome>> receivers =
+        pipeline.stream()
+            .map(sent -> cluster.responses().observe(sent.step, outcome -> sent.outcome = outcome))
+            .toList();
     batch.submit(() -> {
       for (int i = 0; i < pipeline.size(); i++) {
-        pipeline.get(i).outcome = batch.answers(i).outcome(0);
+        receivers.get(i).accept(batch.answers(i).outcome(0));
       }
       then.run();
     });
   }
 
   @Override
-  public void finish() {
+  public void stop() {
     running = false;
+  }
+
+  @Override
+  public void finish() {
+    stop();
     world.run(Duration.ofSeconds(10));
     Router router = cluster.lives().iterator().next().routers().byDefault();
     for (Race race : races) {

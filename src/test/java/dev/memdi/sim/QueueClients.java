@@ -30,8 +30,12 @@ record QueueClients(World world) {
     return Stream.of(command.split(" ")).map(Bytes::utf8).toList();
   }
 
+  static Operation operation(String command) {
+    return DataCommands.operation(words(command), 0, 1, 1);
+  }
+
   void submit(Cluster.Life life, String command, Consumer<Outcome> whenDone) {
-    Operation operation = DataCommands.operation(words(command), 0, 1, 1);
+    Operation operation = operation(command);
     life.routers()
         .byDefault()
         .submit(

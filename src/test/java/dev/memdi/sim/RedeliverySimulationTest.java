@@ -1,5 +1,6 @@
 package dev.memdi.sim;
 
+import static dev.memdi.sim.JobWorkers.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,10 +21,8 @@ import dev.memdi.store.StoreRules;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -40,13 +39,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class RedeliverySimulationTest {
   private static final Scenario SCENARIO = Scenario.threeNodes().ofShards(3);
-  private static final List<String> POPS =
-      List.of(
-          "BRPOP high low 0.5",
-          "BLPOP low 0",
-          "LPOP high 2",
-          "LMPOP 2 low high LEFT",
-          "BZPOPMIN stream 0.5");
 
   private enum Faults {
     NONE,
@@ -55,14 +47,12 @@ class RedeliverySimulationTest {
     WITH_REDELIVER
   }
 
-  private final Set<String> acknowledged = new TreeSet<>();
-  private final List<String> received = new ArrayList<>();
   private World world;
   private Cluster cluster;
   private QueueClients clients;
+  private JobWorkers workers;
   private Cluster.Life gateway;
   private RandomGenerator random;
-  private boolean calm; // no more jobs, closed connections or slow clients
   private boolean reportsFailures = true;
   private int count;
 
@@ -164,20 +154,19 @@ class RedeliverySimulationTest {
 
   private void run(long seed, Scenario scenario, Faults faults) {
     start(seed, scenario);
-    play(faults, new TreeSet<>());
+    workers = new JobWorkers(world, cluster, random, () -> Optional.of(gateway));
+    workers.tickets = faults != Faults.WITHOUT_REDELIVER;
+    workers.reportsFailures = reportsFailures;
+    workers.play();
     if (faults == Faults.NONE) {
       world.run(Duration.ofSeconds(5));
     } else {
       injectFaults(scenario);
     }
-    calm = true;
-    world.run(Duration.ofSeconds(12));
-    assertThat(acknowledged).hasSizeGreaterThan(30);
-    Set<String> lost = new TreeSet<>(acknowledged);
-    received.forEach(lost::remove);
-    assertThat(lost).as("no acknowledged job is lost").isEmpty();
+    workers.finish();
+    assertThat(workers.acknowledged).hasSizeGreaterThan(30);
     if (faults != Faults.WITH_REDELIVER) {
-      assertThat(received).as("no job is doubled").doesNotHaveDuplicates();
+      workers.assertNoneDoubled();
     }
   }
 
@@ -194,7 +183,7 @@ class RedeliverySimulationTest {
     nemesis.play(
         FaultScript.draw(
             plan, world.nodes().stream().map(SimNode::name).toList(), world.random().split()));
-    for (int kills = 0; kills < 2 || acknowledged.size() < 100; ) {
+    for (int kills = 0; kills < 2 || workers.acknowledged.size() < 100; ) {
       world.run(Duration.ofSeconds(5));
       SimNode leader = cluster.leaderOf(kills % 3).filter(cluster::mayDie).orElse(null);
       if (leader != null) {
@@ -210,66 +199,6 @@ class RedeliverySimulationTest {
     nemesis.heal();
     world.network().heal();
     awaitWhole();
-  }
-
-  private void play(Faults faults, Set<Long> withWorkers) {
-    boolean tickets = faults != Faults.WITHOUT_REDELIVER;
-    for (Cluster.Life life : tickets ? cluster.lives() : List.of(gateway)) {
-      if (withWorkers.add(life.id().incarnation())) {
-        POPS.forEach(pop -> work(life, pop, tickets));
-      }
-    }
-    String job = "#" + ++count;
-    if (!calm) {
-      clients.submit(
-          gateway,
-          List.of("LPUSH high ", "RPUSH low ", "ZADD stream 1 ").get(count % 3) + job,
-          outcome ->
-              acknowledged.addAll(outcome instanceof Outcome.Done ? List.of(job) : List.of()));
-    }
-    world.schedule(Duration.ofMillis(1 + random.nextInt(100)), () -> play(faults, withWorkers));
-  }
-
-  /** A worker and its edge. A reply takes a while to be sent, and the node may die meanwhile. */
-  private void work(Cluster.Life life, String pop, boolean tickets) {
-    BiConsumer<Integer, Runnable> later =
-        (millis, task) ->
-            world.schedule(
-                Duration.ofMillis(millis),
-                () -> {
-                  if (cluster.lives().contains(life)) {
-                    task.run();
-                  }
-                });
-    clients.pop(
-        life,
-        pop,
-        tickets ? random.nextLong() | 1 : Popped.NO_TICKET,
-        (outcome, popped) -> {
-          later.accept(
-              random.nextInt(calm && popped != null ? 10 : 500), () -> work(life, pop, tickets));
-          if (popped == null) {
-            return;
-          }
-          int fate = calm ? 9 : random.nextInt(10);
-          later.accept(
-              fate == 0 ? 7000 : random.nextInt(300),
-              () -> {
-                if (fate == 1 || fate == 2) {
-                  report(life, reportsFailures ? popped : null, Delivery.FAILED);
-                  return;
-                }
-                received.addAll(QueueClients.elements(QueueClients.reply(outcome)));
-                report(life, popped, Delivery.SENT);
-                report(life, fate > 5 ? popped : null, Delivery.RECEIVED);
-              });
-        });
-  }
-
-  private static void report(Cluster.Life life, Popped popped, Delivery delivery) {
-    if (popped != null) {
-      life.routers().byDefault().report(List.of(popped), delivery);
-    }
   }
 
   private Popped popAt(Cluster.Life life, String pop) {

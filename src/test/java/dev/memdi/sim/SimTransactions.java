@@ -98,12 +98,13 @@ final class SimTransactions implements TransactionClients.Nodes {
     if (lives.isEmpty()) {
       return;
     }
+    Consumer<Outcome> observed = cluster.responses().observe(request, whenDone);
     Consumer<Outcome> counting =
         outcome -> {
           if (outcome instanceof Outcome.Refused(Refusal.Busy busy) && busy.isLackOfRoom()) {
             coverage.count("refused for full memory");
           }
-          whenDone.accept(outcome);
+          observed.accept(outcome);
         };
     Cluster.Life life = lives.get(random.nextInt(lives.size()));
     if (client % 2 == 1 && request.operation() instanceof Operation.Write) {

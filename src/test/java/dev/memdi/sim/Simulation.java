@@ -17,9 +17,6 @@ import dev.memdi.linearizability.ClientHistory;
 import dev.memdi.linearizability.HistoryRecorder;
 import dev.memdi.linearizability.Linearizability;
 import dev.memdi.linearizability.Verdict;
-import dev.memdi.raft.ReplicaRefs;
-import dev.memdi.raft.Replicator;
-import dev.memdi.raft.core.log.Peer;
 import dev.memdi.routing.Router;
 import dev.memdi.sim.disk.SimDisk;
 import dev.memdi.sim.engine.DiskFaultKind;
@@ -121,12 +118,12 @@ final class Simulation implements AutoCloseable {
     this.recorder = HistoryRecorder.plain(world::nanos);
     this.nemesis =
         new Nemesis(world, cluster::start)
-            .target(() -> cluster.leaderOf(world.random().nextInt(cluster.shards())))
+            .target(() -> cluster.leaderOf(cluster.anyShard()))
             .mayCrash(cluster::mayDie);
     this.links = new Nemesis(world, cluster::start).target(() -> cluster.leaderOf(0));
     this.disks =
         new DiskNemesis(world, cluster::start)
-            .target(() -> cluster.leaderOf(world.random().nextInt(cluster.shards())))
+            .target(() -> cluster.leaderOf(cluster.anyShard()))
             .mayLosePower(cluster::mayDie)
             .mayAllLosePower(!scenario.needsMemory());
   }
@@ -326,7 +323,7 @@ final class Simulation implements AutoCloseable {
         Duration.ofMillis(200 + world.random().nextInt(2500)),
         () -> {
           if (world.nanos() < scenario.trouble().toNanos()) {
-            int shard = world.random().nextInt(cluster.shards());
+            int shard = cluster.anyShard();
             Optional<SimNode> leader = cluster.leaderOf(shard);
             if (world.random().nextBoolean()) {
               leader.flatMap(cluster::life).ifPresent(life -> transfer(life, shard));
@@ -339,20 +336,12 @@ final class Simulation implements AutoCloseable {
   }
 
   private void transfer(Cluster.Life leader, int shard) {
-    Peer peer =
-        new Peer(
-            leader.id(),
-            leader.machine().address().host().get()
-                + ":"
-                + leader.machine().address().port().get());
     List<Cluster.Life> lives = List.copyOf(cluster.lives());
     Optional<NodeId> target =
         world.random().nextBoolean()
             ? Optional.empty()
             : cluster.replicaOn(shard, lives.get(world.random().nextInt(lives.size())).id().name());
-    new ReplicaRefs(leader.machine().system(), shard)
-        .replicator(peer)
-        .tell(new Replicator.TransferLeadership(target));
+    cluster.transferLeadership(leader, shard, target);
   }
 
   /** Reads every key, so that the history shows any acknowledged write that was lost. */

@@ -106,8 +106,7 @@ final class Workload {
     if (process % 2 == 0 || !(request.operation() instanceof Operation.Write)) {
       submit(life, process, request, then);
     } else {
-      Call call = new Call(Optional.empty(), recorder.invoked(process, request), request, then);
-      open.add(call);
+      Call call = begin(Optional.empty(), process, request, then);
       Key key = keyOf(request.operation());
       roaming.submit(
           process, life, node -> node.router(key), request, outcome -> conclude(call, outcome));
@@ -120,13 +119,24 @@ final class Workload {
 
   /** Sends a request to one node, and continues exactly once: after its response, or its crash. */
   void submit(Cluster.Life life, int process, Request request, Consumer<Outcome> then) {
-    Call call = new Call(Optional.of(life), recorder.invoked(process, request), request, then);
-    open.add(call);
+    Call call = begin(Optional.of(life), process, request, then);
     edge.submit(
         life.router(keyOf(request.operation())), request, outcome -> conclude(call, outcome));
     if (!open.contains(call)) { // answered before anything else could happen
       coverage.count("reads past the actors");
     }
+  }
+
+  private Call begin(
+      Optional<Cluster.Life> life, int process, Request request, Consumer<Outcome> then) {
+    Call call =
+        new Call(
+            life,
+            recorder.invoked(process, request),
+            request,
+            cluster.responses().observe(request, then));
+    open.add(call);
+    return call;
   }
 
   private void conclude(Call call, Outcome outcome) {

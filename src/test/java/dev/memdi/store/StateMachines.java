@@ -73,6 +73,11 @@ public final class StateMachines {
     return published;
   }
 
+  /** The present rows. The caller releases them. */
+  public static Table.View rows(StateMachine state) {
+    return state.capture(CHUNK_BYTES).table();
+  }
+
   /** A fingerprint of the whole state: equal for equal states, whatever led to them. */
   public static long digest(StateMachine state) {
     ShardSnapshot snapshot = state.capture(CHUNK_BYTES);

@@ -2,6 +2,7 @@ package dev.memdi.sim.engine;
 
 import com.typesafe.config.Config;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
@@ -18,24 +19,24 @@ import scala.Option;
  * message, so that a trace can say what an actor is about to do.
  */
 public final class SimMailbox implements MailboxType, ProducesMessageQueue<SimMailbox.Messages> {
-  private final HomeThread home;
+  private final SimNode node;
 
   /** As Pekko calls it. */
   public SimMailbox(ActorSystem.Settings settings, Config config) {
-    home = LifeSetup.of(settings).node().world().home();
+    node = LifeSetup.of(settings).node();
   }
 
   @Override
   public MessageQueue create(Option<ActorRef> owner, Option<ActorSystem> system) {
-    return new Messages(home);
+    return new Messages(node);
   }
 
   static final class Messages implements MessageQueue, UnboundedMessageQueueSemantics {
-    private final HomeThread home;
+    private final SimNode node;
     private final Queue<Envelope> messages = new ArrayDeque<>();
 
-    Messages(HomeThread home) {
-      this.home = home;
+    Messages(SimNode node) {
+      this.node = node;
     }
 
     @Nullable Object next() {
@@ -45,9 +46,14 @@ public final class SimMailbox implements MailboxType, ProducesMessageQueue<SimMa
 
     @Override
     public void enqueue(ActorRef receiver, Envelope message) {
-      if (home.admits("a message")) {
+      if (node.world().home().admits("a message") && !isWithheld(receiver, message)) {
         messages.add(message);
       }
+    }
+
+    private boolean isWithheld(ActorRef receiver, Envelope message) {
+      List<WithheldMessages> all = node.world().withheld();
+      return !all.isEmpty() && all.stream().anyMatch(each -> each.takes(node, receiver, message));
     }
 
     @Override

@@ -28,6 +28,7 @@ public final class World implements AutoCloseable {
   private final RunTrace trace;
   private final HomeThread home = new HomeThread();
   private final List<SimNode> nodes = new ArrayList<>();
+  private final List<WithheldMessages> withheld = new ArrayList<>();
   private final SplittableRandom random;
   private final StepLoop clockwork;
   private final SimNetwork network;
@@ -98,6 +99,12 @@ public final class World implements AutoCloseable {
   /** Does something after a time, outside of all nodes: a fault, a check, a line of a scenario. */
   public void schedule(Duration delay, Runnable action) {
     plan(Math.addExact(nanos(), Math.max(0, delay.toNanos())), action);
+  }
+
+  /** Keeps the matching messages from their actors, until the result is healed. */
+  public WithheldMessages withhold(WithheldMessages.Filter filter) {
+    withheld.add(new WithheldMessages(withheld, filter));
+    return withheld.getLast();
   }
 
   /** Calls this after every task with the node that ran it. What it throws ends the run. */
@@ -179,6 +186,10 @@ public final class World implements AutoCloseable {
   void plan(long time, Runnable action) {
     home.guard("an event");
     clockwork.agenda().plan(time, action);
+  }
+
+  List<WithheldMessages> withheld() {
+    return withheld;
   }
 
   HomeThread home() {

@@ -8,20 +8,21 @@ public final class DecisionsAreCompleted extends CommitInvariant {
   @Override
   void advanced(int shard, StateAt before, StateMachine after) {
     if (after.transactions().decision().isEmpty() || newDecision(before, after).isPresent()) {
-      before.state().decision().ifPresent(this::requireComplete);
+      before.state().decision().ifPresent(last -> requireComplete(shard, last));
     }
   }
 
   @Override
   public void ended() {
-    latest.values().forEach(shard -> shard.state().decision().ifPresent(this::requireComplete));
+    latest.forEach(
+        (home, at) -> at.state().decision().ifPresent(last -> requireComplete(home, last)));
   }
 
-  private void requireComplete(CommitDecision decision) {
+  private void requireComplete(int home, CommitDecision decision) {
     for (int shard : decision.effects().keySet()) {
       Invariant.require(
           latest
-              .get(shard)
+              .get(firstOf(home) + shard)
               .state()
               .released()
               .filter(last -> last.id().equals(decision.id()))

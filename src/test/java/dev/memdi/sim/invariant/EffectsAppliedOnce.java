@@ -19,13 +19,14 @@ public final class EffectsAppliedOnce extends CommitInvariant {
         .released()
         .ifPresent(released -> {
           BatchId id = released.id();
+          int home = firstOf(shard) + id.home();
           Invariant.require(
-              indices.containsKey(new BatchAt(id.home(), id)),
+              indices.containsKey(new BatchAt(home, id)),
               "shard %d applies %s, which is not committed",
               shard,
               id);
           // after a flush, the home applies its own decision later
-          note(shard == id.home() ? -1 - shard : shard, id, released.index());
+          note(shard == home ? -1 - shard : shard, id, released.index());
         });
   }
 

@@ -7,6 +7,7 @@ import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.api.resharding.ReshardingCodec;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
@@ -23,7 +24,9 @@ import java.util.Map;
 public final class RequestsCommitOnce extends CommitInvariant {
   private record Numbered(int home, long incarnation, long sequence) {}
 
-  private final Map<BatchId, List<BatchAnswer>> proposed = new HashMap<>();
+  private record BatchAt(int home, BatchId id) {}
+
+  private final Map<BatchAt, List<BatchAnswer>> proposed = new HashMap<>();
   private final Map<Numbered, BatchId> committed = new HashMap<>();
 
   @Override
@@ -34,8 +37,9 @@ public final class RequestsCommitOnce extends CommitInvariant {
     for (BurstDecoder writes = new BurstDecoder(burst); writes.hasNext(); ) {
       if (writes.next() instanceof LoggedCommand.Client client
           && client.write() instanceof Operation.Coordination(Bytes message)
+          && !ReshardingCodec.isMessage(message)
           && TransactionCodec.readMessage(message) instanceof CommitMessage.Commit commit) {
-        proposed.put(commit.id(), commit.answers());
+        proposed.put(new BatchAt(shard, commit.id()), commit.answers());
       }
     }
   }
@@ -44,7 +48,7 @@ public final class RequestsCommitOnce extends CommitInvariant {
   void advanced(int shard, StateAt before, StateMachine after) {
     newDecision(before, after)
         .ifPresent(decision -> {
-          for (BatchAnswer answer : proposed.get(decision.id())) {
+          for (BatchAnswer answer : proposed.get(new BatchAt(shard, decision.id()))) {
             if (Allowance.excess(answer.outcome()) != null) {
               continue;
             }

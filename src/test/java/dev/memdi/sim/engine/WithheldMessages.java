@@ -1,0 +1,48 @@
+package dev.memdi.sim.engine;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.dispatch.Envelope;
+
+/**
+ * Delays chosen messages until it is healed, so that a test can arrange a schedule. It also sees
+ * the messages within a node. Choose only those that may cross the network, since later messages
+ * overtake them.
+ */
+public final class WithheldMessages implements Disturbance {
+  /** Chooses a message by its receiver. */
+  public interface Filter {
+    boolean matches(SimNode node, String actor, Object message);
+  }
+
+  private final List<WithheldMessages> active;
+  private final Filter filter;
+  private final List<Runnable> deliveries = new ArrayList<>();
+
+  WithheldMessages(List<WithheldMessages> active, Filter filter) {
+    this.active = active;
+    this.filter = filter;
+  }
+
+  boolean takes(SimNode node, ActorRef receiver, Envelope envelope) {
+    return filter.matches(node, receiver.path().name(), envelope.message())
+        && deliveries.add(() -> receiver.tell(envelope.message(), envelope.sender()));
+  }
+
+  public boolean hasAny() {
+    return !deliveries.isEmpty();
+  }
+
+  /** Lets further messages pass. The withheld ones are lost, unless {@link #heal} follows. */
+  public void passLaterOnes() {
+    active.remove(this);
+  }
+
+  @Override
+  public void heal() {
+    passLaterOnes();
+    deliveries.forEach(Runnable::run);
+    deliveries.clear();
+  }
+}
