@@ -63,11 +63,19 @@ final class RecoveredGenerations {
     if (note.serving().first() > serving) {
       return Optional.of(withLoading(note, undecided));
     }
-    boolean isFree =
-        note.serving().first() == serving && listed.flatMap(KeyspaceShards::loading).isEmpty();
-    return isFree && undecided.isPresent()
-        ? Optional.of(withLoading(listed.orElse(note), undecided))
-        : Optional.empty();
+    if (note.serving().first() < serving) {
+      return Optional.empty();
+    }
+    if (undecided.isPresent() && listed.flatMap(KeyspaceShards::loading).isEmpty()) {
+      return Optional.of(withLoading(listed.orElse(note), undecided));
+    }
+    // The lost catalog has dropped these shards, so the driver would wait for their answers
+    // forever.
+    return listed.flatMap(record ->
+        record.retired().stream()
+            .filter(old -> !note.retired().contains(old))
+            .findFirst()
+            .map(record::dropped));
   }
 
   /** It names no initial voters, since shards that may have had data must not start empty. */
