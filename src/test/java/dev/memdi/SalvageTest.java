@@ -9,6 +9,9 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.cli.admin.Ended;
+import dev.memdi.cli.admin.HttpOf;
+import dev.memdi.cli.admin.ReshardCommand;
 import dev.memdi.cli.backup.BackupReader;
 import dev.memdi.cli.salvage.SalvageCommand;
 import dev.memdi.durable.ReadOnlyLogs;
@@ -136,6 +139,29 @@ class SalvageTest {
     SmallHeap.run("salvage", folder.resolve("n0").toString(), file.toString());
 
     assertThat(BackupReader.read(file, (_, _, _) -> {}).keys()).isEqualTo(71);
+  }
+
+  @Test
+  void reshardedKeyspaceComesFromItsNewShards() throws Exception {
+    try (SampleCluster cluster = new SampleCluster(folder)) {
+      cluster.start(
+          1,
+          ConfigFactory.parseString(
+              "memdi { cluster { shards = 2, engine = rocksdb }, raft.snapshot.log-entries = 10 }"));
+      String url = HttpOf.url(cluster.node(0));
+      for (int i = 0; i < 100; i++) {
+        await(cluster.node(0).keyValues().set(Key.utf8("key" + i), Bytes.EMPTY));
+        if (i == 20) {
+          Ended ended =
+              Ended.run(new ReshardCommand(), "default", "--shards=3", "--wait", "--at", url);
+          assertThat(ended.code()).as(ended.err()).isZero();
+        }
+      }
+    }
+
+    assertSalvages("n0");
+
+    assertThat(output).contains("100 keys of 3 shards", "every write");
   }
 
   @Test

@@ -21,4 +21,9 @@ public interface ArchiveRules {
   default long firstKept(long base) {
     return base;
   }
+
+  /** Retired logs look idle. Only the request for a point leads a node to their successors. */
+  default boolean retirementNeedsPoint() {
+    return true;
+  }
 }

@@ -9,6 +9,7 @@ import dev.memdi.api.resharding.ReshardingCodec;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.raft.core.log.Payload;
+import dev.memdi.store.transaction.ShardEffects;
 import dev.memdi.store.transaction.TransactionCodec;
 import java.util.List;
 import java.util.NavigableMap;
@@ -39,7 +40,7 @@ final class FollowedLog {
     return lastWrite;
   }
 
-  void append(List<Entry> entries) {
+  void append(List<Entry> entries, ArchiveRules rules) {
     for (Entry entry : entries) {
       if (entry.term() != end.term()) {
         terms.put(entry.first(), entry.term());
@@ -50,7 +51,7 @@ final class FollowedLog {
       terms.pollFirstEntry();
     }
     entries.reversed().stream()
-        .filter(FollowedLog::mayChangeKeys)
+        .filter(entry -> mayChangeKeys(entry, rules))
         .findFirst()
         .ifPresent(entry -> lastWrite = entry.last());
   }
@@ -64,17 +65,17 @@ final class FollowedLog {
   }
 
   /** A point writes entries itself, and these must not call for the next point. */
-  private static boolean mayChangeKeys(Entry entry) {
+  private static boolean mayChangeKeys(Entry entry, ArchiveRules rules) {
     if (entry.payload() instanceof Payload.Commands commands) {
-      return commands.bursts().stream().anyMatch(FollowedLog::mayChangeKeys);
+      return commands.bursts().stream().anyMatch(burst -> mayChangeKeys(burst, rules));
     }
     return false;
   }
 
-  private static boolean mayChangeKeys(Burst burst) {
+  private static boolean mayChangeKeys(Burst burst, ArchiveRules rules) {
     try {
       for (BurstDecoder all = new BurstDecoder(burst); all.hasNext(); ) {
-        if (mayChangeKeys(all.next())) {
+        if (mayChangeKeys(all.next(), rules)) {
           return true;
         }
       }
@@ -84,12 +85,16 @@ final class FollowedLog {
     }
   }
 
-  private static boolean mayChangeKeys(LoggedCommand command) {
+  private static boolean mayChangeKeys(LoggedCommand command, ArchiveRules rules) {
     if (command instanceof LoggedCommand.Client client
         && client.write() instanceof Operation.Coordination coordination) {
       // Loads precede every base. A retirement is an effect, so it calls for a point.
       return !ReshardingCodec.isMessage(coordination.message())
-          && TransactionCodec.readMessage(coordination.message()).ownEffects().isPresent();
+          && TransactionCodec.readMessage(coordination.message())
+              .ownEffects()
+              .filter(effects ->
+                  rules.retirementNeedsPoint() || ShardEffects.read(effects).successor().isEmpty())
+              .isPresent();
     }
     return !(command instanceof LoggedCommand.Forget);
   }

@@ -126,7 +126,7 @@ public final class KeyspaceArchiver {
       return false;
     }
     for (int shard = 0; shard < pages.size(); shard++) {
-      present.append(shard, pages.get(shard));
+      present.append(shard, pages.get(shard), rules);
     }
     if (pages.stream().allMatch(page -> page.status() == LogPage.Status.COMPLETE)
         && usable()

@@ -57,9 +57,9 @@ final class SegmentChain {
     return new LogCursor(from.firstShard(), logs.stream().map(FollowedLog::end).toList());
   }
 
-  void append(int shard, LogPage page) {
+  void append(int shard, LogPage page, ArchiveRules rules) {
     if (!page.entries().isEmpty()) {
-      logs.get(shard).append(page.entries());
+      logs.get(shard).append(page.entries(), rules);
       blocks.add(ArchiveObject.Block.of(shard, FeedCodec.encode(page)));
       bytes += blocks.getLast().bytes().length();
     }

@@ -86,6 +86,12 @@ final class ArchiveRun implements AutoCloseable {
     random = world.random().split();
   }
 
+  ArchiveRun(ReshardingRun run) {
+    world = run.world;
+    bank = new Bank(run);
+    random = world.random().split();
+  }
+
   /**
    * Starts the clients. Besides the bank's, there are writes of single shards that must run once.
    */
@@ -124,21 +130,28 @@ final class ArchiveRun implements AutoCloseable {
     if (bank.cluster.lives().isEmpty()) {
       return Optional.empty();
     }
-    Router real = onlyAt.orElseGet(bank::anyLife).routers().byDefault();
-    return Optional.of(
-        new ForwardingRouter() {
-          @Override
-          protected Router delegate() {
-            return real;
-          }
+    return Optional.of(reading(onlyAt.orElseGet(bank::anyLife).routers().byDefault()));
+  }
 
-          @Override
-          public void copyAll(
-              Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
-            Expected point = new Expected(new ArrayList<>(), bank.checkFromNow());
-            real.copyAll(timeout, copies -> read(copies, 0, point, whenOpen), whenRefused);
-          }
-        });
+  private Router reading(Router real) {
+    return new ForwardingRouter() {
+      @Override
+      protected Router delegate() {
+        return real;
+      }
+
+      @Override
+      protected Router around(Router view) {
+        return reading(view);
+      }
+
+      @Override
+      public void copyAll(
+          Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
+        Expected point = new Expected(new ArrayList<>(), bank.checkFromNow());
+        real.copyAll(timeout, copies -> read(copies, 0, point, whenOpen), whenRefused);
+      }
+    };
   }
 
   private void read(

@@ -45,7 +45,7 @@ final class Bank {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final List<Key> ACCOUNTS = keys("account", 8);
   private static final int KEYS_OF_SERIES = 6;
-  private static final Key COUNT = Key.utf8("transfers");
+  static final Key COUNT = Key.utf8("transfers");
 
   final Cluster cluster;
   final Watchers watchers;
@@ -73,6 +73,13 @@ final class Bank {
       assertThat(keys.stream().map(anyLife().routers().byDefault()::shardOf).distinct())
           .hasSize(SHARDS);
     }
+  }
+
+  Bank(ReshardingRun run) {
+    this.world = run.world;
+    this.random = world.random().split();
+    this.watchers = run.watchers;
+    this.cluster = run.cluster;
   }
 
   private static List<Key> keys(String prefix, int count) {
@@ -188,14 +195,18 @@ final class Bank {
             TIMEOUT, copies -> read(new ArrayDeque<>(copies), new TreeMap<>(), check), _ -> {});
   }
 
-  /** Leaves out the hidden keys, in which a coordinator keeps the skews of clocks. */
   static void addNumbers(List<Result.Entry> entries, Map<Key, Long> numbers) {
-    entries.stream()
-        .filter(entry -> entry.key().bytes().at(0) > ' ')
-        .forEach(entry -> numbers.put(entry.key(), Long.valueOf(entry.value().utf8())));
+    entries.forEach(entry -> addNumber(entry.key(), entry.value(), numbers));
   }
 
-  private void read(Deque<ShardCopy> copies, Map<Key, Long> values, Consumer<Map<Key, Long>> then) {
+  /** Leaves out the hidden keys, in which a coordinator keeps the skews of clocks. */
+  static void addNumber(Key key, Bytes value, Map<Key, Long> numbers) {
+    if (key.bytes().at(0) > ' ') {
+      numbers.put(key, Long.valueOf(value.utf8()));
+    }
+  }
+
+  void read(Deque<ShardCopy> copies, Map<Key, Long> values, Consumer<Map<Key, Long>> then) {
     if (copies.isEmpty()) {
       then.accept(values);
       return;

@@ -325,6 +325,10 @@ final class Cluster {
         node, name -> new CatalogFiles(new KeptBytes(), new KeptBytes()));
   }
 
+  void replaceCachedCatalog(SimNode machine, Bytes content) {
+    ((KeptBytes) catalogFiles(machine.name()).cached()).write(content);
+  }
+
   /** The disk contents of a machine that is down. */
   record Disks(NodeDisks.Contents journal, CatalogFiles catalog) {}
 
@@ -581,7 +585,8 @@ final class Cluster {
   CreatedKeyspaces keyspaces() {
     for (Life life : lives.values()) {
       ClusterCatalog cached = life.catalog().map(actors -> actors.cached().get()).orElse(catalog);
-      if (cached.epoch() > catalog.epoch()) {
+      if (cached.generation() > catalog.generation()
+          || (cached.generation() == catalog.generation() && cached.epoch() > catalog.epoch())) {
         catalog = cached;
         recorded = cached.keyspaces();
       }

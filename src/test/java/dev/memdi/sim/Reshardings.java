@@ -23,6 +23,7 @@ final class Reshardings {
   private final World world;
   private final Cluster cluster;
   private final Keyspace initial;
+  private boolean isCatalogLost;
 
   Reshardings(World world, Cluster cluster, Watchers watchers) {
     this.world = world;
@@ -77,7 +78,15 @@ final class Reshardings {
             cluster.describe());
   }
 
+  /** A rebuilt catalog may lack the live generation at first, so the test must check the keys. */
+  void loseCatalog() {
+    isCatalogLost = true;
+  }
+
   private void checkLiveGeneration() {
+    if (isCatalogLost) {
+      return;
+    }
     assertThat(inCatalog().listed()).as("LiveGenerationStays").contains(live());
     world.schedule(INTERVAL, this::checkLiveGeneration);
   }

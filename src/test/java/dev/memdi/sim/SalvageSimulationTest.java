@@ -249,7 +249,7 @@ class SalvageSimulationTest {
     }
   }
 
-  private static Step.Call call(String... arguments) {
+  static Step.Call call(String... arguments) {
     List<Bytes> all = Stream.of(arguments).map(Bytes::utf8).toList();
     return new Step.Call(new CommandCall(all, List.of(1), 0, 0, 0, Feature.COMMANDS.level()), true);
   }

@@ -7,6 +7,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Result;
 import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.KeyspaceShards;
 import dev.memdi.durable.ReadOnlyLogs;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.DiskFile;
@@ -41,12 +42,20 @@ final class SimSalvage {
   private final List<SimNode> machines;
   private final SplittableRandom random = new SplittableRandom(0);
   private final List<String> opened = new ArrayList<>(); // stores on the machines' own disks
+  private List<KeyspaceShards> notes;
   private boolean copiesStores = true;
   private Optional<String> damaged = Optional.empty();
 
   SimSalvage(Cluster cluster, List<SimNode> machines) {
     this.keyspace = cluster.settings().cluster().keyspaces().inOrder().getFirst();
     this.machines = machines;
+    this.notes = machines.stream().map(it -> cluster.notes(it).shardsOf(keyspace)).toList();
+  }
+
+  /** All machines have this note, whatever their logs have. */
+  SimSalvage withNote(KeyspaceShards note) {
+    notes = List.of(note);
+    return this;
   }
 
   /** Plants the bug that stores are opened in place. */
@@ -71,7 +80,7 @@ final class SimSalvage {
         nodes.add(open(machine));
       }
       var stored =
-          new Survivors.StoredKeyspace("default", "", keyspace, Optional.empty(), "sim", List.of());
+          new Survivors.StoredKeyspace("default", "", keyspace, Optional.empty(), "sim", notes);
       var survivors =
           new Survivors(nodes, List.of(stored), ClusterCatalog.NONE, List.of(), () -> {});
       report = new Salvage(survivors, rules, ShardReplay.Spill.NEVER, values).run(0);
