@@ -8,6 +8,7 @@ import dev.memdi.api.Seats;
 import dev.memdi.catalog.entry.AssignmentEntries;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.KeyspaceShards;
 import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.placement.core.CatalogNode;
 import dev.memdi.placement.core.CatalogShard;
@@ -19,12 +20,14 @@ import dev.memdi.placement.core.ShardAssignment;
 import dev.memdi.placement.core.ShardAssignment.Reason;
 import dev.memdi.placement.core.Space;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -65,7 +68,16 @@ final class PlacementEntries {
         shards.add(new CatalogShard(shard, replicas, keyspace.isOnDisk(), assignment));
       }
     }
-    return new PlacementCatalog(settings, nodes(catalog, times, now), shards);
+    Collection<KeyspaceShards> records = catalog.keyspaces().generations().values();
+    return new PlacementCatalog(
+        settings,
+        nodes(catalog, times, now),
+        shards,
+        records.stream()
+            .flatMap(record -> record.retired().stream())
+            .flatMap(old -> IntStream.range(old.first(), old.end()).boxed())
+            .toList(),
+        records.stream().anyMatch(record -> record.loading().isPresent()));
   }
 
   /**

@@ -56,14 +56,21 @@ public final class PlacementPlan {
     if (drains.isWaiting() || situation.inProgress.contains(Reason.DRAIN)) {
       return moving("nodes are being drained", obstacles);
     }
-    if (!rules.mayBalance(situation.unreported)) {
-      String detail = "no node has reported %d shards".formatted(situation.unreported);
-      return new Hold(Cause.BLIND, detail, obstacles);
+    if (catalog.isCopying()) { // sizes are changing, and a move could take a copier's replica
+      return moving("a keyspace is being resharded", obstacles);
     }
-    return balance(situation, obstacles);
+    return balance(
+        catalog.retired().isEmpty()
+            ? situation
+            : new Situation(rules, catalog.withoutRetired(), reports, now),
+        obstacles);
   }
 
   private static Decision balance(Situation situation, List<Obstacle> obstacles) {
+    if (!situation.rules.mayBalance(situation.unreported)) {
+      String detail = "no node has reported %d shards".formatted(situation.unreported);
+      return new Hold(Cause.BLIND, detail, obstacles);
+    }
     boolean wanted = situation.settings.balance();
     SpaceBalance space = new SpaceBalance(situation);
     for (Reason reason : List.of(Reason.ZONES, Reason.FULL, Reason.SPACE)) {

@@ -67,6 +67,28 @@ class PlacementPlanTest extends PlannedCluster {
   }
 
   @Test
+  void reshardingDelaysMovesForSpaceButNoDrain() {
+    nodes("a", "b", "c", "d");
+    for (int i = 0; i < 3; i++) {
+      shard(i, true, "a", "b", "c");
+    }
+    assertThat(((Reassign) next()).after().why()).isEqualTo(Reason.SPACE);
+    assertHolds(duringResharding(List.of(), true), Cause.MOVING);
+    assertHolds(duringResharding(List.of(0, 1), false), Cause.BALANCED);
+
+    node("a", "", State.DRAINING, 0);
+    assertThat(((Reassign) duringResharding(List.of(0, 1, 2), true)).after().why())
+        .isEqualTo(Reason.DRAIN);
+  }
+
+  private Decision duringResharding(List<Integer> retired, boolean isCopying) {
+    return PlacementPlan.next(
+        new PlacementCatalog(settings, catalog().nodes(), catalog().shards(), retired, isCopying),
+        reports(),
+        NOW);
+  }
+
+  @Test
   void nodeThatStaysNearlyFullIsReportedWithTheReason() {
     nodes("a", "b", "c");
     for (int i = 0; i < 9; i++) {
