@@ -228,6 +228,7 @@ final class ReplicaBoard implements StoreListener {
   /** The next large write is judged by the memory that this one has left. */
   @Override
   public void answering(StateMachine state) {
+    memory.setOpen(state.lifecycle().isOpen());
     takes(state.footprint());
   }
 
@@ -249,6 +250,7 @@ final class ReplicaBoard implements StoreListener {
 
   @Override
   public void installed(StateMachine state) {
+    memory.setOpen(state.lifecycle().isOpen());
     takes(state.footprint());
     look(state);
   }
@@ -336,8 +338,9 @@ final class ReplicaBoard implements StoreListener {
     return appliedIndex;
   }
 
-  long keys() {
-    return keys;
+  /** A resharding must not double the sum over all shards. */
+  long servedKeys() {
+    return memory.serves() ? keys : 0;
   }
 
   long bytes() {

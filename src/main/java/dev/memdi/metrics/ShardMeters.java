@@ -139,7 +139,10 @@ final class ShardMeters {
         "memdi.raft.log.bytes",
         "Size of the log in memory, without snapshots",
         ReplicaBoard::logBytes);
-    gauge("memdi.store.keys", "Keys of the replica", ReplicaBoard::keys);
+    gauge(
+        "memdi.store.keys",
+        "Keys of the replica; 0 while it is loading or retired",
+        ReplicaBoard::servedKeys);
     gauge(
         "memdi.store.bytes",
         "Size of the keys and values of the replica, before compression",
