@@ -52,7 +52,6 @@ import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
-import dev.memdi.routing.StoredData;
 import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.store.StoreRules;
 import dev.memdi.store.capacity.DataMemory;
@@ -141,8 +140,8 @@ public final class Memdi implements Extension {
     StoredKeyspaces stored = DataClaim.make(system, settings);
     NodeEngines engines = NodeEngines.start(system, settings, stored);
     DiskGuard.start(system, live, board, engines, meters);
-    StoredData.Source onDisk =
-        StorageCheck.run(system, settings, board.findings(), engines::deleteUnused);
+    StorageCheck.Found onDisk =
+        StorageCheck.run(system, settings, stored, board.findings(), engines::deleteUnused);
     Tls.of(system).report(meters, board.findings());
     board.findings().watch(EdgeFindings.of(system)::current);
     NodeGuardian.Sessions parts =
@@ -150,7 +149,7 @@ public final class Memdi implements Extension {
             .start(
                 safety,
                 storeRules,
-                stored.records(onDisk, board::created, board::dropped),
+                onDisk.keyspaces().records(onDisk.data(), board::created, board::dropped),
                 engines);
     this.routers = parts.routers().andInternal(board::keyspaceOf);
     this.questions = new PendingWatchPolls(routers);

@@ -23,7 +23,8 @@ import java.util.function.Consumer;
  *
  * <p>The file also has the keyspaces that were created at run time, so that the node finds their
  * data again. Its format is 3 then, which earlier versions refuse. From the first store in a
- * storage engine on, it has the engines of the keyspaces, and the format 4.
+ * storage engine on, it has the engines of the keyspaces, and the format 4. Once a keyspace has
+ * other shards than its initial ones, the format is 5.
  */
 public final class DataDirectory {
   private static final String FILE = "memdi.properties";
@@ -34,8 +35,11 @@ public final class DataDirectory {
 
   private static final String ENGINE = "engine.";
 
+  /** The format with generations of shards. */
+  private static final String CURRENT = "5";
+
   /** The format with storage engines. */
-  private static final String CURRENT = "4";
+  private static final String WITH_ENGINES = "4";
 
   /** The format with keyspaces that were created at run time. */
   private static final String WITH_CREATED = "3";
@@ -136,9 +140,13 @@ public final class DataDirectory {
    * Writes down the keyspaces that were created at run time, in a claimed directory. The text is
    * durable when this returns.
    */
-  public synchronized void noteCreated(String node, String created) throws IOException {
+  public synchronized void noteCreated(String node, String created, boolean isResharded)
+      throws IOException {
     Properties found = read().orElseGet(Properties::new);
     found.setProperty(CREATED, created);
+    if (isResharded) {
+      found.setProperty(FORMAT, CURRENT);
+    }
     write(node, found);
   }
 
@@ -152,7 +160,7 @@ public final class DataDirectory {
     return engines;
   }
 
-  /** Changes the entries about storage engines, durably. The format is 4 from now on. */
+  /** Changes the entries about storage engines, durably. The format is at least 4 from now on. */
   public synchronized void noteEngines(String node, Consumer<Map<String, String>> change)
       throws IOException {
     Map<String, String> engines = engines();
@@ -160,13 +168,15 @@ public final class DataDirectory {
     engines.keySet().forEach(key -> found.remove(ENGINE + key));
     change.accept(engines);
     engines.forEach((key, value) -> found.setProperty(ENGINE + key, value));
-    found.setProperty(FORMAT, CURRENT);
+    if (!CURRENT.equals(found.getProperty(FORMAT))) {
+      found.setProperty(FORMAT, WITH_ENGINES);
+    }
     write(node, found);
   }
 
   private Optional<String> checkFormat(Properties found) {
     String format = found.getProperty(FORMAT, "?");
-    return List.of(FIRST, CONFIGURED, WITH_CREATED, CURRENT).contains(format)
+    return List.of(FIRST, CONFIGURED, WITH_CREATED, WITH_ENGINES, CURRENT).contains(format)
         ? Optional.empty()
         : Optional.of(
             "%s has format %s; this version reads formats up to %s"
@@ -217,7 +227,7 @@ public final class DataDirectory {
   }
 
   private void write(String node, Properties mine) throws IOException {
-    if (!CURRENT.equals(mine.getProperty(FORMAT))) {
+    if (!List.of(WITH_ENGINES, CURRENT).contains(mine.getProperty(FORMAT, ""))) {
       mine.setProperty(FORMAT, mine.containsKey(CREATED) ? WITH_CREATED : CONFIGURED);
     }
     mine.setProperty(NAME, node);

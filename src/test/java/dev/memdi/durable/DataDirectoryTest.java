@@ -51,13 +51,27 @@ class DataDirectoryTest {
     try (FileDisk disk = FileDisk.open(parent)) {
       DataDirectory directory = new DataDirectory(disk);
       directory.noteEngines("n1", engines -> engines.put("a", "rocksdb"));
-      directory.noteCreated("n1", "list");
+      directory.noteCreated("n1", "list", false);
       directory.note("n1", layout("default:8:sync,more:1:sync"));
 
       assertThat(directory.engines()).containsExactly(Map.entry("a", "rocksdb"));
       assertThat(directory.created()).hasValue("list");
     }
     assertThat(file).content().contains("format=4");
+  }
+
+  @Test
+  void theFormatRisesWithAReshardingAndStays() throws IOException {
+    had(layout("default:8:sync"));
+    try (FileDisk disk = FileDisk.open(parent)) {
+      DataDirectory directory = new DataDirectory(disk);
+      directory.noteCreated("n1", "loading", true);
+      directory.noteEngines("n1", engines -> engines.put("a", "rocksdb"));
+      directory.noteCreated("n1", "cancelled", false);
+
+      assertThat(directory.check("n1", layout("default:8:sync"))).isEmpty();
+    }
+    assertThat(parent.resolve("memdi.properties")).content().contains("format=5");
   }
 
   @Test
@@ -139,7 +153,7 @@ class DataDirectoryTest {
     try (FileDisk disk = FileDisk.open(parent)) {
       var directory = new DataDirectory(disk);
       assertThat(directory.created()).isEmpty();
-      directory.noteCreated("n1", "a=1\nb=ü\n");
+      directory.noteCreated("n1", "a=1\nb=ü\n", false);
     }
 
     note(parent, "n1", TWO);
@@ -154,10 +168,10 @@ class DataDirectoryTest {
 
   @Test
   void directoryOfALaterVersionIsNotTouched() throws IOException {
-    Files.writeString(parent.resolve("memdi.properties"), "format=5\nnode=n1\n");
+    Files.writeString(parent.resolve("memdi.properties"), "format=6\nnode=n1\n");
 
     assertThat(claim(parent, "n1", EIGHT))
-        .hasValue(parent + " has format 5; this version reads formats up to 4");
+        .hasValue(parent + " has format 6; this version reads formats up to 5");
   }
 
   /** Some file systems leave zeros in place of content that was never fsynced. */

@@ -5,7 +5,7 @@ import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.routing.StoredData;
 import java.io.IOException;
 
-/** Stores the list of keyspaces that were created at run time, and hears of their start and end. */
+/** Stores the created keyspaces and the generations of shards, and hears of their start and end. */
 public interface KeyspaceRecords {
   /** Stores nothing. */
   KeyspaceRecords NONE = new KeyspaceRecords() {};
@@ -23,6 +23,11 @@ public interface KeyspaceRecords {
    */
   default boolean isDurable() {
     return true;
+  }
+
+  /** Whether an earlier run of the node was in a cluster with that configured keyspace. */
+  default boolean hadKeyspace(String name) {
+    return false;
   }
 
   /** The data on disk of the keyspaces that are or were in the configuration. */

@@ -5,7 +5,9 @@ import dev.memdi.api.Finding;
 import dev.memdi.api.Findings;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceLayout;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
+import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
@@ -29,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +51,9 @@ public final class StorageCheck {
     void delete(String keyspace) throws IOException;
   }
 
+  /** The data and the notes that a node starts with. */
+  public record Found(StoredData.Source data, StoredKeyspaces keyspaces) {}
+
   private final UnusedStores stores;
   private final ActorSystem<?> system;
   private final Settings settings;
@@ -56,6 +62,8 @@ public final class StorageCheck {
   private final NodeStorage places;
   private final String node;
   private final KeyspaceLayout layout;
+  private @Nullable LayoutNote
+      layoutNote; // only one may write, also if the database is tried again
 
   private StorageCheck(
       ActorSystem<?> system, Settings settings, Findings findings, UnusedStores stores) {
@@ -75,14 +83,22 @@ public final class StorageCheck {
    *
    * @throws InvalidConfigException if the settings do not fit the stored data
    */
-  public static StoredData.Source run(
-      ActorSystem<?> system, Settings settings, Findings findings, UnusedStores stores) {
+  public static Found run(
+      ActorSystem<?> system,
+      Settings settings,
+      StoredKeyspaces claimed,
+      Findings findings,
+      UnusedStores stores) {
     if (!settings.node().holdsData()) {
-      return StoredData.Source.NONE;
+      return new Found(StoredData.Source.NONE, claimed);
     }
     StorageCheck check = new StorageCheck(system, settings, findings, stores);
     try {
-      return settings.cluster().areOnDisk() ? check.onDisk() : check.inMemory();
+      StoredData.Source data = settings.cluster().areOnDisk() ? check.onDisk() : check.inMemory();
+      LayoutNote note = check.layoutNote;
+      boolean isInDatabase =
+          !check.storage.isEmbedded() && settings.cluster().keyspaces().areOnDisk();
+      return new Found(data, note != null && isInDatabase ? StoredKeyspaces.in(note) : claimed);
     } catch (IOException e) {
       throw DataClaim.refusal(String.valueOf(e.getMessage()));
     }
@@ -156,7 +172,9 @@ public final class StorageCheck {
 
   private StoredData.Source openJournal() throws IOException {
     JournalQuarantine.load(system, places.plugins(), node);
-    checkLayout();
+    if (layoutNote == null) {
+      layoutNote = checkLayout();
+    }
     origin().checkOtherJournal().ifPresent(StorageCheck::refuseJournal);
     return serve(unused(places.inJournal("leaderless")));
   }
@@ -194,13 +212,22 @@ public final class StorageCheck {
     return new SnapshotNote(system, storage.snapshotStore(), name);
   }
 
-  /** Looks at the logs of the configured keyspaces. */
+  /** Looks at the logs of the configured and the noted keyspaces. */
   private boolean hasSnapshotsWithoutJournal() throws IOException {
     if (PluginPlaces.of(storage, system.settings().config()).hasJournalFiles()) {
       return false;
     }
     List<String> logs = new ArrayList<>();
-    for (Keyspace keyspace : settings.cluster().keyspaces().inOrder()) {
+    CreatedKeyspaces noted =
+        DataClaim.peek(settings, data -> StoredKeyspaces.read(data, node).found())
+            .orElse(CreatedKeyspaces.NONE);
+    // an empty directory has no note, but a new cluster's default keyspace gets this shard
+    logs.add(
+        ReplicaEnvironment.logName(
+            new NodeId(node, 0),
+            settings.cluster().keyspaces().byDefault(),
+            Keyspaces.FIRST_CREATED));
+    for (Keyspace keyspace : noted.allGenerations(settings.cluster().keyspaces())) {
       for (int i = 0; i < keyspace.shards(); i++) {
         logs.add(ReplicaEnvironment.logName(new NodeId(node, 0), keyspace, keyspace.first() + i));
       }
@@ -231,36 +258,29 @@ public final class StorageCheck {
   }
 
   /** Does for another journal what {@link DataDirectory} does for a directory. */
-  private void checkLayout() throws IOException {
-    Note note = places.inJournal("layout");
-    String noted = note.read();
-    checkStores(settings, !noted.isEmpty());
-    layoutConflict(noted).ifPresent(StorageCheck::refuseJournal);
-    String now = layout + "\n" + storage.hasEmbeddedSnapshots();
-    if (!noted.equals(now)) { // only in the cluster: a list that the others lack must not stay
-      DataClaim.whenInCluster(system, () -> writeLayout(note, now));
-    }
+  private LayoutNote checkLayout() throws IOException {
+    LayoutNote note =
+        new LayoutNote(
+            places.inJournal("layout"),
+            layout,
+            storage.hasEmbeddedSnapshots(),
+            system.dispatchers().lookup(DispatcherSelector.blocking()));
+    checkStores(settings, !note.found().layout().isEmpty());
+    layoutConflict(note.found()).ifPresent(StorageCheck::refuseJournal);
+    DataClaim.whenInCluster(system, note::write); // a list that the others lack must not stay
+    return note;
   }
 
-  private static void writeLayout(Note note, String text) {
-    try {
-      note.write(text);
-    } catch (IOException e) {
-      LOG.warn("can't note the list of keyspaces; the next start tries again: {}", e.getMessage());
-    }
-  }
-
-  private Optional<String> layoutConflict(String noted) {
-    List<String> lines = noted.lines().toList();
-    if (lines.size() < 2) {
+  private Optional<String> layoutConflict(LayoutNote.Content noted) {
+    if (noted.embeddedSnapshots().isEmpty()) {
       return Optional.empty();
     }
-    if (Boolean.parseBoolean(lines.get(1)) != storage.hasEmbeddedSnapshots()) {
+    if (Boolean.parseBoolean(noted.embeddedSnapshots()) != storage.hasEmbeddedSnapshots()) {
       return Optional.of(
           "the snapshots of the logs in %s are not in %s: correct memdi.node.snapshot-store"
               .formatted(storage.journal(), storage.snapshotStore()));
     }
-    return KeyspaceLayout.parse(lines.getFirst())
+    return KeyspaceLayout.parse(noted.layout())
         .flatMap(had -> layout.breakWith(had, "in " + storage.journal(), "in memdi.keyspaces"));
   }
 
@@ -273,7 +293,7 @@ public final class StorageCheck {
         return beside(
             unused(places.inJournal("leaderless")),
             place,
-            layoutConflict(places.inJournal("layout").read()));
+            layoutConflict(LayoutNote.Content.parse(places.inJournal("layout").read())));
       }
       if (DataClaim.isClaimed(settings)) {
         return beside(

@@ -1,6 +1,7 @@
 package dev.memdi.node.storage;
 
 import dev.memdi.api.Keyspace;
+import dev.memdi.api.KeyspaceLayout;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.durable.DataDirectory;
 import dev.memdi.routing.StoredData;
@@ -10,20 +11,41 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The keyspaces that were created at run time, as a node's data directory has them.
+ * The keyspaces that were created at run time and the generations of shards, as a node has noted
+ * them.
  *
  * @param place empty if they are not stored
  * @param claimed the data directory. All who write to it share this instance, and so its lock
+ * @param layout the configured keyspaces with which the node has been in a cluster
  */
 public record StoredKeyspaces(
-    Optional<Place> place, CreatedKeyspaces found, Optional<DataDirectory> claimed) {
+    Optional<Place> place,
+    CreatedKeyspaces found,
+    Optional<DataDirectory> claimed,
+    Optional<KeyspaceLayout> layout) {
   /** For a node without data on disk. */
   static final StoredKeyspaces NONE = notIn(Optional.empty());
 
-  public record Place(DataDirectory directory, String node) {}
+  /** Implements {@link KeyspaceRecords#save} and {@link KeyspaceRecords#isDurable}. */
+  public interface Place {
+    void save(CreatedKeyspaces keyspaces) throws IOException;
+
+    default boolean isDurable() {
+      return true;
+    }
+  }
+
+  /** Those of a node that has a database in place of a data directory. */
+  static StoredKeyspaces in(LayoutNote note) {
+    return new StoredKeyspaces(
+        Optional.of(note),
+        note.found().shards(),
+        Optional.empty(),
+        KeyspaceLayout.parse(note.found().layout()));
+  }
 
   static StoredKeyspaces notIn(Optional<DataDirectory> claimed) {
-    return new StoredKeyspaces(Optional.empty(), CreatedKeyspaces.NONE, claimed);
+    return new StoredKeyspaces(Optional.empty(), CreatedKeyspaces.NONE, claimed, Optional.empty());
   }
 
   /** Reads them from a directory that the node has claimed. */
@@ -31,9 +53,11 @@ public record StoredKeyspaces(
     Optional<String> text = directory.created();
     try {
       return new StoredKeyspaces(
-          Optional.of(new Place(directory, node)),
+          Optional.of(keyspaces ->
+              directory.noteCreated(node, keyspaces.toString(), keyspaces.isResharded())),
           text.map(CreatedKeyspaces::parse).orElse(CreatedKeyspaces.NONE),
-          Optional.of(directory));
+          Optional.of(directory),
+          directory.owner().flatMap(DataDirectory.Owner::keyspaces));
     } catch (IllegalArgumentException e) {
       throw new IOException("unreadable list of created keyspaces: " + e.getMessage(), e);
     }
@@ -62,8 +86,20 @@ public record StoredKeyspaces(
       @Override
       public void save(CreatedKeyspaces keyspaces) throws IOException {
         if (place.isPresent()) {
-          place.get().directory().noteCreated(place.get().node(), keyspaces.toString());
+          place.get().save(keyspaces);
         }
+      }
+
+      @Override
+      public boolean isDurable() {
+        return place.map(Place::isDurable).orElse(true);
+      }
+
+      @Override
+      public boolean hadKeyspace(String name) {
+        return layout.stream()
+            .flatMap(had -> had.parts().stream())
+            .anyMatch(part -> part.name().equals(name));
       }
 
       @Override

@@ -197,7 +197,7 @@ class EngineChecksTest {
     var created = new CreatedKeyspace(keyspace, List.of(voter)).withEngine("a.Listed");
     try (FileDisk disk = FileDisk.open(data)) {
       var list = new CreatedKeyspaces("origin", created.end(), List.of(created));
-      new DataDirectory(disk).noteCreated("n1", list.toString());
+      new DataDirectory(disk).noteCreated("n1", list.toString(), false);
     }
     assertThat(EngineNotes.needed(settings(""))).containsExactly("a.Listed");
 
