@@ -7,6 +7,7 @@ import dev.memdi.Memdi;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
+import dev.memdi.api.resharding.ShardGeneration;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -151,18 +152,24 @@ public final class MemdiTestKit implements AutoCloseable {
     List<TestNode> connected = runningNodes().stream().filter(node -> !node.isIsolated()).toList();
     List<TestNode> candidates = connected.isEmpty() ? runningNodes() : connected;
     Memdi any = candidates.getFirst().memdi();
-    int shard = any.routers().byDefault().shardOf(key);
+
     long begun = System.nanoTime();
     while (System.nanoTime() - begun < TIMEOUT.toNanos()) {
+      ShardGeneration serving = ShardGeneration.of(any.routers().byDefault().keyspace());
+      int number = serving.first() + serving.shardOf(key);
       Optional<String> leader =
-          await(any.administration().cluster()).shards().get(shard).leader().map(NodeId::name);
+          await(any.administration().cluster()).shards().stream()
+              .filter(shard -> shard.shard() == number)
+              .findFirst()
+              .flatMap(Status.Shard::leader)
+              .map(NodeId::name);
       for (TestNode node : candidates) {
         if (leader.equals(Optional.of(node.name))) {
           return nodes.indexOf(node);
         }
       }
     }
-    throw new IllegalStateException("shard " + shard + " has no leader after " + TIMEOUT);
+    throw new IllegalStateException("the shard of " + key + " has no leader after " + TIMEOUT);
   }
 
   /** Stops a node as planned: it transfers its leaderships and leaves the cluster first. */
