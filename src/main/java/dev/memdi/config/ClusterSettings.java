@@ -24,7 +24,8 @@ public record ClusterSettings(
     Duration rebalanceAfter,
     Leaders leaders,
     Link link,
-    Discovery discovery) {
+    Discovery discovery,
+    List<String> autoShards) {
   private static final Set<String> EVERYWHERE = Set.of("0.0.0.0", "::", "[::]");
 
   private static final String NO_HOST =
@@ -94,6 +95,12 @@ public record ClusterSettings(
   public ClusterSettings {
     seeds = List.copyOf(seeds);
     leaderless = List.copyOf(leaderless);
+    autoShards = List.copyOf(autoShards);
+  }
+
+  /** Whether the keyspace is configured with {@code shards = auto}. */
+  public boolean hasAutoShards(String keyspace) {
+    return autoShards.contains(keyspace);
   }
 
   /** Whether a node has data on disk. */
@@ -122,7 +129,8 @@ public record ClusterSettings(
             reader.flag("memdi.cluster.link.enabled"),
             reader.integer("memdi.cluster.link.port"),
             reader.bytes("memdi.cluster.link.pending-bytes")),
-        Discovery.read(reader));
+        Discovery.read(reader),
+        keyspaces.autoShards());
   }
 
   void check(Problems problems) {

@@ -90,6 +90,13 @@ final class ConfigReader {
     return Math.toIntExact(whole(key, Integer.MIN_VALUE, Integer.MAX_VALUE));
   }
 
+  int integerOrAuto(String key, int ofAuto) {
+    return isAuto(key)
+        ? ofAuto
+        : Math.toIntExact(
+            whole(key, "a whole number or auto", Integer.MIN_VALUE, Integer.MAX_VALUE));
+  }
+
   long count(String key) {
     return whole(key, Long.MIN_VALUE, Long.MAX_VALUE);
   }
@@ -185,9 +192,13 @@ final class ConfigReader {
   }
 
   private long whole(String key, long min, long max) {
+    return whole(key, "a whole number", min, max);
+  }
+
+  private long whole(String key, String expected, long min, long max) {
     return read(
         key,
-        "a whole number",
+        expected,
         0L,
         path -> {
           // getLong would silently truncate 3.7 to 3

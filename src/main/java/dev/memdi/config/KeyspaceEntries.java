@@ -41,6 +41,10 @@ final class KeyspaceEntries {
   private static final String ACK = "memdi.requests.ack";
   private static final String READ = "memdi.requests.read";
 
+  /** {@code auto} has the layout of the earlier default, so existing nodes and data still match. */
+  private static final int SHARDS_OF_AUTO = 8;
+
+  private final List<String> autoShards = new ArrayList<>();
   private final List<LeaderlessKeyspace> leaderless = new ArrayList<>();
   private final List<String> copiedOnDisk = new ArrayList<>(); // where they are in the list
   private final SortedMap<String, String> engines = new TreeMap<>();
@@ -60,7 +64,7 @@ final class KeyspaceEntries {
     this.reader = reader;
     this.problems = problems;
     this.requests = requests;
-    this.shards = reader.integer(SHARDS);
+    this.shards = reader.integerOrAuto(SHARDS, SHARDS_OF_AUTO);
     this.durability = reader.choice(DURABILITY, Durability.class);
     this.engine = engineName(ENGINE);
     this.onMajorityLoss = reader.choice("memdi.cluster.on-majority-loss", OnMajorityLoss.class);
@@ -106,7 +110,8 @@ final class KeyspaceEntries {
       List<LeaderlessKeyspace> leaderless,
       SortedMap<String, String> engines,
       SortedMap<String, EvictionPolicy> evictions,
-      SortedSet<String> redelivering) {}
+      SortedSet<String> redelivering,
+      List<String> autoShards) {}
 
   /** Reads the keyspaces from a configuration that is {@link #numbered}. */
   static All read(ConfigReader reader, Problems problems, RequestDefaults requests) {
@@ -116,7 +121,8 @@ final class KeyspaceEntries {
         List.copyOf(entries.leaderless),
         entries.engines,
         entries.evictions,
-        entries.redelivering);
+        entries.redelivering,
+        entries.autoShards);
   }
 
   private Keyspaces read() {
@@ -254,7 +260,11 @@ final class KeyspaceEntries {
         "is first in the list, but the first keyspace must be '"
             + Keyspace.DEFAULT
             + "', which serves requests that name no keyspace");
-    int own = reader.has(at + "shards") ? reader.integer(at + "shards") : shards;
+    int own =
+        reader.has(at + "shards") ? reader.integerOrAuto(at + "shards", SHARDS_OF_AUTO) : shards;
+    if (reader.isAuto(reader.has(at + "shards") ? at + "shards" : SHARDS)) {
+      autoShards.add(name);
+    }
     expectShards(own, at + "shards", SHARDS);
     problems.expect(
         first + (long) own <= Keyspaces.MOST_SHARDS,

@@ -25,6 +25,7 @@ import dev.memdi.node.partition.LeaderlessPartitions;
 import dev.memdi.node.parts.EventContext;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.shard.LogsSettled;
+import dev.memdi.node.shard.MissingShardRecords;
 import dev.memdi.node.shard.NodeKeyspaces;
 import dev.memdi.node.shard.ShardSpawner;
 import dev.memdi.pubsub.Channels;
@@ -122,6 +123,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   record ShardEvent(NodeKeyspaces.Event event) implements Command {}
 
+  record RecordEvent(MissingShardRecords.Event event) implements Command {}
+
   record CatalogEvent(CatalogReplica.Event event) implements Command {}
 
   /** Requests the actors that serve this node's clients. */
@@ -150,6 +153,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private final Consumer<ClusterView> limits;
   private final WithoutDataCheck withoutData;
 
+  private final Optional<MissingShardRecords> missingRecords;
+  private final EarlierReleases earlierReleases = new EarlierReleases();
+  private ClusterView members = ClusterView.EMPTY; // including the ignored nodes
   private ClusterView view = ClusterView.EMPTY;
   private LeaderPreference preference = LeaderPreference.SPREAD;
   private AssignmentsChanged assignments =
@@ -208,6 +214,14 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
                         changed -> context.getSelf().tell(new PreferenceChanged(changed))),
                     cached -> context.getSelf().tell(new QuotasChanged(cached.quotas()))))
             : Optional.empty();
+    missingRecords =
+        catalog.map(present ->
+            new MissingShardRecords(
+                new EventContext<>(context, RecordEvent::new),
+                parts,
+                keyspaces,
+                peers,
+                present.router()));
     catalog.ifPresent(present ->
         leaderless.agree(
             present.router(),
@@ -258,17 +272,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private Behavior<Command> on(Command command) {
     switch (command) {
       case ViewChanged changed -> {
-        view = changed.view();
-        Transfers.of(getContext().getSystem()).allow(Feature.LARGE_DATA.isOnAll(view));
-        withoutData.viewChanged(view);
-        leaders.viewChanged(view);
-        catalog.ifPresent(present -> present.viewChanged(view));
-        tellSessions(); // before an edge can plan for a higher feature level
-        limits.accept(view);
-        leaderless.viewChanged(view);
-        administrator.tell(new Administrator.ViewChanged(view));
-        pubsub.viewChanged(view);
-        forwardView();
+        members = changed.view();
+        show(earlierReleases.filter(members, keyspaces.isResharded()));
       }
       case RemoveNodes removal -> {
         unwanted = removal.nodes();
@@ -304,11 +309,14 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       case KeyspacesChanged(CreatedKeyspaces changed) ->
           keyspacesChanged(keyspaces.follow(changed));
       case ShardEvent(NodeKeyspaces.Event event) -> keyspacesChanged(keyspaces.on(event));
+      case RecordEvent(MissingShardRecords.Event event) ->
+          missingRecords.ifPresent(present -> present.on(event));
       case QuotasChanged(Map<String, Quota> quotas) -> keyspaces.limit(quotas);
       case CatalogEvent(CatalogReplica.Event event) -> {
         catalog.ifPresent(present -> present.on(event, this::announce));
         if (event instanceof CatalogReplica.Followed followed) {
           keyspaces.followed(followed.catalog());
+          missingRecords.ifPresent(present -> present.catalogChanged(followed.catalog()));
           withoutData.catalogChanged(followed.catalog());
           leaderless.catalogChanged(followed.catalog());
         }
@@ -316,6 +324,22 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       case DescribeSessions describe -> describe.replyTo().tell(sessions());
     }
     return this;
+  }
+
+  private void show(ClusterView changed) {
+    view = changed;
+    keyspaces.viewChanged(view);
+    missingRecords.ifPresent(present -> present.viewChanged(view));
+    Transfers.of(getContext().getSystem()).allow(Feature.LARGE_DATA.isOnAll(view));
+    withoutData.viewChanged(view);
+    leaders.viewChanged(view);
+    catalog.ifPresent(present -> present.viewChanged(view));
+    tellSessions(); // before an edge can plan for a higher feature level
+    limits.accept(view);
+    leaderless.viewChanged(view);
+    administrator.tell(new Administrator.ViewChanged(view));
+    pubsub.viewChanged(view);
+    forwardView();
   }
 
   private Sessions sessions() {
@@ -339,6 +363,10 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   /** Tells new shards what the others know, and the catalog's writer what this node holds. */
   private void keyspacesChanged(boolean hasNewShards) {
+    ClusterView usable = earlierReleases.filter(members, keyspaces.isResharded());
+    if (!usable.equals(view)) {
+      show(usable);
+    }
     if (hasNewShards) {
       tellSessions();
       keyspaces.shards().forEach(this::tellAssignment);

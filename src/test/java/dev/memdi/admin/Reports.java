@@ -48,7 +48,8 @@ public final class Reports {
         Duration.ofSeconds(2),
         ClusterSettings.Leaders.AUTO,
         new ClusterSettings.Link(true, 0, 16 << 20),
-        new ClusterSettings.Discovery(List.of(), "", Optional.empty(), true, false, ""));
+        new ClusterSettings.Discovery(List.of(), "", Optional.empty(), true, false, ""),
+        List.of());
   }
 
   private Reports() {}

@@ -108,8 +108,8 @@ class SettingsTest {
                     Duration.ofSeconds(2),
                     ClusterSettings.Leaders.AUTO,
                     new ClusterSettings.Link(true, 0, 16 << 20),
-                    new ClusterSettings.Discovery(
-                        List.of(), "", Optional.empty(), true, false, "")),
+                    new ClusterSettings.Discovery(List.of(), "", Optional.empty(), true, false, ""),
+                    List.of()),
                 settings.cluster()));
   }
 

@@ -2,6 +2,7 @@ package dev.memdi.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.admin.ShardState;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
@@ -9,12 +10,14 @@ import dev.memdi.api.Durability;
 import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Key;
+import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Status;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.durable.IncompleteLogException;
 import dev.memdi.durable.LogHealth;
@@ -73,7 +76,8 @@ class StatusBoardTest {
           Duration.ofSeconds(2),
           ClusterSettings.Leaders.AUTO,
           new ClusterSettings.Link(true, 0, 16 << 20),
-          new ClusterSettings.Discovery(List.of(), "", Optional.empty(), true, false, ""));
+          new ClusterSettings.Discovery(List.of(), "", Optional.empty(), true, false, ""),
+          List.of());
 
   private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
   private final TestClock clock = new TestClock();
@@ -123,6 +127,31 @@ class StatusBoardTest {
       board.storeListener(1).applied(index, index, state);
     }
     assertThat(board.isReplaying(1)).isFalse();
+  }
+
+  @Test
+  void onlyTheServingGenerationCountsForReadinessAndProblems() {
+    Keyspace old = TWO_SHARDS.keyspaces().byDefault();
+    Keyspace next = new ShardGeneration(1024, 1).applyTo(old);
+    board.created(next);
+    board.shardsAre(next, ShardState.SERVING);
+    board.shardsAre(old, ShardState.STANDBY);
+    board.leaderMissing(0, Optional.of("its voters have restarted"));
+    board.stepped(1024, core, new Input.Heartbeat(), core.step(clock.nanos, new Input.Heartbeat()));
+    assertThat(board.node().readiness()).isEqualTo("shard 1024 has no leader");
+
+    lead();
+    board.stepped(1024, core, new Input.Heartbeat(), core.step(clock.nanos, new Input.Heartbeat()));
+    assertThat(board.node().ready()).isTrue();
+    assertThat(problems()).isEmpty();
+
+    board.shardsAre(old, ShardState.DROPPED);
+    board.dropped(old);
+    assertThat(board.node().ready()).isTrue();
+    assertThat(meters.getMeters()).noneMatch(meter -> "0".equals(meter.getId().getTag("shard")));
+
+    board.failed(1024, new IllegalStateException());
+    assertThat(board.node().readiness()).contains("shard 1024 has failed");
   }
 
   private List<Finding.Kind> problems() {

@@ -111,7 +111,9 @@ final class Cluster {
   private final Optional<Directories> directories;
   private final TreeMap<NodeId, SimNode> machines = new TreeMap<>();
   private final TreeMap<String, Boolean> withoutData = new TreeMap<>(); // and whether others know
-  private final TreeSet<NodeId> ofEarlierRelease = new TreeSet<>();
+  private final TreeMap<NodeId, Integer> levels = new TreeMap<>();
+  private final TreeMap<String, Integer> nextLevels = new TreeMap<>();
+  private final TreeMap<String, Settings> ownSettings = new TreeMap<>();
   private final TreeMap<String, CatalogFiles> catalogFiles = new TreeMap<>();
   private final Map<CatalogFiles, KeyspaceRecords> notes = new HashMap<>(); // on the same disk
   private final TreeMap<String, DataMemory> memories = new TreeMap<>();
@@ -190,11 +192,18 @@ final class Cluster {
     return addMachine(name);
   }
 
+  /** The next processes of that node have further settings, and publish that feature level. */
+  void restartsWith(String node, String more, int level) {
+    ownSettings.put(
+        node, SimConfig.read(ConfigFactory.parseString(more).withFallback(config), Settings::from));
+    nextLevels.put(node, level);
+  }
+
   private Settings settingsOf(String node) {
     String off = "memdi { node.holds-data = off, cluster.seeds = [\"n1:1\"] }";
     return withoutData.containsKey(node)
         ? SimConfig.read(ConfigFactory.parseString(off).withFallback(config), Settings::from)
-        : settings;
+        : ownSettings.getOrDefault(node, settings);
   }
 
   /** Starts a node blank, with a new incarnation. */
@@ -206,8 +215,9 @@ final class Cluster {
     long incarnation = scenario.bug().keepsIncarnation() ? 1 : ++incarnations;
     NodeId id = new NodeId(name, incarnation << 32); // as far apart as real ones
     machines.put(id, machine);
+    levels.put(id, nextLevels.getOrDefault(name, ClusterView.Node.LATEST));
     if (directories.filter(all -> all.options(machine.name()).isEarlierRelease).isPresent()) {
-      ofEarlierRelease.add(id);
+      levels.put(id, 0);
     }
     run(machine, id, parts(machine, id));
   }
@@ -456,7 +466,7 @@ final class Cluster {
               false,
               Optional.of(Long.MAX_VALUE),
               false,
-              ofEarlierRelease.contains(id) ? 0 : ClusterView.Node.LATEST,
+              levels.get(id),
               !withoutData.getOrDefault(id.name(), false)));
     });
     return new ClusterView(nodes);

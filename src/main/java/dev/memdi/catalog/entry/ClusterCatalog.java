@@ -29,6 +29,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The whole catalog at one point in time.
@@ -179,6 +180,21 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
         .filter(entries::containsKey)
         .forEach(key -> changes.add(Operation.Delete.of(key)));
     return setIfUnchanged(KEYSPACES, before.with(changed, writer).toCounter(), changes);
+  }
+
+  /** A write that gives this catalog, which has no keyspaces, those that a node remembers. */
+  public Operation.Write restoring(CreatedKeyspaces lost) {
+    List<Operation.Change> changes = new ArrayList<>();
+    lost.inOrder()
+        .forEach(created ->
+            changes.add(
+                Operation.Set.of(keyOfKeyspace(created.name()), created.toEntry().toBytes())));
+    lost.generations()
+        .forEach((id, shards) ->
+            changes.add(
+                Operation.Set.of(
+                    keyOfShards(id), shards.holding(Stream.empty()).toEntry().toBytes())));
+    return setIfUnchanged(KEYSPACES, lost.ofRebuiltCatalog(lost.origin()).toCounter(), changes);
   }
 
   /** The key of the record with that {@link KeyspaceShards#id}. */

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * @param retired have been replaced and are not dropped yet; the oldest first
  * @param initialVoters for each shard of the newest generation; empty if they are not agreed on
  * @param unlisted only on a node's disk: further generations of which the node may have logs
+ * @param skipsInitial whether the keyspace began with a later generation, by {@code shards = auto}
  */
 public record KeyspaceShards(
     int id,
@@ -26,12 +27,14 @@ public record KeyspaceShards(
     Optional<ShardGeneration> loading,
     List<ShardGeneration> retired,
     List<List<InitialVoter>> initialVoters,
-    List<ShardGeneration> unlisted) {
+    List<ShardGeneration> unlisted,
+    boolean skipsInitial) {
   private static final String SERVING = "serving";
   private static final String LOADING = "loading";
   private static final String RETIRED = "retired";
   private static final String VOTERS = "initial-voters";
   private static final String UNLISTED = "unlisted";
+  private static final String SKIPS_INITIAL = "skips-initial";
 
   public KeyspaceShards {
     retired = List.copyOf(retired);
@@ -42,6 +45,16 @@ public record KeyspaceShards(
     }
   }
 
+  public KeyspaceShards(
+      int id,
+      ShardGeneration serving,
+      Optional<ShardGeneration> loading,
+      List<ShardGeneration> retired,
+      List<List<InitialVoter>> initialVoters,
+      List<ShardGeneration> unlisted) {
+    this(id, serving, loading, retired, initialVoters, unlisted, false);
+  }
+
   /** The record of a keyspace that still has the shards that it was configured or created with. */
   public static KeyspaceShards initial(Keyspace keyspace) {
     return new KeyspaceShards(
@@ -50,7 +63,26 @@ public record KeyspaceShards(
         Optional.empty(),
         List.of(),
         List.of(),
-        List.of());
+        List.of(),
+        false);
+  }
+
+  /** The record of a new keyspace that begins with one shard in place of the configured ones. */
+  public static KeyspaceShards ofOneShard(
+      Keyspace configured, int shard, List<InitialVoter> voters) {
+    return new KeyspaceShards(
+        configured.first(),
+        new ShardGeneration(shard, 1),
+        Optional.empty(),
+        List.of(),
+        List.of(voters),
+        List.of(),
+        true);
+  }
+
+  /** Lists a loading generation that a rebuilt catalog lacks, or none. */
+  public KeyspaceShards withLoading(Optional<ShardGeneration> found) {
+    return new KeyspaceShards(id, serving, found, retired, List.of(), unlisted, skipsInitial);
   }
 
   /**
@@ -64,25 +96,32 @@ public record KeyspaceShards(
     if (loading.isPresent() || !next.isAfter(serving)) {
       throw new IllegalStateException("generation %s can't follow %s".formatted(next, listed()));
     }
-    return new KeyspaceShards(id, serving, Optional.of(next), retired, voters, unlisted);
+    return new KeyspaceShards(
+        id, serving, Optional.of(next), retired, voters, unlisted, skipsInitial);
   }
 
   /** The old shards have retired in favour of the loading generation. */
   public KeyspaceShards switched() {
     List<ShardGeneration> replaced = Stream.concat(retired.stream(), Stream.of(serving)).toList();
     return new KeyspaceShards(
-        id, loading.orElseThrow(), Optional.empty(), replaced, initialVoters, unlisted);
+        id,
+        loading.orElseThrow(),
+        Optional.empty(),
+        replaced,
+        initialVoters,
+        unlisted,
+        skipsInitial);
   }
 
   /** The first old shard has committed the cancellation. Nodes delete the loading generation. */
   public KeyspaceShards cancelled() {
-    return new KeyspaceShards(id, serving, Optional.empty(), retired, List.of(), unlisted);
+    return withLoading(Optional.empty());
   }
 
   /** Nodes delete that retired generation. */
   public KeyspaceShards dropped(ShardGeneration old) {
     List<ShardGeneration> left = retired.stream().filter(each -> !each.equals(old)).toList();
-    return new KeyspaceShards(id, serving, loading, left, initialVoters, unlisted);
+    return new KeyspaceShards(id, serving, loading, left, initialVoters, unlisted, skipsInitial);
   }
 
   /** Returns the record for a node that may have logs of these generations. */
@@ -93,7 +132,7 @@ public record KeyspaceShards(
             .distinct()
             .sorted(Comparator.comparingInt(ShardGeneration::first))
             .toList();
-    return new KeyspaceShards(id, serving, loading, retired, initialVoters, others);
+    return new KeyspaceShards(id, serving, loading, retired, initialVoters, others, skipsInitial);
   }
 
   /**
@@ -113,7 +152,8 @@ public record KeyspaceShards(
                 .filter(old -> retired.contains(old) || !serving.isAfter(old))
                 .toList(),
             other.initialVoters,
-            List.of())
+            List.of(),
+            other.skipsInitial)
         .withLost(loading.filter(own -> catalog.mayLack(own.first())))
         .holding(Stream.concat(listed().stream(), unlisted.stream()));
   }
@@ -121,7 +161,7 @@ public record KeyspaceShards(
   /** Keeps a loading generation that a rebuilt catalog lacks. It may have begun to serve. */
   private KeyspaceShards withLost(Optional<ShardGeneration> lost) {
     return loading.isEmpty() && lost.filter(each -> each.isAfter(serving)).isPresent()
-        ? new KeyspaceShards(id, serving, lost, retired, List.of(), unlisted)
+        ? withLoading(lost)
         : this;
   }
 
@@ -162,6 +202,7 @@ public record KeyspaceShards(
     CatalogEntry entry =
         CatalogEntry.EMPTY
             .with(SERVING, serving.toString())
+            .with(SKIPS_INITIAL, Boolean.toString(skipsInitial))
             .with(LOADING, text(loading.stream()))
             .with(RETIRED, text(retired.stream()))
             .with(
@@ -184,7 +225,8 @@ public record KeyspaceShards(
               generations(entry, LOADING).stream().findFirst(),
               generations(entry, RETIRED),
               entry.field(VOTERS).lines().map(InitialVoter::list).toList(),
-              generations(entry, UNLISTED)));
+              generations(entry, UNLISTED),
+              Boolean.parseBoolean(entry.field(SKIPS_INITIAL))));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }

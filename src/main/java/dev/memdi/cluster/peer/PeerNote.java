@@ -19,7 +19,9 @@ public record PeerNote(Topic topic, int kind, long number, Bytes name, Bytes bod
     RESHARDING_COPY,
     WATCHES,
     /** The resharding driver asks how full the nodes are. */
-    SPACE
+    SPACE,
+    /** Asks whether the keyspace with that first shard is new. The name is the catalog's origin. */
+    INITIAL_SHARDS
   }
 
   /** The publishers of larger messages pause while a queue is full. */

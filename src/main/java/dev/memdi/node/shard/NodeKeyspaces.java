@@ -1,7 +1,9 @@
 package dev.memdi.node.shard;
 
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Quota;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.entry.ClusterCatalog;
@@ -72,7 +74,7 @@ public final class NodeKeyspaces {
   private final Map<Integer, RunningKeyspace> running = new TreeMap<>();
   private final Set<Integer> gone = new HashSet<>(); // the first shards of dropped keyspaces
   private final Map<String, CreatedRouter> routers = new HashMap<>(); // also of dropped keyspaces
-  private CreatedKeyspaces counted; // the catalog's latest list
+  private volatile CreatedKeyspaces counted; // the catalog's latest list
   private CreatedKeyspaces received = CreatedKeyspaces.NONE; // the same, but never from the disk
   private CreatedKeyspaces offered = CreatedKeyspaces.NONE; // the last list, even if it was ignored
   private CreatedKeyspaces lastSaved;
@@ -89,7 +91,7 @@ public final class NodeKeyspaces {
     this.events = events;
     this.context = events.actor();
     this.parts = parts;
-    this.host = new ShardedKeyspace.Host(events, parts, spawner, leaders);
+    this.host = new ShardedKeyspace.Host(events, parts, spawner, leaders, this::saveLater);
     this.leaderless = leaderless;
     this.live = UsableRouters.of(leaderless.configured(), List.of());
     this.records = parts.keyspaceRecords();
@@ -135,6 +137,30 @@ public final class NodeKeyspaces {
     for (Keyspace keyspace : configured.keyspaces().inOrder()) {
       shardsOf(keyspace.first())
           .ifPresent(shards -> shards.limit(quotas.getOrDefault(keyspace.name(), Quota.NONE)));
+    }
+  }
+
+  /** Whether a keyspace has, or is getting, other shards than its initial ones. */
+  public boolean isResharded() {
+    return counted.isResharded();
+  }
+
+  /** This node's list, if it has generations that a catalog of that origin has not numbered. */
+  Optional<CreatedKeyspaces> lostBy(String origin) {
+    return Optional.of(counted)
+        .filter(own -> own.isResharded() && !own.isEmpty() && !own.origin().equals(origin));
+  }
+
+  /** Thread-safe. */
+  ShardVote vote(int id, String origin) {
+    return lostBy(origin).isPresent()
+        ? ShardVote.VETO
+        : shardsOf(id).map(ShardedKeyspace::vote).orElse(ShardVote.UNKNOWN);
+  }
+
+  public void viewChanged(ClusterView view) {
+    if (!Feature.COLLECTIONS.isOnAll(view)) { // the catalog can't start beside that release
+      sharded.values().forEach(ShardedKeyspace::keepConfiguredShards);
     }
   }
 
@@ -200,6 +226,10 @@ public final class NodeKeyspaces {
       return false;
     }
     if (!counted.isContinuedBy(catalog)) { // an outdated list, or another catalog
+      catalog.generations().values().stream()
+          .filter(record -> !record.isResharded() && !counted.origin().equals(catalog.origin()))
+          .forEach(
+              record -> shardsOf(record.id()).ifPresent(ShardedKeyspace::keepConfiguredShards));
       if (!lost && !counted.origin().equals(catalog.origin())) {
         lost = true;
         context

@@ -1,6 +1,8 @@
 package dev.memdi.node.shard;
 
 import dev.memdi.admin.ShardState;
+import dev.memdi.api.EngineNames;
+import dev.memdi.api.Finding;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Quota;
 import dev.memdi.api.resharding.ShardGeneration;
@@ -29,12 +31,15 @@ import java.util.stream.Stream;
  * Each change has three steps: {@link #learn} it, save the {@link #note}, and {@link #apply} it.
  */
 final class ShardedKeyspace {
-  /** The parts of the node that all keyspaces share. */
+  /**
+   * The parts of the node that all keyspaces share. {@code retry} has {@link #apply} called soon.
+   */
   record Host(
       EventContext<?, NodeKeyspaces.Event> events,
       NodeParts parts,
       ShardSpawner spawner,
-      LeaderDirectory leaders) {}
+      LeaderDirectory leaders,
+      Runnable retry) {}
 
   private static final Comparator<ShardGeneration> BY_AGE =
       Comparator.comparingInt(ShardGeneration::first);
@@ -46,10 +51,12 @@ final class ShardedKeyspace {
       new ConcurrentSkipListMap<>(BY_AGE);
   private final Set<ShardGeneration> dropped = new TreeSet<>(BY_AGE);
   private final KeyspaceRouter router;
-  private Keyspace initial;
+  private volatile Keyspace initial;
   private Quota quota;
   private volatile KeyspaceShards record;
   private volatile boolean isRecorded;
+  private volatile boolean
+      mayBeNew; // with shards = auto, until the configured shards are confirmed
   private boolean hasCurrentCatalog;
   private boolean isDropped;
 
@@ -70,6 +77,7 @@ final class ShardedKeyspace {
     this.quota = initial.quota();
     this.record = known.orElse(KeyspaceShards.initial(initial));
     this.isRecorded = known.isPresent();
+    this.mayBeNew = created.isEmpty() && mayBeginWithOneShard(parts, initial);
     this.router =
         new KeyspaceRouter(
             start(record.serving()),
@@ -87,6 +95,33 @@ final class ShardedKeyspace {
     }
   }
 
+  /** A storage engine serves one cache miss of a shard at a time, so it keeps eight shards. */
+  static boolean mayBeginWithOneShard(NodeParts parts, Keyspace configured) {
+    return parts.hasCatalog()
+        && parts.settings().cluster().hasAutoShards(configured.name())
+        && parts.settings().engines().of(configured.name()).equals(EngineNames.MEMORY);
+  }
+
+  /** Thread-safe. */
+  ShardVote vote() {
+    if (isRecorded) {
+      return record.isResharded() ? ShardVote.VETO : ShardVote.KEEP;
+    }
+    if (!mayBeNew || parts.keyspaceRecords().hadKeyspace(initial.name())) {
+      return ShardVote.KEEP;
+    }
+    return Optional.ofNullable(running.get(ShardGeneration.of(initial)))
+        .flatMap(RunningGeneration::exists)
+        .map(exists -> exists ? ShardVote.KEEP : ShardVote.NEW)
+        .orElse(ShardVote.UNKNOWN);
+  }
+
+  /** Lets the configured shards start without a record, since this node can't get one. */
+  void keepConfiguredShards() {
+    mayBeNew = false;
+    updateGates();
+  }
+
   KeyspaceRouter router() {
     return router;
   }
@@ -94,6 +129,11 @@ final class ShardedKeyspace {
   /** The record for this node's disk; empty if there is nothing to note. */
   Optional<KeyspaceShards> note() {
     return Optional.of(record).filter(_ -> isRecorded);
+  }
+
+  private void hold(Stream<ShardGeneration> generations) {
+    KeyspaceShards next = record.holding(generations);
+    record = next;
   }
 
   private Stream<ShardGeneration> held() {
@@ -119,13 +159,16 @@ final class ShardedKeyspace {
 
   void learn(CreatedKeyspaces catalog) {
     if (!isDropped) {
-      isRecorded |= catalog.generations().containsKey(record.id());
+
       KeyspaceShards next = record.following(catalog);
       // an outdated catalog may still list a cancelled generation
       record =
           next.loading().filter(dropped::contains).isPresent()
               ? next.cancelled().holding(held())
               : next;
+      if (catalog.generations().containsKey(record.id())) {
+        isRecorded = true;
+      }
     }
   }
 
@@ -137,7 +180,7 @@ final class ShardedKeyspace {
         || running.containsKey(successor)) {
       return false;
     }
-    record = record.holding(Stream.concat(held(), Stream.of(successor)));
+    hold(Stream.concat(held(), Stream.of(successor)));
     isRecorded = true;
     return true;
   }
@@ -168,12 +211,40 @@ final class ShardedKeyspace {
         router.remove(generation);
       }
       parts.board().shardsAre(actors.keyspace, stateOf(generation));
-      if (isSaved && dropped.contains(generation)) {
+      if (isSaved && dropped.contains(generation) && !mayHaveForeignData(actors)) {
         actors.delete();
       }
     });
     updateGates();
     return !added.isEmpty();
+  }
+
+  /**
+   * Shards that this cluster has never used were not copied, so their data is that of another
+   * cluster. A directory of an early release has no cluster ID that would have stopped the node.
+   */
+  private boolean mayHaveForeignData(RunningGeneration actors) {
+    if (!record.skipsInitial()
+        || actors.keyspace.first() != record.id()
+        || !initial.isOnDisk()
+        || !parts.settings().node().holdsData()) {
+      return false;
+    }
+    Optional<Boolean> exists = actors.exists();
+    if (exists.isEmpty()) {
+      host.retry().run();
+    } else if (exists.get()) {
+      parts
+          .board()
+          .findings()
+          .raise(
+              "foreign-shards/" + initial.name(),
+              new Finding(
+                  Finding.Kind.UNUSED_DATA,
+                  "keyspace %s has data on disk in shards that this cluster has never used. Start all nodes with their earlier data, or this node without it"
+                      .formatted(initial.name())));
+    }
+    return exists.orElse(true);
   }
 
   private ShardState stateOf(ShardGeneration generation) {
@@ -199,7 +270,9 @@ final class ShardedKeyspace {
    */
   private boolean mayBootstrap(ShardGeneration generation) {
     boolean mayBeReplaced = held().anyMatch(other -> other.isAfter(generation));
-    return generation.equals(record.serving()) && (hasCurrentCatalog || !mayBeReplaced);
+    return generation.equals(record.serving())
+        && (isRecorded || !mayBeNew)
+        && (hasCurrentCatalog || !mayBeReplaced);
   }
 
   private ShardRouter start(ShardGeneration generation) {
@@ -279,7 +352,7 @@ final class ShardedKeyspace {
         running.values().stream().filter(RunningGeneration::isDeleted).toList();
     for (RunningGeneration generation : deleted) {
       running.values().remove(generation);
-      record = record.holding(running.keySet().stream());
+      hold(running.keySet().stream());
       host.leaders().forget(generation.keyspace);
       host.spawner().copies().dropped(ShardGeneration.of(generation.keyspace));
       parts.keyspaceRecords().dropped(generation.keyspace);
