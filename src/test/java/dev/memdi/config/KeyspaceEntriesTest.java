@@ -169,7 +169,7 @@ class KeyspaceEntriesTest {
           { name = default }, { name = default } | .1.name = "default": is the name of an earlier keyspace
           { name = default }, cache | .1: expected a section { … }, got "cache"
           { name = default, shards = 0 } | .0.shards = 0: must be from 1 to 1024
-          { name = default, shards = many } | .0.shards: expected a whole number, got "many"
+          { name = default, shards = many } | .0.shards: expected a whole number or auto, got "many"
           { name = default }, { name = b, shards = 1017 } | .1.name = "b": makes 1025 shards in total; the maximum is 1024
           { name = default }, { name = b, durability = disk } | .1.durability: expected memory or async or sync, got "disk"
           { name = default, ack = disk } | .0.ack = "disk": keyspace default does not support it: its durability is memory, not sync

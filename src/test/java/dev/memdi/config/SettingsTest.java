@@ -288,7 +288,7 @@ class SettingsTest {
     assertEquals(
         """
         the configuration has 4 problems:
-          memdi.cluster.shards: expected a whole number, got "many" (node.conf: 3)
+          memdi.cluster.shards: expected a whole number or auto, got "many" (node.conf: 3)
           memdi.node.http.port = 70000: must be a port from 0 (any free one) to 65535 (node.conf: 2)
           memdi.raft.lease = "2s": must be less than memdi.raft.suspect-after.min (1000ms), or a \
         follower starts an election while it must still refuse votes (node.conf: 4)
