@@ -10,6 +10,7 @@
  *   Deadlines      the keys that expire, in order of time
  *   FieldDeadlines the fields of a hash that expire; LiveFields hides those that have
  *   HeapUse        the heap that a key takes
+ *   ChangedRows    the rows that have changed since a view, while a resharding copies the table
  * </pre>
  *
  * <p>The caller decides what a <i>revision</i> is, and by which clock a <i>deadline</i> passes.
