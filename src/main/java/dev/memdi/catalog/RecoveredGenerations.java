@@ -81,7 +81,6 @@ final class RecoveredGenerations {
   /** It names no initial voters, since shards that may have had data must not start empty. */
   private static KeyspaceShards withLoading(
       KeyspaceShards record, Optional<ShardGeneration> loading) {
-    return new KeyspaceShards(
-        record.id(), record.serving(), loading, record.retired(), List.of(), List.of());
+    return record.withLoading(loading).holding(Stream.empty());
   }
 }

@@ -22,7 +22,6 @@ final class GenerationChoice {
     GenerationLogs read(ShardGeneration generation) throws IOException;
   }
 
-  private final int initial;
   private final SalvageRules rules;
   private final List<ShardGeneration> noted;
   private final List<GenerationLogs> served = new ArrayList<>(); // the oldest first
@@ -31,7 +30,7 @@ final class GenerationChoice {
 
   GenerationChoice(StoredKeyspace keyspace, SalvageRules rules, LogReader logs) throws IOException {
     this.rules = rules;
-    this.initial = keyspace.keyspace().first();
+
     this.noted =
         keyspace.notes().stream()
             .flatMap(note -> Stream.concat(note.listed().stream(), note.unlisted().stream()))
@@ -69,7 +68,7 @@ final class GenerationChoice {
             || logs.wasOpened()
             || served.get(position - 1).shards.stream().limit(1).allMatch(ShardLogs::hasMajority);
     boolean isLoaded =
-        logs.generation.first() == initial || !rules.requiresAllLoads() || logs.hasAllLoads();
+        !rules.requiresAllLoads() || logs.hasAllLoads(/* mayBeFirst= */ position == 0);
     return isCommitted && isLoaded && !logs.hasLostShard();
   }
 

@@ -61,10 +61,15 @@ final class GenerationLogs {
   /**
    * Whether each log has all that was copied into its shard, provided that the switch has
    * committed. A single replica that is not open yet may lag behind the last loads.
+   *
+   * @param mayBeFirst whether the keyspace may have begun with these shards, so that they were
+   *     never loaded or opened
    */
-  boolean hasAllLoads() {
+  boolean hasAllLoads(boolean mayBeFirst) {
     return IntStream.range(0, shards.size())
-        .allMatch(i -> shards.get(i).hasMajority() || replayed().get(i).lifecycle.openedAt() > 0);
+        .filter(i -> !shards.get(i).hasMajority())
+        .mapToObj(i -> replayed().get(i).lifecycle)
+        .allMatch(shard -> shard.openedAt() > 0 || (mayBeFirst && !shard.isLoading()));
   }
 
   List<Popped> unconfirmedPops() {
