@@ -1539,8 +1539,8 @@ paths:
         - {name: blind, in: query, description: With siblings; what a write does that has no context, schema: {type: string, enum: [beside, replace, refuse]}}
         - name: shards
           in: query
-          description: The number of its shards
-          schema: {type: integer, minimum: 1, maximum: 1024}
+          description: The number of its shards, from 1 to 1024, or auto
+          schema: {type: string}
         - {name: durability, in: query, description: Where its data is, schema: {type: string, enum: [memory, async, sync]}}
         - name: engine
           in: query
@@ -1664,6 +1664,79 @@ paths:
         '404': {$ref: '#/components/responses/notFound'}
         '409': {$ref: '#/components/responses/impossible'}
         '504': {$ref: '#/components/responses/unknown'}
+
+  /cluster/keyspaces/{name}/resharding:
+    put:
+      operationId: reshardKeyspace
+      tags: [cluster]
+      summary: Give a keyspace with leaders more or fewer shards
+      parameters:
+        - {name: name, in: path, required: true, description: The name of the keyspace, schema: {type: string}}
+        - {name: shards, in: query, required: true, description: The number of shards, schema: {type: integer, minimum: 1, maximum: 1024}}
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '202':
+          description: The resharding runs in the background, and is retried after failures
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ReshardingVerdict'}
+        '400': {$ref: '#/components/responses/invalid'}
+        '404': {$ref: '#/components/responses/notFound'}
+        '409': {$ref: '#/components/responses/impossible'}
+        '504': {$ref: '#/components/responses/unknown'}
+    delete:
+      operationId: cancelResharding
+      tags: [cluster]
+      summary: Cancel a resharding that has not switched yet
+      parameters:
+        - {name: name, in: path, required: true, description: The name of the keyspace, schema: {type: string}}
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '202':
+          description: The resharding is cancelled, or will be
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ReshardingVerdict'}
+        '400': {$ref: '#/components/responses/invalid'}
+        '404': {$ref: '#/components/responses/notFound'}
+        '409': {$ref: '#/components/responses/impossible'}
+        '504': {$ref: '#/components/responses/unknown'}
+
+  /cluster/keyspaces/{name}/resharding/plan:
+    get:
+      operationId: planResharding
+      tags: [cluster]
+      summary: Check a resharding without starting it
+      parameters:
+        - {name: name, in: path, required: true, description: The name of the keyspace, schema: {type: string}}
+        - {name: shards, in: query, required: true, description: The number of shards, schema: {type: integer, minimum: 1, maximum: 1024}}
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: The second copy fits
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ReshardingVerdict'}
+        '400': {$ref: '#/components/responses/invalid'}
+        '404': {$ref: '#/components/responses/notFound'}
+        '409': {$ref: '#/components/responses/impossible'}
+        '503': {$ref: '#/components/responses/unavailable'}
+
+  /cluster/reshardings:
+    get:
+      operationId: reshardings
+      tags: [cluster]
+      summary: Show the shards of each keyspace with leaders, and the progress of reshardings
+      parameters:
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: The keyspaces as this node's cached catalog has them; none before it has read the catalog
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Reshardings'}
+        '400': {$ref: '#/components/responses/invalid'}
+        '503': {$ref: '#/components/responses/unavailable'}
 
   /cluster/keyspaces/{name}/quota:
     put:
@@ -2988,6 +3061,42 @@ components:
                   bytes: {type: integer, format: int64}
                   keys: {type: integer, format: int64}
                   writesPerSecond: {type: integer, format: int64}
+    ReshardingVerdict:
+      type: object
+      required: [message]
+      properties:
+        message: {type: string}
+        obstacles:
+          type: array
+          description: What delays the resharding or may disturb clients. A plan also lists the space that each node needs
+          items: {type: string}
+
+    Reshardings:
+      type: object
+      required: [keyspaces]
+      properties:
+        keyspaces:
+          type: array
+          items:
+            type: object
+            required: [keyspace, shards, target, auto, phase, summary, percent, copiedBytes, totalBytes, failures, retiredShards]
+            properties:
+              keyspace: {type: string}
+              shards: {type: integer, description: The shards that serve clients}
+              target: {type: integer, description: The number that the keyspace will have}
+              auto: {type: boolean, description: Whether it grows by itself}
+              phase: {type: string, enum: [idle, waiting, copying, switching, cancelling]}
+              summary: {type: string, description: One line for operators}
+              percent: {type: integer}
+              copiedBytes: {type: integer}
+              totalBytes: {type: integer}
+              obstacle: {type: string, description: Why the next step or the drop of retired shards waits}
+              failures: {type: integer, description: The failed attempts for this target}
+              lastFailure: {type: string}
+              pauseMillis: {type: integer, description: How long the last switch delayed requests}
+              retiredShards: {type: integer, description: Replaced shards that still take space}
+              warning: {type: string, description: The space for automatic growth runs out}
+
     Moves:
       type: object
       required: [moves]
@@ -3179,6 +3288,10 @@ components:
         warnings:
           type: array
           description: What an operator should know, although the cluster may be well. Missing if there are none
+          items: {type: string}
+        reshardings:
+          type: array
+          description: A line for each unfinished resharding. Missing if there are none
           items: {type: string}
         zoneAtRisk:
           type: boolean

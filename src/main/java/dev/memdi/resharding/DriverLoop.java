@@ -4,6 +4,7 @@ import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Seats;
 import dev.memdi.api.resharding.ReshardingMessage;
@@ -38,6 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DriverLoop {
   private static final Logger LOG = LoggerFactory.getLogger(DriverLoop.class);
+  private static final long REFUSED_MILLIS = 10_000;
 
   /** The catalog's entries that one step reads. Its write is conditional on them. */
   private record Basis(
@@ -218,17 +220,10 @@ final class DriverLoop {
             change(basis, shards.cancelled(), record, List.of()),
             () -> LOG.info("keyspace {}: cancelled the copy: {}", name, why));
       }
-      case DriverStep.Adopt(var successor) -> {
-        var adopted =
-            new KeyspaceShards(
-                shards.id(),
-                shards.serving(),
-                Optional.of(successor),
-                shards.retired(),
-                List.of(),
-                List.of());
-        write(change(basis, adopted, basis.record, List.of()), () -> {});
-      }
+      case DriverStep.Adopt(var successor) ->
+          write(
+              change(basis, shards.withLoading(Optional.of(successor)), basis.record, List.of()),
+              () -> {});
       case DriverStep.Finish(var record) -> finish(record, basis);
       case DriverStep.Reopen() ->
           afterAll(
@@ -340,6 +335,14 @@ final class DriverLoop {
           if (outcome instanceof Outcome.Done done) {
             written = ClusterCatalog.revision(done.result()).index();
             whenDone.run();
+          } else if (outcome instanceof Outcome.Refused(Refusal why)
+              && (why instanceof Refusal.TooLarge || why instanceof Refusal.Invalid)) {
+            LOG.warn(
+                "keyspace {}: the catalog refuses a step of the resharding: {}",
+                initial.name(),
+                why.message());
+            sleep(REFUSED_MILLIS);
+            return;
           }
           sleep(KeyspaceDriver.POLL);
         });

@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -71,6 +72,8 @@ public final class ReshardingDriver extends AbstractBehavior<ReshardingDriver.Co
    * @param catalog the router of the catalog's keyspace
    * @param routers returns the router of a generation, if this node has started it
    * @param space measures this node, with the shards that a catalog lists
+   * @param needsRecord whether the first shards of a keyspace are unknown until the catalog has
+   *     them
    */
   public record Parts(
       Clock clock,
@@ -81,7 +84,8 @@ public final class ReshardingDriver extends AbstractBehavior<ReshardingDriver.Co
       Peers peers,
       Function<ShardGeneration, Optional<ShardRouter>> routers,
       CopyAttempt.Starter copies,
-      Function<ClusterCatalog, NodeSpace> space) {
+      Function<ClusterCatalog, NodeSpace> space,
+      Predicate<Keyspace> needsRecord) {
 
     CompletionStage<Optional<String>> legacyWatch(String keyspace) {
       CompletableFuture<Boolean> isOpen = new CompletableFuture<>();
@@ -202,6 +206,8 @@ public final class ReshardingDriver extends AbstractBehavior<ReshardingDriver.Co
   private List<Keyspace> withWork() {
     CreatedKeyspaces all = catalog.keyspaces();
     return ReshardingEntries.keyspaces(catalog, parts.cluster()).stream()
+        .filter(keyspace ->
+            all.generations().containsKey(keyspace.first()) || !parts.needsRecord().test(keyspace))
         .filter(keyspace ->
             all.shardsOf(keyspace).listed().size() > 1
                 || ReshardingEntries.read(catalog, keyspace.name()).target() > 0

@@ -87,6 +87,15 @@ export const thaw = (keyspace) =>
     path: `cluster/keyspaces/${encode(keyspace)}/freeze?timeout=15s`,
   });
 
+export const cancelResharding = (keyspace) =>
+  submit({
+    title: `Cancel the resharding of ${keyspace}?`,
+    text: 'The copy is deleted. The keyspace keeps its shards, and no longer grows by itself.',
+    action: 'End the resharding',
+    method: 'DELETE',
+    path: `cluster/keyspaces/${encode(keyspace)}/resharding?timeout=15s`,
+  });
+
 async function submit({ method, path, insist, ...question }) {
   if (!(await confirmed(question))) {
     return;

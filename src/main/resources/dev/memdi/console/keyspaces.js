@@ -4,6 +4,7 @@ import { json } from './api.js';
 import { freeze, report, thaw } from './commands.js';
 import { byId, element, list, row, say } from './dom.js';
 import { encode } from './names.js';
+import { openResharding } from './resharding.js';
 import { may } from './rights.js';
 import { newsOf } from './store.js';
 import { bytes, whole } from './units.js';
@@ -12,14 +13,18 @@ const form = byId('keyspace-form');
 const showRows = list(byId('keyspace-rows'), ({ texts: [keyspace] }) => {
   const { root, update } = row('', '', 'roomy', 'roomy', 'roomy', 'number', 'number');
   let frozen;
+  let shards;
+  const label = `Reshard ${keyspace}`;
+  const reshard = element('button', { type: 'button', 'aria-label': label, click: () => openResharding(keyspace, shards) }, 'Reshard');
   const button = element('button', { type: 'button', click: () => (frozen ? thaw : freeze)(keyspace) });
-  root.append(element('td', { class: 'roomy number' }, button));
+  root.append(element('td', { class: 'roomy number' }, button, ' ', reshard));
   return {
     root,
     update(item) {
       update(item);
       frozen = item.state === 'frozen';
-      button.hidden = item.mode === 'leaderless' || !may('operate');
+      shards = item.shards;
+      button.hidden = reshard.hidden = item.mode === 'leaderless' || !may('operate');
       say(button, frozen ? 'Thaw' : 'Freeze');
       button.setAttribute('aria-label', `${button.textContent} ${keyspace}`);
     },
@@ -37,7 +42,7 @@ export function showKeyspaces(keyspaces, shards) {
       (quota?.[field] ? ` of ${write(quota[field])}` : '');
     const kind = [mode, redeliver === 'on' && 'redelivers', state?.replace('-', ' ')].filter(Boolean).join(', ');
     const texts = [keyspace, kind, durability, engine, eviction, size('keys', whole), size('bytes', bytes)];
-    return { texts, mode, state };
+    return { texts, mode, state, shards: one.shards };
   });
   showRows(rows, ({ texts }) => texts[0]);
 }

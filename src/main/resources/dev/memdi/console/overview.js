@@ -8,6 +8,7 @@ import { showLoad } from './load.js';
 import { showLosses, showMoves } from './moves.js';
 import { showNodes } from './nodes.js';
 import { showDrains, showOperations } from './operations.js';
+import { showReshardings } from './resharding.js';
 import { may } from './rights.js';
 import { showShards } from './shards.js';
 
@@ -26,6 +27,7 @@ let placement = { nodes: [] };
 
 export function startOverview() {
   repeat(PAUSE, () => refresh().catch(showSilence));
+  repeat(PAUSE, () => json('cluster/reshardings').then(({ keyspaces }) => showReshardings(keyspaces), () => {}));
   // without its catalog, the cluster takes long to refuse these
   repeat(PAUSE, () => json('cluster/moves').then(({ moves }) => showMoves(moves), () => {}));
   repeat(PAUSE, () => json('cluster/placement').then((found) => showDrains((placement = found)), () => {}));
@@ -61,12 +63,19 @@ async function refresh() {
   }));
   showHealth(health, [...(health.warnings ?? []), ...(cluster.warnings ?? [])]);
   showNodes(nodes);
-  showShards(cluster.shards, nodes);
+  const serving = cluster.shards.filter((shard) => serves(shard, keyspaces));
+  showShards(serving, nodes);
   const sizes = new Map(load.nodes.flatMap(({ leads }) => leads.map((size) => [size.shard, size])));
-  showKeyspaces(keyspaces, cluster.shards.map(({ shard, keyspace }) => ({ keyspace, ...sizes.get(shard) })));
+  showKeyspaces(keyspaces, serving.map(({ shard, keyspace }) => ({ keyspace, ...sizes.get(shard) })));
   showEngines(health.engines);
   await showLoad(nodes);
   byId('cluster').removeAttribute('aria-busy');
+}
+
+/** Around a resharding, further shards hold a second copy of a keyspace. */
+function serves({ shard, keyspace }, keyspaces) {
+  const own = keyspaces.find((one) => one.keyspace === keyspace);
+  return !own || (shard >= own.firstShard && shard < own.firstShard + own.shards);
 }
 
 const drainOf = ({ state, drained } = {}) => state === 'draining' && (drained ? 'drained' : state);

@@ -227,11 +227,24 @@ class ConsoleClusterTest {
     browser.text("#keyspace-rows", text -> text.contains("carts leader, frozen"));
     browser.text("#answer-text", text -> text.contains("carts"));
     browser.click("#answer-close");
+    startAndCancelResharding();
     browser.click("#keyspace-rows button[aria-label='Thaw carts']");
     browser.click("#dialog-yes");
     browser.text("#keyspace-rows", text -> text.contains("carts leader memory"));
     browser.click("#to-keys");
     browser.text("#keyspace", text -> text.contains("carts"));
+  }
+
+  private void startAndCancelResharding() {
+    browser.click("#keyspace-rows button[aria-label='Reshard carts']");
+    browser.type("#reshard-form [name=shards]", "3");
+    browser.click("#reshard-start");
+    browser.text("#reshardings", text -> text.contains("from 2 shards to 3; it is frozen"));
+    browser.click("#answer-close");
+    browser.click("#reshardings button");
+    browser.click("#dialog-yes");
+    browser.text("#answer-text", text -> text.contains("is cancelled"));
+    browser.click("#answer-close");
   }
 
   @Test

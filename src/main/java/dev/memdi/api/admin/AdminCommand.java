@@ -29,6 +29,7 @@ public sealed interface AdminCommand {
       case CancelMove c -> "take-back-move";
       case ChangeSetting c -> "change-setting";
       case CreateKeyspace c -> "create-keyspace";
+      case CreateGrowingKeyspace c -> "create-keyspace";
       case CreateLeaderlessKeyspace c -> "create-keyspace";
       case LimitKeyspace c -> "limit-keyspace";
       case ChangeEngine c -> "change-engine";
@@ -59,6 +60,7 @@ public sealed interface AdminCommand {
       case CancelMove c -> "shard " + c.shard();
       case ChangeSetting c -> c.key() + c.value().map(" = "::concat).orElse(" to its default");
       case CreateKeyspace c -> c.keyspace().name();
+      case CreateGrowingKeyspace c -> c.initial().target();
       case CreateLeaderlessKeyspace c -> c.keyspace().name();
       case LimitKeyspace c -> c.name();
       case ChangeEngine c -> c.name() + " to " + c.engine();
@@ -143,6 +145,11 @@ public sealed interface AdminCommand {
       this(keyspace, EngineNames.MEMORY);
     }
   }
+
+  /**
+   * Creates a keyspace that begins with the given shards, and grows as with {@code shards = auto}.
+   */
+  record CreateGrowingKeyspace(CreateKeyspace initial) implements AdminCommand {}
 
   /** Creates a leaderless keyspace. The cluster chooses its number. */
   record CreateLeaderlessKeyspace(LeaderlessKeyspace keyspace, String engine)

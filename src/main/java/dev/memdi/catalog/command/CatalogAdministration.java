@@ -138,10 +138,8 @@ public final class CatalogAdministration implements CommandExecutor {
               ReplicaMoves.cancel(current, cluster, shard, clock.epochMillis()));
       case AdminCommand.ChangeSetting(String key, Optional<String> value) ->
           writeSetting(key, value);
-      case AdminCommand.CreateKeyspace(Keyspace wanted, String engine, var eviction) ->
-          eviction.isEmpty()
-              ? keyspaces().create(wanted, engine)
-              : createEvicting(wanted, engine, eviction.get());
+      case AdminCommand.CreateKeyspace fixed -> create(fixed, false);
+      case AdminCommand.CreateGrowingKeyspace(var initial) -> create(initial, true);
       case AdminCommand.CreateLeaderlessKeyspace(LeaderlessKeyspace wanted, String engine) ->
           keyspaces().create(wanted, engine);
       case AdminCommand.ChangeEngine(String name, String engine) ->
@@ -212,9 +210,15 @@ public final class CatalogAdministration implements CommandExecutor {
             "look at the moves before you try again");
   }
 
+  private CompletionStage<Verdict> create(AdminCommand.CreateKeyspace command, boolean grows) {
+    return command.eviction().isEmpty()
+        ? keyspaces().create(command.keyspace(), command.engine(), Optional.empty(), grows)
+        : createEvicting(command.keyspace(), command.engine(), command.eviction().get(), grows);
+  }
+
   /** It never changes the policy of a keyspace that exists. */
   private CompletionStage<Verdict> createEvicting(
-      Keyspace wanted, String engine, EvictionPolicy policy) {
+      Keyspace wanted, String engine, EvictionPolicy policy, boolean grows) {
     if (policy.evicts() && !Feature.EVICTION.isIn(parts.level().getAsInt())) {
       return KeyspaceChanges.needsUpgrade(parts.level(), Feature.EVICTION);
     }
@@ -229,7 +233,7 @@ public final class CatalogAdministration implements CommandExecutor {
             impossible(
                 "keyspace %s exists already with the policy %s: change it with memdi set"
                     .formatted(wanted.name(), present)))
-        .orElseGet(() -> keyspaces().create(wanted, engine, Optional.of(policy)));
+        .orElseGet(() -> keyspaces().create(wanted, engine, Optional.of(policy), grows));
   }
 
   /** This node checks the value. All nodes then follow the catalog. */

@@ -51,10 +51,11 @@ record KeyspaceChanges(
 
   /** See {@link Administration#createKeyspace}. */
   CompletionStage<Verdict> create(Keyspace wanted, String engine) {
-    return create(wanted, engine, Optional.empty());
+    return create(wanted, engine, Optional.empty(), false);
   }
 
-  CompletionStage<Verdict> create(Keyspace wanted, String engine, Optional<EvictionPolicy> policy) {
+  CompletionStage<Verdict> create(
+      Keyspace wanted, String engine, Optional<EvictionPolicy> policy, boolean grows) {
     return whyNot(wanted, engine)
         .map(CatalogClient::impossible)
         .orElseGet(() ->
@@ -62,7 +63,9 @@ record KeyspaceChanges(
                 wanted,
                 engine,
                 (plan, cluster) ->
-                    plan.create(wanted, engine, policy, cluster, settings.expect())));
+                    grows
+                        ? plan.createGrowing(wanted, engine, policy, cluster, settings.expect())
+                        : plan.create(wanted, engine, policy, cluster, settings.expect())));
   }
 
   /** Rejects settings that only the Java API can ask for. */

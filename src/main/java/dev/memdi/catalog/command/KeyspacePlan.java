@@ -12,6 +12,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Status;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.catalog.command.CatalogClient.Plan;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
@@ -94,6 +95,30 @@ final class KeyspacePlan {
     }
     return created(
         new CreatedKeyspace(wanted.from(present.next()), initialVoters).withEngine(engine), policy);
+  }
+
+  /** As {@link #create}, for {@code shards = auto}. An existing keyspace may have any shards. */
+  Plan createGrowing(
+      Keyspace wanted,
+      String engine,
+      Optional<EvictionPolicy> policy,
+      Status.Cluster cluster,
+      int expect) {
+    int shards =
+        present.named(wanted.name()).map(CreatedKeyspace::keyspace).orElse(wanted).shards();
+    Plan plan =
+        create(
+            new ShardGeneration(wanted.first(), shards).applyTo(wanted),
+            engine,
+            policy,
+            cluster,
+            expect);
+    if (!(plan.write().orElse(null) instanceof Operation.Batch batch)) {
+      return plan;
+    }
+    List<Operation.Change> changes = new ArrayList<>(batch.changes());
+    changes.add(ReshardingEntries.createdAuto(wanted.name()));
+    return new Plan(plan.verdict(), Optional.of(new Operation.Batch(batch.checks(), changes)));
   }
 
   /** The answer if a keyspace of that name exists. */

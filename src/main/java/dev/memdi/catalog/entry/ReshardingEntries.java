@@ -18,6 +18,8 @@ public final class ReshardingEntries {
   /** Starts like the other keys about keyspaces, so that one scan reads them all. */
   private static final String PREFIX = "keyspace-resharding/";
 
+  private static final String AUTO = "auto";
+
   private ReshardingEntries() {}
 
   public static Key keyOf(String keyspace) {
@@ -39,7 +41,14 @@ public final class ReshardingEntries {
 
   /** Whether the keyspace has {@code shards = auto}, and no command has ended that. */
   public static boolean isAuto(ClusterCatalog catalog, ClusterSettings settings, Keyspace initial) {
-    return false;
+    return (settings.hasAutoShards(initial.name())
+            || Boolean.parseBoolean(catalog.entry(keyOf(initial.name())).field(AUTO)))
+        && !read(catalog, initial.name()).manual();
+  }
+
+  /** Gives {@code shards = auto} to a keyspace that the same batch creates. */
+  public static Operation.Change createdAuto(String keyspace) {
+    return Operation.Set.of(keyOf(keyspace), CatalogEntry.EMPTY.with(AUTO, "true").toBytes());
   }
 
   public static List<ReshardingStatus> statuses(ClusterCatalog catalog, ClusterSettings settings) {

@@ -90,7 +90,10 @@ public final class KeyspaceCommand extends CommandGroup {
             "With siblings: what a write without a context does: beside, replace or refuse.")
     private Optional<String> blind = Optional.empty();
 
-    @Option(names = "--shards", paramLabel = "N", description = "The number of shards, 1 to 1024.")
+    @Option(
+        names = "--shards",
+        paramLabel = "N",
+        description = "The number of shards: 1 to 1024, or auto.")
     private Optional<String> shards = Optional.empty();
 
     @Option(

@@ -28,6 +28,7 @@ import dev.memdi.node.logging.LogLevels;
 import dev.memdi.node.parts.EventContext;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.shard.ShardSpawner;
+import dev.memdi.node.shard.ShardedKeyspace;
 import dev.memdi.node.storage.CatalogFiles;
 import dev.memdi.placement.Balancer;
 import dev.memdi.placement.NodeDescription;
@@ -161,7 +162,8 @@ public record CatalogActors(
             peers,
             shardRouters,
             spawner.copies(),
-            new OwnSpace(parts, shardRouters)::measure);
+            new OwnSpace(parts, shardRouters)::measure,
+            keyspace -> ShardedKeyspace.mayBeginWithOneShard(parts, keyspace));
     return context.spawn(ReshardingDriver.create(own), "resharding-driver");
   }
 

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * The generations of a keyspace with leaders on this node, whether it is configured or created.
  * Each change has three steps: {@link #learn} it, save the {@link #note}, and {@link #apply} it.
  */
-final class ShardedKeyspace {
+public final class ShardedKeyspace {
   /**
    * The parts of the node that all keyspaces share. {@code retry} has {@link #apply} called soon.
    */
@@ -96,7 +96,7 @@ final class ShardedKeyspace {
   }
 
   /** A storage engine serves one cache miss of a shard at a time, so it keeps eight shards. */
-  static boolean mayBeginWithOneShard(NodeParts parts, Keyspace configured) {
+  public static boolean mayBeginWithOneShard(NodeParts parts, Keyspace configured) {
     return parts.hasCatalog()
         && parts.settings().cluster().hasAutoShards(configured.name())
         && parts.settings().engines().of(configured.name()).equals(EngineNames.MEMORY);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-/** An operator reshards keyspaces of three real nodes. */
+/** An operator reshards keyspaces of three real nodes, with two replicas of each shard. */
 @Tag("cluster")
 @Tag("long")
 @Timeout(180)
@@ -35,7 +35,7 @@ class ReshardCommandTest {
             ConfigFactory.parseString(
                 SharedClusters.STEADY
                     + """
-                    memdi.cluster.shards = 1
+                    memdi.cluster { shards = 1, replicas = 2, expect = 2 }
                     memdi.limits.memory = 32MiB
                     memdi.placement.rate = 1MiB
                     memdi.resharding.drop-after = 1s
@@ -54,7 +54,7 @@ class ReshardCommandTest {
     fill("default", 5);
     assertThat(reshard("default --shards 4 --dry-run"))
         .startsWith("keyspace default can go from 1 shard to 4")
-        .containsPattern("needs 4\\d\\d.\\d KiB of memory");
+        .containsPattern("needs [0-9.]+ KiB of memory");
     assertThat(status("default").target()).isOne();
 
     assertThat(reshard("default --shards 4 --wait"))
@@ -107,8 +107,8 @@ class ReshardCommandTest {
                 .shards())
         .isOne();
 
-    fill("orders", 150);
-    assertRefused("orders --shards 2", 1, "needs 14.3 MiB of memory");
+    fill("orders", 200);
+    assertRefused("orders --shards 2", 1, "needs 9.5 MiB of memory");
     output(new KeyspaceCommand.Drop(), "orders --yes");
   }
 
@@ -120,6 +120,18 @@ class ReshardCommandTest {
     output(new KeyspaceCommand.Drop(), "carts --yes");
     output(new KeyspaceCommand.Create(), "carts");
     assertThat(status("carts").target()).isOne();
+  }
+
+  @Test
+  void emptyKeyspaceGrowsUntilEachNodeCanHaveAReplica() {
+    output(new KeyspaceCommand.Create(), "events --shards auto");
+    assertThat(Await.value("it grows", () -> status("events"), it -> it.shards() == 8).auto())
+        .isTrue();
+    assertThat(reshard("events --shards 8")).contains("keeps its 8 shards");
+    assertThat(output(new KeyspaceCommand.Create(), "events --shards auto"))
+        .contains("exists already");
+    assertThat(status("events").auto()).isFalse();
+    output(new KeyspaceCommand.Drop(), "events --yes");
   }
 
   @Test

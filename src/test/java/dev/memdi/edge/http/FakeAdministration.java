@@ -163,6 +163,7 @@ public final class FakeAdministration implements Administration {
       case AdminCommand.ChangeSetting(String key, Optional<String> value) ->
           changeSetting(key, value);
       case AdminCommand.CreateKeyspace(Keyspace wanted, String _, _) -> createKeyspace(wanted);
+      case AdminCommand.CreateGrowingKeyspace(var initial) -> execute(initial);
       case AdminCommand.CreateLeaderlessKeyspace(LeaderlessKeyspace wanted, String _) ->
           createKeyspace(wanted);
       case AdminCommand.ChangeEngine(String name, String engine) ->
@@ -190,6 +191,12 @@ public final class FakeAdministration implements Administration {
       case AdminCommand.RemoveUser(String name) ->
           done(new Verdict.Accepted("user " + name + " is removed"));
     };
+  }
+
+  @Override
+  public CompletionStage<Verdict> planResharding(String keyspace, int shards) {
+    return done(
+        new Verdict.Accepted("keyspace %s can go from 8 shards to %d".formatted(keyspace, shards)));
   }
 
   @Override

@@ -48,6 +48,9 @@ public final class KeyspaceRoutes {
   private static final String KEYS = "keys";
   private static final String WRITES = "writes-per-second";
 
+  /** An engine serves one cache miss at a time for each shard. */
+  private static final int AUTO_SHARDS_IN_ENGINE = 8;
+
   /** The settings that only leaderless keyspaces have. */
   private static final List<String> OF_LEADERLESS = List.of("copies", "merge", "blind");
 
@@ -180,9 +183,20 @@ public final class KeyspaceRoutes {
   }
 
   private static AdminCommand create(RequestContext context) {
-    return context.choice("mode", Mode.LEADER) == Mode.LEADERLESS
-        ? new AdminCommand.CreateLeaderlessKeyspace(leaderless(context), engine(context))
-        : new AdminCommand.CreateKeyspace(wanted(context), engine(context), eviction(context));
+    if (context.choice("mode", Mode.LEADER) == Mode.LEADERLESS) {
+      return new AdminCommand.CreateLeaderlessKeyspace(leaderless(context), engine(context));
+    }
+    var create =
+        new AdminCommand.CreateKeyspace(wanted(context), engine(context), eviction(context));
+    return isAuto(context) ? new AdminCommand.CreateGrowingKeyspace(create) : create;
+  }
+
+  private static boolean isAuto(RequestContext context) {
+    return context
+        .text("shards")
+        .map("auto"::equals)
+        .orElseGet(
+            () -> context.backend().settings().get().cluster().hasAutoShards(Keyspace.DEFAULT));
   }
 
   /** Names an explicit {@code noeviction}, or a restored keyspace would get the default. */
@@ -262,7 +276,8 @@ public final class KeyspaceRoutes {
     }
     Keyspace standard =
         context.backend().settings().keyspace(context.node().routers().byDefault().keyspace());
-    int shards = shards(context).orElse(standard.shards());
+    int ofAuto = engine(context).equals(EngineNames.MEMORY) ? 1 : AUTO_SHARDS_IN_ENGINE;
+    int shards = isAuto(context) ? ofAuto : shards(context).orElse(standard.shards());
     Durability durability =
         context.choice("durability", durabilityOr(standard.durability(), context));
     Ack ack = context.choice("ack", durability.gives(standard.ack()) ? standard.ack() : Ack.QUORUM);

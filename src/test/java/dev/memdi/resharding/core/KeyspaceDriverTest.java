@@ -1,0 +1,213 @@
+package dev.memdi.resharding.core;
+
+import static dev.memdi.resharding.core.Surveys.CAPACITY;
+import static dev.memdi.resharding.core.Surveys.OLD;
+import static dev.memdi.resharding.core.Surveys.cluster;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Durability;
+import dev.memdi.api.Keyspaces;
+import dev.memdi.api.resharding.ReshardingRecord;
+import dev.memdi.api.resharding.ReshardingRules;
+import dev.memdi.api.resharding.SessionMarks;
+import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.api.resharding.ShardLifecycle;
+import dev.memdi.api.resharding.ShardStatus;
+import dev.memdi.placement.core.Space;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class KeyspaceDriverTest {
+  private static final long MINUTE = 60_000;
+  private static final ShardGeneration NEW = new ShardGeneration(1024, 2);
+  private static final ShardLifecycle OPEN = ShardLifecycle.INITIAL;
+  private static final Observation.Copy READY = new Observation.Copy(9, 9, true, Optional.empty());
+
+  private final KeyspaceDriver driver =
+      new KeyspaceDriver(Duration.ofMinutes(10), Duration.ofMinutes(1), ReshardingRules.ALL);
+  private Durability durability = Durability.SYNC;
+  private ReshardingRecord record = ReshardingRecord.NONE.requested(2);
+  private ClusterSurvey cluster = cluster(3, 100);
+  private Optional<String> obstacle = Optional.empty();
+  private Optional<Observation.Loading> loading = Optional.empty();
+  private Optional<Observation.Retired> retired = Optional.empty();
+  private long now;
+
+  /** The first step after that time which does more than write the record. */
+  private DriverStep after(long millis) {
+    now += millis;
+    DriverStep step =
+        driver.next(
+            new Observation(
+                Keyspaces.single(1, durability).byDefault(),
+                record,
+                !record.manual(),
+                cluster,
+                obstacle,
+                loading,
+                retired),
+            now);
+    if (step instanceof DriverStep.Update update) {
+      record = update.record();
+      return after(0);
+    }
+    return step;
+  }
+
+  private DriverStep whileLoading(
+      @Nullable ShardLifecycle decision, Observation.@Nullable Copy copy) {
+    loading =
+        Optional.of(
+            new Observation.Loading(NEW, Optional.ofNullable(decision), Optional.ofNullable(copy)));
+    return after(0);
+  }
+
+  private void retire(ShardLifecycle serving, ShardStatus... answers) {
+    record = record.requested(0);
+    retired =
+        Optional.of(
+            new Observation.Retired(
+                OLD,
+                List.of(answers),
+                List.of(new ShardStatus(serving, 0, 0, SessionMarks.NONE, 0))));
+  }
+
+  private static ShardStatus old(Map<Long, Long> sessions, int pops) {
+    return new ShardStatus(
+        OPEN.retire(NEW),
+        0,
+        0,
+        new SessionMarks(new TreeMap<>(sessions), new TreeSet<>(List.of(-7L))),
+        pops);
+  }
+
+  @Test
+  void inheritedAttemptIsDiscardedOnlyAfterTheOldShardHasCancelledIt() {
+    assertThat(whileLoading(null, null)).isEqualTo(new DriverStep.Cancel(NEW));
+    assertThat(whileLoading(OPEN, null)).isEqualTo(new DriverStep.Cancel(NEW));
+    assertThat(whileLoading(OPEN.cancel(NEW), null))
+        .isEqualTo(new DriverStep.Discard(record.failed("the catalog's leader changed")));
+  }
+
+  @Test
+  void switchThatPrecedesTheCancellationIsFinished() {
+    record = record.requested(0);
+    assertThat(whileLoading(OPEN, READY)).isInstanceOf(DriverStep.Cancel.class);
+    assertThat(whileLoading(OPEN.retire(NEW), null)).isInstanceOf(DriverStep.Finish.class);
+  }
+
+  @Test
+  void successorThatTheCatalogLacksIsAdopted() {
+    ShardGeneration other = new ShardGeneration(2000, 4);
+    assertThat(whileLoading(OPEN.retire(other), READY)).isEqualTo(new DriverStep.Adopt(other));
+  }
+
+  @Test
+  void failedAttemptsBackOff() {
+    record = record.failed("a").failed("b").failed("c");
+    assertThat(List.of(after(0), after(3_999))).hasOnlyElementsOfType(DriverStep.Sleep.class);
+    assertThat(after(1)).isInstanceOf(DriverStep.Begin.class);
+  }
+
+  @Test
+  void obstacleDelaysTheStartAndTheSwitch() {
+    obstacle = Optional.of("an import");
+    assertThat(List.of(after(0), whileLoading(OPEN, READY)))
+        .hasOnlyElementsOfType(DriverStep.Sleep.class);
+    assertThat(record.progress().obstacle()).isEqualTo("an import");
+    obstacle = Optional.empty();
+    assertThat(after(0)).isInstanceOf(DriverStep.Switch.class);
+  }
+
+  @Test
+  void fifthFailedSwitchEndsTheAttempt() {
+    whileLoading(OPEN, READY);
+    for (int tries = 1; tries <= 5; tries++) {
+      assertThat(after(MINUTE)).isInstanceOf(DriverStep.Switch.class);
+      driver.switchEnded(Duration.ZERO, Optional.of("slow"), now);
+      assertThat(after(0))
+          .isInstanceOf(tries < 5 ? DriverStep.Sleep.class : DriverStep.Cancel.class);
+    }
+  }
+
+  @Test
+  void copyThatNeverCatchesUpIsCancelled() {
+    assertThat(whileLoading(OPEN, new Observation.Copy(9, 9, false, Optional.empty())))
+        .isInstanceOf(DriverStep.Sleep.class);
+    assertThat(after(10 * MINUTE)).isInstanceOf(DriverStep.Cancel.class);
+  }
+
+  @Test
+  void copyIsCancelledBeforeItsRestFillsANode() {
+    cluster = cluster(3, 440);
+    assertThat(whileLoading(OPEN, new Observation.Copy(0, 9, false, Optional.empty())))
+        .isInstanceOf(DriverStep.Sleep.class);
+    cluster = cluster(3, 460);
+    assertThat(after(0)).isInstanceOf(DriverStep.Cancel.class);
+  }
+
+  @Test
+  void retiredShardsStayWhileAnythingNeedsThem() {
+    retire(OPEN, old(Map.of(), 0));
+    assertThat(List.of(after(0), after(MINUTE - 1))).hasOnlyElementsOfType(DriverStep.Sleep.class);
+    retire(OPEN, old(Map.of(-3L, 1L), 0));
+    assertThat(after(MINUTE)).isInstanceOf(DriverStep.Sleep.class);
+    retire(OPEN, old(Map.of(), 1));
+    assertThat(after(MINUTE)).isInstanceOf(DriverStep.Sleep.class);
+    retire(OPEN.beginLoading(), old(Map.of(), 0));
+    assertThat(after(MINUTE)).isInstanceOf(DriverStep.Reopen.class);
+    retire(OPEN, old(Map.of(), 0));
+    cluster =
+        Surveys.of(
+            List.of(new NodeSpace("n0", "", "", Space.NONE, CAPACITY, new TreeMap<>(), List.of(0))),
+            Optional.empty());
+    assertThat(after(MINUTE)).isInstanceOf(DriverStep.Sleep.class);
+    cluster = cluster(3, 100);
+    assertThat(after(0)).isEqualTo(new DriverStep.Drop(OLD, List.of(-7L)));
+  }
+
+  @Test
+  void silentRetiredShardsAreDroppedOnlyIfTheyWereInMemory() {
+    retire(OPEN);
+    assertThat(List.of(after(0), after(60 * MINUTE))).hasOnlyElementsOfType(DriverStep.Sleep.class);
+    durability = Durability.MEMORY;
+    assertThat(after(0)).isInstanceOf(DriverStep.Sleep.class);
+    assertThat(after(MINUTE)).isInstanceOf(DriverStep.Drop.class);
+  }
+
+  @Test
+  void fourthNodeBringsEightShardsAfterTenMinutes() {
+    record = ReshardingRecord.NONE;
+    after(0);
+    cluster = cluster(4, 333);
+    assertThat(List.of(after(60 * MINUTE), after(10 * MINUTE - 1)))
+        .hasOnlyElementsOfType(DriverStep.Sleep.class);
+    assertThat(((DriverStep.Begin) after(1)).assignments()).hasSize(8);
+  }
+
+  @Test
+  void emptyKeyspaceGrowsAtOnceUnlessACommandHasEndedThat() {
+    cluster = cluster(4, 0);
+    record = ReshardingRecord.NONE.requested(0);
+    assertThat(after(0)).isInstanceOf(DriverStep.Sleep.class);
+    record = ReshardingRecord.NONE;
+    assertThat(after(0)).isInstanceOf(DriverStep.Begin.class);
+  }
+
+  @Test
+  void growthIsWithdrawnIfTheNewNodeOnlyReplacedAnother() {
+    record = ReshardingRecord.NONE;
+    cluster = Surveys.of(cluster(4, 0).nodes(), Optional.of("an upgrade"));
+    assertThat(after(0)).isInstanceOf(DriverStep.Sleep.class);
+    assertThat(record.target()).isEqualTo(8);
+    cluster = cluster(3, 0);
+    after(0);
+    assertThat(record.target()).isZero();
+  }
+}
