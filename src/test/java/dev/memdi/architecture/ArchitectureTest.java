@@ -10,9 +10,11 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.memdi.Main;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** memdi keeps its own rules. */
+@Tag("long")
 class ArchitectureTest {
   @TestFactory
   Stream<DynamicTest> mainCodeKeeps() {

@@ -14,11 +14,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A rule that cannot fail is worth nothing: here each one does, on code that breaks it. */
+@Tag("long")
 class RulesCanFailTest {
   private static final Map<String, ArchRule> RULES = Rules.all();
   private static final List<Specimen> SPECIMENS =

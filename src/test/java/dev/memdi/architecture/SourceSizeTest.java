@@ -17,10 +17,12 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Methods stay small enough to read. Files and packages have no limit, only one job. */
+@Tag("long")
 class SourceSizeTest {
   private static final int METHOD_LINES = 70;
 

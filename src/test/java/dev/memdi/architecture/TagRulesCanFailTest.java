@@ -9,10 +9,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each rule about tags reports the specimens that lack their tag, and no others. */
+@Tag("long")
 class TagRulesCanFailTest {
   private static final String SPECIMENS =
       """

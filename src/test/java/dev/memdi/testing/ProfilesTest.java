@@ -42,7 +42,8 @@ class ProfilesTest {
     assertThat(listed).as("the classes in slices.txt").doesNotHaveDuplicates();
     assertThat(listed)
         .as("the classes in slices.txt")
-        .containsAll(classesWith(TagFilter.includeTags("long")));
+        .containsAll(classesWith(TagFilter.includeTags("long")))
+        .containsAll(SliceFilter.SMOKE);
   }
 
   @Test

@@ -8,8 +8,15 @@ import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.launcher.PostDiscoveryFilter;
 
-/** With {@code -Dslice=N}, runs only the classes of that slice. {@code -Dsmoke} adds SmokeIT. */
+/** With {@code -Dslice=N}, runs only the classes of that slice. */
 public final class SliceFilter implements PostDiscoveryFilter {
+  /** The long tests that CI runs for every commit, by adding {@code -Dsmoke} to its first slice. */
+  static final List<String> SMOKE =
+      List.of(
+          "dev.memdi.architecture.ArchitectureTest",
+          "dev.memdi.architecture.SourceSizeTest",
+          "dev.memdi.multijvm.SmokeIT");
+
   private final Optional<List<String>> classes;
 
   public SliceFilter() {
@@ -28,7 +35,7 @@ public final class SliceFilter implements PostDiscoveryFilter {
   private static List<String> classesOf(String slice) {
     List<String> classes = new ArrayList<>(Slices.numbered(slice));
     if (Boolean.getBoolean("smoke")) {
-      classes.add("dev.memdi.multijvm.SmokeIT");
+      classes.addAll(SMOKE);
     }
     return classes;
   }

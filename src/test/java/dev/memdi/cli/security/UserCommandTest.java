@@ -31,6 +31,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -158,6 +159,7 @@ class UserCommandTest {
 
   @Test
   @ResourceLock("System.in")
+  @Tag("long")
   void aPasswordIsReadFromStandardInput() {
     InputStream before = System.in;
     try {

@@ -18,6 +18,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,7 @@ class InitialAccessTest {
   }
 
   @Test
+  @Tag("long")
   void theOperatorMayChooseTheSecret() throws IOException {
     var _ = InitialAccess.prepare(config(""), Map.of("MEMDI_ADMIN_SECRET", "correct horse"));
 

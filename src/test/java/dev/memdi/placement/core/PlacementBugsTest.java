@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -124,6 +125,7 @@ class PlacementBugsTest {
   /** The balancer changes in every seed, so random faults catch these without an arranged event. */
   @ParameterizedTest(name = "{0}")
   @MethodSource("bugsOfNewBalancers")
+  @Tag("long")
   void isCaughtByRandomFaults(PlacementBug bug) {
     assertThatThrownBy(
             () -> {

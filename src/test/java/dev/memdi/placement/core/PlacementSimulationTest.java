@@ -21,6 +21,7 @@ class PlacementSimulationTest {
   /** The least that can be copied is what the new nodes hold in the end. */
   @ParameterizedTest(name = "{0} to {1} nodes with {2} shards")
   @CsvSource({"3, 4, 8, 1.1", "3, 5, 8, 1.1", "9, 10, 64, 1.1"})
+  @Tag("long")
   void newNodesFillWithoutNeedlessMoves(int from, int to, int shards, double max) {
     for (long seed = FIRST; seed < FIRST + 5; seed++) {
       PlacementSimulation world =

@@ -2,12 +2,10 @@ package dev.memdi.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** No schedule bootstraps a shard twice. */
-@Tag("long")
 class BootstrapExplorationTest {
   @ParameterizedTest(name = "{0} proposals, {1} restarts")
   @CsvSource({"1,2", "2,0", "2,1"})

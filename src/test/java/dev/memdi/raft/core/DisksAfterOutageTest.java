@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -25,7 +24,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * return. The disks are those of simulated groups, whose voters change meanwhile. Two groups never
  * both start a cluster.
  */
-@Tag("long")
 class DisksAfterOutageTest {
   private static final long MILLIS_OF_FAULTS = 2_000;
   private static final int MILLIS_BETWEEN_OUTAGES = 10;
