@@ -19,12 +19,14 @@ import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.Payload;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.CacheBudget;
+import dev.memdi.raft.environment.ReplicaBudget;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.maintenance.EntryRetention;
 import dev.memdi.raft.request.OfferedEntries;
 import dev.memdi.raft.storage.LogWriter;
 import dev.memdi.raft.storage.WriteAhead;
 import dev.memdi.store.CommittedEntry;
+import dev.memdi.store.PublishedTable;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.Store;
 import java.util.ArrayList;
@@ -67,6 +69,8 @@ final class CoreDriver {
   private OfferedEntries offered = OfferedEntries.NONE;
   private long passedToStore;
   private long currentAt = RaftCore.NEVER; // when it last heard its leader and kept up with it
+  private final ReplicaBudget budget;
+  private final long recoveredBytes; // the heap of the table in the snapshot on disk
   private long historyBytes;
   private Optional<ShardSnapshot> installed = Optional.empty(); // by the current step
   private boolean established;
@@ -109,7 +113,10 @@ final class CoreDriver {
     this.capturedTo = capturedTo;
     this.logger = logger;
     this.historyBytes = environment.caches().historyBytes();
-    environment.caches().started(shard);
+    this.budget =
+        new ReplicaBudget(
+            environment.caches(), shard, environment.keyspace().shards(), log.isPresent());
+    this.recoveredBytes = start.initialState().snapshot().map(ShardSnapshot::footprint).orElse(0L);
     if (log.isPresent()) {
       environment.listener().persisted(shard, core.log().lastIndex());
     }
@@ -319,7 +326,8 @@ final class CoreDriver {
     }
     Log.Base base = core.log().baseAt(snapshot.index());
     snapshots.offer(base, snapshot);
-    step(new Input.SnapshotTaken(base, snapshot.chunkCount()));
+    int windows = budget.snapshotWindows(snapshot.chunkCount(), snapshot.maxChunkBytes());
+    step(new Input.SnapshotTaken(base, snapshot.chunkCount(), windows));
   }
 
   /** Not by the worker for transfers: no back pressure bounds the deltas in its mailbox. */
@@ -330,13 +338,12 @@ final class CoreDriver {
   /** Compacts the log in memory and on disk when it is large, and the history too. */
   private void compact() {
     snapshots.releaseUnless(core);
-    CacheBudget.Share share = environment.caches().share();
+    CacheBudget.Share share = budget.share(tableBytes());
     if (share.historyBytes() != historyBytes) {
       historyBytes = share.historyBytes();
       actors.store().tell(new Store.LimitHistory(historyBytes));
     }
-    log.ifPresent(writer ->
-        compactOnDisk(writer, environment.stores().isPresent() ? share.engineLog() : share.log()));
+    log.ifPresent(writer -> compactOnDisk(writer, share));
     if (log.isEmpty() || !log.get().pinsEntries()) {
       // a store with an engine may pause, and its snapshot needs the entries that follow it
       long applied =
@@ -353,7 +360,18 @@ final class CoreDriver {
     }
   }
 
-  private void compactOnDisk(LogWriter writer, RaftSettings.Snapshot limits) {
+  /** The size of what a snapshot rewrites. With an engine, that does not grow with the data. */
+  private long tableBytes() {
+    if (environment.stores().isPresent()) {
+      return 0;
+    }
+    PublishedTable table = actors.publishedTable();
+    return table.appliedIndex() == 0 ? recoveredBytes : table.footprint();
+  }
+
+  private void compactOnDisk(LogWriter writer, CacheBudget.Share share) {
+    RaftSettings.Snapshot limits =
+        environment.stores().isPresent() ? share.engineLog() : share.log();
     if (writer.rewritesOld(limits)) {
       writeNext(writer);
     } else if (writer.wantsSnapshot(limits, passedToStore)) {

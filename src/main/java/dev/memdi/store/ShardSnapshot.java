@@ -84,7 +84,7 @@ public final class ShardSnapshot {
   /** Consecutive chunks with the same kind of rows. */
   private record Section(int chunks, ObjIntConsumer<ByteWriter> encoder) {}
 
-  private record Cut(int version, List<Section> sections) {
+  private record Cut(int version, List<Section> sections, long maxPieceBytes) {
     int chunks() {
       return Math.max(1, sections.stream().mapToInt(Section::chunks).sum());
     }
@@ -177,6 +177,16 @@ public final class ShardSnapshot {
   /** At least one, so that an empty shard can be sent too. */
   public int chunkCount() {
     return cut().chunks();
+  }
+
+  /** An upper bound for the size of a chunk with keys or elements. */
+  public long maxChunkBytes() {
+    return cut().maxPieceBytes;
+  }
+
+  /** See {@link Table.View#footprint}. */
+  public long footprint() {
+    return table.footprint();
   }
 
   /** The chunk of that number, counted from 0. */
@@ -299,10 +309,12 @@ public final class ShardSnapshot {
   }
 
   private Cut cutTable() {
-    Section elements = section(table.elementPieces(chunkBytes), true);
+    Pieces elements = table.elementPieces(chunkBytes);
+    Pieces keys = table.keyPieces(chunkBytes);
     return new Cut(
-        usesCommands ? WITH_COMMANDS : elements.chunks == 0 ? PLAIN : WITH_COLLECTIONS,
-        List.of(cutSessions(), section(table.keyPieces(chunkBytes), false), elements));
+        usesCommands ? WITH_COMMANDS : elements.count() == 0 ? PLAIN : WITH_COLLECTIONS,
+        List.of(cutSessions(), section(keys, false), section(elements, true)),
+        Math.max(keys.maxWeight(), elements.maxWeight()));
   }
 
   private static Section section(Pieces pieces, boolean ofElements) {
@@ -321,7 +333,9 @@ public final class ShardSnapshot {
               encoder.encode(piece, out);
             });
     return new Cut(
-        usesCommands ? WITH_COMMANDS_AND_DELTA : WITH_DELTA, List.of(cutSessions(), pieces));
+        usesCommands ? WITH_COMMANDS_AND_DELTA : WITH_DELTA,
+        List.of(cutSessions(), pieces),
+        Long.MAX_VALUE);
   }
 
   private Section cutSessions() {

@@ -68,7 +68,11 @@ public final class Deadlines {
 
   /** Deadlines in the heap. */
   public Deadlines() {
-    this(new RowsInTree(new BPlusTree()));
+    this(new BPlusTree());
+  }
+
+  Deadlines(BPlusTree tree) {
+    this(new RowsInTree(tree));
   }
 
   public Deadlines(Rows entries) {

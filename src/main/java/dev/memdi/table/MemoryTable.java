@@ -6,7 +6,51 @@ import org.jspecify.annotations.Nullable;
 
 /** A table that is wholly in the heap. */
 public final class MemoryTable extends Table {
-  private record Trees(BPlusTree.View keys, BPlusTree.View elements) implements View {
+  /** What a table derives from its keys. */
+  private record Summary(long footprint, List<Long> ttls, BPlusTree.View deadlines) {}
+
+  private static final class SummaryBuilder {
+    private final BPlusTree deadlines = new BPlusTree();
+    private final TtlCounts ttls = new TtlCounts();
+    private long footprint;
+
+    void add(StoredValue stored) {
+      footprint += HeapUse.of(stored);
+      ttls.replace(null, stored);
+      if (stored.nextDeadline() != StoredValue.NO_DEADLINE) {
+        deadlines.put(Deadlines.stored(stored.key().array(), stored.nextDeadline()));
+      }
+    }
+
+    Summary build() {
+      return new Summary(footprint, ttls.toList(), deadlines.view());
+    }
+  }
+
+  /**
+   * @param known a builder computes it on its own thread, since a store restores a table on an
+   *     event loop. Null in the view of a table
+   */
+  private record Trees(BPlusTree.View keys, BPlusTree.View elements, @Nullable Summary known)
+      implements View {
+    Summary summary() {
+      if (known != null) {
+        return known;
+      }
+      SummaryBuilder builder = new SummaryBuilder();
+      keys.scan(stored -> {
+        builder.add(stored);
+        return true;
+      });
+      return builder.build();
+    }
+
+    @Override
+    public long footprint() {
+      return summary().footprint
+          + Elements.footprint(elements.weightOf(elements.count()), elements.count());
+    }
+
     @Override
     public Pieces keyPieces(int bytes) {
       return Pieces.of(keys, bytes);
@@ -21,10 +65,16 @@ public final class MemoryTable extends Table {
   private final BPlusTree tree = new BPlusTree();
   private final BPlusTree elementTree = BPlusTree.packed();
   private final Elements elements = new ElementsInTree();
+  private final BPlusTree deadlineTree;
   private long footprint;
 
   public MemoryTable() {
-    super(new Deadlines());
+    this(new BPlusTree());
+  }
+
+  private MemoryTable(BPlusTree deadlineTree) {
+    super(new Deadlines(deadlineTree));
+    this.deadlineTree = deadlineTree;
   }
 
   /** A copy of a table in the heap, in constant time. It knows neither deadlines nor its size. */
@@ -43,16 +93,18 @@ public final class MemoryTable extends Table {
     return new TableBuilder() {
       private final BPlusTree allKeys = new BPlusTree();
       private final BPlusTree allElements = BPlusTree.packed();
+      private final SummaryBuilder summary = new SummaryBuilder();
 
       @Override
       public void add(List<StoredValue> keys, List<StoredValue> elements) {
         keys.forEach(allKeys::putLast);
+        keys.forEach(summary::add);
         elements.forEach(allElements::putLast);
       }
 
       @Override
       public View build(long index) {
-        return new Trees(allKeys.view(), allElements.view());
+        return new Trees(allKeys.view(), allElements.view(), summary.build());
       }
     };
   }
@@ -98,7 +150,7 @@ public final class MemoryTable extends Table {
 
   @Override
   public View view(long index) {
-    return new Trees(tree.view(), elementTree.view());
+    return new Trees(tree.view(), elementTree.view(), null);
   }
 
   @Override
@@ -111,15 +163,10 @@ public final class MemoryTable extends Table {
     Trees trees = (Trees) view;
     tree.restore(trees.keys);
     elementTree.restore(trees.elements);
-    footprint = 0;
-    trees.keys.scan(stored -> {
-      footprint += HeapUse.of(stored);
-      ttls().replace(null, stored);
-      if (stored.nextDeadline() != StoredValue.NO_DEADLINE) {
-        deadlines.add(stored.key().array(), stored.nextDeadline());
-      }
-      return true;
-    });
+    Summary summary = trees.summary();
+    footprint = summary.footprint;
+    ttls().restore(summary.ttls);
+    deadlineTree.restore(summary.deadlines);
   }
 
   private final class ElementsInTree extends Elements {

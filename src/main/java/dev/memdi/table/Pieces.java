@@ -12,6 +12,11 @@ public interface Pieces {
   /** Visits the entries of a piece, in order. A piece has the same entries each time. */
   void visit(int piece, Consumer<StoredValue> visitor);
 
+  /** An upper bound for the weight of each piece. */
+  default long maxWeight() {
+    return Long.MAX_VALUE;
+  }
+
   /** Pieces that weigh at most {@code limit}, or consist of a single heavier entry. */
   static Pieces of(BPlusTree.View view, long limit) {
     List<Long> starts = new ArrayList<>();
@@ -22,6 +27,19 @@ public interface Pieces {
       @Override
       public int count() {
         return starts.size();
+      }
+
+      @Override
+      public long maxWeight() {
+        long max = limit;
+        long end = view.count();
+        for (long start : starts.reversed()) {
+          if (end - start == 1) {
+            max = Math.max(max, view.weightOf(end) - view.weightOf(start));
+          }
+          end = start;
+        }
+        return max;
       }
 
       @Override

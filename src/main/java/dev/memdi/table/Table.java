@@ -25,6 +25,11 @@ public abstract class Table implements WritableTable {
 
     Pieces elementPieces(int bytes);
 
+    /** The heap of a table that restores it; 0 with an engine. Fast only for a built view. */
+    default long footprint() {
+      return 0;
+    }
+
     /** Ends the reads. Call it once for each view, since an engine keeps old data for it. */
     default void release() {}
   }

@@ -18,6 +18,7 @@ import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.Payload;
+import dev.memdi.raft.environment.ReplicaBudget;
 import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.raft.storage.LogEvent;
 import dev.memdi.store.AnswerDelivery;
@@ -319,6 +320,21 @@ class ReplicatorLogTest {
     assertThat(changes(appends(replicator.heard()).getFirst()))
         .containsExactly(new DurableChange.EntriesAppended(List.of(entry(3))));
     assertThat(only(DurableLog.Rewrite.class, replicator.tell(append(4)))).isEmpty();
+  }
+
+  @Test
+  void logIsNotOldWhileALargeTableMayFillTheJournal() {
+    done(appends(replicator.tell(append(1))).getFirst());
+    var _ = new ReplicaBudget(replicator.caches, 99, 1, true).share(1L << 30);
+    long limit = replicator.caches.share().log().logBytes();
+
+    // The two logs count as five.
+    RetainedSegments.tell(Map.of("log", 2 * limit, "large", 0L), KIT.system().classicSystem());
+    assertThat(only(DurableLog.Rewrite.class, done(appends(replicator.tell(append(2))).getFirst())))
+        .isEmpty();
+    RetainedSegments.tell(Map.of("log", 3 * limit, "large", 0L), KIT.system().classicSystem());
+    assertThat(only(DurableLog.Rewrite.class, done(appends(replicator.tell(append(3))).getFirst())))
+        .hasSize(1);
   }
 
   @Test

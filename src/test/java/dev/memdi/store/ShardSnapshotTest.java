@@ -9,9 +9,11 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.command.RandomCalls;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,25 @@ class ShardSnapshotTest {
   void someKeys() {
     for (int i = 0; i < 100; i++) {
       shard.apply(set("key " + i, "value " + i));
+    }
+  }
+
+  @Test
+  void assembledSnapshotKnowsItsHeapItsDeadlinesAndItsLargestChunk() {
+    TestShard original = new TestShard();
+    original.apply(TestShard.set("a", "x".repeat(500), 70));
+    original.apply(TestShard.set("b", "1", 30));
+    original.apply(new Operation.Steps(List.of(), List.of(RandomCalls.of("SADD s a b"))));
+    ShardSnapshot assembled = TestShard.travelled(original.capture(64));
+
+    assertThat(assembled.footprint()).isEqualTo(original.state.footprint());
+    assertThat(assembled.maxChunkBytes()).isBetween(500L, 600L);
+    for (TestShard restored : List.of(new TestShard(), new TestShard())) {
+      restored.state.install(assembled);
+      assertThat(restored.state.ttls().in(0)).isEqualTo(2);
+      assertThat(restored.state.nextDeadline()).isEqualTo(30);
+      restored.at(30).expire(30);
+      assertThat(restored.state.nextDeadline()).isEqualTo(70);
     }
   }
 

@@ -15,6 +15,7 @@ import org.apache.pekko.actor.Extension;
  */
 public final class RetainedSegments {
   private volatile long bytes;
+  private volatile int ids = 1;
 
   /** The value for a persistence id of that actor system; returns the same object at each call. */
   public static RetainedSegments by(String persistenceId, ActorSystem system) {
@@ -30,6 +31,12 @@ public final class RetainedSegments {
     return bytes;
   }
 
+  /** That share if the journal had that many more ids, as when one log counts as several. */
+  public long bytes(int extraIds) {
+    int known = ids;
+    return extraIds == 0 ? bytes : bytes / (known + extraIds) * known;
+  }
+
   /** The id's events are being deleted: counts as 0 until the next update. */
   public void settled() {
     bytes = 0;
@@ -37,7 +44,11 @@ public final class RetainedSegments {
 
   /** Updates the shares, when the journal of that actor system has filled a segment. */
   public static void tell(Map<String, Long> shares, ActorSystem system) {
-    shares.forEach((id, share) -> by(id, system).bytes = share);
+    shares.forEach((id, share) -> {
+      RetainedSegments one = by(id, system);
+      one.ids = shares.size();
+      one.bytes = share;
+    });
   }
 
   private static final class Logs implements Extension {

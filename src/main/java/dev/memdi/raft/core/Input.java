@@ -102,8 +102,16 @@ public sealed interface Input {
   /** The target of the current transfer, if there is one, will not become leader. */
   record GiveUpTransfer() implements Input {}
 
-  /** The snapshot that {@link Effect.TakeSnapshot} requested is ready. */
-  record SnapshotTaken(Log.Base base, int chunks) implements Input {}
+  /**
+   * The snapshot that {@link Effect.TakeSnapshot} requested is ready.
+   *
+   * @param windows multiplies {@link Parameters#snapshotWindow} for this snapshot
+   */
+  record SnapshotTaken(Log.Base base, int chunks, int windows) implements Input {
+    public SnapshotTaken(Log.Base base, int chunks) {
+      this(base, chunks, 1);
+    }
+  }
 
   /** The entries after the leader's snapshot take too much memory. Its members start again. */
   record GiveUpSnapshot() implements Input {}

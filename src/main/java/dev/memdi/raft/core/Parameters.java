@@ -38,9 +38,17 @@ public record Parameters(
   /** Larger entries travel in fragments, and {@link Input.InTransit} reports on them. */
   private static final long MAX_BYTES = 32 << 20;
 
+  /** By default, a follower gets 30 s for each 512 MiB. */
+  private static final int CHUNKS_PER_STORING = 4096;
+
   /** How long a follower may take to store a snapshot before the leader gives up. */
   public long storingNanos() {
     return quorumNanos * 30;
+  }
+
+  /** That time for a snapshot of that many chunks. */
+  long storingNanos(int chunks) {
+    return storingNanos() * Math.ceilDiv(chunks, CHUNKS_PER_STORING);
   }
 
   /** How long a member that the cluster reaches may be silent before it counts as dead. */

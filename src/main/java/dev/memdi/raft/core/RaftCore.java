@@ -265,7 +265,7 @@ public record RaftCore(
       case Input.Transfer transfer -> Membership.transfer(builder, transfer.target());
       case Input.GiveUpTransfer giveUp -> Membership.giveUpTransfer(builder);
       case Input.SnapshotTaken captured ->
-          Snapshotting.captured(builder, captured.base(), captured.chunks());
+          Snapshotting.captured(builder, captured.base(), captured.chunks(), captured.windows());
       case Input.GiveUpSnapshot giveUp -> Snapshotting.giveUp(builder);
       case Input.Compact compact -> Snapshotting.compact(builder, compact);
     }

@@ -151,6 +151,7 @@ public sealed interface Role {
 
     record Capturing() implements SnapshotState {}
 
-    record Ready(Log.Base base, int chunks) implements SnapshotState {}
+    /** See {@link Input.SnapshotTaken}. */
+    record Ready(Log.Base base, int chunks, int windows) implements SnapshotState {}
   }
 }

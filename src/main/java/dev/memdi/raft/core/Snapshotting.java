@@ -25,7 +25,7 @@ final class Snapshotting {
     return installing;
   }
 
-  static void captured(StepBuilder s, Log.Base base, int chunks) {
+  static void captured(StepBuilder s, Log.Base base, int chunks, int windows) {
     if (!s.leads() || !isWanted(s.leader().snapshot(), base)) {
       return;
     }
@@ -33,7 +33,7 @@ final class Snapshotting {
       s.effect(new Effect.TakeSnapshot()); // requested in an earlier term as leader: too old
       return;
     }
-    s.snapshot(new Role.SnapshotState.Ready(base, chunks));
+    s.snapshot(new Role.SnapshotState.Ready(base, chunks, windows));
     for (NodeId peer : List.copyOf(s.leader().peers().keySet())) {
       Progress progress = s.leader().peers().get(peer);
       if (progress != null && progress.mode() instanceof Progress.Mode.Installing) {
@@ -60,7 +60,7 @@ final class Snapshotting {
   private static boolean isStoring(StepBuilder s, Progress.Mode.Installing installing) {
     return s.leader().snapshot() instanceof Role.SnapshotState.Ready ready
         && installing.sent() == ready.chunks()
-        && s.now - installing.movedAt() < s.parameters.storingNanos();
+        && s.now - installing.movedAt() < s.parameters.storingNanos(ready.chunks());
   }
 
   static boolean sendChunks(
@@ -69,7 +69,8 @@ final class Snapshotting {
         || ready.base().index() != installing.snapshotIndex()) {
       return false;
     }
-    int until = Math.min(ready.chunks(), installing.acknowledged() + s.parameters.snapshotWindow());
+    int window = ready.windows() * s.parameters.snapshotWindow();
+    int until = Math.min(ready.chunks(), installing.acknowledged() + window);
     int sent = installing.sent();
     for (; sent < until; sent++) {
       s.send(

@@ -2,7 +2,8 @@ package dev.memdi.raft.environment;
 
 import dev.memdi.config.Limits;
 import dev.memdi.config.RaftSettings;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,22 +20,27 @@ public final class CacheBudget {
    * @param engineLog those with a storage engine, where the size on disk also bounds the delta
    * @param historyBytes size of its history for watches
    * @param readerBytes size to which a leader's log in memory may grow for an archiver that lags
+   * @param extraLogs how many more logs on disk the large tables of this node count as
    */
   public record Share(
       RaftSettings.Snapshot log,
       RaftSettings.Snapshot engineLog,
       long historyBytes,
-      long readerBytes) {}
+      long readerBytes,
+      int extraLogs) {}
 
   /** Smaller deltas would cost more in snapshots than they save. */
   private static final long MIN_DELTA = 256 << 10;
+
+  /** The default size of histories and of logs in memory. A smaller one was set to save memory. */
+  private static final long USUAL_BYTES = 16 << 20;
 
   private static final int NO_SHARD = -1;
 
   private final Limits limits;
   private final RaftSettings raft;
   private final long historyBytes;
-  private final Set<Integer> shards = new HashSet<>();
+  private final Map<Integer, Integer> shards = new HashMap<>(); // with the scales of their logs
   private final Set<Integer> retaining = ConcurrentHashMap.newKeySet();
   private final AtomicInteger turn = new AtomicInteger(NO_SHARD);
   private volatile Share share;
@@ -47,7 +53,7 @@ public final class CacheBudget {
     this.limits = limits;
     this.raft = raft;
     this.historyBytes = historyBytes;
-    this.share = share(1);
+    this.share = share(1, 1);
   }
 
   /** The size of a history that has all memory to itself. */
@@ -55,14 +61,20 @@ public final class CacheBudget {
     return historyBytes;
   }
 
+  /** The share of a replica with a small table. It is a new object after each change. */
   public Share share() {
     return share;
   }
 
   /** The node holds data of that shard from now on. */
   public synchronized void started(int shard) {
-    shards.add(shard);
-    share = share(shards.size());
+    scaled(shard, 1);
+  }
+
+  /** The shard's log on disk counts as that many logs from now on. */
+  synchronized void scaled(int shard, int scale) {
+    shards.put(shard, scale);
+    share = share(1, 1);
   }
 
   /** The node no longer has data of that shard in memory. */
@@ -70,7 +82,7 @@ public final class CacheBudget {
     shards.remove(shard);
     retaining.remove(shard);
     endTurn(shard);
-    share = share(Math.max(1, shards.size()));
+    share = share(1, 1);
   }
 
   /** Records whether the leader of that shard keeps more than its share for members that lag. */
@@ -99,17 +111,32 @@ public final class CacheBudget {
     }
   }
 
-  private Share share(int replicas) {
+  /** The share of a replica: see {@link ReplicaBudget} for both factors. */
+  synchronized Share share(int scale, int weight) {
+    int replicas = Math.max(1, shards.size());
+    int logs = Math.max(1, shards.values().stream().mapToInt(Integer::intValue).sum());
     RaftSettings.Snapshot log = raft.within(limits, replicas).snapshot();
-    long delta = Math.max(MIN_DELTA, limits.beside(log.logBytes(), replicas, 4));
+    long onDisk = raft.within(limits, logs).snapshot().logBytes();
+    long inMemory = raft.snapshot().memoryLogBytes();
+    long delta = Math.max(MIN_DELTA, limits.beside(onDisk, logs, 4));
     return new Share(
-        log,
         new RaftSettings.Snapshot(
-            Math.min(delta, log.logBytes()),
-            log.memoryLogBytes(),
-            log.logEntries(),
+            times(onDisk, scale),
+            Math.max(log.memoryLogBytes(), limits.beside(times(inMemory, scale), replicas, 8)),
+            times(log.logEntries(), scale),
             log.chunkBytes()),
-        limits.beside(historyBytes, replicas, 8),
-        limits.beside(4 * raft.snapshot().memoryLogBytes(), replicas, 8));
+        new RaftSettings.Snapshot(
+            Math.min(delta, onDisk), log.memoryLogBytes(), log.logEntries(), log.chunkBytes()),
+        limits.beside(weighted(historyBytes, weight), replicas, 8),
+        limits.beside(times(weighted(inMemory, weight), 4), replicas, 8),
+        logs - replicas);
+  }
+
+  private static long weighted(long configured, int weight) {
+    return configured < USUAL_BYTES ? configured : times(configured, weight);
+  }
+
+  private static long times(long limit, int factor) {
+    return Math.min(limit, Long.MAX_VALUE / factor) * factor;
   }
 }

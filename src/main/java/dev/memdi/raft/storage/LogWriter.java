@@ -12,6 +12,7 @@ import dev.memdi.raft.core.DurableState;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.environment.CacheBudget;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.store.ShardSnapshot;
@@ -62,6 +63,7 @@ public final class LogWriter {
   private final int shard;
   private final Optional<Flusher> flusher;
   private final DataMemory memory;
+  private final CacheBudget caches;
   private RaftCore core;
   private long open = -1; // the ticket of the latest write
   private boolean exposed;
@@ -86,6 +88,7 @@ public final class LogWriter {
       Optional<Flusher> flusher) {
     this.flusher = flusher;
     this.memory = environment.memory();
+    this.caches = environment.caches();
     this.log = log;
     this.replyTo = replyTo;
     this.listener = environment.listener();
@@ -199,7 +202,7 @@ public final class LogWriter {
    */
   public boolean wantsSnapshot(RaftSettings.Snapshot limits, long applied) {
     long max = flusher.isPresent() ? Flusher.limit(limits) : limits.logBytes();
-    boolean anySize = isOld(limits) || (flusher.isPresent() && flusher.get().isDue(limits));
+    boolean anySize = isOld() || (flusher.isPresent() && flusher.get().isDue(limits));
     boolean wants =
         !capturing
             && writeAhead.isSnapshotDue(anySize ? -1 : max, limits.logEntries())
@@ -225,8 +228,11 @@ public final class LogWriter {
         && !writeAhead.isSnapshotDue(MAX_TAILS * tail, Long.MAX_VALUE);
   }
 
-  private boolean isOld(RaftSettings.Snapshot limits) {
-    return retainedSegments.bytes() > limits.logBytes();
+  /** Whether this log keeps more of the journal than all logs of the node may have together. */
+  private boolean isOld() {
+    CacheBudget.Share share = caches.share();
+    long limit = (flusher.isPresent() ? share.engineLog() : share.log()).logBytes();
+    return retainedSegments.bytes(share.extraLogs()) > limit;
   }
 
   /**
@@ -236,9 +242,7 @@ public final class LogWriter {
    * @return whether there is something to write
    */
   public boolean rewritesOld(RaftSettings.Snapshot limits) {
-    if (!isOld(limits)
-        || capturing
-        || writeAhead.isSnapshotDue(limits.logBytes(), limits.logEntries())) {
+    if (!isOld() || capturing || writeAhead.isSnapshotDue(limits.logBytes(), limits.logEntries())) {
       return false;
     }
     OptionalLong index = onDisk.index();
