@@ -98,10 +98,11 @@ public final class DirectReads {
 
     /**
      * Whether the replica answers local reads. A learner may still be empty, however recently it
-     * has heard from its leader.
+     * has heard from its leader. So may an initial voter that has missed the loads of a resharding.
      */
     boolean servesLocalReads() {
-      return core.isLeader() || core.mayCampaign();
+      return core.isLeader()
+          || (core.mayCampaign() && (core.commit() > 0 || core.leader().isEmpty()));
     }
 
     /**
