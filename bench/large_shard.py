@@ -1,0 +1,118 @@
+#!/usr/bin/env python3
+"""How long a follower is away with one large shard, compared with eight. Three nodes, default settings.
+
+    bench/large_shard.py [--only PART[,PART...]] [--keys 10000000]
+
+parts: restart   on disk: the follower loads its snapshots, and replays its logs
+       catch-up  in memory: the follower starts empty, and gets the leaders' snapshots
+       behind    on disk: it restarts, and then needs snapshots, since it has missed 512 MiB of writes
+
+Each time runs from the start of the process after kill -9 until all its replicas vote, have all keys, and have applied
+what was committed before. A fifth of the keys is overwritten between two restarts, since the length of the logs decides
+their time. A ratio is that of the means.
+
+Exits with 1 if a ratio misses its aim. One cluster runs at a time. Ten million keys need about 12 GB.
+"""
+import argparse, collections, contextlib, json, os, statistics, subprocess, tempfile, time
+
+from cluster import ROOT, get, wait
+from recovery import MEMDI, run, write_rdb
+from systems import Memdi, await_ports, end, post, reached
+
+PARTS = ("restart", "catch-up", "behind")
+AIM = 1.5
+
+
+@contextlib.contextmanager
+def filled(shards, durable, rdb, args):
+    with tempfile.TemporaryDirectory(dir=os.path.dirname(rdb)) as folder:
+        memdi = Memdi(folder, ["--set", "memdi.cluster.shards=%d" % shards], durable, args.number)
+        try:
+            await_ports(memdi, [node.http for node in memdi.nodes])
+            memdi.await_ready()
+            run(memdi, "import", rdb)
+            yield memdi
+        finally:
+            end(memdi)
+
+
+def replicas(node):
+    return [it for it in json.loads(get(node.http, "/status", 30)[1]).get("shards", []) if it["keyspace"] == "default"]
+
+
+def outrun_logs(node):
+    value = os.urandom(128 << 10).hex()
+    for i in range(2048):
+        status, answer = post(node.http, "/kv/filler%d?timeout=60s" % (i % 256), value, "PUT")
+        if status >= 300:
+            raise SystemExit("memdi: %d %s" % (status, answer[:500]))
+
+
+def seconds_away(memdi, keys, meanwhile=lambda node: None):
+    memdi.await_ready()
+    follower, _, leader = sorted(memdi.nodes, key=lambda node: sum(it["role"] == "leader" for it in replicas(node)))
+    follower.kill()
+    meanwhile(leader)
+    applied = {it["shard"]: it["appliedIndex"] for it in replicas(leader)}
+
+    def caught_up():
+        done = [it for it in replicas(follower)
+                if it["role"] in ("follower", "leader") and it["appliedIndex"] >= applied[it["shard"]]]
+        return len(done) == len(applied) and sum(it["keys"] for it in done) >= keys
+
+    begun = time.monotonic()
+    follower.start()
+    wait("the follower", caught_up, 900)
+    return time.monotonic() - begun
+
+
+def measure(shards, parts, rdb, fifth, args):
+    """Yields a part and its seconds for each round."""
+    if parts & {"restart", "behind"}:
+        with filled(shards, True, rdb, args) as memdi:
+            for turn in range(args.rounds if "restart" in parts else 0):
+                if turn:
+                    memdi.await_ready()
+                    run(memdi, "import", "--into-existing", fifth)
+                yield "restart", seconds_away(memdi, args.keys)
+            for _ in range(args.rounds if "behind" in parts else 0):
+                yield "behind", seconds_away(memdi, args.keys, outrun_logs)
+    if "catch-up" in parts:
+        with filled(shards, False, rdb, args) as memdi:
+            for _ in range(args.rounds):
+                yield "catch-up", seconds_away(memdi, args.keys)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--only", default=",".join(PARTS))
+    parser.add_argument("--keys", type=int, default=10_000_000)
+    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--number", type=int, default=0, help="each higher one moves all ports by 3")
+    parser.add_argument("--no-start-cache", action="store_true", help="don't create it first; for a trial")
+    args = parser.parse_args()
+    parts = set(args.only.split(","))
+    if parts - set(PARTS):
+        parser.error("the parts are " + ", ".join(PARTS))
+    if any(reached(first + 3 * args.number + node) for first in (4101, 4201) for node in range(3)):
+        parser.error("its ports are in use: choose another --number")
+    subprocess.run([MEMDI, "--version"], check=True)  # builds what is not built
+    if not args.no_start_cache:
+        subprocess.run([os.path.join(ROOT, "src", "packaging", "start-cache"), os.path.join(ROOT, "target")], check=True)
+    times = collections.defaultdict(list)
+    with tempfile.TemporaryDirectory(prefix="large-shard-", dir=os.path.join(ROOT, "target")) as folder:
+        rdb, fifth = os.path.join(folder, "all.rdb"), os.path.join(folder, "fifth.rdb")
+        write_rdb(rdb, args.keys)
+        write_rdb(fifth, args.keys // 5)
+        for shards in (8, 1):
+            for part, seconds in measure(shards, parts, rdb, fifth, args):
+                print("  %s, shards = %d: %.1f s" % (part, shards, seconds), flush=True)
+                times[part, shards].append(seconds)
+    ratios = {part: statistics.mean(times[part, 1]) / statistics.mean(times[part, 8]) for part in sorted(parts)}
+    for part, ratio in ratios.items():
+        print("%s, one shard / eight: %.2f (aim: at most %g)" % (part, ratio, AIM))
+    raise SystemExit(max(ratios.values()) > AIM)
+
+
+if __name__ == "__main__":
+    main()
