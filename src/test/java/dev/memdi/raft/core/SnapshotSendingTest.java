@@ -72,6 +72,13 @@ class SnapshotSendingTest {
   }
 
   @Test
+  void sendsSeveralWindowsIfTheSnapshotAllowsThat() {
+    bHasNothing();
+    leader.tell(new Input.SnapshotTaken(leader.core.log().baseAt(leader.core.commit()), CHUNKS, 2));
+    assertThat(chunksSent()).containsExactly(0, 1, 2, 3);
+  }
+
+  @Test
   void saysThatItLivesWhileItWaitsForChunksToBeAnswered() {
     bHasNothing();
     capture();
