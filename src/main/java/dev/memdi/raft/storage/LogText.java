@@ -1,5 +1,14 @@
 package dev.memdi.raft.storage;
 
+import dev.memdi.api.Burst;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Operation;
+import dev.memdi.api.codec.BurstContent;
+import dev.memdi.api.codec.BurstDecoder;
+import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.resharding.ReshardingCodec;
+import dev.memdi.api.resharding.ReshardingMessage;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
 import dev.memdi.raft.core.ShardBootstrap;
@@ -8,6 +17,8 @@ import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.Payload;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.store.transaction.ShardEffects;
+import dev.memdi.store.transaction.TransactionCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -80,11 +91,8 @@ public final class LogText {
     long first = entries.getFirst().first();
     long last = entries.getLast().last();
     String range = first == last ? "entry " + first : "entries %d..%d".formatted(first, last);
-    String special =
-        entries.stream()
-            .filter(entry -> !(entry.payload() instanceof Payload.Commands))
-            .map(LogText::special)
-            .collect(Collectors.joining());
+    String special = entries.stream().map(LogText::special).collect(Collectors.joining());
+
     long bytes = entries.stream().mapToLong(Entry::bytes).sum();
     return "%s of term %d, %d bytes%s".formatted(range, entries.getFirst().term(), bytes, special);
   }
@@ -95,7 +103,45 @@ public final class LogText {
       case Payload.Skip _ -> ", %d to %d are skipped".formatted(entry.first(), entry.last());
       case Payload.Reconfigure(Configuration configuration) ->
           ", %d sets the members to %s".formatted(entry.first(), members(configuration));
-      case Payload.Commands _ -> "";
+      case Payload.Commands commands ->
+          commands.bursts().stream().map(LogText::reshardingSteps).collect(Collectors.joining());
+    };
+  }
+
+  /**
+   * Names the messages that may change the phase of the shard. The shard may have rejected them.
+   */
+  private static String reshardingSteps(Burst burst) {
+    StringBuilder text = new StringBuilder();
+    try {
+      if (BurstContent.of(burst) == BurstContent.COORDINATION) {
+        new BurstDecoder(burst)
+            .forEachRemaining(command -> {
+              if (command instanceof LoggedCommand.Client client
+                  && client.write() instanceof Operation.Coordination(Bytes message)) {
+                text.append(reshardingStep(message));
+              }
+            });
+      }
+      return text.toString();
+    } catch (MalformedBytesException e) {
+      return text.toString(); // the log of a later release must still be listed
+    }
+  }
+
+  private static String reshardingStep(Bytes message) {
+    if (!ReshardingCodec.isMessage(message)) {
+      return TransactionCodec.readMessage(message)
+          .ownEffects()
+          .flatMap(effects -> ShardEffects.read(effects).successor())
+          .map(successor -> ", asks to retire for generation " + successor)
+          .orElse("");
+    }
+    return switch (ReshardingCodec.readMessage(message)) {
+      case ReshardingMessage.BeginLoading _ -> ", asks to begin loading";
+      case ReshardingMessage.Open _ -> ", asks to open";
+      case ReshardingMessage.Cancel cancel -> ", asks to cancel generation " + cancel.successor();
+      default -> "";
     };
   }
 
