@@ -260,9 +260,9 @@ final class Participant {
    * An accepted loss may have taken a part of the lock, and the state that the batch has read. A
    * retirement holds even then, since the successor already serves the keys.
    */
-  private static boolean covers(@Nullable ShardLock lock, BatchId id, ShardEffects effects) {
+  private boolean covers(@Nullable ShardLock lock, BatchId id, ShardEffects effects) {
     if (effects.successor().isPresent()) {
-      return true;
+      return !resharding.lifecycle().isRetired();
     }
     return lock != null
         && lock.id().equals(id)
@@ -290,10 +290,8 @@ final class Participant {
 
   /** The shard's coordinator must begin again, and then runs no further request. */
   private void retire(ShardGeneration successor) {
-    if (!resharding.lifecycle().isRetired()) {
-      resharding.retire(successor);
-      state = state.withEpoch(state.epoch() + 1);
-    }
+    resharding.retire(successor);
+    state = state.withEpoch(state.epoch() + 1);
   }
 
   private void apply(ShardEffects effects) {

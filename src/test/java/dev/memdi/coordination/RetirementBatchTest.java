@@ -229,9 +229,10 @@ class RetirementBatchTest {
     public void submit(
         int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
       tasks.add(() -> {
+        Consumer<Outcome> reply = outcome -> tasks.add(() -> whenDone.accept(outcome));
         switch (operation) {
-          case Operation.Write write -> shards.get(shard).write(++sessions, write, 0, whenDone);
-          case Operation.Read read -> shards.get(shard).read(read, 0, whenDone);
+          case Operation.Write write -> shards.get(shard).write(++sessions, write, 0, reply);
+          case Operation.Read read -> shards.get(shard).read(read, 0, reply);
         }
       });
     }

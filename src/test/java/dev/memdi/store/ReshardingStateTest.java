@@ -122,6 +122,13 @@ class ReshardingStateTest {
   }
 
   @Test
+  void repeatedRetirementIsNotAppliedAgain() {
+    shard.apply(LOCK);
+    Outcome first = shard.apply(RETIRE);
+    assertThat(shard.apply(RETIRE)).isEqualTo(first);
+  }
+
+  @Test
   void retiredShardKeepsItsKeys() {
     List.of(set("k", "v", 100), LOCK, RETIRE, OPEN).forEach(shard::apply);
     assertKeyIsNeitherExpiredNorEvicted();
