@@ -53,7 +53,7 @@ public final class BlockedClients {
   public record Overdue(List<Popped> pops) implements Event {}
 
   /** The keyspace has several generations, which this router reaches. */
-  record Resharding(NodeRouter router) implements Event {}
+  record Resharding(GenerationRouter router) implements Event {}
 
   /**
    * The successor of this shard serves.
@@ -94,7 +94,7 @@ public final class BlockedClients {
   private final PopReturns returns;
   private final PopTickets tickets;
   private Siblings siblings;
-  private @Nullable NodeRouter keyspace; // null until it has had several generations
+  private @Nullable GenerationRouter keyspace; // null until it has had several generations
   private boolean checking; // the timer for LEADER_CHECK runs
   private long checks;
 
@@ -138,7 +138,7 @@ public final class BlockedClients {
       case Reported reported -> reported(reported.pops(), reported.delivery());
       case Overdue(List<Popped> pops) ->
           reportToAll(pops.stream().filter(tickets::add).toList(), Delivery.FAILED);
-      case Resharding(NodeRouter router) -> keyspace = router;
+      case Resharding(GenerationRouter router) -> keyspace = router;
       case Retired(Refusal retirement, boolean keepsWrites) -> {
         retire(retirement);
         core.requests()

@@ -63,13 +63,6 @@ public abstract class ForwardingRouter extends NodeRouter {
   }
 
   @Override
-  public void follow(ShardGeneration successor) {
-    if (delegate() instanceof NodeRouter own) {
-      own.follow(successor);
-    }
-  }
-
-  @Override
   public void submit(Submission submission) {
     submission.sendTo(delegate());
   }

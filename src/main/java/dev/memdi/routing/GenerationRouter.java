@@ -95,8 +95,7 @@ final class GenerationRouter extends ForwardingRouter {
     generations.continuations().find(ended, whenDone);
   }
 
-  @Override
-  public void follow(ShardGeneration successor) {
+  void follow(ShardGeneration successor) {
     generations.follow(successor);
   }
 

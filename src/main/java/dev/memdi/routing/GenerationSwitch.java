@@ -196,6 +196,7 @@ final class GenerationSwitch {
     }
   }
 
+  /** Only a retired shard may name a successor: one that is opened too early lacks data. */
   void follow(ShardGeneration successor) {
     synchronized (this) {
       if (!successor.isAfter(latest)) {

@@ -48,12 +48,6 @@ public abstract class NodeRouter implements Router {
   }
 
   /**
-   * Starts, opens and then serves a generation. Only a retired shard may have named it, and never a
-   * client: a generation that is opened too early lacks data.
-   */
-  public void follow(ShardGeneration successor) {}
-
-  /**
    * Finds where a watch continues that has read all of a generation. If that is retired, this node
    * serves a later one by then. If it is open or dropped, the answer is the present of the serving
    * generation. It is empty if a shard does not answer in time.

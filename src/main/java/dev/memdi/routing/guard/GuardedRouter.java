@@ -141,13 +141,6 @@ public final class GuardedRouter extends NodeRouter {
     continueAfter(router, ended, whenDone);
   }
 
-  @Override
-  public void follow(ShardGeneration successor) {
-    if (router instanceof NodeRouter own) {
-      own.follow(successor);
-    }
-  }
-
   /** Refuses an operation if the caller may not run the equivalent Redis command. */
   private @Nullable Refusal forbidden(PermittedKeys permissions, Operation operation) {
     return checksCommands ? deniedCommand(permissions, operation) : null;
