@@ -165,18 +165,26 @@ public final class NodeStatistics implements Extension {
 
   /** Wraps the routers of a protocol whose requests come one by one, to count each of them. */
   public Routers measuring(Protocol protocol, Routers routers) {
-    return routers.with(router ->
-        new ForwardingRouter() {
-          @Override
-          protected Router delegate() {
-            return router;
-          }
+    return routers.with(router -> measuring(protocol, router));
+  }
 
-          @Override
-          public void submit(Submission submission) {
-            counting(protocol, submission).sendTo(router);
-          }
-        });
+  private Router measuring(Protocol protocol, Router router) {
+    return new ForwardingRouter() {
+      @Override
+      protected Router delegate() {
+        return router;
+      }
+
+      @Override
+      public void submit(Submission submission) {
+        counting(protocol, submission).sendTo(router);
+      }
+
+      @Override
+      protected Router around(Router view) {
+        return view.equals(router) ? this : measuring(protocol, view);
+      }
+    };
   }
 
   private Submission counting(Protocol protocol, Submission submission) {
