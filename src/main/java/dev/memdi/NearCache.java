@@ -144,6 +144,9 @@ public final class NearCache<V> extends TypedMap<V> implements AutoCloseable {
     }
     synchronized (slots) {
       checkedAt = begun;
+      if (watch != null) {
+        watch.closeIfOutdated(); // the scan does not show whether retired shards still answer
+      }
     }
   }
 

@@ -196,6 +196,20 @@ public final class Watch implements AutoCloseable {
     return ended.minimalCompletionStage();
   }
 
+  /** Closes the watch if it still reads shards that a resharding has replaced. Does not wait. */
+  void closeIfOutdated() {
+    if (backend.continuesWatches()) {
+      arrived.add(() -> {
+        Executor inbox = inbox();
+        backend.ask(
+            progress.restarted(progress.shards()).question(0),
+            _ -> {},
+            _ -> inbox.execute(this::close),
+            _ -> {});
+      });
+    }
+  }
+
   boolean hasEnded() {
     return closed;
   }

@@ -14,6 +14,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.resharding.Continuation;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.client.protocol.ChangesQuestion;
 import java.time.Duration;
 import java.util.List;
@@ -41,6 +42,7 @@ class KeyWatchTest {
       Thread thread,
       ChangesQuestion question,
       Consumer<Changes> whenDone,
+      Consumer<Continuation> whenContinued,
       Consumer<Refusal> whenRefused) {
     void answer(long next, String... keys) {
       List<Changes.Event> events =
@@ -56,6 +58,12 @@ class KeyWatchTest {
   private static final class Shards extends NoOtherReads {
     private final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
     private volatile int count = 2;
+    private volatile boolean continuesWatches;
+
+    @Override
+    public boolean continuesWatches() {
+      return continuesWatches;
+    }
 
     @Override
     public Request withDefaults(Operation operation) {
@@ -78,7 +86,7 @@ class KeyWatchTest {
         Consumer<Changes> whenDone,
         Consumer<Continuation> whenContinued,
         Consumer<Refusal> whenRefused) {
-      asked.add(new Asked(Thread.currentThread(), question, whenDone, whenRefused));
+      asked.add(new Asked(Thread.currentThread(), question, whenDone, whenContinued, whenRefused));
     }
   }
 
@@ -268,5 +276,40 @@ class KeyWatchTest {
       }
       assertThat(gaps).isEmpty();
     }
+  }
+
+  @Test
+  void watchContinuesInTheNextGenerationAfterAllShardsHaveEnded() throws Exception {
+    try (Watch _ = begin(this::report)) {
+      shards.asked.take().answer(Continuation.END);
+      shards.asked.take().answer(Continuation.END, "old");
+      assertThat(reported.take()).isEqualTo("old");
+
+      Asked last = shards.asked.take();
+      assertThat(last.question())
+          .isEqualTo(new ChangesQuestion(1, 1, Bytes.EMPTY, Continuation.END).withShards(2));
+      last.whenContinued()
+          .accept(new Continuation(new ShardGeneration(1030, 2), List.of(70L, 80L)));
+
+      assertThat(shards.asked.take().question())
+          .isEqualTo(new ChangesQuestion(0, 1030, Bytes.EMPTY, 70).withShards(2));
+      assertThat(shards.asked.take().question().from()).isEqualTo(80);
+    }
+  }
+
+  @Test
+  void watchOfANearCacheClosesWhileItIsStuckInRetiredShards() throws Exception {
+    shards.continuesWatches = true;
+    Watch watch = begin(this::report);
+    shards.asked.take();
+    shards.asked.take();
+
+    watch.closeIfOutdated();
+    Asked probe = shards.asked.take();
+    assertThat(probe.question().from()).isZero();
+    assertThat(watch.hasEnded()).isFalse();
+    probe.whenContinued().accept(Continuation.atPresent(new ShardGeneration(1030, 2)));
+
+    watch.ended().toCompletableFuture().get();
   }
 }
