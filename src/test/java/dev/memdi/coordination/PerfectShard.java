@@ -109,7 +109,10 @@ final class PerfectShard {
       expire(now);
     }
     if (!StateMachines.isLocked(leader, read)) {
-      reply.accept(new Outcome.Done(leader.read(read, time(now)), new Assurance.Linearizable()));
+      reply.accept(
+          new Outcome.Done(
+              leader.read(read, time(now), Long.MAX_VALUE, Long.MAX_VALUE),
+              new Assurance.Linearizable()));
     }
   }
 

@@ -67,7 +67,8 @@ class ReshardingStateTest {
   }
 
   private ShardStatus status() {
-    return ShardStatus.in(WriteTransaction.done(shard.state.read(ShardStatus.QUERY, 0)))
+    return ShardStatus.in(
+            WriteTransaction.done(shard.state.read(ShardStatus.QUERY, 0, 1 << 20, 1 << 20)))
         .orElseThrow();
   }
 
