@@ -188,7 +188,9 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
         replicator.tell(new Replicator.BlankSeen(blank.from().id()));
         tellOfShard(blank.from(), new ShardBootstrap.Ballot(0, created.self()));
         NodeId node = blank.from().id();
-        if (replica.view().node(node).isPresent() && rollback.isBlank(node) && isRecovered()) {
+        if (replica.view().node(node).isPresent()
+            && rollback.isBlank(node)
+            && (isRecovered() || rollback.othersAreAMajority())) {
           return RecoveringReplica.rollBackCreation(replica);
         }
       }

@@ -56,6 +56,14 @@ final class BootstrapRollback {
     return established || initialVoters.include(node.id());
   }
 
+  /**
+   * Whether the blank nodes can start the shard by themselves. They must if this process has
+   * created the replica, since a process is an initial voter only once.
+   */
+  boolean othersAreAMajority() {
+    return initialVoters.configuration().majority(id -> blank.contains(id.name()));
+  }
+
   /** Records that a node in view is blank. Returns true if the creation is to be rolled back. */
   boolean isBlank(NodeId node) {
     if (!established && !initialVoters.include(node)) {

@@ -26,10 +26,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The shards with which a keyspace begins if it has {@code shards = auto}. */
 class AutoShardsTest {
@@ -71,7 +73,9 @@ class AutoShardsTest {
     }
 
     void restart(SimNode machine, String shards, int level) {
-      machine.kill();
+      if (machine.alive()) {
+        machine.kill();
+      }
       cluster.restartsWith(machine.name(), "memdi.cluster.shards = " + shards, level);
       cluster.start(machine);
       await(() -> cluster.life(machine).isPresent());
@@ -121,6 +125,7 @@ class AutoShardsTest {
 
   @ParameterizedTest
   @EnumSource(names = {"MEMORY", "SYNC"})
+  @Tag("long")
   void newClusterHasOneShardAndKeepsItInARollingRestart(Durability durability) {
     try (Run run = new Run(1, MEMORY.with(durability), "auto")) {
       run.call(run.world.node("n2"), SET);
@@ -133,6 +138,7 @@ class AutoShardsTest {
   }
 
   @Test
+  @Tag("long")
   void existingClusterInMemoryKeepsItsShardsInARollingUpgrade() {
     try (Run run = new Run(2, MEMORY, "8")) {
       run.world.nodes().forEach(machine -> run.restart(machine, "8", LATEST - 1));
@@ -148,6 +154,7 @@ class AutoShardsTest {
   }
 
   @Test
+  @Tag("long")
   void existingClusterOnDiskKeepsItsShardsIfAllNodesUpgradeAtOnce() {
     try (Run run = new Run(3, MEMORY.onDisk(), "8")) {
       run.call(run.world.node("n1"), SET);
@@ -161,12 +168,30 @@ class AutoShardsTest {
   }
 
   @Test
+  @Tag("long")
   void numberOfOneNodeIsRespected() {
     try (Run run = new Run(4, MEMORY, "auto")) {
       run.restart(run.world.node("n2"), "8", LATEST);
       run.call(run.world.node("n1"), SET);
 
       assertThat(run.agreed()).isEqualTo(EIGHT);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  @Tag("long")
+  void shardStartsIfItsInitialVotersCrashBeforeTheyHaveIt(int crashes) {
+    try (Run run = new Run(5, MEMORY.onDisk(), "auto")) {
+      run.await(() -> run.cluster.keyspaces().isResharded());
+      run.world
+          .nodes()
+          .subList(0, crashes)
+          .forEach(machine -> run.restart(machine, "auto", LATEST));
+      run.await(() -> run.cluster.isWhole(3));
+      run.call(run.world.node("n1"), SET);
+
+      assertThat(run.agreed()).isEqualTo(ONE);
     }
   }
 
