@@ -13,6 +13,7 @@ import dev.memdi.sim.ReshardingRun.Phase;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.invariant.Invariant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,6 +25,7 @@ class ReplacedShardsTest {
   private static final Operation SET = Operation.Set.of(KEY, Bytes.utf8("v"));
 
   @Test
+  @Tag("long")
   void absentAndEmptyNodesFindTheServingGeneration() {
     try (var run =
         new ReshardingRun(1, Scenario.withSpares().ofOneShard().withoutClients().onDisk())) {
@@ -64,6 +66,7 @@ class ReplacedShardsTest {
   }
 
   @Test
+  @Tag("long")
   void survivorGivesTheGenerationsToACatalogThatRestartsEmpty() {
     try (var run = new ReshardingRun(3, Scenario.withSpares().ofOneShard().withoutClients())) {
       run.reshard(2);
@@ -94,6 +97,7 @@ class ReplacedShardsTest {
   }
 
   @Test
+  @Tag("long")
   void nodeOfAnEarlierReleaseGetsNoReplica() {
     try (var run = new ReshardingRun(4, MEMORY)) {
       run.reshard(2);

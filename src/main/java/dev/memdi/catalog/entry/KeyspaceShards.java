@@ -45,16 +45,6 @@ public record KeyspaceShards(
     }
   }
 
-  public KeyspaceShards(
-      int id,
-      ShardGeneration serving,
-      Optional<ShardGeneration> loading,
-      List<ShardGeneration> retired,
-      List<List<InitialVoter>> initialVoters,
-      List<ShardGeneration> unlisted) {
-    this(id, serving, loading, retired, initialVoters, unlisted, false);
-  }
-
   /** The record of a keyspace that still has the shards that it was configured or created with. */
   public static KeyspaceShards initial(Keyspace keyspace) {
     return new KeyspaceShards(
