@@ -108,7 +108,7 @@ class ReshardCommandTest {
         .isOne();
 
     fill("orders", 200);
-    assertRefused("orders --shards 2", 1, "needs 9.5 MiB of memory");
+    assertRefused("orders --shards 2", 1, "MiB free below 80 % of its 32.0 MiB");
     output(new KeyspaceCommand.Drop(), "orders --yes");
   }
 
