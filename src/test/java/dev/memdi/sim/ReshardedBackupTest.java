@@ -147,6 +147,7 @@ class ReshardedBackupTest {
       SimArchiver second = archive.startArchiver();
       run.runTo(Phase.RECORDED);
       archive.awaitCover(second);
+      var _ = run.call("SET #after 1");
       archive.awaitCover(second);
 
       assertThat(archive.check()).isGreaterThan(2);
@@ -183,6 +184,7 @@ class ReshardedBackupTest {
       archive.awaitCover(archiver);
       switchUnnoticed(run);
 
+      var _ = run.call(new Operation.Get(Key.utf8("after"))); // so the write reaches no old log
       var _ = run.call("SET after 1");
       archive.awaitCover(archiver);
 
