@@ -32,10 +32,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The catalog is lost during a resharding, and rebuilt from caches of an earlier phase. */
+@Tag("long")
 class ReshardedCatalogTest {
   private static final Scenario SCENARIO = Scenario.threeNodes().ofShards(2).onDisk();
 
-  @Tag("long")
   @ParameterizedTest
   @EnumSource
   void cacheFromBeforeTheReshardingLosesNoKeyAndReusesNoNumber(Phase lost) {
@@ -47,7 +47,6 @@ class ReshardedCatalogTest {
     }
   }
 
-  @Tag("long")
   @ParameterizedTest
   @CsvSource({"CREATED, LOCKED", "CREATED, COMMITTED", "CREATED, DROPPED", "RECORDED, DROPPED"})
   void cacheOfAnEarlierPhaseLosesNoKeyAndKeepsNoOldShard(Phase cached, Phase lost) {
@@ -71,7 +70,6 @@ class ReshardedCatalogTest {
     }
   }
 
-  @Tag("long")
   @Test
   void nodesThatReportNoGenerationsAreNoticed() {
     try (Run run = new Run()) {
