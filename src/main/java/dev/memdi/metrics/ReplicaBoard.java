@@ -81,6 +81,7 @@ final class ReplicaBoard implements StoreListener {
   private final Clock clock;
   private volatile @Nullable Locked locked;
   private volatile boolean frozen;
+  private volatile boolean isOpen = true;
   private volatile boolean appliesUnderLock; // which may take long
   private volatile @Nullable Seen seen;
   private volatile @Nullable RequestCounter requests;
@@ -228,7 +229,6 @@ final class ReplicaBoard implements StoreListener {
   /** The next large write is judged by the memory that this one has left. */
   @Override
   public void answering(StateMachine state) {
-    memory.setOpen(state.lifecycle().isOpen());
     takes(state.footprint());
   }
 
@@ -250,7 +250,6 @@ final class ReplicaBoard implements StoreListener {
 
   @Override
   public void installed(StateMachine state) {
-    memory.setOpen(state.lifecycle().isOpen());
     takes(state.footprint());
     look(state);
   }
@@ -263,6 +262,9 @@ final class ReplicaBoard implements StoreListener {
   private void look(StateMachine state) {
     if (frozen != state.freeze().frozen()) {
       frozen = state.freeze().frozen();
+    }
+    if (isOpen != state.lifecycle().isOpen()) {
+      isOpen = state.lifecycle().isOpen();
     }
     appliedIndex = state.appliedIndex();
     keys = state.keys();
@@ -340,7 +342,7 @@ final class ReplicaBoard implements StoreListener {
 
   /** A resharding must not double the sum over all shards. */
   long servedKeys() {
-    return memory.serves() ? keys : 0;
+    return isOpen ? keys : 0;
   }
 
   long bytes() {

@@ -262,7 +262,6 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   public void shardsAre(Keyspace generation, ShardState state) {
     for (int shard = generation.first(); shard < generation.end(); shard++) {
       notServing.compute(shard, (_, _) -> state == ShardState.SERVING ? null : state);
-      memory.share(shard).setListedAsServing(state == ShardState.SERVING);
     }
     if (state == ShardState.SERVING && settings.hasKeyspace(generation.name())) {
       serving.put(generation.name(), generation);

@@ -41,8 +41,6 @@ public final class DataMemory {
   public final class Share {
     private final AtomicLong bytes = new AtomicLong();
     private volatile boolean here;
-    private volatile boolean isOpen = true;
-    private volatile boolean isListedAsServing = true;
     private volatile Predicate<String> holders = _ -> false;
     private volatile @Nullable ReplicaStores stores;
     private volatile BooleanSupplier evicts = () -> false;
@@ -56,22 +54,6 @@ public final class DataMemory {
           || (isNearlyFull(now) && !isNearlyFull(now - byBytes) && canEvict())) {
         listener.run();
       }
-    }
-
-    /** Records whether the replica here is open, and so neither loading nor retired. */
-    public void setOpen(boolean open) {
-      if (isOpen != open) { // a volatile write would slow down each entry
-        isOpen = open;
-      }
-    }
-
-    /** Records what the catalog says, which counts if there is no replica here. */
-    public void setListedAsServing(boolean serving) {
-      isListedAsServing = serving;
-    }
-
-    public boolean serves() {
-      return here ? isOpen : isListedAsServing;
     }
 
     /** Names the test whether the shard's keyspace can free memory by eviction. */
@@ -109,7 +91,6 @@ public final class DataMemory {
   private final long limit;
   private final AtomicLong used = new AtomicLong();
   private final Map<Integer, Share> shares = new ConcurrentHashMap<>();
-  private final Set<Integer> forgotten = ConcurrentHashMap.newKeySet();
   private final KeySamples samples = new KeySamples();
   private volatile List<Limit> limits = List.of();
   private volatile Map<String, Shortage> reported = Map.of();
@@ -136,7 +117,6 @@ public final class DataMemory {
 
   /** The shard was dropped. Its share still counts until its owner has given the bytes back. */
   public void forget(int shard) {
-    forgotten.add(shard);
     shares.remove(shard);
     samples.forget(shard);
   }
@@ -215,10 +195,7 @@ public final class DataMemory {
     return bytes >= NEARLY_FULL * limit;
   }
 
-  /**
-   * The highest use of the limit among the nodes with the shard in their heap; 0 if it is low.
-   * Loading and retired shards are left out: their memory returns without eviction.
-   */
+  /** The highest use of the limit among the nodes with the shard in their heap; 0 if it is low. */
   double fill(int shard) {
     Share share = shares.get(shard);
     if (share == null
@@ -226,8 +203,7 @@ public final class DataMemory {
         || (reported.isEmpty() && used.get() < NEARLY_FULL * smallest)) {
       return 0;
     }
-    double fill =
-        share.here && !share.isInEngine() ? (double) (used.get() - standbyBytes()) / limit : 0;
+    double fill = share.here && !share.isInEngine() ? (double) used.get() / limit : 0;
     for (Limit node : limits) {
       Shortage report = reported.getOrDefault(node.node(), Shortage.NONE);
       if (share.holders.test(node.node()) && !isInEngine(shard, share, report)) {
@@ -235,20 +211,6 @@ public final class DataMemory {
       }
     }
     return fill;
-  }
-
-  private long standbyBytes() {
-    long bytes = 0;
-    for (Share share : shares.values()) {
-      bytes += share.serves() ? 0 : share.bytes.get();
-    }
-    return bytes;
-  }
-
-  /** Another node may still report a shard that this one has dropped. */
-  private boolean serves(int shard) {
-    Share share = shares.get(shard);
-    return share == null ? !forgotten.contains(shard) : share.serves();
   }
 
   /** The shards in the heap of each other node that has this shard, and is at least that full. */
@@ -373,15 +335,11 @@ public final class DataMemory {
     for (Map.Entry<Integer, Share> shard : shares.entrySet()) {
       Share share = shard.getValue();
       boolean counts = report.heap().isEmpty() ? share.here : isAlike(shard.getKey(), report);
-      counts &= !evicting || share.serves();
       held += counts && share.holders.test(node.node()) ? share.bytes.get() : 0;
     }
     long unseen = 0;
     long heldThen = 0;
     for (Map.Entry<Integer, Long> shard : report.heap().entrySet()) {
-      if (evicting && !serves(shard.getKey())) {
-        continue;
-      }
       unseen += isAlike(shard.getKey(), report) ? 0 : shard.getValue();
       heldThen += isAlike(shard.getKey(), report) ? shard.getValue() : 0;
     }

@@ -62,24 +62,6 @@ class DataMemoryTest {
   }
 
   @Test
-  void loadingAndRetiredShardsCauseNoEviction() {
-    nodesWith(100, 100);
-    shard(0, 50, "n0", "n1");
-    shard(1024, 50, "n0", "n1").setOpen(false);
-    shard(1025, 0, "n1").setListedAsServing(false);
-    memory.forget(7);
-    assertThat(memory.fill(0)).isEqualTo(0.5);
-    assertThat(memory.isFullHere()).isTrue();
-
-    memory.reported(
-        Map.of("n1", new Shortage(Map.of(0, 50L, 1024, 50L, 1025, 20L, 7, 20L), Set.of(), false)));
-    assertThat(memory.fill(0)).isEqualTo(0.5);
-
-    memory.share(1024).setOpen(true);
-    assertThat(memory.fill(0)).isEqualTo(1.0);
-  }
-
-  @Test
   void nodeThatCanEvictReportsEarlyAndHasMemoryForEdges() {
     DataMemory.Share cache = shard(0, 86, "n0", "n1");
     nodesWith(100, 100);
