@@ -63,9 +63,6 @@ final class NodeHealth {
     latestView = view;
     latestAt = clock.nanos();
     duplicateNames.found(clusterReport, view);
-    // a query from before the join has reached no other node
-    complete |=
-        view.nodes().size() > 1 && serving(clusterReport).showsAllCreatedShards(board.node());
   }
 
   private ClusterReport serving(ClusterReport report) {
@@ -145,6 +142,13 @@ final class NodeHealth {
    * has them, a rolling restart could end the next node too early.
    */
   boolean isIncomplete(ClusterView view) {
+    // a query from before the join has reached no other node
+    complete =
+        complete
+            || (latestView.nodes().size() > 1
+                && latest
+                    .filter(report -> serving(report).showsAllCreatedShards(board.node()))
+                    .isPresent());
     return !complete && view.nodes().size() > 1;
   }
 
