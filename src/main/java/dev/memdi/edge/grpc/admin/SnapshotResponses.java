@@ -7,6 +7,7 @@ import dev.memdi.edge.grpc.data.StorageService;
 import dev.memdi.grpc.v1.SnapshotResponse;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.ShardNumbers;
 import io.grpc.Status.Code;
 import java.util.Collections;
 import java.util.Iterator;
@@ -30,8 +31,9 @@ final class SnapshotResponses implements ResponseSource<SnapshotResponse> {
   SnapshotResponses(GrpcCall call, int shard) {
     this.call = call;
     this.shard = shard;
-    Router router = StorageService.router(call, shard);
-    router.copy(shard - router.keyspace().first(), opening::complete);
+    int number = ShardNumbers.resolve(call.routers(), shard);
+    Router router = StorageService.router(call, number);
+    router.copy(number - router.keyspace().first(), opening::complete);
     this.snapshot =
         call.query(opening)
             .thenApply(opened ->

@@ -12,6 +12,7 @@ import dev.memdi.grpc.v1.StorageGrpc;
 import dev.memdi.grpc.v1.StorageScanRequest;
 import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.ShardNumbers;
 import io.grpc.Status;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -36,7 +37,8 @@ public final class StorageService {
   }
 
   private static CompletionStage<ScanResponse> scan(GrpcCall call, StorageScanRequest request) {
-    Router router = router(call, request.getShard());
+    int shard = ShardNumbers.resolve(call.routers(), request.getShard());
+    Router router = router(call, shard);
     Operation.Scan scan =
         OperationMessages.scan(
             request.getPrefix(),
@@ -44,8 +46,7 @@ public final class StorageService {
             request.getLimit(),
             call.limits());
     PendingResponse<ScanResponse> response = new PendingResponse<>(ResultMessages::scan);
-    router.readOwnReplica(
-        request.getShard() - router.keyspace().first(), scan, call.timeout(), response);
+    router.readOwnReplica(shard - router.keyspace().first(), scan, call.timeout(), response);
     return response;
   }
 
