@@ -49,9 +49,14 @@ class LeaderChangeTest {
 
   @Test
   void listHasTheSizeThatTheNextLeaderReports() {
-    String keyspaces = "{\"keyspaces\":[{\"keyspace\":\"carts\"}]}";
+    String keyspaces = "{\"keyspaces\":[{\"keyspace\":\"carts\",\"firstShard\":0,\"shards\":1}]}";
     answer("/cluster/keyspaces", keyspaces, keyspaces);
-    String placement = "{\"shards\":[{\"keyspace\":\"carts\",\"keys\":%s,\"bytes\":%s}]}";
+    // shard 1024 receives a copy in a resharding, and must not count
+    String placement =
+        """
+        {"shards":[{"shard":0,"keyspace":"carts","keys":%s,"bytes":%s},
+                   {"shard":1024,"keyspace":"carts","keys":2,"bytes":4}]}
+        """;
     answer(PlacementJson.ROUTE, placement.formatted("null", "null"), placement.formatted(7, 13));
 
     assertThat(run(new KeyspaceCommand.ListAll()).out()).containsPattern("carts .* 7 +13 B");
