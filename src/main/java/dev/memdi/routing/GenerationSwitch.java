@@ -93,7 +93,7 @@ final class GenerationSwitch {
   private static final Refusal FULL = new Refusal.Busy("this node's queue for the new shards");
   private static final Duration TICK = Duration.ofMillis(50);
   private static final Duration ATTEMPT = Duration.ofSeconds(5);
-  private static final long MAX_BYTES = 64 << 20;
+  private static final long MAX_BYTES = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
 
   /** An old shard without a majority must not stop the writes to all other keys. */
   private static final long MAX_DRAIN_NANOS = 3_000_000_000L;

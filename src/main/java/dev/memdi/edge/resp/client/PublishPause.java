@@ -1,11 +1,15 @@
 package dev.memdi.edge.resp.client;
 
 import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.resharding.Retirement;
 import dev.memdi.command.control.ControlRequest;
+import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import java.time.Duration;
@@ -80,16 +84,38 @@ public final class PublishPause {
 
     void ask() {
       if (equals(latest.get())) {
-        router.submit(0, question, this::answered);
+        Router pinned = NodeRouter.pin(router);
+        pinned.submit(0, question, outcome -> answered(pinned, outcome));
       }
     }
 
     /** A shard that does not answer must not hold messages for ever. */
-    private void answered(Outcome outcome) {
+    private void answered(Router pinned, Outcome outcome) {
       switch (Freeze.stateIn(outcome).orElse(Freeze.State.OPEN)) {
         case WRITES_PAUSED, PAUSED -> LATER.execute(this::ask);
-        case OPEN, FROZEN, PARTLY_FROZEN -> latest.compareAndSet(this, null);
+        case OPEN, FROZEN, PARTLY_FROZEN -> {
+          if (outcome instanceof Outcome.Done) {
+            endUnlessRetired(pinned);
+          } else {
+            latest.compareAndSet(this, null);
+          }
+        }
       }
+    }
+
+    /** A retired shard knows nothing of its successor's pause, and only a read reveals that. */
+    private void endUnlessRetired(Router pinned) {
+      Request read = question.of(new Operation.Names(Bytes.EMPTY, Optional.empty(), 1));
+      pinned.submit(
+          0,
+          read,
+          outcome -> {
+            if (Retirement.successorIn(outcome).isPresent()) {
+              ask();
+            } else {
+              latest.compareAndSet(this, null);
+            }
+          });
     }
   }
 }
