@@ -15,12 +15,16 @@ import dev.memdi.api.WriteBounds;
 import dev.memdi.api.resharding.ReshardingMessage;
 import dev.memdi.api.resharding.ReshardingRules;
 import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.RandomCalls;
 import dev.memdi.command.RandomComparison;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.ScriptCommand;
+import dev.memdi.engine.Engine;
+import dev.memdi.engine.EngineOptions;
 import dev.memdi.engine.SimEngine;
+import dev.memdi.engine.rocksdb.RocksEngine;
 import dev.memdi.store.load.LoadPage;
 import dev.memdi.store.load.TableCopy;
 import dev.memdi.store.load.TableFeed;
@@ -40,16 +44,20 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -70,8 +78,26 @@ class TableCopyTest {
   @MethodSource("seeds")
   void newShardsEqualOldOnesAfterRandomCommands(long seed) throws IOException {
     Random random = new Random(seed * 0x9E3779B97F4A7C15L);
-    Run run =
-        new Run(random, 1 + random.nextInt(3), 1 + random.nextInt(4), 1 << random.nextInt(12));
+    compare(new Run(random, 1 + random.nextInt(3), 1 + random.nextInt(4), 1 << random.nextInt(12)));
+  }
+
+  @Test
+  @Tag("long")
+  void newShardsEqualOldOnesInRocksDb(@TempDir Path directory) throws IOException {
+    Random random = new Random(TestProfile.firstSeed());
+    try (RocksEngine engine = new RocksEngine(new EngineOptions(directory, 64 << 20))) {
+      compare(new Run(random, 2, 3, 500, () -> tableIn(engine, random)));
+    }
+  }
+
+  private static Table tableIn(Engine engine, Random random) {
+    return new LayeredTable(
+        new ReplicaStores(
+            "test", engine, "r" + random.nextInt(1 << 30), random::nextLong, FlushRules.SOUND));
+  }
+
+  private static void compare(Run run) throws IOException {
+    Random random = run.random;
     var generators = RandomComparison.generators();
     List<String> calls = new ArrayList<>(List.of("- HSET h a 1 b 2 c 3", "- SADD s a b c"));
     calls.addAll(Files.readAllLines(CallLogTest.FILE)); // has each write command
@@ -88,7 +114,7 @@ class TableCopyTest {
       }
       run.disturb();
       if (step > 60 && random.nextInt(3) == 0) {
-        run.round(random.nextInt(4));
+        run.round(random.nextInt(4), run::disturb);
       }
       if (step > 130 && step % 15 == 0) {
         run.assertCopied();
@@ -261,13 +287,8 @@ class TableCopyTest {
     final TableFeed feed = new TableFeed(1 << 20);
     final SortedMap<Integer, LoadPage> pages = new TreeMap<>();
 
-    Shard(Random random) {
-      table =
-          random.nextBoolean()
-              ? new MemoryTable()
-              : new LayeredTable(
-                  new ReplicaStores(
-                      "sim", new SimEngine(random), "r", random::nextLong, FlushRules.SOUND));
+    Shard(Table table) {
+      this.table = table;
       log = new TestShard(table);
       log.state.usePieces(1024);
     }
@@ -294,10 +315,19 @@ class TableCopyTest {
     long loadedBytes;
 
     Run(Random random, int before, int after, int pageBytes) {
+      this(
+          random,
+          before,
+          after,
+          pageBytes,
+          () -> random.nextBoolean() ? new MemoryTable() : tableIn(new SimEngine(random), random));
+    }
+
+    Run(Random random, int before, int after, int pageBytes, Supplier<Table> tables) {
       this.random = random;
       this.from = new ShardGeneration(0, before);
-      this.sources = Stream.generate(() -> new Shard(random)).limit(before).toList();
-      this.targets = Stream.generate(() -> new Shard(random)).limit(after).toList();
+      this.sources = Stream.generate(tables).limit(before).map(Shard::new).toList();
+      this.targets = Stream.generate(tables).limit(after).map(Shard::new).toList();
       ShardGeneration to = new ShardGeneration(before, after);
       targets.forEach(target -> target.log.apply(new ReshardingMessage.BeginLoading().operation()));
       for (Shard source : sources) {
@@ -314,16 +344,22 @@ class TableCopyTest {
     /** Runs a command if it writes, with a hash tag before each key. */
     void call(int database, String tag, List<Bytes> words) {
       DataCommand row = DataCommands.find(words);
-      if (row != null && row.has(DataCommand.Trait.WRITE) && row.takes(words.size())) {
+      if (row == null || !row.has(DataCommand.Trait.WRITE) || !row.takes(words.size())) {
+        return;
+      }
+      Step step;
+      try {
         List<Bytes> tagged = new ArrayList<>(words);
         row.keys()
             .find(words)
             .forEach(use ->
                 tagged.set(use.position(), Bytes.utf8(tag).concat(words.get(use.position()))));
-        Step step = row.step(tagged, database, EPOCH_MILLIS, random.nextLong());
-        if (!step.keys().isEmpty()) {
-          apply(step);
-        }
+        step = row.step(tagged, database, EPOCH_MILLIS, random.nextLong());
+      } catch (CommandException malformed) {
+        return; // the generators also make commands that an edge refuses
+      }
+      if (!step.keys().isEmpty()) {
+        apply(step);
       }
     }
 
@@ -363,11 +399,16 @@ class TableCopyTest {
     }
 
     void round(int scannedPages) {
+      round(scannedPages, () -> {});
+    }
+
+    void round(int scannedPages, Runnable meanwhile) {
       for (int source = 0; source < sources.size(); source++) {
         Shard shard = sources.get(source);
         TableFeed.Capture capture =
             shard.feed.next(shard.table, shard.log.state.appliedIndex()).orElseThrow();
         TableCopy.Round round = copies.get(source).begin(capture);
+        meanwhile.run();
         while (round.hasChanges()) {
           round.writeChanges();
           load(source);
