@@ -11,6 +11,7 @@ import dev.memdi.store.load.TableCopy;
 import dev.memdi.store.load.TableFeed;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * Runs the rounds of a {@link TableCopy} on this node's replica of one old shard. A round ends when
  * the new shards have applied all its loads.
  *
- * <p>Only the scan obeys the rate of moves. Changes are sent as fast as clients make them, or the
- * copy would never catch up.
+ * <p>Only the table's initial size counts against the rate of moves. What clients write, behind the
+ * scan or ahead of it, is sent as fast as they write it, or the copy would never catch up.
  */
 final class Copier {
   private static final int MAX_PAGE_BYTES = 256 << 10;
@@ -38,6 +39,11 @@ final class Copier {
 
   /** A switch pauses clients for up to two rounds. */
   private static final long SHORT_ROUND_MILLIS = 200;
+
+  /**
+   * Rounds may never get short on a slow network. So the limit rises to this, by 10 ms a second.
+   */
+  private static final long LONGEST_ROUND_MILLIS = 700;
 
   private static final Duration BETWEEN_ROUNDS = Duration.ofMillis(20);
   private static final Duration WHILE_AWAITED = Duration.ofMillis(1);
@@ -55,6 +61,8 @@ final class Copier {
   private final LocalGeneration to;
   private final CopyWorker worker;
   private final CopyService.Setup setup;
+  private final DeadlineShift shift;
+  private final Collection<Copier> onThisNode; // of the same attempt, including this one
   private final TaskScope scope;
   private final ShardCalls newShards;
   private final Optional<PublishedTable> replica;
@@ -71,8 +79,10 @@ final class Copier {
   private boolean betweenRounds;
   private long pauses; // a waiter may end a pause before its timer
   private boolean ready;
-  private long onTrackAt; // when it last scanned, or had a short round
+  private long readyAt = Long.MIN_VALUE;
+  private long scannedAt;
   private long tableBytes;
+  private long initialBytes = -1;
   private int unpacedBytes; // scanned, and not yet counted against the rate
 
   Copier(
@@ -80,8 +90,12 @@ final class Copier {
       LocalGeneration from,
       LocalGeneration to,
       CopyWorker worker,
-      CopyService.Setup setup) {
+      CopyService.Setup setup,
+      DeadlineShift shift,
+      Collection<Copier> onThisNode) {
     this.source = source;
+    this.shift = shift;
+    this.onThisNode = onThisNode;
     this.from = from;
     this.to = to;
     this.worker = worker;
@@ -101,6 +115,7 @@ final class Copier {
   }
 
   void start() {
+    shift.beginAttempt();
     scope.run(() -> measureClocks(DeadlineShift.SAMPLES, new TreeMap<>()));
   }
 
@@ -114,6 +129,10 @@ final class Copier {
 
   int source() {
     return source;
+  }
+
+  DeadlineShift shift() {
+    return shift;
   }
 
   NodeRouter oldRouter() {
@@ -174,12 +193,11 @@ final class Copier {
     if (!status.lifecycle().isLoading() || status.lifecycle().lastLoad(source) > 0) {
       fail(newShards.nameOf(target) + " was used by an earlier attempt");
     }
-    LoadPage page = new LoadPage(follows(Rule.DEADLINES_ARE_SHIFTED) ? DeadlineShift.of(lead) : 0);
+    long millis = shift.of(target, lead);
+    LoadPage page = new LoadPage(follows(Rule.DEADLINES_ARE_SHIFTED) ? millis : 0);
     pages.put(target, page);
     streams.put(
-        target,
-        new LoadStream(
-            newShards, source, target, page, status.appliedIndex(), DeadlineShift.of(lead)));
+        target, new LoadStream(newShards, source, target, page, status.appliedIndex(), millis));
   }
 
   private void resume() {
@@ -210,6 +228,7 @@ final class Copier {
 
   private void begin(TableFeed.Capture capture) {
     tableBytes = capture.bytes();
+    initialBytes = initialBytes < 0 ? tableBytes : initialBytes;
     round = new Round(capture);
     round.proceed();
   }
@@ -249,6 +268,11 @@ final class Copier {
     waiters.clear();
   }
 
+  /** A row is never split, and the heap may not hold one of the largest for each new shard. */
+  private boolean holdsHugeRow() {
+    return streams.values().stream().anyMatch(stream -> stream.heldBytes() > ALL_PAGES_BYTES);
+  }
+
   private boolean follows(Rule rule) {
     return setup.rules().follows(rule);
   }
@@ -273,7 +297,9 @@ final class Copier {
         return;
       }
       send(pageBytes);
-      if (!written
+      if (!written && onThisNode.stream().anyMatch(Copier::holdsHugeRow)) {
+        scope.schedule(BETWEEN_ROUNDS, this::proceed);
+      } else if (!written
           && streams.values().stream().allMatch(stream -> stream.unsentBytes() < pageBytes)) {
         written = !write();
         if (!written) {
@@ -299,11 +325,11 @@ final class Copier {
         scanUntil = scope.millis() + SCAN_MILLIS;
       } else if (copy.isScanned() || scope.millis() > scanUntil) {
         return false;
-      } else if (setup.pace().allows(unpacedBytes)) {
+      } else if (copy.scannedBytes() > initialBytes || setup.pace().allows(unpacedBytes)) {
         int before = unsentBytes();
         rows.scan();
         unpacedBytes = unsentBytes() - before;
-        onTrackAt = scope.millis();
+        scannedAt = scope.millis();
       } else {
         throttled = true;
         return false;
@@ -323,11 +349,13 @@ final class Copier {
         SortedMap<Integer, LoadStream.Position> positions = new TreeMap<>();
         streams.forEach((target, stream) -> positions.put(target, stream.applied()));
         copied = new Copied(capture.index(), capture.nextDeadline(), positions);
-        ready = steps <= 1 || scope.millis() - startedAt <= SHORT_ROUND_MILLIS;
-        onTrackAt = ready ? scope.millis() : onTrackAt;
+        long limit = SHORT_ROUND_MILLIS + (scope.millis() - scannedAt) / 100;
+        ready = steps <= 1 || scope.millis() - startedAt <= Math.min(limit, LONGEST_ROUND_MILLIS);
+        readyAt = ready ? scope.millis() : readyAt;
       }
       answerWaiters();
-      if (copy.isScanned() && scope.millis() - onTrackAt > MAX_CATCH_UP.toMillis()) {
+      if (copy.isScanned()
+          && scope.millis() - Math.max(scannedAt, readyAt) > MAX_CATCH_UP.toMillis()) {
         fail(OUTRUN);
       } else if (steps > 0 && !follows(Rule.CHANGES_DURING_A_ROUND_ARE_KEPT)) {
         capture(dropped -> {

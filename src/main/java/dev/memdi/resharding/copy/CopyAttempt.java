@@ -29,7 +29,7 @@ public interface CopyAttempt {
   /**
    * The end of a switch. Only old shard 0 knows for certain whether it has committed.
    *
-   * @param pause how long the old shards were locked, as far as is known
+   * @param pause the time from the request for the locks to the result; zero if none is known
    * @param problem why the switch was aborted or is in doubt; the copy then continues
    */
   record SwitchResult(Duration pause, Optional<String> problem) {

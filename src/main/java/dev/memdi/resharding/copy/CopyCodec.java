@@ -69,6 +69,7 @@ final class CopyCodec {
           out.putText(node.name());
           out.putLong(node.incarnation());
         }
+        out.putDuration(request.maxPause());
         yield SWITCH;
       }
       case CopyMessage.Finish finish -> {
@@ -106,7 +107,8 @@ final class CopyCodec {
           new CopyMessage.Switch(
               in.takeVarint(),
               ReshardingCodec.readGeneration(in),
-              in.takeList("nodes", () -> new NodeId(in.takeText(), in.takeLong())));
+              in.takeList("nodes", () -> new NodeId(in.takeText(), in.takeLong())),
+              in.takeDuration());
       case FINISH ->
           new CopyMessage.Finish(
               in.takeVarint(),

@@ -21,7 +21,8 @@ sealed interface CopyMessage {
   record Stop() implements CopyMessage {}
 
   /** Asks for a {@link SwitchRun}, and names the node of each old shard's copier. */
-  record Switch(long call, ShardGeneration from, List<NodeId> copiers) implements CopyMessage {}
+  record Switch(long call, ShardGeneration from, List<NodeId> copiers, Duration maxPause)
+      implements CopyMessage {}
 
   /** Asks for a {@link LastRound}. */
   record Finish(long call, int source, List<LockPoint> locks, Duration timeout)

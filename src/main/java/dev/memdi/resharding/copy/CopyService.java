@@ -48,6 +48,9 @@ public final class CopyService implements CopyAttempt.Starter {
   private final Map<ShardGeneration, DrivenAttempt> attempts = new LinkedHashMap<>();
   private final Map<ShardGeneration, Copiers> copiers = new HashMap<>();
 
+  /** By the number of the old shard. They outlast its attempts. */
+  private final Map<Integer, DeadlineShift> shifts = new HashMap<>();
+
   private CopyService(CopyWorker worker, Peers peers, Setup setup) {
     this.worker = worker;
     this.messenger = new CopyMessenger(peers, worker);
@@ -106,6 +109,7 @@ public final class CopyService implements CopyAttempt.Starter {
   public void dropped(ShardGeneration generation) {
     worker.execute(() -> {
       generations.remove(generation);
+      shifts.keySet().removeIf(generation::holds);
       stopCopiers(generation);
     });
   }
@@ -160,8 +164,12 @@ public final class CopyService implements CopyAttempt.Starter {
     if (own.bySource.isEmpty()) {
       stopUnlessPolled(to);
     }
-    Copier copier = new Copier(start.source(), old, next, worker, setup);
-    if (own.bySource.putIfAbsent(start.source(), copier) == null) {
+    if (!own.bySource.containsKey(start.source())) {
+      DeadlineShift shift =
+          shifts.computeIfAbsent(start.from().first() + start.source(), _ -> new DeadlineShift());
+      Copier copier =
+          new Copier(start.source(), old, next, worker, setup, shift, own.bySource.values());
+      own.bySource.put(start.source(), copier);
       copier.start();
     }
   }
@@ -190,7 +198,8 @@ public final class CopyService implements CopyAttempt.Starter {
     if (from == null) {
       whenDone.accept(SwitchResult.failed("the old shards were dropped"));
     } else {
-      new SwitchRun(from, to, request.copiers(), worker, messenger).start(whenDone);
+      new SwitchRun(from, to, request.copiers(), request.maxPause(), worker, messenger)
+          .start(whenDone);
     }
   }
 

@@ -23,6 +23,9 @@ final class DrivenAttempt implements CopyAttempt {
   private static final Duration MAX_START = Duration.ofMinutes(1);
   private static final Progress NONE = new Progress(0, 0, false, Optional.empty());
 
+  /** Below the default timeout of requests. */
+  private static final int MAX_PAUSE_SECONDS = 3;
+
   private record Placed(NodeId node, Progress progress, long heardAt) {}
 
   private final ShardGeneration from;
@@ -33,6 +36,7 @@ final class DrivenAttempt implements CopyAttempt {
   private final long startedAt;
   private final SortedMap<Integer, Placed> copiers = new TreeMap<>();
   private @Nullable NodeId firstLeader; // of old shard 0
+  private int pauses; // the switches that have made clients wait
   private volatile Progress progress = NONE;
 
   DrivenAttempt(
@@ -67,12 +71,19 @@ final class DrivenAttempt implements CopyAttempt {
       if (scope.hasEnded() || firstLeader == null || copiers.size() < from.shards()) {
         whenDone.accept(SwitchResult.failed(progress.failure().orElse("the copy has not begun")));
       } else {
-        long call = messenger.expect(firstLeader, SwitchRun.TIMEOUT, whenDone);
+        long call =
+            messenger.expect(
+                firstLeader,
+                SwitchRun.TIMEOUT,
+                result -> {
+                  pauses += result.pause().isZero() ? 0 : 1;
+                  whenDone.accept(result);
+                });
         messenger.send(
             firstLeader,
             to,
             new CopyMessage.Switch(
-                call, from, copiers.values().stream().map(Placed::node).toList()));
+                call, from, copiers.values().stream().map(Placed::node).toList(), maxPause()));
       }
     });
   }
@@ -80,6 +91,11 @@ final class DrivenAttempt implements CopyAttempt {
   @Override
   public void stop() {
     scope.execute(scope::end);
+  }
+
+  /** A switch takes about ten round trips, so between distant regions a second is never enough. */
+  private Duration maxPause() {
+    return Duration.ofSeconds(Math.clamp(pauses, 1, MAX_PAUSE_SECONDS));
   }
 
   void poll() {

@@ -47,6 +47,7 @@ final class LastRound {
   private final ShardCalls oldShards;
   private final ShardCalls newShards;
   private final SortedMap<Integer, LoadStream.Position> unconfirmed = new TreeMap<>();
+  private final SortedMap<Integer, Long> clockErrors = new TreeMap<>(); // of the last check
   private long highestIndex;
   private long expiredUntil = Long.MIN_VALUE;
   private int checks;
@@ -67,7 +68,12 @@ final class LastRound {
 
   /** Starts with the locks of all old shards. Without locks, it is a rehearsal at the present. */
   void start(List<LockPoint> locks) {
-    scope.schedule(timeout, () -> scope.fail(obstacle));
+    scope.schedule(
+        timeout,
+        () -> {
+          clockErrors.forEach(copier.shift()::missedBy);
+          scope.fail(obstacle);
+        });
     // With this entry, a replica that no longer leads also learns that the lock is committed.
     oldShards.send(
         copier.source(),
@@ -126,6 +132,7 @@ final class LastRound {
         List.copyOf(unconfirmed.keySet()),
         COMMIT_TIME,
         statuses -> {
+          clockErrors.clear();
           statuses.forEach((target, status) -> confirm(target, status, oldTime));
           if (unconfirmed.isEmpty()) {
             scope.end();
@@ -150,9 +157,11 @@ final class LastRound {
       obstacle = name + " has not raised its revisions and synced its log in time";
     } else if (time > oldTime.orElse(Long.MAX_VALUE)) {
       obstacle = "the clock of %s has run ahead, so keys could expire early".formatted(name);
+      clockErrors.put(target, time - oldTime.orElseThrow());
     } else if (time < expiredUntil) {
       obstacle =
           "the clock of %s has fallen behind, so expired keys could reappear".formatted(name);
+      clockErrors.put(target, time - oldTime.orElse(expiredUntil));
     } else {
       unconfirmed.remove(target);
     }

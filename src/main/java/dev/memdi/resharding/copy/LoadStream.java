@@ -18,7 +18,7 @@ final class LoadStream {
   private final int target;
   private final LoadPage page;
   private Position applied;
-  private boolean inFlight;
+  private int bytesInFlight;
 
   /** Creates a stream to a shard that was loading at that index. */
   LoadStream(ShardCalls shards, int source, int target, LoadPage page, long index, long shift) {
@@ -37,22 +37,26 @@ final class LoadStream {
     return page.size();
   }
 
+  long heldBytes() {
+    return (long) bytesInFlight + page.size();
+  }
+
   boolean isIdle() {
-    return !inFlight && page.size() == 0;
+    return heldBytes() == 0;
   }
 
   /** Sends the page if it has at least {@code minBytes}, and no load is in flight. */
   void send(int minBytes, Runnable whenApplied) {
-    if (inFlight || page.size() < minBytes) {
+    if (bytesInFlight > 0 || page.size() < minBytes) {
       return;
     }
-    inFlight = true;
+    bytesInFlight = page.size();
     long number = applied.number() + 1;
     shards.send(
         target,
         new ReshardingMessage.Load(source, number, page.take()).operation(),
         status -> {
-          inFlight = false;
+          bytesInFlight = 0;
           applied = new Position(number, status.appliedIndex(), applied.shift());
           whenApplied.run();
         });

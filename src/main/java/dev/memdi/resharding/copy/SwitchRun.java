@@ -9,7 +9,6 @@ import dev.memdi.resharding.copy.CopyAttempt.SwitchResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -22,7 +21,9 @@ final class SwitchRun {
   static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration REHEARSAL = Duration.ofSeconds(3);
-  private static final Duration UNDER_LOCKS = Duration.ofMillis(700);
+
+  /** The part of a pause that is reserved for the locks and the commit. */
+  private static final Duration RESERVE = Duration.ofMillis(300);
 
   /** The time that a copier has to report why its round has timed out. */
   private static final Duration GRACE = Duration.ofMillis(100);
@@ -30,20 +31,22 @@ final class SwitchRun {
   private final LocalGeneration from;
   private final ShardGeneration to;
   private final List<NodeId> copiers;
+  private final Duration maxPause;
   private final CopyWorker worker;
   private final CopyMessenger messenger;
-  private OptionalLong lockedAt = OptionalLong.empty();
   private String declined = "";
 
   SwitchRun(
       LocalGeneration from,
       ShardGeneration to,
       List<NodeId> copiers,
+      Duration maxPause,
       CopyWorker worker,
       CopyMessenger messenger) {
     this.from = from;
     this.to = to;
     this.copiers = copiers;
+    this.maxPause = maxPause;
     this.worker = worker;
     this.messenger = messenger;
   }
@@ -57,19 +60,20 @@ final class SwitchRun {
   }
 
   private void retire(Consumer<SwitchResult> whenDone) {
+    long startedAt = worker.millis();
     from.coordinator()
         .accept(
             new CoordinatorActor.Retire(
                 to,
+                maxPause,
                 (locks, ready) -> worker.execute(() -> locked(locks, ready)),
-                result -> worker.execute(() -> whenDone.accept(resultOf(result)))));
+                result -> worker.execute(() -> whenDone.accept(resultOf(result, startedAt)))));
   }
 
   private void locked(List<LockPoint> locks, Consumer<Boolean> ready) {
-    lockedAt = OptionalLong.of(worker.millis());
     finishAll(
         locks,
-        UNDER_LOCKS,
+        maxPause.minus(RESERVE),
         problem -> {
           declined = problem.orElse("");
           ready.accept(problem.isEmpty());
@@ -97,10 +101,9 @@ final class SwitchRun {
     }
   }
 
-  private SwitchResult resultOf(RetirementResult result) {
-    long now = worker.millis();
+  private SwitchResult resultOf(RetirementResult result, long startedAt) {
     return new SwitchResult(
-        Duration.ofMillis(now - lockedAt.orElse(now)),
+        Duration.ofMillis(worker.millis() - startedAt),
         switch (result) {
           case RETIRED -> Optional.empty();
           case DECLINED -> Optional.of(declined);

@@ -15,6 +15,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Operation;
+import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Refusal;
@@ -43,9 +44,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Node a drives the copy of two shards into three. Nodes b and c each lead an old shard. */
 class CopyServiceTest {
@@ -57,13 +62,17 @@ class CopyServiceTest {
   private final SimulatedPeers network = new SimulatedPeers(1);
   private final Shards old = new Shards(FROM);
   private final Shards next = new Shards(TO);
-  private final CopyAttempt attempt;
+  private final CopyService driver = node("a", -1);
+  private CopyAttempt attempt;
+  private long latency = 2;
+  private long bytesInFlight;
+  private long mostBytesInFlight;
   private long rate = Long.MAX_VALUE;
   private Runnable beforeLocks = () -> {};
+  private long lockMillis;
   private int locks;
 
   CopyServiceTest() {
-    CopyService driver = node("a", -1);
     node("b", 0);
     node("c", 1);
     network.showAll();
@@ -124,6 +133,83 @@ class CopyServiceTest {
         };
     assertThat(trySwitch()).isEmpty();
     assertThat(next.first().table.get(KEY).isDue(next.first().state.stamp())).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"150, 2", "1500, 4", "-4000, 5"})
+  void laterAttemptAllowsForTheDriftOfEarlierOnes(long drift, int attempts) {
+    set(KEY, 1, ttl(1));
+    assertThat(copyWithDrift(drift)).contains("the clock of");
+
+    assertThat(IntStream.range(1, attempts).anyMatch(_ -> copyWithDrift(drift).isEmpty())).isTrue();
+    assertThat(shiftOfKey()).isGreaterThanOrEqualTo(drift);
+  }
+
+  @Test
+  void jumpOfAClockBarelyExtendsTheTtlsOfTheNextAttempt() {
+    set(KEY, 1, ttl(3_600_000));
+    assertThat(copyWithDrift(300_000)).contains("has run ahead");
+
+    assertThat(copyWithDrift(0)).isEmpty();
+    assertThat(shiftOfKey()).isBetween(0L, 250L);
+  }
+
+  @Test
+  void switchSucceedsUnderWritesWhenRoundTripsAreSlow() {
+    latency = 250;
+    Runnable write =
+        () -> IntStream.range(0, 3).forEach(i -> set(Key.utf8("{06S}" + i), 150_000, ttl(60_000)));
+    every(250, write);
+    beforeLocks = write;
+    awaitReady();
+
+    assertThat(trySwitch()).as("the first try keeps the pause short").contains("in time");
+    assertThat(IntStream.range(0, 4).anyMatch(_ -> trySwitch().isEmpty())).isTrue();
+  }
+
+  @Test
+  void scanEndsWhenClientsAppendFasterThanTheRateOfMoves() {
+    rate = 200_000;
+    AtomicInteger last = new AtomicInteger(10_000);
+    Runnable append =
+        () -> {
+          set(Key.utf8("{06S}" + last.incrementAndGet()), 50_000, Expiry.KEEP);
+          old.first().apply(Operation.Delete.of(Key.utf8("{06S}" + (last.get() - 30))));
+        };
+    IntStream.range(0, 30).forEach(_ -> append.run());
+    every(100, append);
+    awaitReady();
+
+    assertThat(trySwitch()).isEmpty();
+  }
+
+  @Test
+  void nodeHoldsOneHugeRowAtATime() {
+    int bytes = 5 << 20;
+    IntStream.range(0, 100)
+        .mapToObj(i -> Key.utf8("huge" + i))
+        .filter(key -> FROM.shardOf(key) == 0)
+        .collect(Collectors.toMap(TO::shardOf, key -> key, (first, _) -> first))
+        .values()
+        .forEach(key ->
+            old.first()
+                .table
+                .put(
+                    StoredValue.of(
+                        key.bytes(), Bytes.wrap(new byte[bytes]), 1, StoredValue.NO_DEADLINE)));
+    awaitReady();
+
+    assertThat(mostBytesInFlight / bytes).isEqualTo(1);
+    assertThat(next.all.stream().mapToLong(shard -> shard.state.bytes()).sum() / bytes)
+        .isEqualTo(2);
+  }
+
+  @Test
+  void pauseIncludesTheTimeToTakeTheLocks() {
+    awaitReady();
+    lockMillis = 300;
+
+    assertThat(switchResult().pause()).isGreaterThan(Duration.ofMillis(300));
   }
 
   @Test
@@ -195,7 +281,11 @@ class CopyServiceTest {
   }
 
   private void awaitReady() {
-    network.runUntil(() -> attempt.progress().ready());
+    long deadline = network.now() + 60_000;
+    while (!attempt.progress().ready() && network.now() < deadline) {
+      network.run(10);
+    }
+    assertThat(attempt.progress()).matches(CopyAttempt.Progress::ready);
   }
 
   /** Also checks that no timer is left. */
@@ -204,11 +294,36 @@ class CopyServiceTest {
     assertThat(attempt.progress().failure().orElseThrow()).contains(why);
   }
 
+  /** Runs a new attempt, during which the first new clock gains that many milliseconds. */
+  private String copyWithDrift(long drift) {
+    attempt.stop();
+    network.settle();
+    next.all.replaceAll(_ -> new Shard());
+    attempt = driver.start(FROM, TO);
+    awaitReady();
+    network.run(Math.max(0, -drift));
+    next.first().offset = drift;
+    return trySwitch();
+  }
+
+  private long shiftOfKey() {
+    return next.first().table.get(KEY).deadline() - old.first().table.get(KEY).deadline();
+  }
+
+  private void every(long millis, Runnable task) {
+    task.run();
+    network.after(millis, () -> every(millis, task));
+  }
+
   private String trySwitch() {
+    return switchResult().problem().orElse("");
+  }
+
+  private CopyAttempt.SwitchResult switchResult() {
     List<CopyAttempt.SwitchResult> results = new ArrayList<>();
     attempt.trySwitch(results::add);
     network.runUntil(() -> !results.isEmpty());
-    return results.getFirst().problem().orElse("");
+    return results.getFirst();
   }
 
   private void retire(CoordinatorActor.Retire retire) {
@@ -241,7 +356,7 @@ class CopyServiceTest {
               shards,
               shard -> Optional.of(shards.all.get(shard).published),
               shard -> shard == led,
-              this::retire));
+              retire -> network.after(lockMillis, () -> retire(retire))));
     }
     return service;
   }
@@ -285,7 +400,8 @@ class CopyServiceTest {
     Outcome apply(Operation operation) {
       long time = network.now() + offset;
       if (operation instanceof Operation.Read read) {
-        return new Outcome.Done(state.read(read, time), new Assurance.Linearizable());
+        return new Outcome.Done(
+            state.read(read, time, Long.MAX_VALUE, Long.MAX_VALUE), new Assurance.Linearizable());
       }
       BurstEncoder burst = new BurstEncoder(1, WriteBounds.WIDEST.with(room));
       burst.add(++sequence, (Operation.Write) operation);
@@ -310,8 +426,15 @@ class CopyServiceTest {
 
     @Override
     public void submit(Submission submission) {
+      int bytes = OperationSize.of(submission.operation());
+      bytesInFlight += bytes;
+      mostBytesInFlight = Math.max(mostBytesInFlight, bytesInFlight);
       network.after(
-          2, () -> submission.complete(all.get(submission.shard()).apply(submission.operation())));
+          latency,
+          () -> {
+            bytesInFlight -= bytes;
+            submission.complete(all.get(submission.shard()).apply(submission.operation()));
+          });
     }
 
     @Override
