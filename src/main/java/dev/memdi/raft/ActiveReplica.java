@@ -57,6 +57,9 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
     replica.starts++;
     replicator = replica.replicator();
     PublishedTable publishedTable = new PublishedTable();
+    if (environment.gate().mayBeginWithLoads()) {
+      publishedTable.expectLoads();
+    }
     store =
         replica.spawnForTable(
             replica.stores.create(

@@ -98,11 +98,10 @@ public final class DirectReads {
 
     /**
      * Whether the replica answers local reads. A learner may still be empty, however recently it
-     * has heard from its leader. So may an initial voter that has missed the loads of a resharding.
+     * has heard from its leader.
      */
     boolean servesLocalReads() {
-      return core.isLeader()
-          || (core.mayCampaign() && (core.commit() > 0 || core.leader().isEmpty()));
+      return core.isLeader() || core.mayCampaign();
     }
 
     /**
@@ -277,6 +276,9 @@ public final class DirectReads {
   }
 
   private @Nullable Glance local(Opening current) {
+    if (current.publishedTable.mayLackLoads()) {
+      return null;
+    }
     PublishedTable.View view = current.publishedTable.look();
     Permit permit = current.permit;
     if (view == null

@@ -359,12 +359,15 @@ final class RequestBatcher {
   }
 
   /**
-   * A learner or a loading follower passes the reads on. If it knows no leader, their session
-   * retries them.
+   * A learner, or a follower that may lack loads, passes the reads on. If it knows no leader, their
+   * session retries them.
    */
   void readLocal(Replicator.ReadLocal read) {
-    if (driver.readPermit().servesLocalReads()
-        && (core().isLeader() || !table.lifecycle().isLoading())) {
+    boolean mayLackLoads = table.mayLackLoads();
+    if (mayLackLoads && core().isLeader()) {
+      readWhenCurrent(read);
+    } else if (driver.readPermit().servesLocalReads()
+        && (core().isLeader() || !(mayLackLoads || table.lifecycle().isLoading()))) {
       readHere(read);
     } else {
       driver
@@ -372,6 +375,22 @@ final class RequestBatcher {
           .ifPresent(leader ->
               environment.sender().send(leader, read, OperationSize.ofReads(read.reads())));
     }
+  }
+
+  /** A leader may lack loads too, if it is new or deposed. */
+  private void readWhenCurrent(Replicator.ReadLocal local) {
+    read(
+        new ReadQueue.Waiting() {
+          @Override
+          public void serve(ActorRef<Store.Command> store, long shardTime) {
+            readHere(local);
+          }
+
+          @Override
+          public void reject(LongFunction<RejectedBurst> rejection) {
+            // the session retries the reads
+          }
+        });
   }
 
   void readHere(Replicator.ReadLocal read) {

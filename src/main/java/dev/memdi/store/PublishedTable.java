@@ -55,6 +55,7 @@ public final class PublishedTable {
   private volatile @Nullable BatchId lockedBy;
   private volatile boolean delaysAcks;
   private volatile ShardLifecycle lifecycle = ShardLifecycle.INITIAL;
+  private volatile boolean mayLackLoads;
   private volatile long footprint;
   private volatile long appliedIndex;
   private volatile long lastChange;
@@ -279,6 +280,19 @@ public final class PublishedTable {
     return lifecycle;
   }
 
+  /** Tells that a resharding may have created the shard. Call it before the store starts. */
+  public void expectLoads() {
+    mayLackLoads = true;
+  }
+
+  /**
+   * Whether the replica may have missed the start of the loading. Its empty table then looks open,
+   * but is no earlier state of the keyspace. Ask before reading the view or the lifecycle.
+   */
+  public boolean mayLackLoads() {
+    return mayLackLoads;
+  }
+
   /** Whether a write may be held or refused, at {@link #appliedIndex} or later. */
   public boolean delaysAcks() {
     return delaysAcks;
@@ -403,6 +417,9 @@ public final class PublishedTable {
       show(state, bounds);
     } else {
       view = null;
+    }
+    if (mayLackLoads && !state.isUnused()) {
+      mayLackLoads = false; // after the view and the lifecycle
     }
   }
 

@@ -272,6 +272,13 @@ public final class StateMachine implements WaitedKeys.Source {
     return resharding.lifecycle();
   }
 
+  /** Whether the state shows no trace of any write. */
+  boolean isUnused() {
+    return table.count() == 0
+        && sessions.open().isEmpty()
+        && lifecycle().equals(ShardLifecycle.INITIAL);
+  }
+
   ReshardingState resharding() {
     return resharding;
   }

@@ -298,14 +298,6 @@ class DirectReadsTest {
   }
 
   @Test
-  void followerWithoutACommittedEntryServesNoLocalReads() {
-    step(new Input.Received(Stage.OTHER.id(), new Message.Append(1, 90, 1, List.of(), 90, 0, 0)));
-
-    assertThat(core.mayCampaign()).isTrue();
-    assertThat(DirectReads.Permit.of(core, OfferedEntries.NONE, 0, 0).servesLocalReads()).isFalse();
-  }
-
-  @Test
   void learnerIsNotReadLocally() {
     leadAndShow("v1");
     core =

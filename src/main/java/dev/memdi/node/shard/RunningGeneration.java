@@ -22,13 +22,15 @@ final class RunningGeneration implements BootstrapGate {
   final List<ShardSpawner.ShardActors> shards = new ArrayList<>();
   private final Set<Integer> ended = new HashSet<>();
   private final Map<Integer, Boolean> traces = new ConcurrentHashMap<>();
+  private final boolean isInitial;
   private volatile boolean mayBootstrap;
   private boolean deleting;
 
   /**
    * @param keyspace with the shards of this generation
    */
-  RunningGeneration(Keyspace keyspace, Quota quota) {
+  RunningGeneration(Keyspace keyspace, Quota quota, boolean isInitial) {
+    this.isInitial = isInitial;
     this.keyspace = keyspace;
     this.use = new KeyspaceUse(keyspace.first(), keyspace.shards(), quota);
   }
@@ -40,6 +42,11 @@ final class RunningGeneration implements BootstrapGate {
   @Override
   public boolean isOpen() {
     return mayBootstrap;
+  }
+
+  @Override
+  public boolean mayBeginWithLoads() {
+    return !isInitial;
   }
 
   @Override

@@ -277,7 +277,8 @@ public final class ShardedKeyspace {
 
   private ShardRouter start(ShardGeneration generation) {
     Keyspace keyspace = generation.applyTo(initial);
-    RunningGeneration actors = new RunningGeneration(keyspace, quota);
+    RunningGeneration actors =
+        new RunningGeneration(keyspace, quota, generation.first() == initial.first());
     actors.allowBootstrap(mayBootstrap(generation));
     // engines are found by name, which may have changed or be shared after a rebuild of the catalog
     created.ifPresent(first ->

@@ -11,6 +11,11 @@ public interface BootstrapGate {
 
   boolean isOpen();
 
+  /** Whether the shard belongs to a later generation than its keyspace's initial one. */
+  default boolean mayBeginWithLoads() {
+    return false;
+  }
+
   /** A replica has read its log, or has joined. {@code exists} if it has any trace of the shard. */
   default void found(int shard, boolean exists) {}
 }
