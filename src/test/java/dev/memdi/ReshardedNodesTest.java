@@ -57,6 +57,7 @@ class ReshardedNodesTest {
     try (MemdiTestKit cluster = start()) {
       Memdi node = cluster.node(0);
       assertThat(counts(node)).containsExactly(1, 1, 8);
+      execute(node, new AdminCommand.TransferLeadership(0, node.id().name()));
       Keyspace like = node.routers().byDefault().keyspace();
       execute(
           node,

@@ -41,6 +41,7 @@ import dev.memdi.routing.Primary;
 import dev.memdi.routing.Probe;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
+import dev.memdi.routing.ShardNumbers;
 import dev.memdi.routing.StoredData;
 import java.time.Duration;
 import java.util.Collection;
@@ -132,10 +133,10 @@ public final class CatalogAdministration implements CommandExecutor {
       case AdminCommand.RemoveGoneNode gone -> removeGone(gone);
       case AdminCommand.MoveReplica(int shard, String from, String to) ->
           move((current, cluster) ->
-              ReplicaMoves.move(current, cluster, shard, from, to, clock.epochMillis()));
+              ReplicaMoves.move(current, cluster, resolve(shard), from, to, clock.epochMillis()));
       case AdminCommand.CancelMove(int shard) ->
           move((current, cluster) ->
-              ReplicaMoves.cancel(current, cluster, shard, clock.epochMillis()));
+              ReplicaMoves.cancel(current, cluster, resolve(shard), clock.epochMillis()));
       case AdminCommand.ChangeSetting(String key, Optional<String> value) ->
           writeSetting(key, value);
       case AdminCommand.CreateKeyspace fixed -> create(fixed, false);
@@ -159,9 +160,14 @@ public final class CatalogAdministration implements CommandExecutor {
               : KeyspaceChanges.needsUpgrade(parts.level(), Feature.CATALOG_USERS);
       case AdminCommand.RemoveUser(String name) -> users().remove(name);
       case AdminCommand.RebuildCatalog() -> askGenerations(Generations.Rebuild::new);
-      case AdminCommand.TransferLeadership _, AdminCommand.StopNode _ ->
-          administration.execute(command);
+      case AdminCommand.TransferLeadership(int shard, String node) ->
+          administration.execute(new AdminCommand.TransferLeadership(resolve(shard), node));
+      case AdminCommand.StopNode _ -> administration.execute(command);
     };
+  }
+
+  private int resolve(int shard) {
+    return ShardNumbers.resolve(parts.keyspaces(), shard);
   }
 
   @Override
