@@ -16,6 +16,7 @@ import dev.memdi.routing.GenerationSnapshots;
 import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.ShardNumbers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +63,7 @@ public final class BackupRoutes {
 
   /** Streams the keys of a shard at one point in time, in the format of {@link CopyStream}. */
   private static CompletionStage<HttpResponse> copy(RequestContext context) {
-    int shard = context.path().shard();
+    int shard = ShardNumbers.resolve(context.node().routers(), context.path().shard());
     Router router =
         context
             .node()
