@@ -1,6 +1,7 @@
 package dev.memdi;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Bytes;
@@ -89,6 +90,10 @@ class ReshardedNodesTest {
       List<Integer> left =
           Await.value("only serving shards remain", () -> replicas(node), all -> all.size() == 5);
 
+      Await.value(
+          "the deletions are noted",
+          () -> contentOf(data.resolve("memdi.properties").toFile()),
+          note -> !note.contains("brief") && !note.contains("unlisted"));
       cluster.restartAll();
       Memdi again = cluster.node(0);
       assertThat(replicas(again)).isEqualTo(left);

@@ -315,7 +315,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       case CatalogEvent(CatalogReplica.Event event) -> {
         catalog.ifPresent(present -> present.on(event, this::announce));
         if (event instanceof CatalogReplica.Followed followed) {
-          keyspaces.followed(followed.catalog());
+          if (keyspaces.followed(followed.catalog())) {
+            keyspacesChanged(true);
+          }
           missingRecords.ifPresent(present -> present.catalogChanged(followed.catalog()));
           withoutData.catalogChanged(followed.catalog());
           leaderless.catalogChanged(followed.catalog());

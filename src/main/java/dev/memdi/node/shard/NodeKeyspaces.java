@@ -78,6 +78,7 @@ public final class NodeKeyspaces {
   private CreatedKeyspaces received = CreatedKeyspaces.NONE; // the same, but never from the disk
   private CreatedKeyspaces offered = CreatedKeyspaces.NONE; // the last list, even if it was ignored
   private CreatedKeyspaces lastSaved;
+  private boolean hasCurrentCatalog;
   private boolean savesAgain;
   private boolean lost;
   private volatile UsableRouters live;
@@ -164,11 +165,16 @@ public final class NodeKeyspaces {
     }
   }
 
-  /** All parts of the node have acted on that catalog. */
-  public void followed(ClusterCatalog catalog) {
-    if (catalog.has(parts.self().id())) {
-      sharded.values().forEach(ShardedKeyspace::catalogIsCurrent);
+  /** All parts of the node have acted on that catalog. Returns whether any shard was started. */
+  public boolean followed(ClusterCatalog catalog) {
+    if (!catalog.has(parts.self().id())) {
+      return false;
     }
+    boolean isFirst = !hasCurrentCatalog;
+    hasCurrentCatalog = true;
+    boolean started = isFirst && !received.isEmpty() && update();
+    sharded.values().forEach(ShardedKeyspace::catalogIsCurrent);
+    return started;
   }
 
   /** Handles an event. Returns whether any shard was started. */
@@ -260,6 +266,8 @@ public final class NodeKeyspaces {
         received.inOrder().stream()
             .filter(created -> !running.containsKey(created.keyspace().first()))
             .filter(created -> !gone.contains(created.keyspace().first())) // in an outdated list
+            // the cached catalog on disk may still list one that the last run has dropped
+            .filter(created -> hasCurrentCatalog || created.number() >= noted.next())
             .filter(this::isUsable)
             .toList();
     boolean saved = save(added);
