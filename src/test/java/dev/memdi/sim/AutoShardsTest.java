@@ -11,7 +11,10 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
+import dev.memdi.api.resharding.ReshardingRecord;
 import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.ReshardingEntries;
 import dev.memdi.sim.engine.RunTrace;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
@@ -192,6 +195,37 @@ class AutoShardsTest {
       run.call(run.world.node("n1"), SET);
 
       assertThat(run.agreed()).isEqualTo(ONE);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"8", "auto"})
+  @Tag("long")
+  void nodeWithoutDataFollowsACatalogThatRestartsEmpty(String firstSetting) {
+    try (Run run = new Run(6, MEMORY, "auto")) {
+      List<SimNode> holders = List.copyOf(run.world.nodes());
+      run.restart(holders.getLast(), firstSetting, LATEST);
+      SimNode survivor = run.cluster.addWithoutData("n4", true);
+      run.cluster.start(survivor);
+      run.await(() -> run.cluster.life(survivor).isPresent());
+      run.call(survivor, SET);
+      run.world.run(Duration.ofSeconds(2));
+
+      holders.forEach(SimNode::kill);
+      run.watchers.checkOnly(new Invariant() {});
+      holders.forEach(machine -> run.restart(machine, "auto", LATEST));
+      run.call(holders.getFirst(), SET);
+      run.world.run(Duration.ofSeconds(1));
+      var catalog = run.cluster.life(holders.getFirst()).orElseThrow().catalog().orElseThrow();
+      var write =
+          ReshardingEntries.write(
+              catalog.cached().get(), "default", ReshardingRecord.NONE.requested(2));
+      catalog.router().submit(ClusterCatalog.request(write), _ -> {});
+      run.await(() ->
+          run.cluster.life(holders.getFirst()).orElseThrow().routers().byDefault().shards() == 2);
+
+      run.await(() -> run.cluster.life(survivor).orElseThrow().routers().byDefault().shards() == 2);
+      assertThat(run.call(survivor, new Operation.Get(KEY))).isInstanceOf(Result.Found.class);
     }
   }
 

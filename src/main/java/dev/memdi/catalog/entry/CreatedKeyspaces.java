@@ -167,7 +167,12 @@ public record CreatedKeyspaces(
         later.origin.startsWith(FROM_NOTHING)
             && !origin.startsWith(FROM_NOTHING)
             && next <= Keyspaces.FIRST_CREATED + PASSED_OVER;
-    return isEmpty() || isPassedOver || (origin.equals(later.origin) && next <= later.next);
+    // shards = auto gives a list an origin even if it has used no number that could clash
+    boolean isUnused = next == Keyspaces.FIRST_CREATED;
+    return isEmpty()
+        || isUnused
+        || isPassedOver
+        || (origin.equals(later.origin) && next <= later.next);
   }
 
   /**

@@ -31,6 +31,9 @@ public final class MissingShardRecords {
   private record Voted(Keyspace keyspace, ClusterCatalog catalog, Map<NodeId, Bytes> answers)
       implements Event {}
 
+  /** Another node has found no keyspaces in the catalog. */
+  private record FoundEmpty() implements Event {}
+
   private record Written() implements Event {}
 
   private record TryAgain() implements Event {}
@@ -66,7 +69,12 @@ public final class MissingShardRecords {
     this.router = router;
     peers.serve(
         PeerNote.Topic.INITIAL_SHARDS,
-        (_, note) -> keyspaces.vote((int) note.number(), note.name().utf8()).toBytes());
+        (_, note) -> {
+          if (note.name().isEmpty()) {
+            events.tell(new FoundEmpty());
+          }
+          return keyspaces.vote((int) note.number(), note.name().utf8()).toBytes();
+        });
   }
 
   public void viewChanged(ClusterView changed) {
@@ -83,6 +91,7 @@ public final class MissingShardRecords {
   public void on(Event event) {
     switch (event) {
       case Voted voted -> count(voted);
+      case FoundEmpty _ -> restoreAtOnce();
       case Written _ -> pause();
       case TryAgain _ -> {
         isBusy = false;
@@ -128,19 +137,31 @@ public final class MissingShardRecords {
   }
 
   /**
+   * The others wait because of this node's veto, while its own cache may lag for many seconds: it
+   * first polls each dead replica. The write fails unless the catalog is empty.
+   */
+  private void restoreAtOnce() {
+    keyspaces
+        .lostBy("")
+        .filter(lost -> !isBusy && othersWait(lost))
+        .ifPresent(lost -> write(ClusterCatalog.NONE.restoring(lost)));
+  }
+
+  /**
    * A catalog in memory restarts empty if all its voters do. A surviving node with data keeps these
    * from bootstrapping the configured shards. Without data it can't, unless they await the catalog.
    */
+  private boolean othersWait(CreatedKeyspaces lost) {
+    return parts.settings().node().holdsData()
+        || settings.keyspaces().inOrder().stream()
+            .filter(keyspace -> lost.shardsOf(keyspace).isResharded())
+            .allMatch(keyspace -> ShardedKeyspace.mayBeginWithOneShard(parts, keyspace));
+  }
+
   private void restore(CreatedKeyspaces lost, CreatedKeyspaces listed) {
-    boolean holdsData = parts.settings().node().holdsData();
-    boolean othersWait =
-        holdsData
-            || settings.keyspaces().inOrder().stream()
-                .filter(keyspace -> lost.shardsOf(keyspace).isResharded())
-                .allMatch(keyspace -> ShardedKeyspace.mayBeginWithOneShard(parts, keyspace));
-    if (listed.isEmpty() && othersWait) {
+    if (listed.isEmpty() && othersWait(lost)) {
       write(catalog.restoring(lost));
-    } else if (!holdsData) {
+    } else if (!parts.settings().node().holdsData()) {
       isBusy = true;
       parts
           .membership()
