@@ -178,7 +178,8 @@ final class NodeHealth {
       return true;
     }
     return mayDependOnOthers(view)
-        && !Readiness.judge(board, view, settings, Optional.empty()).ready()
+        && !(Readiness.judge(board, view, settings, Optional.empty()).ready()
+            && Readiness.judge(board, view, settings, fresh()).ready())
         && (!view.equals(latestView)
             || clock.nanos() - latestAt >= RENEWAL.toNanos()
             || !judged(view, _ -> true).ready());

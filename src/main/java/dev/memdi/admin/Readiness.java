@@ -31,6 +31,7 @@ public final class Readiness {
   private final Optional<ClusterReport> clusterReport;
   private final IntFunction<Optional<String>> leaderMissing;
   private final List<Status.Replica> serving;
+  private final List<Status.Replica> standby;
   private final List<Integer> configured;
 
   private Readiness(
@@ -46,6 +47,10 @@ public final class Readiness {
     this.clusterReport = clusterReport;
     this.leaderMissing = leaderMissing;
     this.serving = serving(node, board).toList();
+    this.standby =
+        node.replicas().stream()
+            .filter(replica -> board.stateOf(replica.shard()) == ShardState.STANDBY)
+            .toList();
     this.configured = board.servingShards(settings.keyspaces());
   }
 
@@ -119,13 +124,32 @@ public final class Readiness {
         return problem;
       }
     }
-    return Optional.empty();
+    return standby.stream()
+        .filter(this::isJoining)
+        .flatMap(replica -> problemWith(replica).stream())
+        .findFirst();
+  }
+
+  /**
+   * A rolling restart must not cost a loading or retired shard its majority. One without a leader
+   * does not count, since it may never get one.
+   */
+  private boolean isJoining(Status.Replica replica) {
+    return switch (replica.role()) {
+      case LEARNER -> isLed(replica);
+      case UNBORN -> clusterReport.flatMap(report -> report.leader(replica.shard())).isPresent();
+      case LEADER, FOLLOWER, CANDIDATE -> false;
+    };
+  }
+
+  /** A replica names its last leader until it hears of a later term. */
+  private boolean isLed(Status.Replica replica) {
+    return replica.leader().isPresent() && leaderMissing.apply(replica.shard()).isEmpty();
   }
 
   private Optional<String> problemWith(Status.Replica replica) {
     int shard = replica.shard();
-    // a replica names its last leader until it hears of a later term
-    boolean led = replica.leader().isPresent() && leaderMissing.apply(shard).isEmpty();
+    boolean led = isLed(replica);
     return switch (replica.role()) {
       case LEADER -> Optional.empty();
       case FOLLOWER, CANDIDATE ->

@@ -3,7 +3,7 @@ package dev.memdi.admin;
 /** Whether clients need a shard, as far as this node knows. */
 public enum ShardState {
   SERVING,
-  /** Loading or retired. It has members, but does not count for readiness and health. */
+  /** Loading or retired. Nodes join it before they are ready, but it may lack a leader. */
   STANDBY,
   /** Other nodes may report it until they have deleted it too. */
   DROPPED

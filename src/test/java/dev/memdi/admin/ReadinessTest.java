@@ -11,6 +11,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
 import dev.memdi.config.ClusterSettings;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,35 @@ class ReadinessTest {
 
     assertThat(judged.ready()).isFalse();
     assertThat(judged.readiness()).isEqualTo("replaying the log of shard 1");
+  }
+
+  @Test
+  void nodeJoinsALoadingOrRetiredShardFirstIfThatHasALeader() {
+    Status.Replica led = leader(1024, 1, "b", "c");
+
+    assertThat(besideStandby(unborn(1024), led))
+        .isEqualTo("waiting for shard 1024 to add this node");
+    assertThat(besideStandby(Reports.learner(1024, 1, "b", "b", "a"), led))
+        .isEqualTo("catching up with shard 1024");
+    assertThat(besideStandby(unborn(1024), leader(1024, 1, "b", "c", "d"))).isEqualTo("serving");
+    assertThat(besideStandby(unborn(1024), follower(1024, 1, "", "b", "c"))).isEqualTo("serving");
+  }
+
+  private static String besideStandby(Status.Replica own, Status.Replica other) {
+    NodeReport board =
+        new NodeReport() {
+          @Override
+          public Status.Node node() {
+            return Reports.node("a", leader(0, 1, "a", "b", "c"), leader(1, 1, "a", "b", "c"), own);
+          }
+
+          @Override
+          public ShardState stateOf(int shard) {
+            return shard == own.shard() ? ShardState.STANDBY : ShardState.SERVING;
+          }
+        };
+    var report = new ClusterReport(2, FOUR, Map.of(Reports.id("b"), node("b", other)));
+    return Readiness.judge(board, FOUR, Reports.SETTINGS, Optional.of(report)).readiness();
   }
 
   @Test
