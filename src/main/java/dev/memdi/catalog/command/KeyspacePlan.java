@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Decides how a command on a keyspace changes the catalog. Each write fails if another keyspace was
@@ -73,7 +74,8 @@ final class KeyspacePlan {
             engine,
             there ->
                 there.leaderless().isEmpty()
-                    && there.keyspace().equals(wanted.from(there.number())));
+                    && Stream.of(there.keyspace(), present.serving(there.keyspace()))
+                        .anyMatch(it -> it.equals(wanted.from(it.first()))));
     if (same.isPresent()) {
       return same.get();
     }

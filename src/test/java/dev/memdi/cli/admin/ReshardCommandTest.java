@@ -61,6 +61,9 @@ class ReshardCommandTest {
         .containsPattern("keyspace default has 4 shards; requests waited for \\d+ ms");
     assertThat(output(new KeyspaceCommand.ListAll(), ""))
         .containsPattern("default +leader +4 .* 5 ");
+    output(new KeyspaceCommand.Create(), "later");
+    assertThat(status("later").shards()).as("the initial number of default").isOne();
+    output(new KeyspaceCommand.Drop(), "later --yes");
     assertThat(reshard("default --shards 1 --wait")).contains("keyspace default has 1 shard;");
 
     Await.value(
@@ -129,6 +132,8 @@ class ReshardCommandTest {
         .isTrue();
     assertThat(reshard("events --shards 8")).contains("keeps its 8 shards");
     assertThat(output(new KeyspaceCommand.Create(), "events --shards auto"))
+        .contains("exists already");
+    assertThat(output(new KeyspaceCommand.Create(), "events --shards 8"))
         .contains("exists already");
     assertThat(status("events").auto()).isFalse();
     output(new KeyspaceCommand.Drop(), "events --yes");

@@ -26,6 +26,7 @@ import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.json.KeyspacesJson;
 import dev.memdi.json.ReshardingsJson;
+import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.StoredData;
 import java.util.ArrayList;
@@ -277,7 +278,9 @@ public final class KeyspaceRoutes {
     Keyspace standard =
         context.backend().settings().keyspace(context.node().routers().byDefault().keyspace());
     int ofAuto = engine(context).equals(EngineNames.MEMORY) ? 1 : AUTO_SHARDS_IN_ENGINE;
-    int shards = isAuto(context) ? ofAuto : shards(context).orElse(standard.shards());
+    // the initial number, so that a repeated command means the same after a resharding
+    int inherited = NodeRouter.initialOf(context.node().routers().byDefault()).shards();
+    int shards = isAuto(context) ? ofAuto : shards(context).orElse(inherited);
     Durability durability =
         context.choice("durability", durabilityOr(standard.durability(), context));
     Ack ack = context.choice("ack", durability.gives(standard.ack()) ? standard.ack() : Ack.QUORUM);
