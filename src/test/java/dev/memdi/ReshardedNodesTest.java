@@ -32,6 +32,7 @@ class ReshardedNodesTest {
 
   @TempDir Path data;
   private String shards = "auto";
+  private String dropAfter = "1s";
 
   private MemdiTestKit start() {
     return MemdiTestKit.start(
@@ -47,10 +48,10 @@ class ReshardedNodesTest {
                     { name = cache, durability = memory }
                     { name = large, engine = rocksdb }
                   ]
-                  resharding.drop-after = 1s
+                  resharding.drop-after = %s
                 }
                 """
-                    .formatted(data, shards)));
+                    .formatted(data, shards, dropAfter)));
   }
 
   @Test
@@ -111,6 +112,23 @@ class ReshardedNodesTest {
     }
   }
 
+  /** Until the drop, writes of Java clients wait for the marks of the retired shards. */
+  @Test
+  void retiredShardsThatARestartHasEmptiedAreDroppedAtOnce() {
+    dropAfter = "1h";
+    try (MemdiTestKit cluster = start()) {
+      execute(cluster.node(0), new AdminCommand.ReshardKeyspace("cache", 2));
+      Await.that("the old shard retires", () -> retiredShards(cluster.node(0)) == 1);
+
+      cluster.restartAll();
+
+      Await.value(
+          "only serving shards remain",
+          () -> replicas(cluster.node(0)),
+          all -> all.size() == 1 + 2 + 8);
+    }
+  }
+
   @Test
   void existingKeyspacesKeepTheirShardsAlsoInMemory() {
     shards = "8";
@@ -120,6 +138,12 @@ class ReshardedNodesTest {
       assertThat(counts(cluster.node(0))).containsExactly(8, 8, 8);
       assertThat(data.resolve("memdi.properties")).content().doesNotContain("format=5");
     }
+  }
+
+  private static int retiredShards(Memdi node) {
+    return join(node.administration().reshardings()).stream()
+        .mapToInt(ReshardingStatus::retiredShards)
+        .sum();
   }
 
   private static List<Integer> counts(Memdi node) {

@@ -37,16 +37,15 @@ record ClusterConditions(ClusterCatalog catalog, ClusterView view, ClusterSettin
     boolean isComplete =
         view.nodes().stream()
             .allMatch(node -> !node.reachable() || answered.contains(node.id().name()));
+    Optional<String> outage = outage(initial, answered, receivers.size());
     return new ClusterSurvey(
         answers,
         receivers,
         settings.replicas(),
         catalog.assignments(),
         isComplete,
-        upgrade(answers)
-            .or(() -> outage(initial, answered, receivers.size()))
-            .or(this::drain)
-            .or(() -> otherResharding(initial)));
+        outage.isPresent(),
+        upgrade(answers).or(() -> outage).or(this::drain).or(() -> otherResharding(initial)));
   }
 
   private Optional<String> upgrade(List<NodeSpace> answers) {

@@ -22,7 +22,9 @@ record OwnSpace(NodeParts parts, Function<ShardGeneration, Optional<ShardRouter>
   NodeSpace measure(ClusterCatalog catalog) {
     Status.Node node = parts.board().node();
     Map<Integer, Long> keys = new TreeMap<>();
-    node.replicas().forEach(replica -> keys.put(replica.shard(), replica.keys()));
+    node.replicas().stream()
+        .filter(replica -> replica.role() != Status.Role.UNBORN)
+        .forEach(replica -> keys.put(replica.shard(), replica.keys()));
     CreatedKeyspaces all = catalog.keyspaces();
     SortedMap<Integer, NodeSpace.Replica> replicas = new TreeMap<>();
     for (Keyspace generation : all.allGenerations(parts.settings().cluster().keyspaces())) {

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * @param receivers the names of the nodes that may get new replicas
  * @param replicas how many replicas each shard should have
  * @param isComplete whether all reachable nodes have answered
+ * @param hasOutage whether a node that may have replicas of the keyspace does not answer
  * @param obstacle the outage, drain, upgrade or other resharding that delays a new attempt
  */
 public record ClusterSurvey(
@@ -25,6 +26,7 @@ public record ClusterSurvey(
     int replicas,
     Map<Integer, Seats> assignments,
     boolean isComplete,
+    boolean hasOutage,
     Optional<String> obstacle) {
 
   List<NodeSpace> candidates() {
@@ -44,6 +46,11 @@ public record ClusterSurvey(
     return IntStream.range(generation.first(), generation.end())
         .allMatch(
             shard -> replicasOf(shard).mapToLong(NodeSpace.Replica::keys).max().orElse(1) == 0);
+  }
+
+  boolean hasReplicaOf(ShardGeneration generation) {
+    return nodes.stream()
+        .anyMatch(node -> !node.replicas().subMap(generation.first(), generation.end()).isEmpty());
   }
 
   private Stream<NodeSpace.Replica> replicasOf(int shard) {

@@ -90,6 +90,9 @@ public final class KeyspaceDriver {
       kept = whyKept(seen, retired, now);
       if (kept.isEmpty()) {
         return new DriverStep.Drop(retired.generation(), closedSessions(retired));
+      } else if (maybeLost(seen, retired)) {
+        // writes of Java clients may be waiting for the drop, which a new copy would postpone
+        return report(seen, Progress.waiting(kept), POLL, now);
       }
     }
     return seen.record().target() == 0 ? rest(seen, kept, now) : begin(seen, now);
@@ -196,6 +199,11 @@ public final class KeyspaceDriver {
             .or(copy::failure);
   }
 
+  /** Retired shards in memory never return once their replicas have restarted. */
+  private static boolean maybeLost(Observation seen, Observation.Retired retired) {
+    return !seen.serving().isOnDisk() && retired.answers().size() < retired.generation().shards();
+  }
+
   /** Why a retired generation can't be dropped yet; empty if it can. */
   private String whyKept(Observation seen, Observation.Retired retired, long now) {
     ShardGeneration old = retired.generation();
@@ -203,12 +211,12 @@ public final class KeyspaceDriver {
     boolean isSilent = retired.answers().size() < old.shards();
     boolean othersAnswer =
         seen.cluster().isComplete() && retired.serving().size() == seen.serving().shards();
-    // Retired shards in memory never return once their replicas have restarted.
-    boolean seemsLost =
-        isSilent
-            && othersAnswer
-            && !seen.serving().isOnDisk()
-            && seen.cluster().obstacle().isEmpty();
+    boolean seemsLost = maybeLost(seen, retired) && othersAnswer && !seen.cluster().hasOutage();
+    if (seemsLost
+        && seen.cluster().hasReplicaOf(seen.generation())
+        && !seen.cluster().hasReplicaOf(old)) {
+      return ""; // nothing is left to wait for
+    }
     boolean isLost = silence.of(seemsLost ? old.first() : -1, now) >= MINUTE && seemsLost;
     if (now - retiredAt.computeIfAbsent(old.first(), _ -> now) < dropAfter) {
       return "the old shards stay for memdi.resharding.drop-after";

@@ -182,6 +182,25 @@ class KeyspaceDriverTest {
   }
 
   @Test
+  void lostRetiredShardsAreDroppedDuringADrainAndBeforeTheNextCopy() {
+    durability = Durability.MEMORY;
+    retire(OPEN);
+    record = record.requested(2);
+    assertThat(after(0)).isInstanceOf(DriverStep.Sleep.class);
+    cluster = Surveys.of(cluster.nodes(), Optional.of("node n0 is draining"));
+    assertThat(after(MINUTE)).isInstanceOf(DriverStep.Drop.class);
+  }
+
+  @Test
+  void retiredShardsWithoutAnyReplicaAreDroppedAtOnce() {
+    durability = Durability.MEMORY;
+    ShardGeneration gone = new ShardGeneration(7, 1);
+    retire(OPEN);
+    retired = retired.map(it -> new Observation.Retired(gone, List.of(), it.serving()));
+    assertThat(after(0)).isEqualTo(new DriverStep.Drop(gone, List.of()));
+  }
+
+  @Test
   void fourthNodeBringsEightShardsAfterTenMinutes() {
     record = ReshardingRecord.NONE;
     after(0);

@@ -45,6 +45,12 @@ final class Surveys {
   static ClusterSurvey of(List<NodeSpace> nodes, Optional<String> obstacle) {
     SortedSet<String> names = new TreeSet<>(nodes.stream().map(NodeSpace::name).toList());
     return new ClusterSurvey(
-        nodes, names, 3, Map.of(1024, new Seats(names), 1025, new Seats(names)), true, obstacle);
+        nodes,
+        names,
+        3,
+        Map.of(1024, new Seats(names), 1025, new Seats(names)),
+        true,
+        false,
+        obstacle);
   }
 }
