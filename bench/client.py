@@ -12,7 +12,7 @@ The nodes listen on free ports. Lettuce comes from the class path of memdi's tes
 """
 import argparse, json, os, random, signal, socket, statistics, subprocess, sys, tempfile, time
 
-from cluster import ROOT, Node
+from cluster import EIGHT_SHARDS, ROOT, Node
 from systems import Memdi, end
 
 CLIENTS = ("memdi", "lettuce")
@@ -42,7 +42,7 @@ class Cluster(Memdi):
         first = free_ports(9)
         self.port, self.resp = first, first + 3
         self.nodes = [Node(i, first, first + 6, os.path.join(folder, "memdi-%d.log" % i),
-                           ["--resp", "127.0.0.1:%d" % (self.resp + i)]) for i in range(3)]
+                           ["--resp", "127.0.0.1:%d" % (self.resp + i), *EIGHT_SHARDS]) for i in range(3)]
 
 
 class Callers:

@@ -28,6 +28,9 @@ def wait(what, condition, seconds=120):
     sys.exit("gave up waiting for " + what)
 
 
+EIGHT_SHARDS = ["--set", "memdi.cluster.shards=8"]  # for work that needs keys in different shards
+
+
 class Node:
     """A process of ./memdi node with default settings and more; what it says goes to the file log."""
     own_session = False

@@ -16,6 +16,7 @@ result differs from Redis', or if a growth is above 15. Needs redis-server; Redi
 import argparse, io, json, math, os, re, socket, string, sys, tempfile, time, zlib
 from concurrent.futures import ThreadPoolExecutor
 
+from cluster import EIGHT_SHARDS
 from systems import OneMemdi, Redis, end
 
 MOST_GROWTH, AIM, CALLS = 15, 3, 1000
@@ -356,7 +357,7 @@ def main():
     every = [line.strip() for line in re.split(r"[;\n]", CASES) if line.strip()]
     with tempfile.TemporaryDirectory(prefix="commands-") as folder:
         engine = [] if args.engine == "memory" else ["--data", os.path.join(folder, "data"), "--engine", args.engine]
-        systems = [OneMemdi(folder, engine)]
+        systems = [OneMemdi(folder, [*EIGHT_SHARDS, *engine])]
         try:
             systems.append(Redis(folder, append_only=False))
             for system in systems:

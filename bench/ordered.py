@@ -14,6 +14,7 @@ import argparse, os, statistics, subprocess, tempfile, time
 
 import loads
 from read_cost import command
+from cluster import EIGHT_SHARDS
 from systems import VALUE, Memdi, end
 from write_cost import Costs
 
@@ -69,7 +70,7 @@ def main():
         try:
             for number, own in enumerate(([], ["memdi.node.resp.ordered-writes=off"])):
                 options = [word for setting in args.set + own for word in ("--set", setting)]
-                clusters.append(Memdi(folder, options, durable=not args.memory, number=number))
+                clusters.append(Memdi(folder, [*EIGHT_SHARDS, *options], durable=not args.memory, number=number))
                 clusters[-1].await_ready()
             for name, load in chosen.items():
                 compare(name, load, clusters, args)

@@ -12,7 +12,7 @@ Each part prints the replies of every two seconds, the errors, and the elections
 """
 import argparse, collections, os, random, re, resource, selectors, socket, subprocess, tempfile, time
 
-from cluster import ROOT, Node, get, wait, whole
+from cluster import EIGHT_SHARDS, ROOT, Node, get, wait, whole
 
 HTTP, CLUSTER, RESP = 18480, 18490, 18470
 LIMITER = "local n = redis.call('INCR', KEYS[1]) redis.call('EXPIRE', KEYS[1], 60) return n"
@@ -144,7 +144,7 @@ def main():
         for number in range(3):
             more = ["--resp", "127.0.0.1:%d" % (RESP + number), "--data", "%s/%d" % (folder, number)]
             nodes.append(Node(number, HTTP, CLUSTER, "%s/%d.log" % (folder, number),
-                              more + options.node_options.split(), root=options.root))
+                              EIGHT_SHARDS + more + options.node_options.split(), root=options.root))
         wait("the cluster", lambda: whole(nodes))
         commands = [mixed() for _ in range(20000)] + [slow() for _ in range(20)]
         run(60, options.warm, refill(commands, 32))  # or the compilers would take most of the core

@@ -25,7 +25,7 @@ Needs (Debian's names) wrk, redis-tools, redis-server, etcd-server, and Linux.
 """
 import argparse, functools, json, os, shutil, signal, statistics, subprocess, tempfile, time
 
-from cluster import ROOT
+from cluster import EIGHT_SHARDS, ROOT
 from loads import GrpcLoad, Loader, java, redis_benchmark, wrk
 from systems import BareReplication, Etcd, Memdi, OneMemdi, Redis, alone, end, signal_all
 from write_cost import tasks
@@ -97,7 +97,7 @@ class Run:
         """Works that follow each other share their cluster, so that it warms up only once."""
         if self.cluster and self.cluster.durable != durable:
             self.end_cluster()
-        self.cluster = self.cluster or Memdi(folder, durable=durable)
+        self.cluster = self.cluster or Memdi(folder, EIGHT_SHARDS, durable=durable)
         return self.cluster
 
     def end_cluster(self):

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What scripts and work over several shards cost, on three nodes with default settings.
+"""What scripts and work over several shards cost, on three nodes with eight shards.
 
     bench/transactions.py [--only PART[,PART...]] [--out bench/results/FILE.json]
 
@@ -15,7 +15,7 @@ It takes about five minutes on two cores. Needs redis-tools and redis-server (De
 """
 import argparse, json, os, statistics, subprocess, tempfile, time
 
-from cluster import ROOT
+from cluster import EIGHT_SHARDS, ROOT
 from loads import HERE, redis_benchmark
 from peers import GET, SET
 from systems import Memdi, OneMemdi, Redis, end
@@ -133,7 +133,7 @@ def main():
     result = {"how": "%s, commit %s; --rounds %d --warm %d; %d cores, load %.1f before" % (
         time.strftime("%Y-%m-%d"), commit.strip(), args.rounds, args.warm, os.cpu_count(), os.getloadavg()[0])}
     with tempfile.TemporaryDirectory(prefix="transactions-", dir=os.path.join(ROOT, "target")) as folder:
-        memdi = Memdi(folder, durable=False)
+        memdi = Memdi(folder, EIGHT_SHARDS, durable=False)
         try:
             memdi.await_ready()
             for name in names:
