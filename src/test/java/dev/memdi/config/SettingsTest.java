@@ -109,7 +109,7 @@ class SettingsTest {
                     ClusterSettings.Leaders.AUTO,
                     new ClusterSettings.Link(true, 0, 16 << 20),
                     new ClusterSettings.Discovery(List.of(), "", Optional.empty(), true, false, ""),
-                    List.of()),
+                    List.of("default")),
                 settings.cluster()));
   }
 

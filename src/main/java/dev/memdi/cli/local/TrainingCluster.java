@@ -50,6 +50,7 @@ public final class TrainingCluster {
       """
       memdi.node.resp.enabled = on
       memdi.node.grpc.port = 0
+      memdi.cluster.shards = 8 # so that transactions over several shards are trained too
       memdi.requests.timeout = 25s
       memdi.store.history-bytes = 256KiB
       memdi.raft.snapshot { log-bytes = 4MiB, memory-log-bytes = 1MiB }
