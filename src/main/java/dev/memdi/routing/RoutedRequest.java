@@ -196,7 +196,7 @@ final class RoutedRequest implements GenerationSwitch.Routed, Consumer<Outcome> 
     GenerationRouter answering = Objects.requireNonNull(asked);
     // The switch must find a refused write in its queue when the write no longer counts.
     boolean isForwarded =
-        submission.operation() instanceof Operation.SetMany many && !many.sets().isEmpty()
+        (submission.operation() instanceof Operation.SetMany many && !many.sets().isEmpty())
             ? forwardRefusedSets(many.sets(), outcome, answering)
             : forward(outcome);
     if (order != UNORDERED) {

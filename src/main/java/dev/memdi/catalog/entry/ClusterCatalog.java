@@ -177,7 +177,7 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
         .filter(generation -> !changed.listed().contains(generation))
         .flatMapToInt(generation -> IntStream.range(generation.first(), generation.end()))
         .mapToObj(ClusterCatalog::keyOfShard)
-        .filter(entries::containsKey)
+        .filter(key -> entries.containsKey(key))
         .forEach(key -> changes.add(Operation.Delete.of(key)));
     return setIfUnchanged(KEYSPACES, before.with(changed, writer).toCounter(), changes);
   }

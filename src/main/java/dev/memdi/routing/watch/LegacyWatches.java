@@ -109,13 +109,15 @@ public final class LegacyWatches {
         store(note.number(), new Saved(new ByteReader(note.body()).takeLong(), note.name()));
         yield Bytes.EMPTY;
       }
-      case FIND -> byHandle.get(note.number()) instanceof Saved saved ? saved.token() : Bytes.EMPTY;
+      case FIND ->
+          Optional.ofNullable(byHandle.get(note.number())).map(Saved::token).orElse(Bytes.EMPTY);
       default -> Bytes.EMPTY;
     };
   }
 
   private void store(long handle, Saved saved) {
-    if (byHandle.get(saved.previous()) instanceof Saved received) {
+    Saved received = byHandle.get(saved.previous());
+    if (received != null) {
       remove(received.previous());
     }
     remove(handle);
@@ -127,7 +129,8 @@ public final class LegacyWatches {
   }
 
   private void remove(long handle) {
-    if (byHandle.remove(handle) instanceof Saved removed) {
+    Saved removed = byHandle.remove(handle);
+    if (removed != null) {
       bytes -= OVERHEAD + removed.token().length();
     }
   }

@@ -127,7 +127,7 @@ public final class TableCopy {
                   .filter(some -> some.ranges().isEmpty() || !LoadApplier.isHash(stored))
               : Optional.empty();
       ElementCopy copy = writeKey(key, stored, within.isPresent());
-      if (within.isEmpty() && nextElement != null && key.equals(lastKey)) {
+      if (within.isEmpty() && nextElement != null && Objects.equals(key, lastKey)) {
         nextElement = copy == null ? null : copy.position; // the scan starts this key again
       } else if (copy != null) {
         within.ifPresent(copy::limitTo);

@@ -110,11 +110,12 @@ public final class LegacyPolls {
   private void pollMerged(Poll poll) {
     int shard = poll.question().shard();
     long from = poll.question().from();
+    MergedFeed feed = shard == 0 ? idle.remove(poll.feedAt(from)) : null;
     if (shard > 0 && isHandle(from)) {
       var _ = afterWait(poll::answerNothing);
     } else if (shard > 0) {
       poll.whenDone().accept(new Changes(shard, FIRST_HANDLE, FIRST_HANDLE, from > 0, List.of()));
-    } else if (idle.remove(poll.feedAt(from)) instanceof MergedFeed feed) {
+    } else if (feed != null) {
       feed.await(poll);
     } else if (isHandle(from)) {
       shared.find(from, token -> execute(() -> new MergedFeed(poll, token).await(poll)));
