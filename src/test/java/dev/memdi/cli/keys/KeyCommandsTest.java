@@ -53,6 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("cluster")
+@Tag("long")
 class KeyCommandsTest {
   private MemdiTestKit cluster;
   private String url = "";

@@ -56,6 +56,7 @@ class ValidRequestsTest extends HttpEdgeFixture {
               .replace("{member}", "m")
               .replace("{field}", "f")
               .replace("{n}", "0")
+              .replace("{name}", "default")
               .replace("{file}", "main.js");
       HttpResponse<InputStream> get =
           client.send(request("GET", target, new byte[0]).build(), BodyHandlers.ofInputStream());
