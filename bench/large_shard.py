@@ -6,8 +6,9 @@
 parts: restart   on disk: the follower loads its snapshots, and replays its logs
        catch-up  in memory: the follower starts empty, and gets the leaders' snapshots
        behind    on disk: it restarts, and then needs snapshots, since it has missed 512 MiB of writes
+       reshard   on disk: the time from one shard to eight, for all keys and for a tenth of them
 
-Each time runs from the start of the process after kill -9 until all its replicas vote, have all keys, and have applied
+A follower's time runs from the start of the process after kill -9 until all its replicas vote, have all keys, and have applied
 what was committed before. A fifth of the keys is overwritten between two restarts, since the length of the logs decides
 their time. A ratio is that of the means.
 
@@ -19,8 +20,9 @@ from cluster import ROOT, get, wait
 from recovery import MEMDI, run, write_rdb
 from systems import Memdi, await_ports, end, post, reached
 
-PARTS = ("restart", "catch-up", "behind")
+PARTS = ("restart", "catch-up", "behind", "reshard")
 AIM = 1.5
+RESHARD_AIM = 12
 
 
 @contextlib.contextmanager
@@ -83,6 +85,17 @@ def measure(shards, parts, rdb, fifth, args):
                 yield "catch-up", seconds_away(memdi, args.keys)
 
 
+def seconds_to_reshard(keys, folder, args):
+    rdb = os.path.join(folder, "reshard.rdb")
+    write_rdb(rdb, keys)
+    with filled(1, True, rdb, args) as memdi:
+        begun = time.monotonic()
+        run(memdi, "keyspace", "reshard", "default", "--shards", "8", "--wait")
+        seconds = time.monotonic() - begun
+    print("  reshard, %d keys: %.1f s" % (keys, seconds), flush=True)
+    return seconds
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--only", default=",".join(PARTS))
@@ -108,10 +121,15 @@ def main():
             for part, seconds in measure(shards, parts, rdb, fifth, args):
                 print("  %s, shards = %d: %.1f s" % (part, shards, seconds), flush=True)
                 times[part, shards].append(seconds)
+        growth = 0
+        if "reshard" in parts:
+            parts.remove("reshard")
+            growth = seconds_to_reshard(args.keys, folder, args) / seconds_to_reshard(args.keys // 10, folder, args)
+            print("reshard, all keys / a tenth: %.1f (aim: at most %g)" % (growth, RESHARD_AIM))
     ratios = {part: statistics.mean(times[part, 1]) / statistics.mean(times[part, 8]) for part in sorted(parts)}
     for part, ratio in ratios.items():
         print("%s, one shard / eight: %.2f (aim: at most %g)" % (part, ratio, AIM))
-    raise SystemExit(max(ratios.values()) > AIM)
+    raise SystemExit(max(ratios.values(), default=0) > AIM or growth > RESHARD_AIM)
 
 
 if __name__ == "__main__":
