@@ -47,7 +47,7 @@ class SmallHeapIT {
   static void createNode() throws Exception {
     String seed = "127.0.0.1:" + Ports.free();
     List<String> jvm = List.of("-Xmx256m", "-XX:-UseSerialGC", "-XX:+UseG1GC");
-    Map<String, String> alone = Map.of("memdi.cluster.expect", "1");
+    Map<String, String> alone = Map.of("memdi.cluster.expect", "1", "memdi.cluster.shards", "8");
     node = new Node("n", seed, List.of(seed), alone, "dev.memdi.Main", jvm, logs);
     node.serveResp();
     node.start();
