@@ -40,6 +40,7 @@ import dev.memdi.sim.engine.SimConfig;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
 import dev.memdi.sim.invariant.Invariant;
+import dev.memdi.store.StateMachine;
 import dev.memdi.store.capacity.DataMemory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -123,6 +124,7 @@ final class Cluster {
   private final TreeSet<NodeId> unwanted = new TreeSet<>();
   private final List<Consumer<Life>> deathListeners = new ArrayList<>();
   private Map<Integer, Seats> assignments = new TreeMap<>();
+  private final Map<String, ClusterCatalog> comparedCatalogs = new HashMap<>();
   private ClusterCatalog catalog = ClusterCatalog.NONE;
   private CreatedKeyspaces recorded = CreatedKeyspaces.NONE;
   private long removalsSettledAt;
@@ -292,6 +294,11 @@ final class Cluster {
   /** The failure detector finds that the process on that machine does not answer. */
   void fallsSilent(SimNode machine) {
     members.replaceAll((member, reachable) -> reachable && machines.get(member) != machine);
+    spread();
+  }
+
+  void answersAgain(SimNode machine) {
+    members.replaceAll((member, reachable) -> reachable || machines.get(member) == machine);
     spread();
   }
 
@@ -564,6 +571,19 @@ final class Cluster {
         });
   }
 
+  /** From now on, tables count in their nodes' memory. Real nodes have their board for that. */
+  void countTablesInMemory() {
+    watchers.checkAlso(
+        new Invariant() {
+          @Override
+          public void applied(int shard, String node, long index, StateMachine state) {
+            DataMemory memory = memories.get(node);
+            memory.share(shard).heldBy(true, _ -> true);
+            memory.share(shard).changed(state.footprint() - memory.tableBytes(shard));
+          }
+        });
+  }
+
   /** Other data fill the memory of a node for a while, unless it restarts. */
   void fillMemory(SimNode machine, Duration lasting) {
     DataMemory memory = memories.get(machine.name());
@@ -595,6 +615,9 @@ final class Cluster {
   CreatedKeyspaces keyspaces() {
     for (Life life : lives.values()) {
       ClusterCatalog cached = life.catalog().map(actors -> actors.cached().get()).orElse(catalog);
+      if (comparedCatalogs.put(life.id().name(), cached) == cached) {
+        continue; // tests ask after each step, and a comparison parses entries
+      }
       if (cached.generation() > catalog.generation()
           || (cached.generation() == catalog.generation() && cached.epoch() > catalog.epoch())) {
         catalog = cached;

@@ -47,12 +47,15 @@ final class PipelineClients implements ExtraClients {
           OPTIONS.givesUp(),
           true);
 
+  private static final int FREQUENT_RACES = 25;
+
   private final World world;
   private final Cluster cluster;
   private final RandomGenerator random;
   private final boolean ordered;
   private final List<Race> races = new ArrayList<>();
   private boolean running = true;
+  private int laterPauseMillis = 300;
 
   /** One command. It has no outcome if its node has died. */
   private static final class Sent {
@@ -89,11 +92,19 @@ final class PipelineClients implements ExtraClients {
     this.ordered = ordered;
   }
 
+  /** Races less often after the first seconds, since each race adds keys that slow a long run. */
+  PipelineClients sparingly() {
+    laterPauseMillis = 1_000;
+    return this;
+  }
+
   @Override
   public void play() {
     if (running) {
       race();
-      world.schedule(Duration.ofMillis(random.nextInt(300)), this::play);
+      world.schedule(
+          Duration.ofMillis(random.nextInt(races.size() < FREQUENT_RACES ? 300 : laterPauseMillis)),
+          this::play);
     }
   }
 

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
+import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
@@ -72,6 +73,7 @@ final class Simulation implements AutoCloseable {
   private final Nemesis links;
   private final Optional<Directories> directories;
   private final DiskNemesis disks;
+  private final Optional<RandomReshardings> resharder;
   private Optional<FieldWriters> fieldWriters = Optional.empty();
   private Optional<ExtraClients> extra = Optional.empty();
   private Optional<SimTransactions> transactions = Optional.empty();
@@ -81,11 +83,11 @@ final class Simulation implements AutoCloseable {
   }
 
   Simulation(long seed, Scenario scenario, RunTrace trace) {
-    this(seed, scenario, trace, ConfigFactory.empty(), Optional.empty());
+    this(seed, scenario, trace, ConfigFactory.empty(), Optional.empty(), false);
   }
 
   Simulation(long seed, Scenario scenario, Config settings) {
-    this(seed, scenario, RunTrace.ofHash(), settings, Optional.empty());
+    this(seed, scenario, RunTrace.ofHash(), settings, Optional.empty(), false);
   }
 
   /**
@@ -97,7 +99,15 @@ final class Simulation implements AutoCloseable {
         scenario,
         RunTrace.ofHash(),
         ConfigFactory.empty(),
-        Optional.of(new Directories(rules, 0)));
+        Optional.of(new Directories(rules, 0)),
+        false);
+  }
+
+  /** Adds an operator who reshards the first keyspace, and the clients that this concerns. */
+  static Simulation withReshardings(long seed, Scenario scenario) {
+    Config settings = ConfigFactory.parseString(ReshardingRun.SETTINGS + ReshardingLoad.SETTINGS);
+    return new Simulation(seed, scenario, RunTrace.ofHash(), settings, Optional.empty(), true)
+        .with(ReshardingClients::new);
   }
 
   private Simulation(
@@ -105,16 +115,19 @@ final class Simulation implements AutoCloseable {
       Scenario scenario,
       RunTrace trace,
       Config settings,
-      Optional<Directories> directories) {
+      Optional<Directories> directories,
+      boolean reshards) {
     this.directories = directories;
     this.scenario = scenario;
     this.world = new World(seed, trace);
     this.watchers = new Watchers(world, coverage, scenario.bug().lossRules());
-    this.hasCatalog = runsAsProduction(seed, scenario);
+    this.hasCatalog = reshards || runsAsProduction(seed, scenario);
     this.cluster = new Cluster(world, scenario, watchers, hasCatalog, settings, directories);
     if (hasCatalog) {
       cluster.requireCatalog();
     }
+    this.resharder =
+        reshards ? Optional.of(new RandomReshardings(world, cluster, watchers)) : Optional.empty();
     this.recorder = HistoryRecorder.plain(world::nanos);
     this.nemesis =
         new Nemesis(world, cluster::start)
@@ -161,13 +174,14 @@ final class Simulation implements AutoCloseable {
     fieldWriters.ifPresent(FieldWriters::play);
     extra.ifPresent(ExtraClients::play);
     transactions.ifPresent(SimTransactions::play);
+    resharder.ifPresent(RandomReshardings::play);
     playFaults();
     disturbLeadership();
     if (!hasCatalog) { // the catalog never takes a removed process back
       new Removals(world, cluster, scenario, coverage).play();
     }
     Balancers balancers = new Balancers(world, cluster, watchers, scenario, coverage);
-    if (scenario.nodes() > scenario.replicas()) {
+    if (scenario.nodes() > scenario.replicas() && resharder.isEmpty()) {
       balancers.play();
       new Moves(world, cluster, scenario, coverage, balancers).play();
     }
@@ -175,12 +189,7 @@ final class Simulation implements AutoCloseable {
       rot(world.nodes().getFirst());
     }
     if (scenario.hasEngines()) {
-      EngineFaults faults = new EngineFaults(world, cluster, scenario, coverage);
-      watchers.checkAlso(faults.transfers());
-      faults.play();
-      Backups backups = new Backups(world, cluster, scenario, coverage);
-      watchers.checkAlso(backups);
-      backups.play();
+      disturbEngines();
     }
     if ((scenario.has(Durability.ASYNC) || scenario.hasEngines())
         && !scenario.has(Durability.MEMORY)) {
@@ -196,12 +205,14 @@ final class Simulation implements AutoCloseable {
     links.heal();
     disks.heal();
     world.network().heal();
+    resharder.ifPresent(RandomReshardings::finish);
     await(
         () -> cluster.isWhole(voters()) && cluster.matchesAssignments(),
         RECOVERY_WITHIN,
         "the cluster does not recover");
     workload.stop();
     fieldWriters.ifPresent(FieldWriters::stop);
+    transactions.ifPresent(SimTransactions::stop);
     extra.ifPresent(ExtraClients::finish);
     transactions.ifPresent(clients -> clients.finish(watchers));
     world.run(Duration.ofSeconds(6)); // whatever is in flight ends or times out
@@ -222,6 +233,17 @@ final class Simulation implements AutoCloseable {
         statistics,
         workload.done(),
         workload.unknown());
+  }
+
+  private void disturbEngines() {
+    EngineFaults faults = new EngineFaults(world, cluster, scenario, coverage);
+    watchers.checkAlso(faults.transfers());
+    faults.play();
+    if (resharder.isEmpty()) { // these clients know only the initial shards
+      Backups backups = new Backups(world, cluster, scenario, coverage);
+      watchers.checkAlso(backups);
+      backups.play();
+    }
   }
 
   private void playFaults() {
@@ -421,7 +443,8 @@ final class Simulation implements AutoCloseable {
   private Verdict.Statistics judge(ClientHistory history) {
     CheckerRules rules =
         CheckerRules.STRICT
-            .withShards(key -> cluster.lives().iterator().next().shardOf(key))
+            .withShards(
+                resharder.isPresent() ? HashSlot::of : cluster.lives().iterator().next()::shardOf)
             .withSlack(Duration.ofSeconds(1), 4 * Scenario.DRIFT);
     Verdict verdict = Linearizability.check(history, rules);
     if (verdict instanceof Verdict.Violation violation) {

@@ -3,6 +3,7 @@ package dev.memdi.sim.engine;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.typed.internal.AdaptWithRegisteredMessageAdapter;
 import org.apache.pekko.dispatch.Envelope;
 
 /**
@@ -26,7 +27,11 @@ public final class WithheldMessages implements Disturbance {
   }
 
   boolean takes(SimNode node, ActorRef receiver, Envelope envelope) {
-    return filter.matches(node, receiver.path().name(), envelope.message())
+    Object message =
+        envelope.message() instanceof AdaptWithRegisteredMessageAdapter<?> adapted
+            ? adapted.msg()
+            : envelope.message();
+    return filter.matches(node, receiver.path().name(), message)
         && deliveries.add(() -> receiver.tell(envelope.message(), envelope.sender()));
   }
 
