@@ -37,10 +37,8 @@ public abstract class ForwardingRouter extends NodeRouter {
   /** The router that takes the next call. */
   protected abstract Router delegate();
 
-  /** This wrapper around a view of its delegate. Override it if the keyspace can be resharded. */
-  protected Router around(Router view) {
-    return this;
-  }
+  /** This wrapper around a view of its delegate. */
+  protected abstract Router around(Router view);
 
   @Override
   public Router pinned() {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * shard can't be forwarded: it gets the {@link Retirement} once the successor serves, so that its
  * caller can pin that and start again.
  */
-final class GenerationRouter extends ForwardingRouter {
+final class GenerationRouter extends PinnedRouter {
   private final ShardRouter own;
   private final ShardGeneration generation;
   private final GenerationSwitch generations;

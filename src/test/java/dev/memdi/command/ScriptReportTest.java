@@ -15,7 +15,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.ScriptReport.Detail;
 import dev.memdi.routing.FeatureCheck;
-import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.store.transaction.PendingRevisions;
 import java.util.List;
@@ -56,7 +56,7 @@ class ScriptReportTest {
     var exec =
         new Operation.Exec(new Operation.Steps(List.of(), List.of(detail.request(SCRIPT))), true);
     Router earlier =
-        new ForwardingRouter() {
+        new PinnedRouter() {
           @Override
           protected Router delegate() {
             throw new UnsupportedOperationException();

@@ -38,7 +38,7 @@ class ForwardingRouterTest {
                   return sample(called.getReturnType());
                 });
     Router forwarding =
-        new ForwardingRouter() {
+        new PinnedRouter() {
           @Override
           protected Router delegate() {
             return delegate;

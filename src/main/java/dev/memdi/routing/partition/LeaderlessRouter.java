@@ -10,8 +10,8 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.leaderless.read.DigestReads;
 import dev.memdi.leaderless.read.LocalReads;
-import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Pacing;
+import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
 import java.time.Duration;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * passes them to {@link DigestReads}. All other requests go to a router that treats partitions like
  * shards.
  */
-public final class LeaderlessRouter extends ForwardingRouter {
+public final class LeaderlessRouter extends PinnedRouter {
   private final LeaderlessKeyspace settings;
   private final Router router;
   private final Supplier<KeyspaceSize> held;

@@ -7,8 +7,8 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.routing.ClientMemory;
-import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Pacing;
+import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
 import java.util.concurrent.Executor;
@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * A partition refuses such a request before it asks other replicas. A large answer that it has not
  * foreseen is dropped here. In both cases, the request is retried with a reservation.
  */
-public final class PacedRouter extends ForwardingRouter {
+public final class PacedRouter extends PinnedRouter {
 
   /** An estimate of the number of reads in flight, which this router does not count. */
   private static final int USUAL_READS = 8;

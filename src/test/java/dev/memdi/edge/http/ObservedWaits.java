@@ -2,7 +2,7 @@ package dev.memdi.edge.http;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.routing.BlockingCall;
-import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
@@ -10,7 +10,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** The router of the shared node, which shows its blocking calls to a test. */
-public final class ObservedWaits extends ForwardingRouter {
+public final class ObservedWaits extends PinnedRouter {
   public final BlockingQueue<BlockingCall> calls = new LinkedBlockingQueue<>();
   public volatile int level = ClusterView.Node.LATEST;
 

@@ -10,7 +10,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.feature.Feature;
-import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.Submission;
@@ -40,7 +40,7 @@ class AnyKeysTest {
   /** A client of an edge whose coordinator refuses more than {@code maxSteps} at once. */
   private RawRespClient connect(int level, int maxSteps) {
     Router observed =
-        new ForwardingRouter() {
+        new PinnedRouter() {
           @Override
           protected Router delegate() {
             return router;

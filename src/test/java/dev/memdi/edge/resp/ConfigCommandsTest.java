@@ -9,7 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.memdi.Memdi;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.api.feature.Feature;
-import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.testing.SharedClusters;
@@ -113,7 +113,7 @@ class ConfigCommandsTest {
     Routers mixed =
         node.routers()
             .with(router ->
-                new ForwardingRouter() {
+                new PinnedRouter() {
                   @Override
                   protected Router delegate() {
                     return router;

@@ -14,7 +14,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
-import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
 import dev.memdi.testing.Await;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 @SharesClusters
 class LocalConnectionsTest {
   /** A direct read sees a table without keys, as it was before any write. */
-  private final class EmptyTable extends ForwardingRouter {
+  private final class EmptyTable extends PinnedRouter {
     private final Router router;
 
     EmptyTable(Router router) {

@@ -11,7 +11,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
-import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.Submission;
@@ -84,7 +84,7 @@ class PipelineOrderTest {
   void secondWriteIsSentAfterTheFirstTookEffect(String first, String second) {
     List<Boolean> firstExisted = new CopyOnWriteArrayList<>();
     Router slowForTheFirst =
-        new ForwardingRouter() {
+        new PinnedRouter() {
           private volatile boolean done;
 
           @Override
@@ -119,7 +119,7 @@ class PipelineOrderTest {
   void readUsesNoOlderViewThanTheReadBeforeIt() {
     AtomicInteger moment = new AtomicInteger();
     Router numbering =
-        new ForwardingRouter() {
+        new PinnedRouter() {
           @Override
           protected Router delegate() {
             return router;
@@ -182,7 +182,7 @@ class PipelineOrderTest {
   /** The answer to PING is flushed after its batch was submitted. */
   private boolean sentTogether(String settings, String first, String second) throws Exception {
     Router holding =
-        new ForwardingRouter() {
+        new PinnedRouter() {
           @Override
           protected Router delegate() {
             return router;

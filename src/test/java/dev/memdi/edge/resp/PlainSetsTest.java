@@ -22,7 +22,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.SetRun;
 import dev.memdi.command.Arguments;
 import dev.memdi.config.Settings;
-import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.Submission;
@@ -61,7 +61,7 @@ class PlainSetsTest {
   private volatile int level = ClusterView.Node.LATEST;
   private volatile @Nullable Outcome scripted;
   private final Router router =
-      new ForwardingRouter() {
+      new PinnedRouter() {
         @Override
         protected Router delegate() {
           return node.routers().byDefault();

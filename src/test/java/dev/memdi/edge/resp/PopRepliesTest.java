@@ -13,8 +13,8 @@ import dev.memdi.api.Request;
 import dev.memdi.command.Popped;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.Delivery;
-import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Pacing;
+import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
 import dev.memdi.routing.command.CommandSubmission;
@@ -55,7 +55,7 @@ class PopRepliesTest {
   private static RawRespClient other;
 
   /** Holds the outcome of each write with a pop until the test runs it. */
-  private static final class HeldPops extends ForwardingRouter {
+  private static final class HeldPops extends PinnedRouter {
     final BlockingQueue<Runnable> outcomes = new LinkedBlockingQueue<>();
     final List<String> reports = new CopyOnWriteArrayList<>();
     final Memdi node = SharedClusters.oneNode().node(0);

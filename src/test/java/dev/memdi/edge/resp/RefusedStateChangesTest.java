@@ -7,7 +7,7 @@ import dev.memdi.access.FixedAccess;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.edge.resp.dispatch.Command;
-import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.Submission;
@@ -37,7 +37,7 @@ class RefusedStateChangesTest {
   private final RawRespClient client = new RawRespClient(PORT);
 
   /** Refuses one chosen request, and may claim that the cluster has an old node. */
-  private static final class FaultyRouter extends ForwardingRouter {
+  private static final class FaultyRouter extends PinnedRouter {
     final AtomicInteger untilRefusal = new AtomicInteger();
     volatile boolean hasOldNode;
 

@@ -15,7 +15,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
 import dev.memdi.clients.NpmPrograms;
-import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
 import dev.memdi.testing.Await;
@@ -73,7 +73,7 @@ class TrackingFaultsTest {
   }
 
   /** What one server sees of the cluster. */
-  private static final class FaultyRouter extends ForwardingRouter {
+  private static final class FaultyRouter extends PinnedRouter {
     final AtomicInteger events = new AtomicInteger();
     final CompletableFuture<Void> hasRead = new CompletableFuture<>();
     final Router router;

@@ -5,7 +5,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.edge.http.InMemoryRouter;
-import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /** A router whose snapshots have the pages that a test gives. At first they never end. */
-final class ScriptedSnapshots extends ForwardingRouter {
+final class ScriptedSnapshots extends PinnedRouter {
   private final Router router = new InMemoryRouter();
   private final List<Snapshot> all = new CopyOnWriteArrayList<>();
   final AtomicInteger open = new AtomicInteger();

@@ -30,7 +30,7 @@ import dev.memdi.grpc.v1.StorageGetRequest;
 import dev.memdi.grpc.v1.StorageGrpc;
 import dev.memdi.grpc.v1.StorageScanRequest;
 import dev.memdi.grpc.v1.WatchRequest;
-import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.guard.GuardedRouter;
@@ -60,7 +60,7 @@ class DataPermissionsTest extends GrpcEdgeFixture {
   public Routers routers() {
     return new Routers(
         List.of(
-            new ForwardingRouter() {
+            new PinnedRouter() {
               @Override
               protected Router delegate() {
                 return router;

@@ -18,7 +18,7 @@ import dev.memdi.grpc.v1.BatchRequest;
 import dev.memdi.grpc.v1.DeleteRequest;
 import dev.memdi.grpc.v1.KeyValueGrpc;
 import dev.memdi.grpc.v1.WatchResponse;
-import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import io.grpc.Status;
@@ -38,7 +38,7 @@ class WatchResponsesTest extends GrpcEdgeFixture {
   private volatile List<Router> created = List.of();
 
   /** The keyspace {@code cache}. Its first shard always has one more change of 256 KiB. */
-  private static final class EndlessChanges extends ForwardingRouter {
+  private static final class EndlessChanges extends PinnedRouter {
     private static final Bytes VALUE = Bytes.wrap(new byte[256 << 10]);
 
     private final Router router = InMemoryRouter.cache();
