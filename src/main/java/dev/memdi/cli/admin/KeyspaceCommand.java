@@ -1,5 +1,6 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.api.ByteSize;
 import dev.memdi.api.EngineNames;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.CommandGroup;
@@ -271,7 +272,7 @@ public final class KeyspaceCommand extends CommandGroup {
 
     static String limits(KeyspacesJson.Limits quota) {
       return Stream.of(
-              quota.bytes().map(ProgressPrinter::bytes),
+              quota.bytes().map(ByteSize::text),
               quota.keys().map(ProgressPrinter::keys),
               quota.writesPerSecond().map(rate -> rate + " writes/s"))
           .flatMap(Optional::stream)

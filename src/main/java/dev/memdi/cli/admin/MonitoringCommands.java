@@ -1,7 +1,6 @@
 package dev.memdi.cli.admin;
 
-import static dev.memdi.cli.terminal.ProgressPrinter.bytes;
-
+import dev.memdi.api.ByteSize;
 import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Status;
 import dev.memdi.cli.client.ClusterCommand;
@@ -63,13 +62,19 @@ public final class MonitoringCommands {
             node.node(),
             "",
             "",
-            bytes(node.disk()),
-            bytes(node.memory()),
-            bytes(node.free()),
-            bytes(node.reserve()));
+            ByteSize.text(node.disk()),
+            ByteSize.text(node.memory()),
+            ByteSize.text(node.free()),
+            ByteSize.text(node.reserve()));
         for (EngineUsage.Stored stored : node.keyspaces()) {
           table.add(
-              node.node(), stored.keyspace(), stored.engine(), bytes(stored.disk()), "", "", "");
+              node.node(),
+              stored.keyspace(),
+              stored.engine(),
+              ByteSize.text(stored.disk()),
+              "",
+              "",
+              "");
         }
       }
       out().println();
@@ -144,7 +149,7 @@ public final class MonitoringCommands {
     }
 
     private static String space(Status.Memory memory) {
-      return bytes(memory.used()) + " of " + bytes(memory.limit());
+      return ByteSize.text(memory.used()) + " of " + ByteSize.text(memory.limit());
     }
   }
 

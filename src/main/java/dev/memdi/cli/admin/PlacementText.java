@@ -1,6 +1,6 @@
 package dev.memdi.cli.admin;
 
-import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.api.ByteSize;
 import dev.memdi.json.PlacementJson;
 import java.io.PrintWriter;
 import java.util.Optional;
@@ -12,7 +12,7 @@ final class PlacementText {
   private PlacementText() {}
 
   static String bytes(Optional<Long> number) {
-    return number.map(ProgressPrinter::bytes).orElse("");
+    return number.map(ByteSize::text).orElse("");
   }
 
   /** Explains why the balancer has changed a shard. An unknown reason stays as it is. */

@@ -1,5 +1,6 @@
 package dev.memdi.cli.archive;
 
+import dev.memdi.api.ByteSize;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.CheckedRecords;
 import dev.memdi.api.codec.MalformedBytesException;
@@ -14,7 +15,6 @@ import dev.memdi.archive.feed.FeedCodec;
 import dev.memdi.archive.feed.LogCursor;
 import dev.memdi.archive.feed.RestorePoint;
 import dev.memdi.archive.store.ArchiveStore;
-import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.raft.LogPage;
 import java.io.IOException;
 import java.io.InputStream;
@@ -256,10 +256,7 @@ final class KeyspaceWorker {
           context.log.print(
               "%s: shard %d of %d, %s so far"
                   .formatted(
-                      task,
-                      writer.shard() + 1,
-                      shards,
-                      ProgressPrinter.bytes(writer.storedBytes())));
+                      task, writer.shard() + 1, shards, ByteSize.text(writer.storedBytes())));
         }
       }
     } catch (IOException | MalformedBytesException e) {
@@ -274,7 +271,7 @@ final class KeyspaceWorker {
             "%s: stored a base of %s, as of %s"
                 .formatted(
                     keyspace,
-                    ProgressPrinter.bytes(writer.storedBytes()),
+                    ByteSize.text(writer.storedBytes()),
                     ArchiverLog.time(point.millis())));
       } else {
         archiver.baseFailed(context.now());

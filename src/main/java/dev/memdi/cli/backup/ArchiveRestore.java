@@ -1,5 +1,6 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.api.ByteSize;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.archive.DamagedObjectException;
@@ -202,7 +203,7 @@ public final class ArchiveRestore {
                             .progress()
                             .accept(
                                 "writing shard %d; %s so far"
-                                    .formatted(shard + 1, ProgressPrinter.bytes(writer.bytes())));
+                                    .formatted(shard + 1, ByteSize.text(writer.bytes())));
                       });
                   writer.endShard();
                 }));

@@ -1,5 +1,6 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.api.ByteSize;
 import dev.memdi.archive.store.ArchiveStore;
 import dev.memdi.archive.store.ArchiveStores;
 import dev.memdi.archive.store.S3File;
@@ -171,7 +172,7 @@ public final class BackupCommand implements Callable<Integer> {
         target,
         ProgressPrinter.keys(backup.keys()),
         BackupText.contents(backup.keyspaces()),
-        ProgressPrinter.bytes(backup.bytes()),
+        ByteSize.text(backup.bytes()),
         backup.begun());
     out.flush();
     for (String name : backup.copiedInTurn()) {

@@ -1,5 +1,6 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.api.ByteSize;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.codec.CopyStream;
@@ -254,7 +255,7 @@ public final class BackupDownload {
         .formatted(
             BackupText.part(keyspaces, copied),
             ProgressPrinter.keys(keysOfShard),
-            ProgressPrinter.bytes(writer.bytes()));
+            ByteSize.text(writer.bytes()));
   }
 
   private void copyKeys(CopyStream.Decoder parts, BackupWriter writer) throws IOException {

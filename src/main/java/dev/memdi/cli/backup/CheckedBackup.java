@@ -1,5 +1,6 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.api.ByteSize;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import java.io.IOException;
@@ -39,8 +40,7 @@ record CheckedBackup(
               largest[0] = Math.max(largest[0], bytes);
               total[0] += bytes;
               progress.update(
-                  "%s: checking; %s in total so far"
-                      .formatted(name, ProgressPrinter.bytes(total[0])));
+                  "%s: checking; %s in total so far".formatted(name, ByteSize.text(total[0])));
             });
     return new CheckedBackup(file, name, summary, needLeaders, largest[0]);
   }

@@ -1,5 +1,6 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.api.ByteSize;
 import dev.memdi.archive.store.S3File;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import java.io.IOException;
@@ -12,8 +13,8 @@ record TransferProgress(String name, String verb, ProgressPrinter printer)
    */
   @Override
   public void transferred(long bytes, long total) {
-    String ofTotal = total == 0 ? "" : " of " + ProgressPrinter.bytes(total);
-    printer.update(name + ": " + ProgressPrinter.bytes(bytes) + ofTotal + " " + verb);
+    String ofTotal = total == 0 ? "" : " of " + ByteSize.text(total);
+    printer.update(name + ": " + ByteSize.text(bytes) + ofTotal + " " + verb);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.memdi.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.api.ByteSize;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.TerminalText;
@@ -172,7 +173,7 @@ final class ListingCommands {
           table.add(
               TerminalText.line(KeyText.key(entry)),
               entry.path("type").asText(),
-              ProgressPrinter.bytes(bytes(entry)),
+              ByteSize.text(bytes(entry)),
               KeyText.ttl(entry));
         }
       }

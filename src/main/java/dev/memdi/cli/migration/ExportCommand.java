@@ -1,5 +1,6 @@
 package dev.memdi.cli.migration;
 
+import dev.memdi.api.ByteSize;
 import dev.memdi.api.Keyspace;
 import dev.memdi.cli.backup.BackupWriter;
 import dev.memdi.cli.client.ClusterCa;
@@ -97,7 +98,7 @@ public final class ExportCommand implements Callable<Integer> {
           .getOut()
           .printf(
               "%s: %s, %s, for %s or later%n",
-              file, ProgressPrinter.keys(keys), ProgressPrinter.bytes(Files.size(whole)), server)
+              file, ProgressPrinter.keys(keys), ByteSize.text(Files.size(whole)), server)
           .flush();
       return ExitCode.OK;
     } catch (IOException | ImportException e) {

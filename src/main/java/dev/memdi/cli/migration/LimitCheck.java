@@ -2,6 +2,7 @@ package dev.memdi.cli.migration;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.ByteSize;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Database;
@@ -142,11 +143,11 @@ final class LimitCheck implements ImportTarget {
             "the source has %s with at least %s, but %s allows only %s. Nothing was changed. Raise that limit"
                 .formatted(
                     ProgressPrinter.keys(keys),
-                    ProgressPrinter.bytes(bytes),
+                    ByteSize.text(bytes),
                     room.name,
                     keys > room.keys
                         ? ProgressPrinter.keys(room.keys)
-                        : ProgressPrinter.bytes(room.bytes)));
+                        : ByteSize.text(room.bytes)));
       }
     }
   }

@@ -2,6 +2,7 @@ package dev.memdi.cli.migration;
 
 import static dev.memdi.rdb.PieceCommands.arguments;
 
+import dev.memdi.api.ByteSize;
 import dev.memdi.api.Bytes;
 import dev.memdi.cli.migration.RedisConnection.Server;
 import dev.memdi.cli.terminal.ProgressPrinter;
@@ -144,8 +145,7 @@ final class RedisFollower implements Closeable {
     if (!hasCopy) {
       progress.update(
           "copying: %s, %s"
-              .formatted(
-                  ProgressPrinter.bytes(link.in().position()), ImportCommand.amount(replay)));
+              .formatted(ByteSize.text(link.in().position()), ImportCommand.amount(replay)));
       duringCopy.run();
     }
   }
@@ -183,7 +183,7 @@ final class RedisFollower implements Closeable {
       if (count % 1024 == 0) {
         progress.update(
             "catching up: lag %d ms, %s behind"
-                .formatted(since(begun).toMillis(), ProgressPrinter.bytes(goal - offset)));
+                .formatted(since(begun).toMillis(), ByteSize.text(goal - offset)));
       }
     }
     // The counters are from the same moment as the offset. A replica does not count expiries.

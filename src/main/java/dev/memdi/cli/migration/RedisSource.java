@@ -1,5 +1,6 @@
 package dev.memdi.cli.migration;
 
+import dev.memdi.api.ByteSize;
 import dev.memdi.api.Bytes;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.migration.RedisConnection.Server;
@@ -110,7 +111,7 @@ final class RedisSource {
     return server.ask(redis -> {
       redis.whenReading(() ->
           progress.update(
-              "%s %s: %s".formatted(verb, server, ProgressPrinter.bytes(redis.in().position()))));
+              "%s %s: %s".formatted(verb, server, ByteSize.text(redis.in().position()))));
       long at = replicates ? startSnapshot(redis) : Long.MAX_VALUE;
       if (replicates) {
         redis.readSnapshot(redis.in().line(), listener);
@@ -176,9 +177,9 @@ final class RedisSource {
               .formatted(
                   server,
                   evicts ? "evict keys" : "refuse writes",
-                  ProgressPrinter.bytes(needed),
+                  ByteSize.text(needed),
                   what,
-                  ProgressPrinter.bytes(Math.max(0, free))));
+                  ByteSize.text(Math.max(0, free))));
     }
   }
 

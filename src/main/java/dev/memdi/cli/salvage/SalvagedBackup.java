@@ -1,5 +1,6 @@
 package dev.memdi.cli.salvage;
 
+import dev.memdi.api.ByteSize;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.cli.backup.BackupText;
@@ -87,8 +88,7 @@ final class SalvagedBackup implements SalvageOutput, Closeable {
     keysOfShard += page.keys();
     progress(
         "%s: %s; %s in total so far"
-            .formatted(
-                shard, ProgressPrinter.keys(keysOfShard), ProgressPrinter.bytes(writer().bytes())));
+            .formatted(shard, ProgressPrinter.keys(keysOfShard), ByteSize.text(writer().bytes())));
   }
 
   @Override
@@ -116,7 +116,7 @@ final class SalvagedBackup implements SalvageOutput, Closeable {
             file,
             ProgressPrinter.keys(writer().keys()),
             BackupText.contents(keyspaces),
-            ProgressPrinter.bytes(bytes));
+            ByteSize.text(bytes));
   }
 
   @Override

@@ -1,6 +1,5 @@
 package dev.memdi.cli.terminal;
 
-import dev.memdi.api.ByteSize;
 import java.io.PrintWriter;
 
 /** Prints the progress of a long task every few seconds. */
@@ -30,10 +29,5 @@ public final class ProgressPrinter {
   /** As in {@code 1 key} or {@code 12 keys}. */
   public static String keys(long keys) {
     return keys + (keys == 1 ? " key" : " keys");
-  }
-
-  /** As in {@code 1.5 MiB}. */
-  public static String bytes(long bytes) {
-    return ByteSize.text(bytes);
   }
 }
