@@ -17,7 +17,8 @@ record Growth(ClusterSurvey cluster, ShardGeneration serving) {
   private static final double WARNING_LIMIT = 0.7;
 
   /**
-   * The smallest step that gives each node a replica and no shard too much; 0 if none is needed.
+   * The smallest step that gives each node a replica and makes the shards small enough; 0 if none
+   * is needed.
    */
   int target() {
     return serving.shards() >= MAX_SHARDS || suffices(serving.shards())
@@ -31,7 +32,7 @@ record Growth(ClusterSurvey cluster, ShardGeneration serving) {
 
   private boolean suffices(int shards) {
     return usableNodes() <= (long) shards * cluster.replicas()
-        && largest() * serving.shards() <= shards;
+        && median() * serving.shards() <= shards;
   }
 
   private long usableNodes() {
@@ -42,11 +43,16 @@ record Growth(ClusterSurvey cluster, ShardGeneration serving) {
         .count();
   }
 
-  /** The size of the largest shard, as a part of the maximum. */
-  private double largest() {
+  /**
+   * The size of the median shard, as a part of the maximum. Hashing spreads keys evenly, so a much
+   * larger shard has a large key or hash tag, which no split divides.
+   */
+  private double median() {
     return cluster.sizes(serving).stream()
         .mapToDouble(size -> size.fillOf(MAX_SIZE))
-        .max()
+        .sorted()
+        .skip((serving.shards() - 1) / 2)
+        .findFirst()
         .orElse(0);
   }
 
@@ -56,7 +62,7 @@ record Growth(ClusterSurvey cluster, ShardGeneration serving) {
    */
   String warning(String keyspace) {
     boolean isNear =
-        usableNodes() >= (long) serving.shards() * cluster.replicas() || largest() > 0.5;
+        usableNodes() >= (long) serving.shards() * cluster.replicas() || median() > 0.5;
     int next = Math.max(target(), steps().findFirst().orElse(0));
     double peak = isNear && next > 0 ? CapacityPlan.tightest(cluster, serving, next).peak() : 0;
     return peak <= WARNING_LIMIT

@@ -6,9 +6,12 @@ import static dev.memdi.resharding.core.Surveys.OLD;
 import static dev.memdi.resharding.core.Surveys.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.placement.core.Space;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,5 +83,21 @@ class CapacityPlanTest {
     assertThat(new Growth(cluster(3, 370), OLD).warning("k")).contains("will soon lack");
     assertThat(new Growth(cluster(3, 500), OLD).warning("k")).contains("lacks");
     assertThat(new Growth(cluster(1, 500), OLD).warning("k")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0", "4, 0", "5, 32"})
+  void hugeHashTagDoesNotCountForGrowth(long others, int target) {
+    var replicas = new TreeMap<Integer, NodeSpace.Replica>();
+    for (int shard = 0; shard < 8; shard++) {
+      replicas.put(
+          shard, new NodeSpace.Replica(1, new Space((shard == 3 ? 200 : others) << 30, 0)));
+    }
+    var node = new NodeSpace("n0", "", "", Space.NONE, CAPACITY, replicas, List.of());
+
+    assertThat(
+            new Growth(Surveys.of(List.of(node), Optional.empty()), new ShardGeneration(0, 8))
+                .target())
+        .isEqualTo(target);
   }
 }
