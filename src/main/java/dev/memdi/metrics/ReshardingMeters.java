@@ -46,7 +46,7 @@ public final class ReshardingMeters {
     meters
         .sum(
             "warnings",
-            "Keyspaces that run out of space to grow by themselves",
+            "Keyspaces that run out of space to grow, or have a silent retired shard",
             each -> each.warning().isEmpty() ? 0 : 1)
         .register(registry);
     Gauge.builder(

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param failures the failed attempts for this target
  * @param pauseMillis how long the last switch delayed requests; empty if that is unknown
  * @param retiredShards earlier shards that are not dropped yet, and still take space
- * @param warning about the capacity for automatic growth; usually empty
+ * @param warning about the capacity for automatic growth, or a silent retired shard; usually empty
  */
 public record ReshardingStatus(
     String keyspace,

@@ -25,7 +25,7 @@ public record ReshardingRecord(
    *
    * @param caughtUp whether the copy is ready for the switch
    * @param obstacle why the next step waits
-   * @param warning about the capacity for automatic growth
+   * @param warning about the capacity for automatic growth, or a silent retired shard
    */
   public record Progress(
       long copied, long total, boolean caughtUp, String obstacle, String warning) {

@@ -425,7 +425,7 @@ public final class CatalogAdministration implements CommandExecutor {
     return administration
         .health(replicas)
         .thenApply(this::withFilesOfUsers)
-        .thenCombine(reshardings(), CatalogAdministration::withGrowthWarnings)
+        .thenCombine(reshardings(), CatalogAdministration::withReshardingWarnings)
         .thenCombine(
             freezes().warnings(),
             (health, warnings) -> {
@@ -436,7 +436,7 @@ public final class CatalogAdministration implements CommandExecutor {
             });
   }
 
-  private static ClusterHealth withGrowthWarnings(
+  private static ClusterHealth withReshardingWarnings(
       ClusterHealth health, List<ReshardingStatus> keyspaces) {
     for (ReshardingStatus keyspace : keyspaces) {
       health = keyspace.warning().isEmpty() ? health : health.withWarning(keyspace.warning());

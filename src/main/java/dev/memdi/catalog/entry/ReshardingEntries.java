@@ -91,7 +91,7 @@ public final class ReshardingEntries {
         state.lastFailure(),
         state.pauseMillis(),
         shards.retired().stream().mapToInt(ShardGeneration::shards).sum(),
-        isAuto ? progress.warning() : "");
+        isAuto || !shards.retired().isEmpty() ? progress.warning() : "");
   }
 
   public static ReshardingRecord read(ClusterCatalog catalog, String keyspace) {

@@ -48,6 +48,7 @@ public final class KeyspaceDriver {
   private static final class Attempt {
     final int first;
     final Age standstill = new Age();
+    final Age blocked = new Age(); // from the first obstacle after the last try to switch
     int switches;
     long nextSwitch = Long.MIN_VALUE;
     String switchProblem = "";
@@ -65,9 +66,11 @@ public final class KeyspaceDriver {
   private final Age backoff = new Age();
   private final Age need = new Age();
   private final Age silence = new Age();
+  private final Age unanswered = new Age();
   private final SortedMap<Integer, Long> retiredAt = new TreeMap<>();
   private Attempt attempt = new Attempt(-1);
   private long nextReport = Long.MIN_VALUE;
+  private String silenceWarning = "";
 
   public KeyspaceDriver(Duration growAfter, Duration dropAfter, ReshardingRules rules) {
     this.growAfter = growAfter.toMillis();
@@ -76,6 +79,7 @@ public final class KeyspaceDriver {
   }
 
   public DriverStep next(Observation seen, long now) {
+    silenceWarning = warnOfSilence(seen, now);
     if (seen.loading().isPresent()) {
       // No drop meanwhile: sessions must be closed in a generation before nodes cache its marks.
       silence.of(-1, now);
@@ -188,6 +192,10 @@ public final class KeyspaceDriver {
       return Optional.of("the catalog's leader changed");
     } else if (attempt.switches >= MAX_SWITCHES) {
       return Optional.of(attempt.switchProblem);
+    } else if (seen.obstacle().isPresent()
+        && attempt.blocked.of(attempt.switches, now) >= STALLED_AFTER) {
+      // a copy takes space and pauses the balancer; the next attempt waits without one
+      return seen.obstacle().map("the switch waited for ten minutes, because "::concat);
     }
     Observation.Copy copy = loading.copy().get();
     long standstill =
@@ -197,6 +205,20 @@ public final class KeyspaceDriver {
             "the copy did not catch up with the writes: raise memdi.placement.rate, or write less")
         : CapacityPlan.overflow(seen.cluster(), seen.generation(), loading.generation())
             .or(copy::failure);
+  }
+
+  /** The cluster's health checks only the serving shards, so nothing else reports this. */
+  private String warnOfSilence(Observation seen, long now) {
+    int first =
+        seen.retired()
+            .filter(old -> old.answers().size() < old.generation().shards())
+            .map(old -> old.generation().first())
+            .orElse(-1);
+    return unanswered.of(first, now) < MINUTE || first < 0
+        ? ""
+        : ("A retired shard of keyspace %s does not answer, so the old shards keep their space,"
+                + " and writes of Java clients may wait. Start the nodes that had its replicas.")
+            .formatted(seen.serving().name());
   }
 
   /** Retired shards in memory never return once their replicas have restarted. */
@@ -265,7 +287,11 @@ public final class KeyspaceDriver {
   }
 
   /** Every node saves each change of the catalog, so reports are at least a second apart. */
-  private DriverStep report(Observation seen, Progress progress, long sleep, long now) {
+  private DriverStep report(Observation seen, Progress present, long sleep, long now) {
+    Progress progress =
+        silenceWarning.isEmpty()
+            ? present
+            : new Progress(0, 0, false, present.obstacle(), silenceWarning);
     if (progress.equals(seen.record().progress()) || now < nextReport) {
       return new DriverStep.Sleep(sleep);
     }

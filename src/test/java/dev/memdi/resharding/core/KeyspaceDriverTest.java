@@ -229,4 +229,31 @@ class KeyspaceDriverTest {
     after(0);
     assertThat(record.target()).isZero();
   }
+
+  @Test
+  void blockedCopyIsDiscardedAndTheNextOneWaits() {
+    obstacle = Optional.of("it is frozen");
+    assertThat(List.of(whileLoading(OPEN, READY), after(10 * MINUTE - 1)))
+        .hasOnlyElementsOfType(DriverStep.Sleep.class);
+    assertThat(after(1)).isInstanceOf(DriverStep.Cancel.class);
+    record = ((DriverStep.Discard) whileLoading(OPEN.cancel(NEW), null)).record();
+    assertThat(record.lastFailure()).endsWith("because it is frozen");
+
+    loading = Optional.empty();
+    assertThat(List.of(after(0), after(60 * MINUTE))).hasOnlyElementsOfType(DriverStep.Sleep.class);
+    obstacle = Optional.empty();
+    assertThat(after(0)).isInstanceOf(DriverStep.Begin.class);
+  }
+
+  @Test
+  void silentRetiredShardCausesAWarningUntilItAnswers() {
+    retire(OPEN);
+    after(0);
+    assertThat(record.progress().warning()).isEmpty();
+    after(MINUTE);
+    assertThat(record.progress().warning()).contains("retired shard of keyspace default");
+    retire(OPEN, old(Map.of(), 1));
+    after(MINUTE);
+    assertThat(record.progress().warning()).isEmpty();
+  }
 }
