@@ -53,6 +53,8 @@ public final class ChangeFeed {
     }
   }
 
+  private static final long EVENT_OVERHEAD = 128;
+
   private final ChangePolls polls;
   private final ShardGeneration initial;
   private final UnaryOperator<Changes> filter;
@@ -195,6 +197,20 @@ public final class ChangeFeed {
       hasMoved |= positions.advance(page.shard(), page.next());
     }
     idle.add(page.shard());
+  }
+
+  /** An estimate of the memory that the waiting pages take. */
+  public long waitingBytes() {
+    return pages.stream()
+        .flatMap(page -> page.events().stream())
+        .mapToLong(it ->
+            EVENT_OVERHEAD + it.key().bytes().length() + it.value().orElse(Bytes.EMPTY).length())
+        .sum();
+  }
+
+  /** Frees the pages, which open polls would keep reachable. Don't use the feed afterwards. */
+  public void discard() {
+    pages.clear();
   }
 
   public boolean hasNext() {

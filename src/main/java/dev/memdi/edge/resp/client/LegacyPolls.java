@@ -45,6 +45,7 @@ public final class LegacyPolls {
   private static final long WAIT_SECONDS = 5;
 
   private static final int MAX_IDLE_FEEDS = 1024;
+  private static final long MAX_IDLE_BYTES = 16 << 20;
 
   /**
    * A poll of a client.
@@ -72,6 +73,7 @@ public final class LegacyPolls {
   private final LegacyWatches shared;
   private final ScheduledExecutorService thread;
   private final Map<FeedId, MergedFeed> idle = new HashMap<>(); // only used on that thread
+  private long idleBytes;
 
   public LegacyPolls(LegacyWatches shared, ScheduledExecutorService thread) {
     this.shared = shared;
@@ -110,7 +112,7 @@ public final class LegacyPolls {
   private void pollMerged(Poll poll) {
     int shard = poll.question().shard();
     long from = poll.question().from();
-    MergedFeed feed = shard == 0 ? idle.remove(poll.feedAt(from)) : null;
+    MergedFeed feed = shard == 0 ? idle.get(poll.feedAt(from)) : null;
     if (shard > 0 && isHandle(from)) {
       var _ = afterWait(poll::answerNothing);
     } else if (shard > 0) {
@@ -141,6 +143,8 @@ public final class LegacyPolls {
     private final ChangeFeed feed;
     private boolean startsAtPresent;
     private @Nullable Poll waiting;
+    private @Nullable FeedId idleId;
+    private long countedBytes; // its part of idleBytes
     private Future<?> timer = CompletableFuture.completedFuture(false);
 
     MergedFeed(Poll first, Optional<String> token) {
@@ -152,8 +156,8 @@ public final class LegacyPolls {
     }
 
     void await(Poll poll) {
+      endIdling();
       waiting = poll;
-      timer.cancel(false);
       timer = afterWait(() -> answer(poll));
       proceed();
     }
@@ -168,12 +172,41 @@ public final class LegacyPolls {
           || !poll.isAllowed().getAsBoolean()) {
         answer(poll);
       } else {
-        feed.ask(answer ->
-            execute(() -> {
-              feed.arrived(answer);
-              proceed();
-            }));
+        feed.ask(answer -> execute(() -> arrived(answer)));
       }
+    }
+
+    private void arrived(ChangeFeed.Answer answer) {
+      if (waiting != null) {
+        feed.arrived(answer);
+        proceed();
+      } else if (idleId != null) {
+        feed.arrived(answer);
+        enforceLimits();
+      }
+    }
+
+    private void enforceLimits() {
+      long bytes = feed.waitingBytes();
+      idleBytes += bytes - countedBytes;
+      countedBytes = bytes;
+      if (idleBytes > MAX_IDLE_BYTES || idle.size() > MAX_IDLE_FEEDS) {
+        discard();
+      }
+    }
+
+    /** The next poll then resumes from the token. */
+    private void discard() {
+      endIdling();
+      feed.discard();
+    }
+
+    private void endIdling() {
+      timer.cancel(false);
+      idle.remove(idleId);
+      idleId = null;
+      idleBytes -= countedBytes;
+      countedBytes = 0;
     }
 
     private void answer(Poll poll) {
@@ -183,6 +216,7 @@ public final class LegacyPolls {
       Changes page = feed.hasNext() ? feed.nextPage() : ChangePolls.nothing(0, from);
       Optional<String> token = feed.token();
       if (token.isEmpty() || !poll.isAllowed().getAsBoolean()) {
+        discard();
         poll.answerNothing();
         return;
       }
@@ -192,11 +226,10 @@ public final class LegacyPolls {
               : FIRST_HANDLE + ThreadLocalRandom.current().nextLong(FIRST_HANDLE);
       boolean gap = page.gap() || (startsAtPresent && from > 0);
       startsAtPresent = false;
-      if (idle.size() < MAX_IDLE_FEEDS) { // else the next poll resumes from the token
-        FeedId id = poll.feedAt(handle);
-        idle.put(id, this);
-        timer = afterWait(() -> idle.remove(id));
-      }
+      idleId = poll.feedAt(handle);
+      idle.put(idleId, this);
+      timer = afterWait(this::discard);
+      enforceLimits();
       Changes merged = new Changes(0, gap ? handle : from, handle, gap, page.events());
       shared.save(handle, from, token.get(), () -> poll.whenDone().accept(merged));
     }
