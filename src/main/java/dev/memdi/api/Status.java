@@ -169,8 +169,16 @@ public final class Status {
       shards = List.copyOf(shards);
     }
 
-    /** The shard of that number, which may be unknown. */
+    /**
+     * The shard of that number, which may be unknown. 0 also names a cluster's only shard, which
+     * has another number in a new or resharded cluster.
+     */
     public Shard shard(int number) {
+      return number == 0 && shards.size() == 1 ? shards.get(0) : exactShard(number);
+    }
+
+    /** Like {@link #shard}, but 0 has no special meaning. */
+    public Shard exactShard(int number) {
       return shards.stream()
           .filter(shard -> shard.shard() == number)
           .findFirst()

@@ -71,7 +71,7 @@ public interface Administration {
     return cluster()
         .thenApply(cluster ->
             IntStream.range(keyspace.first(), keyspace.end())
-                .allMatch(shard -> cluster.shard(shard).leader().isPresent()));
+                .allMatch(shard -> cluster.exactShard(shard).leader().isPresent()));
   }
 
   /**

@@ -98,7 +98,7 @@ public record QuorumRead(Key key, boolean all, Duration timeout) {
                   .findFirst();
           return here.isPresent()
               ? CompletableFuture.completedStage(names(here.get().peers()))
-              : administration.cluster().thenApply(all -> names(all.shard(shard).replicas()));
+              : administration.cluster().thenApply(all -> names(all.exactShard(shard).replicas()));
         });
   }
 

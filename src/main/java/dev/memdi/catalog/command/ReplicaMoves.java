@@ -39,7 +39,7 @@ final class ReplicaMoves {
     MoveProgress progress = new MoveProgress(cluster, usage);
     List<ReplicaMove> moves = new ArrayList<>();
     for (Map.Entry<Integer, CatalogEntry> entry : catalog.shards().entrySet()) {
-      Status.Shard shard = cluster.shard(entry.getKey());
+      Status.Shard shard = cluster.exactShard(entry.getKey());
       SortedSet<String> voters = voters(shard);
       SortedSet<String> wanted = AssignmentEntries.assignment(entry.getValue()).nodes();
       if (!voters.isEmpty() && !voters.equals(wanted)) {
@@ -72,7 +72,7 @@ final class ReplicaMoves {
     if (!receiver.get().holdsData()) {
       return Plan.impossible(to + " gets no replicas, because its memdi.node.holds-data is off");
     }
-    SortedSet<String> voters = voters(cluster.shard(number));
+    SortedSet<String> voters = voters(cluster.exactShard(number));
     Optional<ReplicaMove> open =
         open(catalog, cluster).stream().filter(move -> move.shard() == number).findFirst();
     if (voters.isEmpty()) {

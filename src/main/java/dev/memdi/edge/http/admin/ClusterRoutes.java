@@ -184,7 +184,7 @@ public final class ClusterRoutes {
       throw new Rejection(Problem.of(refusal.get()));
     }
     int shard = router.keyspace().first() + router.shardOf(key);
-    return admin(context).cluster().thenApply(cluster -> cluster.shard(shard));
+    return admin(context).cluster().thenApply(cluster -> cluster.exactShard(shard));
   }
 
   private static AdminCommand transferLeadership(RequestContext context) {
