@@ -1541,6 +1541,7 @@ paths:
           in: query
           description: The number of its shards, from 1 to 1024, or auto
           schema: {type: string}
+        - {name: grow, in: query, description: Whether it gets more shards by itself; by default only with auto, schema: {type: boolean}}
         - {name: durability, in: query, description: Where its data is, schema: {type: string, enum: [memory, async, sync]}}
         - name: engine
           in: query
@@ -3031,6 +3032,7 @@ components:
               keyspace: {type: string}
               firstShard: {type: integer, description: The number of the keyspace's first shard}
               shards: {type: integer, description: The number of shards or partitions}
+              grow: {type: boolean, description: True if it gets more shards by itself; otherwise missing}
               mode:
                 type: string
                 enum: [leader, leaderless]

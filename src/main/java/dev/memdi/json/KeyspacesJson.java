@@ -42,7 +42,8 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
       @OmitIfEmpty String engine,
       @OmitIfEmpty String eviction,
       @OmitIfEmpty String redeliver,
-      @OmitIfEmpty String state) {
+      @OmitIfEmpty String state,
+      @OmitIfEmpty Optional<Boolean> grow) {
     public static Entry of(
         Keyspace keyspace,
         Optional<LeaderlessKeyspace> leaderless,
@@ -50,7 +51,8 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
         String engine,
         String eviction,
         String redeliver,
-        Freeze.State state) {
+        Freeze.State state,
+        boolean grows) {
       var siblings = leaderless.map(LeaderlessKeyspace::siblings);
       return new Entry(
           keyspace.name(),
@@ -73,7 +75,8 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
           engine.equals(EngineNames.MEMORY) ? "" : engine,
           eviction,
           redeliver,
-          state == Freeze.State.OPEN ? "" : word(state).replace('_', '-'));
+          state == Freeze.State.OPEN ? "" : word(state).replace('_', '-'),
+          grows ? Optional.of(true) : Optional.empty());
     }
 
     public boolean isLeaderless() {

@@ -5,6 +5,7 @@ import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.KeyspaceShards;
+import dev.memdi.catalog.entry.ReshardingEntries;
 import dev.memdi.catalog.entry.SettingEntries;
 import dev.memdi.durable.ReadOnlyLogs;
 import dev.memdi.replay.ShardReplay;
@@ -94,6 +95,11 @@ public record Survivors(
   public Optional<String> setting(StoredKeyspace keyspace, String name) {
     String key = "memdi.keyspaces.%s.%s".formatted(keyspace.keyspace().name(), name);
     return Optional.ofNullable(SettingEntries.values(catalog).get(key));
+  }
+
+  /** Whether a keyspace grew by itself. That is unknown for one of the configuration. */
+  public boolean grows(StoredKeyspace keyspace) {
+    return ReshardingEntries.isAuto(catalog, keyspace.keyspace().name(), false);
   }
 
   @Override

@@ -170,7 +170,8 @@ class RecordJsonTest {
                     "memory",
                     "",
                     "",
-                    Freeze.State.OPEN)))
+                    Freeze.State.OPEN,
+                    false)))
         .isEqualTo(
             """
             {"keyspace":"orders","firstShard":8,"shards":4,"durability":"sync",\
@@ -180,7 +181,14 @@ class RecordJsonTest {
     assertThat(
             written(
                 KeyspacesJson.Entry.of(
-                    carts.view(), Optional.of(carts), size, "memory", "", "", Freeze.State.OPEN)))
+                    carts.view(),
+                    Optional.of(carts),
+                    size,
+                    "memory",
+                    "",
+                    "",
+                    Freeze.State.OPEN,
+                    false)))
         .startsWith("{\"keyspace\":\"carts\",\"mode\":\"leaderless\",\"firstShard\":")
         .endsWith("\"read\":\"quorum\",\"copies\":2,\"merge\":\"last\",\"keys\":1,\"bytes\":2}");
   }

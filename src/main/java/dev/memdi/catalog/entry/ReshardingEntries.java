@@ -41,9 +41,12 @@ public final class ReshardingEntries {
 
   /** Whether the keyspace has {@code shards = auto}, and no command has ended that. */
   public static boolean isAuto(ClusterCatalog catalog, ClusterSettings settings, Keyspace initial) {
-    return (settings.hasAutoShards(initial.name())
-            || Boolean.parseBoolean(catalog.entry(keyOf(initial.name())).field(AUTO)))
-        && !read(catalog, initial.name()).manual();
+    return isAuto(catalog, initial.name(), settings.hasAutoShards(initial.name()));
+  }
+
+  public static boolean isAuto(ClusterCatalog catalog, String keyspace, boolean byConfiguration) {
+    return (byConfiguration || Boolean.parseBoolean(catalog.entry(keyOf(keyspace)).field(AUTO)))
+        && !read(catalog, keyspace).manual();
   }
 
   /** Gives {@code shards = auto} to a keyspace that the same batch creates. */

@@ -56,6 +56,7 @@ public final class KeyspaceList {
       settings.put("blind", keyspace.blind());
     } else {
       settings.put("shards", Integer.toString(keyspace.shards()));
+      keyspace.grow().ifPresent(grows -> settings.put("grow", grows.toString()));
       settings.put("on-majority-loss", keyspace.onMajorityLoss());
     }
     keyspace
@@ -138,12 +139,25 @@ public final class KeyspaceList {
         return;
       }
       if (!requested[0]) {
-        String name = ClusterCommand.escape(keyspace.name());
-        node.send("PUT", "/cluster/keyspaces/" + name + ClusterCommand.query(keyspace.settings()));
+        requestCreation(node, keyspace);
         requested[0] = true;
       }
       throw new IOException(
           "keyspace %s is created, but not served yet".formatted(keyspace.name()));
     });
+  }
+
+  private static void requestCreation(NodeClient node, Part.Keyspace keyspace) throws IOException {
+    String route = "/cluster/keyspaces/" + ClusterCommand.escape(keyspace.name());
+    SortedMap<String, String> settings = new TreeMap<>(keyspace.settings());
+    try {
+      node.send("PUT", route + ClusterCommand.query(settings));
+    } catch (NodeClient.RefusedException e) {
+      // earlier releases can't reshard, and reject the parameter
+      if (!e.is("invalid") || settings.remove("grow") == null) {
+        throw e;
+      }
+      node.send("PUT", route + ClusterCommand.query(settings));
+    }
   }
 }

@@ -53,7 +53,8 @@ final class SalvagedBackup implements SalvageOutput, Closeable {
                 stored.engine(),
                 "",
                 "",
-                Freeze.State.OPEN));
+                Freeze.State.OPEN,
+                survivors.grows(stored)));
     settings.putIfAbsent("mode", "leader");
     for (String name : LIVE) {
       survivors.setting(stored, name).ifPresent(value -> settings.put(name, value));

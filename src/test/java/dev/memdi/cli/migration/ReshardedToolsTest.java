@@ -14,6 +14,7 @@ import dev.memdi.cli.backup.RestoreCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.json.ReshardingsJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -113,6 +114,24 @@ class ReshardedToolsTest {
 
     reshard(2);
     assertThat(memdi.resp.call("DBSIZE")).isEqualTo(":" + KEYS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void restoredKeyspaceKeepsItsShardsAndItsGrowth(boolean grows) throws Exception {
+    String name = "grows-" + grows;
+    Path file = directory.resolve("backup");
+    node().send("PUT", "/cluster/keyspaces/" + name + "?shards=2&grow=" + grows);
+    var _ = BackupDownload.run(node(), it -> it.name().equals(name), file, progress, Duration.ZERO);
+    node().send("DELETE", "/cluster/keyspaces/" + name);
+
+    run(new RestoreCommand(), "--create-keyspaces", file);
+
+    var restored =
+        node().get(ReshardingsJson.ROUTE, ReshardingsJson.class).named(name).orElseThrow();
+    node().send("DELETE", "/cluster/keyspaces/" + name);
+    assertThat(restored.shards()).isEqualTo(2);
+    assertThat(restored.auto()).isEqualTo(grows);
   }
 
   private ImportedKeyspace importInto(RemoteKeyspace keyspace, ImportedKeyspace.Existing existing) {

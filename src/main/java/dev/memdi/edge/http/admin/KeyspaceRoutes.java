@@ -18,6 +18,7 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Quota;
 import dev.memdi.api.admin.AdminCommand;
+import dev.memdi.api.admin.ReshardingStatus;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.LiveSettings;
@@ -45,6 +46,7 @@ public final class KeyspaceRoutes {
   private static final String ENGINE = "engine";
   private static final String EVICTION = "eviction";
   private static final String REDELIVER = "redeliver";
+  private static final String GROW = "grow";
   private static final String BYTES = "bytes";
   private static final String KEYS = "keys";
   private static final String WRITES = "writes-per-second";
@@ -76,7 +78,7 @@ public final class KeyspaceRoutes {
     String[] settings =
         Stream.concat(
                 SETTINGS.stream(),
-                Stream.of("mode", ENGINE, EVICTION, REDELIVER, BYTES, KEYS, WRITES))
+                Stream.of("mode", ENGINE, EVICTION, REDELIVER, GROW, BYTES, KEYS, WRITES))
             .toArray(String[]::new);
     return List.of(
         query(KeyspacesJson.ROUTE, Need.STATUS, KeyspaceRoutes::list, (_, list) -> list),
@@ -135,12 +137,17 @@ public final class KeyspaceRoutes {
                 return data;
               });
     }
-    return stored.thenApplyAsync(
-        data -> list(context, StoredData.unusedAt(data), states), context.backend().executor());
+    return stored.thenCombineAsync(
+        context.node().administration().reshardings(),
+        (data, reshardings) -> list(context, StoredData.unusedAt(data), states, reshardings),
+        context.backend().executor());
   }
 
   private static KeyspacesJson list(
-      RequestContext context, Map<String, List<String>> unused, Map<String, Freeze.State> states) {
+      RequestContext context,
+      Map<String, List<String>> unused,
+      Map<String, Freeze.State> states,
+      List<ReshardingStatus> reshardings) {
     List<KeyspacesJson.Entry> keyspaces = new ArrayList<>();
     for (Router router : context.node().routers().all()) {
       Keyspace keyspace = context.backend().settings().keyspace(router.keyspace());
@@ -153,7 +160,9 @@ public final class KeyspaceRoutes {
               engine,
               listedEviction(context.backend().settings(), keyspace),
               listedRedeliver(context.backend().settings(), keyspace),
-              states.getOrDefault(keyspace.name(), Freeze.State.OPEN)));
+              states.getOrDefault(keyspace.name(), Freeze.State.OPEN),
+              reshardings.stream()
+                  .anyMatch(it -> it.auto() && it.keyspace().equals(keyspace.name()))));
     }
     return new KeyspacesJson(
         keyspaces,
@@ -189,7 +198,8 @@ public final class KeyspaceRoutes {
     }
     var create =
         new AdminCommand.CreateKeyspace(wanted(context), engine(context), eviction(context));
-    return isAuto(context) ? new AdminCommand.CreateGrowingKeyspace(create) : create;
+    boolean grows = context.text(GROW).isPresent() ? context.flag(GROW) : isAuto(context);
+    return grows ? new AdminCommand.CreateGrowingKeyspace(create) : create;
   }
 
   private static boolean isAuto(RequestContext context) {
@@ -252,6 +262,9 @@ public final class KeyspaceRoutes {
       if (context.text(limit).isPresent()) {
         throw Rejection.invalid(limit + ": a leaderless keyspace has no quota");
       }
+    }
+    if (context.flag(GROW)) {
+      throw Rejection.invalid("grow: a leaderless keyspace has no shards");
     }
     Map<String, String> given = new TreeMap<>();
     context.text(EVICTION).ifPresent(policy -> given.put(EVICTION, policy));
