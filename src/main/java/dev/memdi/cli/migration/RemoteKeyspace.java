@@ -96,10 +96,12 @@ record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
    * since it was found, so each attempt needs {@link #current}.
    */
   void read(Visitor visitor) throws IOException {
+    // not query(): by its timeout, nodes recognize readers that would overlook a resharding
+    String ofAll = "/cluster/copy?timeout=20s&keyspace=" + ClusterCommand.escape(entry.keyspace());
     int count = entry.isLeaderless() ? 1 : entry.shards();
     for (int first = 0; first < entry.shards(); first += count) {
       String ofOne = "/cluster/shards/%d/copy?timeout=15s".formatted(entry.firstShard() + first);
-      try (InputStream in = node.stream(entry.isLeaderless() ? ofOne : "/cluster/copy" + query())) {
+      try (InputStream in = node.stream(entry.isLeaderless() ? ofOne : ofAll)) {
         for (int shard = first; shard < first + count; shard++) {
           CopyStream.Decoder parts = new CopyStream.Decoder(in);
           CopyStream.Head head = (CopyStream.Head) parts.next();
