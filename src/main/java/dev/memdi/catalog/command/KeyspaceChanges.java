@@ -50,10 +50,6 @@ record KeyspaceChanges(
   private static final int ATTEMPTS = 20;
 
   /** See {@link Administration#createKeyspace}. */
-  CompletionStage<Verdict> create(Keyspace wanted, String engine) {
-    return create(wanted, engine, Optional.empty(), false);
-  }
-
   CompletionStage<Verdict> create(
       Keyspace wanted, String engine, Optional<EvictionPolicy> policy, boolean grows) {
     return whyNot(wanted, engine)

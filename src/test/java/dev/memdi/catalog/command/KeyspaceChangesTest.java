@@ -117,7 +117,7 @@ class KeyspaceChangesTest {
   }
 
   private Verdict create(Keyspace wanted) {
-    return changes().create(wanted, MEMORY).toCompletableFuture().join();
+    return changes().create(wanted, MEMORY, Optional.empty(), false).toCompletableFuture().join();
   }
 
   private Verdict drop(String name) {
@@ -240,7 +240,7 @@ class KeyspaceChangesTest {
     catalogState = CompletableFuture::new;
     timeout = Duration.ofMillis(1);
 
-    assertThat(changes("sync").create(wanted("cache", 4), MEMORY))
+    assertThat(changes("sync").create(wanted("cache", 4), MEMORY, Optional.empty(), false))
         .succeedsWithin(Duration.ofSeconds(30))
         .isEqualTo(
             new Verdict.Accepted("keyspace cache is created; not all nodes can use all of it yet"));
@@ -379,7 +379,10 @@ class KeyspaceChangesTest {
     isImpossible("would have 1025 shards; the maximum is 1024", create(wanted("big", 1015)));
     isImpossible(
         "can only be in memory",
-        changes("memory").create(wanted("safe", 2), MEMORY).toCompletableFuture().join());
+        changes("memory")
+            .create(wanted("safe", 2), MEMORY, Optional.empty(), false)
+            .toCompletableFuture()
+            .join());
     cluster.answering = 1;
     isImpossible("needs 2 nodes that answer", create(wanted("late", 2)));
   }
@@ -410,7 +413,10 @@ class KeyspaceChangesTest {
   void aCommandWithoutAnAnswerIsNotCalledRefused() {
     router.loseAnswers(1);
 
-    assertThat(changes().create(wanted("cache", 2), MEMORY).toCompletableFuture())
+    assertThat(
+            changes()
+                .create(wanted("cache", 2), MEMORY, Optional.empty(), false)
+                .toCompletableFuture())
         .isCompletedExceptionally();
   }
 
@@ -467,7 +473,7 @@ class KeyspaceChangesTest {
   }
 
   private Verdict create(Keyspace wanted, String engine) {
-    return changes().create(wanted, engine).toCompletableFuture().join();
+    return changes().create(wanted, engine, Optional.empty(), false).toCompletableFuture().join();
   }
 
   private Verdict changeEngine(String name, String engine) {
@@ -496,7 +502,10 @@ class KeyspaceChangesTest {
     isImpossible("must be memory, rocksdb", create(wanted("a", 1), "../rocksdb"));
     isImpossible(
         "needs a data directory",
-        changes("memory").create(wanted("a", 1), ROCKSDB).toCompletableFuture().join());
+        changes("memory")
+            .create(wanted("a", 1), ROCKSDB, Optional.empty(), false)
+            .toCompletableFuture()
+            .join());
     level = ClusterView.Node.ENGINES - 1;
     isImpossible("upgrade all nodes first", create(wanted("a", 1), ROCKSDB));
     assertThat(catalog().keyspaces()).isEqualTo(CreatedKeyspaces.NONE);
