@@ -166,8 +166,13 @@ public final class RespNode implements AutoCloseable {
 
   /** Those that tell clients which of them leads what, and continue leading it. All know it. */
   public static RespNode startRedirecting(int nodes) {
+    return startRedirecting(nodes, "");
+  }
+
+  public static RespNode startRedirecting(int nodes, String settings) {
     RespNode started =
-        startAtPorts(nodes, _ -> SharedClusters.STEADY + "memdi.node.resp.redirect = on");
+        startAtPorts(
+            nodes, _ -> SharedClusters.STEADY + "memdi.node.resp.redirect = on\n" + settings);
     for (int node = 0; node < nodes; node++) {
       started.awaitMap(node);
     }
