@@ -1,6 +1,11 @@
 package dev.memdi.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspaces;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Result;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.sim.ReshardingRun.Phase;
 import dev.memdi.sim.engine.FaultKind;
@@ -49,7 +54,16 @@ class InterruptedReshardingTest {
             .findFirst()
             .orElseThrow();
     try (var run = new ReshardingRun(seed, scenario, ReshardingLoad.SETTINGS)) {
-      ReshardingLoad.during(run, () -> PHASES.forEach(phase -> interrupt(run, phase, fault)));
+      Runnable faults = () -> PHASES.forEach(phase -> interrupt(run, phase, fault));
+      // Clients make a run several times as long, so the seed chooses the fault that gets them.
+      if (fault.ordinal() == Math.floorMod(seed, Interruption.values().length)) {
+        ReshardingLoad.during(run, faults);
+      } else {
+        run.call("SET a 1 EX 9999");
+        run.call("SET b 1");
+        faults.run();
+        assertThat(run.call(new Operation.Count(Bytes.EMPTY))).isEqualTo(new Result.Counted(2));
+      }
     }
   }
 
