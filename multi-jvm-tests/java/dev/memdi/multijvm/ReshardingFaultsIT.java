@@ -28,7 +28,6 @@ class ReshardingFaultsIT {
           .noticingSilence()
           .balancingSoon()
           .with("memdi.cluster.leaders", "spread")
-          .with("memdi.placement.rate", "2MiB")
           .with("memdi.resharding.drop-after", "3s")
           .preparing(Node::serveResp);
 
@@ -64,6 +63,8 @@ class ReshardingFaultsIT {
         advanceTo(phase, node, target);
 
         CLUSTER.killAndStart(victims);
+        CLUSTER.awaitWhole();
+        setRate(node, "64MiB");
 
         int expected = phase == Phase.CANCELLING ? before : target;
         CLUSTER.nodes().forEach(each -> Reshardings.awaitEnd(each, expected));
@@ -75,7 +76,13 @@ class ReshardingFaultsIT {
     }
   }
 
-  private static void advanceTo(Phase phase, Node node, int target) {
+  /** Only a copy that the test must interrupt is slow. A busy CPU lowers each rate further. */
+  private static void setRate(Node node, String rate) throws Exception {
+    CatalogCommands.give(node, "PUT", "/cluster/settings/memdi.placement.rate", rate);
+  }
+
+  private static void advanceTo(Phase phase, Node node, int target) throws Exception {
+    setRate(node, phase == Phase.RETIRED || phase == Phase.DROPPING ? "64MiB" : "1MiB");
     Reshardings.command(node, "reshard", "--shards", "" + target);
     switch (phase) {
       case REQUESTED -> {}
@@ -83,6 +90,7 @@ class ReshardingFaultsIT {
       case SWITCHING -> {
         awaitCopy(node);
         Reshardings.command(node, "freeze"); // holds the switch back
+        setRate(node, "64MiB");
         Reshardings.await(
             node, "the end of the copy", it -> it.path("phase").asText().equals("switching"));
         Reshardings.command(node, "thaw");
