@@ -89,6 +89,7 @@ class CommitModelTest {
         .filteredOn(name -> !name.equals("pausesForBackups")) // BackupSimulationTest breaks it
         .filteredOn(name -> !name.equals("locksBlindSets")) // PipelineSimulationTest breaks it
         .filteredOn(name -> !name.matches(".*[fF]reeze.*")) // FreezeSimulationTest breaks these
+        .filteredOn(name -> !name.equals("resharding")) // ArrangedReshardingsTest breaks its rules
         .isSubsetOf(broken.toList());
   }
 }

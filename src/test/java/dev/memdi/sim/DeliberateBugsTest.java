@@ -29,37 +29,37 @@ class DeliberateBugsTest {
       truncates entries that match the leader's | is told to replace committed index | 1
       votes although it has just answered a leader with a lease | LeasesNeverOverlap | 17
       trusts its lease while leadership is transferred | LeasesNeverOverlap | 4
-      trusts its lease for longer than its voters withhold their votes | LeasesNeverOverlap | 41
-      answers reads without confirming that it is still the leader | Linearizability | 29
-      answers reads before the term's first commit | Linearizability | 60
+      trusts its lease for longer than its voters withhold their votes | LeasesNeverOverlap | 34
+      answers reads without confirming that it is still the leader | Linearizability | 10
+      answers reads before the term's first commit | Linearizability | 54
       serves direct reads from a table that lags behind the commit index | Linearizability | 1
       leaves the members out of snapshots | MembersAgree | 1
-      rejoins empty under its old identity | NoIdentityTwice | 1
-      does not record the writes that it removes from its log | LostWritesAreReported | 6
-      reports a write as lost that was retried and done | LostWritesAreReported | 6
+      rejoins empty under its old identity | NoIdentityTwice | 0
+      does not record the writes that it removes from its log | LostWritesAreReported | 9
+      reports a write as lost that was retried and done | LostWritesAreReported | 9
       does a repeated operation twice | Linearizability | 1
       renumbers a write that a client retries through another node | Linearizability | 1
       leaves kept outcomes out of snapshots | AppliedPrefixesAgree | 4
       forgets outcomes that are still waited for | Linearizability | 1
       expires keys too early | Linearizability | 2
-      does half of a batch | Linearizability | 1
+      does half of a batch | Linearizability | 13
       runs other writes between the steps of one write | Linearizability | 1
       runs steps although a watched key has changed | Linearizability | 1
       does repeated steps twice | Linearizability | 0
       does half of a batch among its steps | Linearizability | 1
-      answers reads while it replays its log | Linearizability | 138
-      sends its vote before the vote is durable | NoIdentityTwice | 0
+      answers reads while it replays its log | Linearizability | 2
+      sends its vote before the vote is durable | NoIdentityTwice | 3
       does not persist its vote | NoIdentityTwice | 1
-      acknowledges entries before they are on its disk | CommittedNeverLost | 35
-      does not persist that entries were replaced | the cluster does not recover | 15
+      acknowledges entries before they are on its disk | CommittedNeverLost | 11
+      does not persist that entries were replaced | the cluster does not recover | 14
       keeps a snapshot without its term and its vote | NoIdentityTwice | 1
       keeps a snapshot without its members | the cluster does not recover | 1
-      votes although it may have forgotten what it acknowledged | NoVoteAfterAmnesia | 3
+      votes although it may have forgotten what it acknowledged | NoVoteAfterAmnesia | 44
       flushes a delta before its snapshot is saved | StoresStayIntact | 1
       drops flushed cells without a sync | StoresStayIntact | 0
       drops a cell that is newer than the flushed one | AppliedPrefixesAgree | 0
-      flushes no tombstones | StoresStayIntact | 0
-      deletes a store before a saved snapshot names its successor | StoresStayIntact | 6
+      flushes no tombstones | StoresStayIntact | 1
+      deletes a store before a saved snapshot names its successor | StoresStayIntact | 0
       """;
 
   private static Stream<PlantedBug> table() {

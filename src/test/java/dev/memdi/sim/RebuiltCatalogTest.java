@@ -78,7 +78,7 @@ class RebuiltCatalogTest {
   /** The node drops its replica of the rebuilt catalog, and later returns to it blank. */
   @Test
   void nodeThatGoesBackIsNoticed() {
-    assertCaught(FOLLOWS_ANY, "NoIdentityTwice", 2);
+    assertCaught(FOLLOWS_ANY, "NoIdentityTwice", 7);
   }
 
   private static void assertCaught(Bug bug, String check, long notedSeed) {
