@@ -32,14 +32,14 @@ class AutoShardsIT {
       keys.write(first, written);
     }
     long before = used(first);
-    Reshardings.awaitEnd(first, 1);
+    ReshardingCommands.awaitEnd(first, 1);
 
     try (TimedClients clients = new TimedClients(CLUSTER.nodes(), keys)) {
       Node fourth = CLUSTER.add("d");
       fourth.start();
 
       for (Node node : CLUSTER.nodes()) {
-        Reshardings.awaitEnd(node, 8);
+        ReshardingCommands.awaitEnd(node, 8);
         Await.until(
             "five to seven eighths of the data at " + node,
             () -> {

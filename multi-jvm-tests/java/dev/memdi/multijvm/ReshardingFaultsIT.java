@@ -57,7 +57,7 @@ class ReshardingFaultsIT {
     try (Payments payments = new Payments(CLUSTER.nodes())) {
       for (Phase phase : Phase.values()) {
         payments.awaitProgress();
-        int before = Reshardings.status(node).path("shards").asInt();
+        int before = ReshardingCommands.status(node).path("shards").asInt();
         int target = before == 2 ? 3 : 2;
         List<Node> victims = Await.success("the victims", () -> find(victim, node));
         advanceTo(phase, node, target);
@@ -67,7 +67,7 @@ class ReshardingFaultsIT {
         setRate(node, "64MiB");
 
         int expected = phase == Phase.CANCELLING ? before : target;
-        CLUSTER.nodes().forEach(each -> Reshardings.awaitEnd(each, expected));
+        CLUSTER.nodes().forEach(each -> ReshardingCommands.awaitEnd(each, expected));
         CLUSTER.awaitWhole();
         KEYS.check(node);
       }
@@ -83,34 +83,34 @@ class ReshardingFaultsIT {
 
   private static void advanceTo(Phase phase, Node node, int target) throws Exception {
     setRate(node, phase == Phase.RETIRED || phase == Phase.DROPPING ? "64MiB" : "1MiB");
-    Reshardings.command(node, "reshard", "--shards", "" + target);
+    ReshardingCommands.command(node, "reshard", "--shards", "" + target);
     switch (phase) {
       case REQUESTED -> {}
       case COPYING -> awaitCopy(node);
       case SWITCHING -> {
         awaitCopy(node);
-        Reshardings.command(node, "freeze"); // holds the switch back
+        ReshardingCommands.command(node, "freeze"); // holds the switch back
         setRate(node, "64MiB");
-        Reshardings.await(
+        ReshardingCommands.await(
             node, "the end of the copy", it -> it.path("phase").asText().equals("switching"));
-        Reshardings.command(node, "thaw");
+        ReshardingCommands.command(node, "thaw");
       }
       case RETIRED ->
-          Reshardings.await(node, "the switch", it -> it.path("retiredShards").asInt() > 0);
+          ReshardingCommands.await(node, "the switch", it -> it.path("retiredShards").asInt() > 0);
       case DROPPING ->
-          Reshardings.await(
+          ReshardingCommands.await(
               node,
               "the drop",
               it -> it.path("shards").asInt() == target && it.path("retiredShards").asInt() == 0);
       case CANCELLING -> {
         awaitCopy(node);
-        Reshardings.command(node, "reshard", "--cancel");
+        ReshardingCommands.command(node, "reshard", "--cancel");
       }
     }
   }
 
   private static void awaitCopy(Node node) {
-    Reshardings.await(
+    ReshardingCommands.await(
         node,
         "a part of the copy",
         it -> it.path("phase").asText().equals("copying") && it.path("copiedBytes").asLong() > 0);

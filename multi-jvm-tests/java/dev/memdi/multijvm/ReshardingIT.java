@@ -84,9 +84,9 @@ class ReshardingIT {
   /** Returns the longest waits, up to the drop of the old shards. */
   private static Map<String, Long> reshard(Node node, int shards, TimedClients clients) {
     long begun = System.nanoTime();
-    String result = Reshardings.command(node, "reshard", "--shards", "" + shards, "--wait");
+    String result = ReshardingCommands.command(node, "reshard", "--shards", "" + shards, "--wait");
     long millis = Duration.ofNanos(System.nanoTime() - begun).toMillis();
-    CLUSTER.nodes().forEach(each -> Reshardings.awaitEnd(each, shards));
+    CLUSTER.nodes().forEach(each -> ReshardingCommands.awaitEnd(each, shards));
     clients.awaitProgress();
     Map<String, Long> waits = clients.takeLongestWaits();
     System.out.printf(

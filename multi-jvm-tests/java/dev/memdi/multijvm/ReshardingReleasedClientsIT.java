@@ -29,7 +29,7 @@ class ReshardingReleasedClientsIT {
       }
       check(clients, "2");
       for (String shards : List.of("5", "1")) {
-        Reshardings.command(node, "reshard", "--shards", shards, "--wait");
+        ReshardingCommands.command(node, "reshard", "--shards", shards, "--wait");
         check(clients, shards);
       }
     } finally {

@@ -116,6 +116,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("resharding.core", "api", "placement.core"),
           row(
               "resharding",
+              "command",
               "api",
               "catalog",
               "cluster",

@@ -108,7 +108,7 @@ final class Cluster {
   private final SimEngines engines;
   private final boolean hasCatalog;
   private final SimLinks links;
-  private final Responses responses;
+  private final ObservedResponses responses;
   private final Optional<Directories> directories;
   private final TreeMap<NodeId, SimNode> machines = new TreeMap<>();
   private final TreeMap<String, Boolean> withoutData = new TreeMap<>(); // and whether others know
@@ -169,7 +169,7 @@ final class Cluster {
     this.engines = new SimEngines(world, scenario, watchers, settings.cluster().keyspaces());
     this.hasCatalog = hasCatalog;
     this.links = new SimLinks(world);
-    this.responses = new Responses(world);
+    this.responses = new ObservedResponses(world);
     if (hasCatalog) {
       watchLinks();
     }
@@ -607,7 +607,7 @@ final class Cluster {
     return Optional.ofNullable(lives.get(machine.name()));
   }
 
-  Responses responses() {
+  ObservedResponses responses() {
     return responses;
   }
 

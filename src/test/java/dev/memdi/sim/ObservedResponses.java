@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Notes the errors and long waits of simulated clients, for runs that must have none. */
-final class Responses {
+final class ObservedResponses {
   private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
   private final World world;
   private final List<String> problems = new ArrayList<>();
   private int unanswered;
 
-  Responses(World world) {
+  ObservedResponses(World world) {
     this.world = world;
   }
 

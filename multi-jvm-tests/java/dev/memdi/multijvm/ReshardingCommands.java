@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Reshards the default keyspace as an operator does, and reads its progress. */
-final class Reshardings {
-  private Reshardings() {}
+final class ReshardingCommands {
+  private ReshardingCommands() {}
 
   /** Runs {@code memdi keyspace ACTION default}, which must succeed. Returns its last line. */
   static String command(Node node, String action, String... options) {
