@@ -128,7 +128,7 @@ class ReshardingFaultsIT {
                   .cluster()
                   .path("shards")
                   .valueStream()
-                  .map(shard -> named(shard.path("leader")))
+                  .map(shard -> named(shard.path("leader").path("node")))
                   .filter(leader -> leader != driver)
                   .findFirst()
                   .orElseThrow());
