@@ -11,6 +11,9 @@ public record LeaderPreference(boolean gathers, String primary) {
   /** Each shard follows its assignment. */
   public static final LeaderPreference SPREAD = new LeaderPreference(false, "");
 
+  /** Each shard keeps its present leader. */
+  public static final LeaderPreference STAY = new LeaderPreference(true, "");
+
   public boolean gathersAt(NodeId node) {
     return gathers && primary.equals(node.name());
   }

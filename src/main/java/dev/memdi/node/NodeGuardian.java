@@ -158,6 +158,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private ClusterView members = ClusterView.EMPTY; // including the ignored nodes
   private ClusterView view = ClusterView.EMPTY;
   private LeaderPreference preference = LeaderPreference.SPREAD;
+  private LeaderPreference catalogPreference = LeaderPreference.SPREAD;
   private AssignmentsChanged assignments =
       new AssignmentsChanged(Map.of(), Collections.emptySortedSet());
   private SortedSet<NodeId> unwanted = Collections.unmodifiableSortedSet(new TreeSet<>());
@@ -306,8 +307,10 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
           forwardView();
         }
       }
-      case KeyspacesChanged(CreatedKeyspaces changed) ->
-          keyspacesChanged(keyspaces.follow(changed));
+      case KeyspacesChanged(CreatedKeyspaces changed) -> {
+        keyspacesChanged(keyspaces.follow(changed));
+        preferCatalogLeader(changed);
+      }
       case ShardEvent(NodeKeyspaces.Event event) -> keyspacesChanged(keyspaces.on(event));
       case RecordEvent(MissingShardRecords.Event event) ->
           missingRecords.ifPresent(present -> present.on(event));
@@ -395,8 +398,21 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
                     view,
                     everUnwanted,
                     assignments.of(Keyspaces.SYSTEM_SHARD),
-                    // a leader on another node can replace the primary without an election
-                    LeaderPreference.SPREAD)));
+                    catalogPreference)));
+  }
+
+  /**
+   * The catalog's leader stays during the copy of a resharding, which the next one would discard.
+   * It never follows the primary: a leader on another node can replace that without an election.
+   */
+  private void preferCatalogLeader(CreatedKeyspaces listed) {
+    boolean copies =
+        listed.generations().values().stream().anyMatch(it -> it.loading().isPresent());
+    LeaderPreference wanted = copies ? LeaderPreference.STAY : LeaderPreference.SPREAD;
+    if (!wanted.equals(catalogPreference)) {
+      catalogPreference = wanted;
+      forwardView();
+    }
   }
 
   private void tellSessions() {

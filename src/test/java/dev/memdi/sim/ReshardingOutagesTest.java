@@ -18,6 +18,7 @@ import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.WithheldMessages;
 import dev.memdi.store.transaction.CommitMessage;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -59,6 +60,28 @@ class ReshardingOutagesTest {
 
       assertThat(valueAt(run, run.cluster.life(away).orElseThrow())).isEqualTo(2);
       awaitDeletion(run);
+    }
+  }
+
+  @Test
+  void catalogKeepsItsLeaderUntilTheCopyHasEnded() {
+    try (var run = start(THREE.onDisk())) {
+      run.call(INCREMENT); run.runMillis(30_000); SimNode preferred = run.leaderOf(Keyspaces.SYSTEM_SHARD).machine();
+      run.reshard(3);
+      run.runTo(Phase.COPYING);
+      var paused = run.pauseDrivers();
+      preferred.kill();
+      SimNode successor = run.leaderOf(Keyspaces.SYSTEM_SHARD).machine();
+      run.cluster.start(preferred);
+      run.runMillis(60_000);
+
+      assertThat(run.leaderOf(Keyspaces.SYSTEM_SHARD).machine()).isEqualTo(successor);
+
+      paused.heal();
+      run.runTo(Phase.RECORDED);
+      run.await(
+          "the preferred node leads again",
+          () -> run.cluster.leaderOf(Keyspaces.SYSTEM_SHARD).equals(Optional.of(preferred)));
     }
   }
 
