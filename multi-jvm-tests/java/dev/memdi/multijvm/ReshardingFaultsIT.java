@@ -8,6 +8,7 @@ import dev.memdi.testing.Await;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * switch, which is too short to aim at.
  */
 @Tag("long")
+@Isolated("an election in the catalog would end the phase that a kill aims at")
 class ReshardingFaultsIT {
   /** Their copy takes some seconds at the lowest rate. */
   private static final NumberedKeys KEYS = new NumberedKeys(12_000, 1_000);

@@ -34,7 +34,10 @@ class ReshardingIT {
           .balancingSoon()
           .with("memdi.resharding.drop-after", "5s")
           .withJvmOptions(
-              "-Xmx" + (512 + KEYS.count() / 2_000) + "m", "-XX:-UseSerialGC", "-XX:+UseG1GC")
+              "-Xmx" + (512 + KEYS.count() / 2_000) + "m",
+              "-XX:-UseSerialGC",
+              "-XX:+UseG1GC",
+              "-XX:TieredStopAtLevel=4" /* as on a server */)
           .preparing(Node::serveResp);
 
   @Test

@@ -66,7 +66,9 @@ class ReshardingOutagesTest {
   @Test
   void catalogKeepsItsLeaderUntilTheCopyHasEnded() {
     try (var run = start(THREE.onDisk())) {
-      run.call(INCREMENT); run.runMillis(30_000); SimNode preferred = run.leaderOf(Keyspaces.SYSTEM_SHARD).machine();
+      run.call(INCREMENT);
+      run.runMillis(30_000);
+      SimNode preferred = run.leaderOf(Keyspaces.SYSTEM_SHARD).machine();
       run.reshard(3);
       run.runTo(Phase.COPYING);
       var paused = run.pauseDrivers();

@@ -34,6 +34,12 @@ final class Copier {
   private static final int ALL_PAGES_BYTES = 4 << 20;
   private static final long MIN_CHANGE_BYTES = 1 << 20;
 
+  /**
+   * Inserting a row takes CPU time whatever its size, so it counts as this much more against the
+   * rate.
+   */
+  private static final int ROW_COST_BYTES = 128;
+
   /** The time that each round may spend on the scan. */
   private static final long SCAN_MILLIS = 200;
 
@@ -327,8 +333,10 @@ final class Copier {
         return false;
       } else if (copy.scannedBytes() > initialBytes || setup.pace().allows(unpacedBytes)) {
         int before = unsentBytes();
+        long rowsBefore = copy.scannedRows();
         rows.scan();
-        unpacedBytes = unsentBytes() - before;
+        unpacedBytes =
+            unsentBytes() - before + (int) (copy.scannedRows() - rowsBefore) * ROW_COST_BYTES;
         scannedAt = scope.millis();
       } else {
         throttled = true;

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * changes do not pile up, however large the table is.
  */
 public final class TableCopy {
+  /** Pages of small keys take long to fill and to apply, so a step of the scan ends earlier. */
+  private static final int MAX_KEYS_PER_STEP = 2_048;
+
   private final ShardGeneration to;
   private final SortedMap<Integer, LoadPage> pages;
   private final int pageBytes;
@@ -38,6 +41,7 @@ public final class TableCopy {
   private @Nullable Bytes nextElement; // of that key, if the scan has stopped within it
   private boolean scanned;
   private long scannedBytes;
+  private long scannedRows;
 
   /**
    * Creates a copy that has written nothing yet.
@@ -74,6 +78,11 @@ public final class TableCopy {
   /** The approximate bytes of the keys, elements and values that the scan has passed. */
   public long scannedBytes() {
     return scannedBytes;
+  }
+
+  /** The number of keys and elements that the scan has passed. */
+  public long scannedRows() {
+    return scannedRows;
   }
 
   /** Begins a round. The previous one must have written all its changes. */
@@ -142,6 +151,7 @@ public final class TableCopy {
         scanKey(lastKey, keys.get(lastKey.array()));
       }
       if (!full) {
+        long stepEnd = scannedRows + MAX_KEYS_PER_STEP;
         keys.scan(
             lastKey == null ? new byte[0] : OrderedCells.after(lastKey.array()),
             null,
@@ -149,6 +159,7 @@ public final class TableCopy {
               Bytes key = stored.key();
               scannedBytes += (long) key.length() + stored.length();
               scanKey(key, stored);
+              full |= ++scannedRows >= stepEnd;
               return !full;
             });
         scanned = !full;
@@ -164,6 +175,7 @@ public final class TableCopy {
         copy.position = resumeAt == null ? copy.position : resumeAt;
         nextElement = copy.write() ? null : copy.position;
         scannedBytes += copy.bytes;
+        scannedRows += copy.rows;
       }
     }
 
@@ -204,6 +216,7 @@ public final class TableCopy {
       private @Nullable Bytes position; // in the current range
       private Bytes end; // of the current range
       private long bytes;
+      private long rows;
 
       ElementCopy(LoadPage page, Bytes name, StoredValue owner) {
         long number = owner.number();
@@ -253,6 +266,7 @@ public final class TableCopy {
 
       private boolean writeScanned(StoredValue element) {
         page.putElement(element);
+        rows++;
         bytes += element.cell().length - Elements.nameAt(element);
         if (page.size() >= pageBytes) {
           position = Bytes.wrap(OrderedCells.after(element.key().array()));

@@ -112,6 +112,18 @@ class CopyServiceTest {
   }
 
   @Test
+  void smallKeysCountAsMoreThanTheirBytes() {
+    rate = 500_000;
+    IntStream.range(0, 20_000).forEach(i -> set(Key.utf8("{06S}" + i), 1, Expiry.KEEP));
+    network.run(2000);
+    assertThat(attempt.progress().copiedBytes())
+        .isBetween(1L, attempt.progress().totalBytes() * 3 / 4);
+    rate = Long.MAX_VALUE;
+    awaitReady();
+    assertThat(trySwitch()).isEmpty();
+  }
+
+  @Test
   void fastClockPreventsTheSwitchOnlyIfKeysHaveDeadlines() {
     awaitReady();
     next.first().offset = 200;
