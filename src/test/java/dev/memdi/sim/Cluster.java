@@ -243,7 +243,7 @@ final class Cluster {
         () -> new Status.NodeLosses(id, 0, 0, List.of()),
         memory,
         ClusterLimits.none(),
-        () -> 0,
+        /* cpuLoad= */ () -> -1,
         new NoMembership(),
         DirectTransport.NONE,
         storedCatalog(machine).map(this::records).orElse(KeyspaceRecords.NONE),

@@ -7,7 +7,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Throttles the bytes per second that this node sends to move replicas. The configured rate is
- * lowered while the CPU is busy, so that clients go first. Thread-safe.
+ * lowered while the CPU is busy, so that clients go first. After a rest it starts slowly, since
+ * only sending shows how much CPU time is to spare. Thread-safe.
  */
 final class MoveRate implements LongSupplier {
   /** The share of the configured rate that is always left, so that each move ends. */
@@ -15,6 +16,7 @@ final class MoveRate implements LongSupplier {
 
   private static final double BUSY = 0.9;
   private static final long BETWEEN_LOOKS = TimeUnit.SECONDS.toNanos(1);
+  private static final long REST = TimeUnit.SECONDS.toNanos(5);
 
   private final Clock clock;
   private final LongSupplier configured;
@@ -30,16 +32,23 @@ final class MoveRate implements LongSupplier {
     this.clock = clock;
     this.configured = configured;
     this.cpuLoad = cpuLoad;
-    this.lookedAt = clock.nanos();
+    this.lookedAt = clock.nanos() - REST;
   }
 
   @Override
   public synchronized long getAsLong() {
     long now = clock.nanos();
     if (now - lookedAt >= BETWEEN_LOOKS) {
+      share = nextShare(cpuLoad.getAsDouble(), now - lookedAt >= REST);
       lookedAt = now;
-      share = cpuLoad.getAsDouble() > BUSY ? Math.max(MIN, share / 2) : Math.min(1, share * 1.5);
     }
     return Math.max(1, (long) (configured.getAsLong() * share));
+  }
+
+  private double nextShare(double load, boolean hasRested) {
+    if (load < 0) {
+      return 1;
+    }
+    return hasRested ? MIN : Math.clamp(load > BUSY ? share / 2 : share * 1.5, MIN, 1);
   }
 }

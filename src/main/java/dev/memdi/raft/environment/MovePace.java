@@ -19,6 +19,7 @@ public final class MovePace {
 
   private final Clock clock;
   private final LongSupplier bytesPerSecond;
+  private long rate;
   private long emptyAt; // by when all that was sent would have been sent at that rate
 
   public MovePace(Clock clock, LongSupplier bytesPerSecond) {
@@ -30,10 +31,15 @@ public final class MovePace {
   /** Whether that many bytes may be sent now. If so, they count as sent. */
   public synchronized boolean allows(int bytes) {
     long now = clock.nanos();
+    long present = bytesPerSecond.getAsLong();
+    if (present != rate && emptyAt - now > 0) {
+      emptyAt = now + (long) ((double) (emptyAt - now) * rate / present);
+    }
+    rate = present;
     if (emptyAt - now > AT_ONCE_NANOS) {
       return false;
     }
-    emptyAt = Math.max(now, emptyAt) + bytes * SECOND / bytesPerSecond.getAsLong();
+    emptyAt = Math.max(now, emptyAt) + bytes * SECOND / rate;
     return true;
   }
 }
