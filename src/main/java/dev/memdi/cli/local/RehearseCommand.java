@@ -28,7 +28,7 @@ public final class RehearseCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     LoggerFactory.getLogger(RehearseCommand.class); // before several threads need it
-    new TrainingCluster(start, Durability.SYNC, /* grpc= */ true).run(LOAD);
+    new TrainingCluster(start, Durability.SYNC, /* loadsAllClasses= */ true).run(LOAD);
     System.exit(ExitCode.OK); // the JVM writes the cache now, whatever threads are left
     return ExitCode.OK;
   }

@@ -46,6 +46,7 @@ final class TrainingClient implements Closeable {
   private final List<Pipeline> pipelines;
   private int next;
   private int awaited;
+  private Bytes lastBody = Bytes.EMPTY;
 
   /**
    * Connects to a port of this machine. The client sends the pipelines in turn, again and again.
@@ -56,6 +57,13 @@ final class TrainingClient implements Closeable {
     socket.setSoTimeout(PATIENCE_MILLIS);
     this.in = new BufferedInputStream(socket.getInputStream());
     this.pipelines = pipelines;
+  }
+
+  /** Sends the next HTTP request, and returns the body of its response. */
+  String call() throws IOException {
+    sendNext();
+    awaitAnswers();
+    return lastBody.utf8();
   }
 
   void sendNext() throws IOException {
@@ -79,7 +87,7 @@ final class TrainingClient implements Closeable {
   private void skipAnswer() throws IOException {
     String line = line();
     if (line.startsWith("HTTP/1.1 2")) {
-      skipResponse();
+      readResponse();
     } else if (line.startsWith("$")) {
       int length = Integer.parseInt(line.substring(1));
       in.skipNBytes(length < 0 ? 0 : length + 2L);
@@ -92,14 +100,14 @@ final class TrainingClient implements Closeable {
     }
   }
 
-  private void skipResponse() throws IOException {
+  private void readResponse() throws IOException {
     int length = 0;
     for (String header = line(); !header.isEmpty(); header = line()) {
       if (header.startsWith(LENGTH)) {
         length = Integer.parseInt(header.substring(LENGTH.length()));
       }
     }
-    in.skipNBytes(length);
+    lastBody = Bytes.wrap(in.readNBytes(length));
   }
 
   private String line() throws IOException {

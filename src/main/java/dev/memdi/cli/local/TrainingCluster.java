@@ -39,6 +39,7 @@ public final class TrainingCluster {
   }
 
   private static final int NODES = 3;
+  private static final int SHARDS = 8; // so that transactions over several shards are trained too
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String ORIGIN = "the training run";
 
@@ -50,7 +51,6 @@ public final class TrainingCluster {
       """
       memdi.node.resp.enabled = on
       memdi.node.grpc.port = 0
-      memdi.cluster.shards = 8 # so that transactions over several shards are trained too
       memdi.requests.timeout = 25s
       memdi.store.history-bytes = 256KiB
       memdi.raft.snapshot { log-bytes = 4MiB, memory-log-bytes = 1MiB }
@@ -65,17 +65,20 @@ public final class TrainingCluster {
 
   private final Start start;
   private final Durability durability;
-  private final boolean grpc;
+  private final boolean loadsAllClasses;
 
   public TrainingCluster(Start start, Durability durability) {
     this(start, durability, false);
   }
 
-  /** With {@code grpc}, the nodes also open a gRPC port, which loads the classes of its server. */
-  TrainingCluster(Start start, Durability durability, boolean grpc) {
+  /**
+   * With {@code loadsAllClasses}, the nodes also open a gRPC port, and begin with one shard like a
+   * new cluster. They then reshard, so that no real switch loads classes while clients wait.
+   */
+  TrainingCluster(Start start, Durability durability, boolean loadsAllClasses) {
     this.start = start;
     this.durability = durability;
-    this.grpc = grpc;
+    this.loadsAllClasses = loadsAllClasses;
   }
 
   /**
@@ -114,6 +117,9 @@ public final class TrainingCluster {
         load.add(http.get(i), redis.get(i));
       }
       long begun = System.nanoTime();
+      if (loadsAllClasses) {
+        load.reshard(http.getFirst(), SHARDS, PATIENCE);
+      }
       do {
         load.round();
       } while (System.nanoTime() - begun < time.toNanos());
@@ -133,7 +139,8 @@ public final class TrainingCluster {
         .with("memdi.node.data", data.isEmpty() ? "" : Path.of(data, name).toString(), ORIGIN)
         .with("memdi.node.http.port", http.get(node), ORIGIN)
         .with("memdi.node.resp.port", redis.get(node), ORIGIN)
-        .with("memdi.node.grpc.enabled", grpc, ORIGIN)
+        .with("memdi.node.grpc.enabled", loadsAllClasses, ORIGIN)
+        .with("memdi.cluster.shards", loadsAllClasses ? "auto" : SHARDS, ORIGIN)
         .with("memdi.cluster.port", cluster.get(node), ORIGIN)
         .with("memdi.cluster.seeds", cluster.stream().map(p -> "127.0.0.1:" + p).toList(), ORIGIN)
         .with("memdi.cluster.durability", NodeOptions.DurabilityWord.of(durability), ORIGIN)

@@ -3,6 +3,7 @@ package dev.memdi.cli.local;
 import dev.memdi.cli.local.TrainingClient.Pipeline;
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -36,7 +37,18 @@ final class TrainingLoad implements Closeable {
           .replace(' ', '\t');
 
   /** Connections that send at the same time, and how often they do so in a round. */
-  private record Group(List<TrainingClient> clients, int times) {}
+  private record Group(List<TrainingClient> clients, int times) {
+    void send() throws IOException {
+      for (int i = 0; i < times; i++) {
+        for (TrainingClient client : clients) {
+          client.sendNext();
+        }
+        for (TrainingClient client : clients) {
+          client.awaitAnswers();
+        }
+      }
+    }
+  }
 
   private final List<TrainingClient> opened = new ArrayList<>();
   private final List<Group> groups = new ArrayList<>();
@@ -54,9 +66,19 @@ final class TrainingLoad implements Closeable {
     List<Pipeline> bursts = pipelines(KEYS / BURST, BURST, TrainingLoad::set);
     groups.add(new Group(overRedis(redis, 1, bursts), 1));
     groups.add(new Group(List.of(open(http, overHttp())), 8));
-    TrainingClient operator = open(http, List.of(Pipeline.ofRequest("GET", "/status", "")));
-    operator.sendNext();
-    operator.awaitAnswers();
+    var _ = open(http, List.of(Pipeline.ofRequest("GET", "/status", ""))).call();
+  }
+
+  /** Reshards the default keyspace under a light load. Waits for the switch, up to the timeout. */
+  void reshard(int http, int shards, Duration timeout) throws IOException {
+    String route = "/cluster/keyspaces/default/resharding?shards=" + shards;
+    var _ = open(http, List.of(Pipeline.ofRequest("PUT", route, ""))).call();
+    TrainingClient status =
+        open(http, List.of(Pipeline.ofRequest("GET", "/cluster/reshardings", "")));
+    long begun = System.nanoTime();
+    do {
+      groups.getFirst().send();
+    } while (!status.call().contains("\"idle\"") && System.nanoTime() - begun < timeout.toNanos());
   }
 
   /**
@@ -66,14 +88,7 @@ final class TrainingLoad implements Closeable {
    */
   void round() throws IOException {
     for (Group group : groups) {
-      for (int i = 0; i < group.times(); i++) {
-        for (TrainingClient client : group.clients()) {
-          client.sendNext();
-        }
-        for (TrainingClient client : group.clients()) {
-          client.awaitAnswers();
-        }
-      }
+      group.send();
     }
   }
 
