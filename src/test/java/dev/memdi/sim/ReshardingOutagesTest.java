@@ -16,6 +16,7 @@ import dev.memdi.routing.NodeRouter;
 import dev.memdi.sim.ReshardingRun.Phase;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.WithheldMessages;
+import dev.memdi.sim.invariant.RevisionsOnlyGrow;
 import dev.memdi.store.transaction.CommitMessage;
 import java.time.Duration;
 import java.util.Optional;
@@ -60,6 +61,28 @@ class ReshardingOutagesTest {
 
       assertThat(valueAt(run, run.cluster.life(away).orElseThrow())).isEqualTo(2);
       awaitDeletion(run);
+    }
+  }
+
+  /** Nodes that have seen the switch would otherwise wait for shards that the driver deletes. */
+  @Test
+  void switchSurvivesAnAcceptedLossOfRecentWrites() {
+    String settings = "memdi { cluster.on-majority-loss = continue, raft.flush.after = 1s }";
+    for (long seed = 1; seed <= 4; seed++) {
+      try (var run = new ReshardingRun(seed, THREE.lagging(), settings)) {
+        run.call(INCREMENT);
+        run.reshard(3);
+        run.runTo(Phase.COMMITTED);
+        int successor = run.reshardings.live().first();
+        run.watchers.checkOnly(new RevisionsOnlyGrow());
+
+        run.world.nodes().forEach(SimNode::kill);
+        run.world.nodes().forEach(run.cluster::start);
+
+        run.runTo(Phase.RECORDED);
+        assertThat(run.reshardings.inCatalog().serving().first()).isEqualTo(successor);
+        assertThat(valueAt(run, run.anyNode())).isEqualTo(1);
+      }
     }
   }
 

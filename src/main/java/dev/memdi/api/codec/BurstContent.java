@@ -3,6 +3,7 @@ package dev.memdi.api.codec;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
+import java.util.function.Predicate;
 
 /**
  * What the writes of a burst are. A burst has only one of these, so a leader need not decode it.
@@ -29,6 +30,18 @@ public enum BurstContent {
   /** The first bytes of the first message of a coordinator's burst. The rest may be huge. */
   public static Bytes startOfMessage(Burst burst) {
     return new BurstDecoder(burst).startOfMessage();
+  }
+
+  /** Whether it is a coordinator's burst with a matching message. No message is copied. */
+  public static boolean hasMessage(Burst burst, Predicate<ByteReader> matches) {
+    if (of(burst) == COORDINATION) {
+      for (BurstDecoder messages = new BurstDecoder(burst); messages.hasNext(); ) {
+        if (matches.test(messages.nextMessage())) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   public static BurstContent of(Burst burst) {

@@ -107,14 +107,25 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
 
   /** Enough of a coordinator's message for its kind and IDs. Nothing can be read afterwards. */
   Bytes startOfMessage() {
+    ByteReader message = nextMessage();
+    byte[] start = new byte[Math.min(message.remaining(), 64)];
+    for (int i = 0; i < start.length; i++) {
+      start[i] = (byte) message.takeByte();
+    }
+    return Bytes.wrap(start);
+  }
+
+  /** The next message of a coordinator's burst, without a copy. */
+  ByteReader nextMessage() {
     if (firstTag() != OperationCodec.COORDINATION) {
       throw new IllegalArgumentException("the burst is not that of a coordinator");
     }
-    byte[] start = new byte[Math.min(in.takeCount("bytes"), 64)];
-    for (int i = 0; i < start.length; i++) {
-      start[i] = (byte) in.takeByte();
+    ByteReader message = in.takeReader();
+    if (whole) {
+      var _ = in.takeVarint(); // the allowance
     }
-    return Bytes.wrap(start);
+    left--;
+    return message;
   }
 
   /** The size of the commands that were not read yet. */

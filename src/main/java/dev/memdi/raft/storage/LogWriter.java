@@ -350,7 +350,7 @@ public final class LogWriter {
   }
 
   private LogEvent event(DurableChange change) {
-    return lag.isPresent() && !core.rules().mustForce(change)
+    return lag.isPresent() && !writeAhead.mustForce(change, core.rules())
         ? new LogEvent.MayWait(change)
         : new LogEvent.Forced(change);
   }

@@ -1,5 +1,7 @@
 package dev.memdi.raft.storage;
 
+import dev.memdi.api.Burst;
+import dev.memdi.api.codec.BurstContent;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.Effect;
@@ -8,6 +10,8 @@ import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.Payload;
+import dev.memdi.store.transaction.TransactionCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -110,7 +114,7 @@ public final class WriteAhead {
     boolean atOnce =
         lag.isPresent()
             && installed.isEmpty()
-            && step.persist().stream().noneMatch(rules::mustForce)
+            && step.persist().stream().noneMatch(change -> mustForce(change, rules))
             && isNothingForcedWaiting()
             && !lagsTooFar(lag.get(), now);
     if (step.persist().isEmpty() && (atOnce || step.afterPersist().isEmpty())) {
@@ -120,7 +124,7 @@ public final class WriteAhead {
     for (DurableChange change : step.persist()) {
       if (!(change instanceof DurableChange.SnapshotInstalled)) { // the snapshot records it
         open.changes.add(change);
-        open.forced |= rules.mustForce(change);
+        open.forced |= mustForce(change, rules);
         long bytes = bytesOf(change);
         open.bytes += bytes;
         bytesSinceSnapshot += bytes;
@@ -137,6 +141,30 @@ public final class WriteAhead {
     seal(open, step.next());
     installed.ifPresent(snapshot -> add(snapshot, true, open, step.next()));
     return atOnce;
+  }
+
+  /**
+   * Whether a change must be fsynced, also where the disk may lag. Beyond Raft's rule, that holds
+   * for a retirement: nodes can't return from the successor, so no accepted loss may undo it.
+   */
+  boolean mustForce(DurableChange change, SafetyRules rules) {
+    if (lag.isPresent() && change instanceof DurableChange.EntriesAppended appended) {
+      for (Entry entry : appended.entries()) {
+        if (entry.payload() instanceof Payload.Commands commands && hasRetirement(commands)) {
+          return true;
+        }
+      }
+    }
+    return rules.mustForce(change);
+  }
+
+  private static boolean hasRetirement(Payload.Commands commands) {
+    for (Burst burst : commands.bursts()) {
+      if (BurstContent.hasMessage(burst, TransactionCodec::isRetirement)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Adds a change about the log itself, which belongs to no step. */

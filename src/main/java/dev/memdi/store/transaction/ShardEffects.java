@@ -146,6 +146,10 @@ public record ShardEffects(
     return out.toBytes();
   }
 
+  static boolean isRetirement(ByteReader encoded) {
+    return encoded.takeSigned() == RETIRE;
+  }
+
   public static ShardEffects read(Bytes bytes) {
     ByteReader in = new ByteReader(bytes);
     long first = in.takeSigned();

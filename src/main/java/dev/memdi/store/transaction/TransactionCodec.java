@@ -109,6 +109,23 @@ public final class TransactionCodec {
     };
   }
 
+  /** Whether a commit or a release retires its shard. Reads only the start of the message. */
+  public static boolean isRetirement(ByteReader message) {
+    int tag = message.takeByte();
+    if (tag != COMMIT && tag != RELEASE) {
+      return false;
+    }
+    var _ = BatchId.read(message);
+    // A retirement has no checks, and effects for all shards.
+    boolean hasEffects =
+        tag == RELEASE
+            ? message.takeBoolean()
+            : message.takeCount("checks") == 0
+                && message.takeCount("shards") > 0
+                && takeShard(message) == 0;
+    return hasEffects && ShardEffects.isRetirement(message.takeReader());
+  }
+
   public static boolean isRelease(Bytes message) {
     return message.at(0) == RELEASE;
   }
