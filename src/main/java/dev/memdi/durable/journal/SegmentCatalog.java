@@ -202,18 +202,18 @@ final class SegmentCatalog {
     return !segment.isDamaged();
   }
 
-  /** For each persistence id, its {@linkplain RetainedSegments share} of the journal. */
+  /**
+   * For each persistence id with events, its {@linkplain RetainedSegments share} of the journal.
+   * The ids of dropped shards stay known for ever, and must not raise the bound.
+   */
   Map<String, Long> shares() {
     Map<String, Long> shares = new HashMap<>();
-    states.forEach((id, state) -> {
-      long held =
-          holding(id, state.deletedTo + 1, Long.MAX_VALUE).stream()
-              .findFirst()
-              .map(oldest -> segments.tailMap(oldest.number()).values())
-              .map(kept -> kept.stream().mapToLong(Segment::dataEnd).sum())
-              .orElse(0L);
-      shares.put(id, held / states.size());
-    });
+    states.forEach((id, state) ->
+        holding(id, state.deletedTo + 1, Long.MAX_VALUE).stream()
+            .findFirst()
+            .map(oldest -> segments.tailMap(oldest.number()).values())
+            .ifPresent(kept -> shares.put(id, kept.stream().mapToLong(Segment::dataEnd).sum())));
+    shares.replaceAll((_, held) -> held / shares.size());
     return shares;
   }
 

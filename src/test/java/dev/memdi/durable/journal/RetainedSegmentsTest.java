@@ -31,6 +31,10 @@ class RetainedSegmentsTest {
     var random = new SplittableRandom(seed);
     disk = new FragileDisk();
     log = new LogDriver(disk, SEGMENT, seed);
+    for (int i = 0; i < 12; i++) {
+      write("dropped" + i, "d".repeat(300));
+      log.delete("dropped" + i, 1).get();
+    }
     write("once", "x");
     for (int i = 0; i < 1500; i++) {
       write("busy", "b".repeat(random.nextInt(600)));
