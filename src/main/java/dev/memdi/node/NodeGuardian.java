@@ -27,6 +27,7 @@ import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.shard.LogsSettled;
 import dev.memdi.node.shard.MissingShardRecords;
 import dev.memdi.node.shard.NodeKeyspaces;
+import dev.memdi.node.shard.PeerKeyspaces;
 import dev.memdi.node.shard.ShardSpawner;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.pubsub.NodeChannels;
@@ -125,6 +126,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   record RecordEvent(MissingShardRecords.Event event) implements Command {}
 
+  record PeerEvent(PeerKeyspaces.Event event) implements Command {}
+
   record CatalogEvent(CatalogReplica.Event event) implements Command {}
 
   /** Requests the actors that serve this node's clients. */
@@ -154,6 +157,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private final WithoutDataCheck withoutData;
 
   private final Optional<MissingShardRecords> missingRecords;
+  private final PeerKeyspaces peerKeyspaces;
   private final EarlierReleases earlierReleases = new EarlierReleases();
   private ClusterView members = ClusterView.EMPTY; // including the ignored nodes
   private ClusterView view = ClusterView.EMPTY;
@@ -215,6 +219,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
                         changed -> context.getSelf().tell(new PreferenceChanged(changed))),
                     cached -> context.getSelf().tell(new QuotasChanged(cached.quotas()))))
             : Optional.empty();
+    peerKeyspaces =
+        new PeerKeyspaces(new EventContext<>(context, PeerEvent::new), parts, keyspaces, peers);
     missingRecords =
         catalog.map(present ->
             new MissingShardRecords(
@@ -314,6 +320,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       case ShardEvent(NodeKeyspaces.Event event) -> keyspacesChanged(keyspaces.on(event));
       case RecordEvent(MissingShardRecords.Event event) ->
           missingRecords.ifPresent(present -> present.on(event));
+      case PeerEvent(PeerKeyspaces.Event event) ->
+          peerKeyspaces.on(event).map(keyspaces::follow).ifPresent(this::keyspacesChanged);
       case QuotasChanged(Map<String, Quota> quotas) -> keyspaces.limit(quotas);
       case CatalogEvent(CatalogReplica.Event event) -> {
         catalog.ifPresent(present -> present.on(event, this::announce));
@@ -322,6 +330,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             keyspacesChanged(true);
           }
           missingRecords.ifPresent(present -> present.catalogChanged(followed.catalog()));
+          peerKeyspaces.catalogChanged(followed.catalog());
           withoutData.catalogChanged(followed.catalog());
           leaderless.catalogChanged(followed.catalog());
         }

@@ -13,6 +13,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.resharding.ReshardingRecord;
 import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.catalog.CatalogFollower;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.ReshardingEntries;
 import dev.memdi.sim.engine.RunTrace;
@@ -226,6 +227,28 @@ class AutoShardsTest {
 
       run.await(() -> run.cluster.life(survivor).orElseThrow().routers().byDefault().shards() == 2);
       assertThat(run.call(survivor, new Operation.Get(KEY))).isInstanceOf(Result.Found.class);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void newNodeFindsTheShardWhileTheCatalogDoesNotAnswer() {
+    try (Run run = new Run(7, MEMORY, "auto")) {
+      run.call(run.world.node("n1"), SET);
+      var outage =
+          run.world.withhold(
+              (_, _, message) -> message.getClass().getEnclosingClass() == CatalogFollower.class);
+      SimNode added = run.cluster.addWithoutData("n4", true);
+      run.cluster.start(added);
+      run.await(() -> run.cluster.life(added).isPresent());
+
+      assertThat(run.agreed()).isEqualTo(ONE);
+
+      var cached = run.cluster.life(added).orElseThrow().catalog().orElseThrow().cached();
+      assertThat(cached.get().isKnown()).isFalse();
+      outage.heal();
+      run.await(() -> cached.get().isKnown());
+      assertThat(run.agreed()).isEqualTo(ONE);
     }
   }
 

@@ -21,7 +21,9 @@ public record PeerNote(Topic topic, int kind, long number, Bytes name, Bytes bod
     /** The resharding driver asks how full the nodes are. */
     SPACE,
     /** Asks whether the keyspace with that first shard is new. The name is the catalog's origin. */
-    INITIAL_SHARDS
+    INITIAL_SHARDS,
+    /** A node that has no catalog asks for its list of keyspaces. */
+    KEYSPACES
   }
 
   /** The publishers of larger messages pause while a queue is full. */

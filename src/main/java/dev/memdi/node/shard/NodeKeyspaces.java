@@ -75,7 +75,7 @@ public final class NodeKeyspaces {
   private final Set<Integer> gone = new HashSet<>(); // the first shards of dropped keyspaces
   private final Map<String, CreatedRouter> routers = new HashMap<>(); // also of dropped keyspaces
   private volatile CreatedKeyspaces counted; // the catalog's latest list
-  private CreatedKeyspaces received = CreatedKeyspaces.NONE; // the same, but never from the disk
+  private volatile CreatedKeyspaces received = CreatedKeyspaces.NONE; // never from the note
   private CreatedKeyspaces offered = CreatedKeyspaces.NONE; // the last list, even if it was ignored
   private CreatedKeyspaces lastSaved;
   private boolean hasCurrentCatalog;
@@ -152,6 +152,16 @@ public final class NodeKeyspaces {
         .filter(own -> own.isResharded() && !own.isEmpty() && !own.origin().equals(origin));
   }
 
+  /** Whether neither a catalog nor the disk has told this node of any shards. */
+  boolean hasNoList() {
+    return counted.isEmpty();
+  }
+
+  /** The last list of a catalog that this run has followed. Thread-safe. */
+  CreatedKeyspaces received() {
+    return received;
+  }
+
   /** Thread-safe. */
   ShardVote vote(int id, String origin) {
     return lostBy(origin).isPresent()
@@ -186,9 +196,8 @@ public final class NodeKeyspaces {
       }
       case SuccessorNamed(int id, ShardGeneration successor) ->
           shardsOf(id).map(keyspace -> keyspace.learn(successor)).orElse(false) && update();
-      case ReplicaEnded(
-              int id,
-              int shard) -> { // it was dropped, it failed, or the node is stopping
+      case ReplicaEnded(int id, int shard) -> {
+        // it was dropped, it failed, or the node is stopping
         shardsOf(id).ifPresent(keyspace -> keyspace.ended(shard));
         Optional.ofNullable(running.get(id)).ifPresent(present -> present.deleting.remove(shard));
         forgetDeleted();
@@ -297,7 +306,7 @@ public final class NodeKeyspaces {
       if (isRenamed) {
 
         hide(present); // until it is shown with that name
-        announce(counted.serving(changed.keyspace()));
+        host.announce(counted.serving(changed.keyspace()));
       }
       present.router.ifPresent(router -> router.changed(changed.keyspace()));
     }
@@ -367,16 +376,6 @@ public final class NodeKeyspaces {
     }
     startShards(keyspace, Optional.of(created));
     running.put(keyspace.first(), new RunningKeyspace(created, Optional.empty()));
-  }
-
-  private void announce(Keyspace keyspace) {
-    context
-        .getLog()
-        .info(
-            "keyspace {} has the shards {} to {}",
-            keyspace.name(),
-            keyspace.first(),
-            keyspace.end() - 1);
   }
 
   private void hide(RunningKeyspace present) {

@@ -39,7 +39,18 @@ public final class ShardedKeyspace {
       NodeParts parts,
       ShardSpawner spawner,
       LeaderDirectory leaders,
-      Runnable retry) {}
+      Runnable retry) {
+    void announce(Keyspace keyspace) {
+      events
+          .actor()
+          .getLog()
+          .info(
+              "keyspace {} has the shards {} to {}",
+              keyspace.name(),
+              keyspace.first(),
+              keyspace.end() - 1);
+    }
+  }
 
   private static final Comparator<ShardGeneration> BY_AGE =
       Comparator.comparingInt(ShardGeneration::first);
@@ -88,9 +99,8 @@ public final class ShardedKeyspace {
             successor ->
                 host.events().tell(new NodeKeyspaces.SuccessorNamed(initial.first(), successor)));
     if (created.isEmpty() && held().noneMatch(ShardGeneration.of(initial)::equals)) {
-      parts
-          .board()
-          .shardsAre(initial, ShardState.DROPPED); // the board begins with the configured shards
+      // the board begins with the configured shards
+      parts.board().shardsAre(initial, ShardState.DROPPED);
       parts.keyspaceRecords().dropped(initial);
     }
   }
@@ -289,14 +299,7 @@ public final class ShardedKeyspace {
     parts.board().shardsAre(keyspace, stateOf(generation));
     if (keyspace.isCreated()) {
       parts.keyspaceRecords().starting(keyspace);
-      host.events()
-          .actor()
-          .getLog()
-          .info(
-              "keyspace {} has the shards {} to {}",
-              keyspace.name(),
-              keyspace.first(),
-              keyspace.end() - 1);
+      host.announce(keyspace);
     }
     host.spawner().followPolicy(initial, actors.use);
     actors.shards.addAll(
