@@ -165,6 +165,23 @@ class SalvageTest {
   }
 
   @Test
+  void configuredKeyspaceKeepsItsGrowth() throws IOException {
+    try (SampleCluster cluster = new SampleCluster(folder)) {
+      cluster.start(
+          1,
+          ConfigFactory.parseString(
+              "memdi.keyspaces = [{name = default}, {name = fixed}, {name = growing, shards = auto}]"));
+    }
+
+    assertSalvages("n0");
+
+    assertThat(BackupReader.read(folder.resolve(BACKUP), (_, _, _) -> {}).header().keyspaces())
+        .filteredOn(keyspace -> "true".equals(keyspace.settings().get("grow")))
+        .extracting(keyspace -> keyspace.name())
+        .containsExactly("growing");
+  }
+
+  @Test
   void damagedJournalIsReadUpToTheDamage() throws IOException {
     try (SampleCluster cluster = new SampleCluster(folder)) {
       cluster.start(1, ConfigFactory.parseString("memdi.cluster.shards = 1"));

@@ -97,9 +97,12 @@ public record Survivors(
     return Optional.ofNullable(SettingEntries.values(catalog).get(key));
   }
 
-  /** Whether a keyspace grew by itself. That is unknown for one of the configuration. */
+  /** Whether a keyspace grew by itself. Of a configured one, only its first shards show that. */
   public boolean grows(StoredKeyspace keyspace) {
-    return ReshardingEntries.isAuto(catalog, keyspace.keyspace().name(), false);
+    return ReshardingEntries.isAuto(
+        catalog,
+        keyspace.keyspace().name(),
+        keyspace.notes().stream().anyMatch(KeyspaceShards::skipsInitial));
   }
 
   @Override
