@@ -35,7 +35,7 @@ groups:
         annotations:
           summary: "The loss of one zone would stop a shard or a partition; memdi status names the zone and what to do"
       - alert: MemdiShardWithoutLeader
-        expr: max by (job, keyspace, shard) (memdi_raft_role{shard!="1048576"}) < 4
+        expr: max by (job, keyspace, shard) (memdi_raft_role{shard!="1048576"} unless memdi_raft_standby == 1) < 4
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -60,6 +60,17 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Shard {{ $labels.shard }} has elected a leader that may lack acknowledged writes"
+      - alert: MemdiReshardingFails
+        expr: max by (job) (memdi_resharding_failures) > 2
+        labels: { severity: warning }
+        annotations:
+          summary: "A resharding has failed {{ $value }} times, and is retried; memdi status names the cause"
+      - alert: MemdiReshardingWaits
+        expr: max by (job) (memdi_resharding_keyspaces{phase="waiting"}) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "A resharding can't start; memdi status says what it waits for"
       - alert: MemdiMemoryNearlyFull
         expr: (memdi_memory_used_bytes / memdi_memory_limit_bytes unless increase(memdi_evicted_keys_total[1h]) > 0) > 0.8
         for: 10m

@@ -19,6 +19,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
@@ -45,11 +46,20 @@ final class ShardMeters {
   private final Counter readsByIndex;
   private final Map<CoordinatorEvent, Counter> coordinator = new EnumMap<>(CoordinatorEvent.class);
 
-  ShardMeters(int shard, Keyspace keyspace, ReplicaBoard replica, MeterRegistry registry) {
+  ShardMeters(
+      int shard,
+      Keyspace keyspace,
+      ReplicaBoard replica,
+      BooleanSupplier isServing,
+      MeterRegistry registry) {
     this.registry = registry;
     this.replica = replica;
     this.tags = Tags.of("shard", Integer.toString(shard), "keyspace", keyspace.name());
     registerGauges(keyspace);
+    gauge(
+        "memdi.raft.standby",
+        "1 while the shard is loading or retired, so that it serves no client",
+        _ -> isServing.getAsBoolean() ? 0 : 1);
     FunctionCounter.builder("memdi.raft.lost.writes", replica, r -> r.losses().lost())
         .description("Writes that were lost in a change of leader")
         .tags(tags)

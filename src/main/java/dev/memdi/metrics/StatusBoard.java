@@ -242,7 +242,11 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
 
   private Shard shard(int number, Keyspace keyspace) {
     ReplicaBoard replica = new ReplicaBoard(number, memory, clock, expired, evicted);
-    return new Shard(keyspace, replica, new ShardMeters(number, keyspace, replica, registry));
+    return new Shard(
+        keyspace,
+        replica,
+        new ShardMeters(
+            number, keyspace, replica, () -> stateOf(number) == ShardState.SERVING, registry));
   }
 
   /** The replicas of that keyspace have ended. */
