@@ -9,7 +9,7 @@ replicas and `appendfsync always`, and WAITAOF follows each write. So both have 
 
 parts: cluster   three nodes: the first 20 s, each work at the primary, a fixed rate, the mix at another node, BullMQ
        restarts  the same nodes at a third of their rate: a rolling restart, and kill -9 of the primary
-       one-shard the mix on three nodes with conf/redis.conf
+       shards    the mix on three nodes with eight shards
        large     the mix on one node on disk with ten million keys, beside one Valkey; it needs 12 GB
 
 The systems take short turns, since the speed of a shared machine drifts. A ratio is the median of those within a round.
@@ -17,7 +17,7 @@ It takes about 20 minutes on two cores. Needs gcc, valkey-server, Node.js and np
 """
 import argparse, json, os, signal, statistics, subprocess, tempfile, time
 
-from cluster import ROOT, get, wait, whole
+from cluster import EIGHT_SHARDS, ROOT, get, wait, whole
 from loads import HERE
 from systems import Memdi, OneMemdi, Valkey, end
 
@@ -160,10 +160,10 @@ def of_three_nodes(folder, parts, running, args):
         found |= cluster(client, memdi, valkey, first_seconds, args) if "cluster" in parts else {}
         found |= restarts(client, memdi) if "restarts" in parts else {}
         end(memdi)
-    if "one-shard" in parts:
-        memdi = started(Memdi(folder, ["--config", os.path.join(ROOT, "conf", "redis.conf")], number=1), running)
+    if "shards" in parts:
+        memdi = started(Memdi(folder, EIGHT_SHARDS, number=1), running)
         client.prepare(memdi, args.warm)
-        found |= compare("mix with conf/redis.conf", memdi, valkey, args.rounds, lambda it: client.run(it, "mix", 1.5))
+        found |= compare("mix with eight shards", memdi, valkey, args.rounds, lambda it: client.run(it, "mix", 1.5))
     return found
 
 
@@ -178,9 +178,9 @@ def large(folder, _, running, args):
 
 
 def main():
-    groups = ((of_three_nodes, {"cluster", "restarts", "one-shard"}), (large, {"large"}))
+    groups = ((of_three_nodes, {"cluster", "restarts", "shards"}), (large, {"large"}))
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--only", default="cluster,restarts,one-shard,large")
+    parser.add_argument("--only", default="cluster,restarts,shards,large")
     parser.add_argument("--keys", type=int, default=1_000_000)
     parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--warm", type=int, default=60, help="the seconds of load after the keys are set")
@@ -189,7 +189,7 @@ def main():
     args = parser.parse_args()
     parts = set(args.only.split(","))
     if parts - {part for _, group in groups for part in group}:
-        parser.error("the parts are cluster, restarts, one-shard and large")
+        parser.error("the parts are cluster, restarts, shards and large")
     target = os.path.join(ROOT, "target")
     subprocess.run([os.path.join(ROOT, "memdi"), "--version"], check=True)  # builds what is not built
     subprocess.run([os.path.join(ROOT, "src", "packaging", "start-cache"), target], check=True)

@@ -11,7 +11,7 @@ It takes 30 seconds for each policy. Needs redis-server.
 """
 import argparse, itertools, json, random, socket, statistics, sys, tempfile, time
 
-from cluster import ROOT
+from cluster import EIGHT_SHARDS, ROOT
 from systems import VALUE, OneMemdi, Redis, await_ports, end, post
 
 KEYS, HELD, EXPONENT, BATCH = 100_000, 10_000, 0.99, 50
@@ -100,7 +100,7 @@ def main():
     with tempfile.TemporaryDirectory() as folder:
         running = []
         try:
-            running.append(node := OneMemdi(folder, number=7, root=args.build))
+            running.append(node := OneMemdi(folder, EIGHT_SHARDS, number=7, root=args.build))
             running.append(Redis(folder, append_only=False))
             for system in running:
                 system.await_ready()

@@ -14,11 +14,11 @@ their time. A ratio is that of the means.
 
 Exits with 1 if a ratio misses its aim. One cluster runs at a time. Ten million keys need about 12 GB.
 """
-import argparse, collections, contextlib, json, os, statistics, subprocess, tempfile, time
+import argparse, collections, contextlib, json, os, statistics, tempfile, time
 
 from cluster import ROOT, get, wait
-from recovery import MEMDI, run, write_rdb
-from systems import Memdi, await_ports, end, post, reached
+from recovery import prepare, run, write_rdb
+from systems import Memdi, await_ports, end, post
 
 PARTS = ("restart", "catch-up", "behind", "reshard")
 AIM = 1.5
@@ -98,20 +98,9 @@ def seconds_to_reshard(keys, folder, args):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--only", default=",".join(PARTS))
     parser.add_argument("--keys", type=int, default=10_000_000)
     parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--number", type=int, default=0, help="each higher one moves all ports by 3")
-    parser.add_argument("--no-start-cache", action="store_true", help="don't create it first; for a trial")
-    args = parser.parse_args()
-    parts = set(args.only.split(","))
-    if parts - set(PARTS):
-        parser.error("the parts are " + ", ".join(PARTS))
-    if any(reached(first + 3 * args.number + node) for first in (4101, 4201) for node in range(3)):
-        parser.error("its ports are in use: choose another --number")
-    subprocess.run([MEMDI, "--version"], check=True)  # builds what is not built
-    if not args.no_start_cache:
-        subprocess.run([os.path.join(ROOT, "src", "packaging", "start-cache"), os.path.join(ROOT, "target")], check=True)
+    args, parts = prepare(parser, PARTS)
     times = collections.defaultdict(list)
     with tempfile.TemporaryDirectory(prefix="large-shard-", dir=os.path.join(ROOT, "target")) as folder:
         rdb, fifth = os.path.join(folder, "all.rdb"), os.path.join(folder, "fifth.rdb")

@@ -11,7 +11,7 @@ It takes about a minute for each pair.
 """
 import argparse, os, random, socket, statistics, tempfile
 
-from cluster import ROOT, wait
+from cluster import EIGHT_SHARDS, ROOT, wait
 from systems import VALUE, OneMemdi, end
 from write_cost import Costs
 
@@ -58,7 +58,8 @@ def prepared(node, pipeline, sets):
 
 
 def pair(folder, args):
-    nodes = [OneMemdi(folder, number=number, root=root) for number, root in enumerate((args.this, args.other))]
+    nodes = [OneMemdi(folder, EIGHT_SHARDS, number=number, root=root)
+             for number, root in enumerate((args.this, args.other))]
     try:
         turns, rounds = [prepared(node, args.pipeline, args.set) for node in nodes], []
         for number in range(args.warm + args.rounds):

@@ -176,26 +176,32 @@ def restores(memdi, folder, parts, args):
         report("restore of %d / of %d keys" % (many, args.keys), [(large, small)], "s", "aim: at most 12")
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--only", default=",".join(PARTS))
-    parser.add_argument("--keys", type=int, default=1_000_000)
-    parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--seconds", type=int, default=20, help="of a turn with the archiver: a point takes 10")
-    parser.add_argument("--warm", type=int, default=30, help="the seconds of the mix before the first round")
-    parser.add_argument("--rate", type=int, default=FIXED_RATE, help="the requests per second for the p99.9")
+def prepare(parser, known):
+    """Reads the options, checks the ports, and builds memdi. Returns the options and the chosen parts."""
+    parser.add_argument("--only", default=",".join(known))
     parser.add_argument("--number", type=int, default=0, help="each higher one moves all ports by 3")
     parser.add_argument("--no-start-cache", action="store_true", help="don't create it first; for a trial")
     args = parser.parse_args()
     parts = set(args.only.split(","))
-    if parts - set(PARTS):
-        parser.error("the parts are " + ", ".join(PARTS))
+    if parts - set(known):
+        parser.error("the parts are " + ", ".join(known))
     # The script flushes its cluster, so it must never meet another one.
     if any(reached(first + 3 * args.number + node) for first in (4101, 4201) for node in range(3)):
         parser.error("its ports are in use: choose another --number")
     subprocess.run([MEMDI, "--version"], check=True)  # builds what is not built
     if not args.no_start_cache:
         subprocess.run([os.path.join(ROOT, "src", "packaging", "start-cache"), os.path.join(ROOT, "target")], check=True)
+    return args, parts
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--keys", type=int, default=1_000_000)
+    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--seconds", type=int, default=20, help="of a turn with the archiver: a point takes 10")
+    parser.add_argument("--warm", type=int, default=30, help="the seconds of the mix before the first round")
+    parser.add_argument("--rate", type=int, default=FIXED_RATE, help="the requests per second for the p99.9")
+    args, parts = prepare(parser, PARTS)
     if "archiver" in parts:
         with cluster(args) as (memdi, folder):
             cost_of_archiver(memdi, folder, args)

@@ -12,7 +12,7 @@ Fails if a job is lost with redeliver.
 """
 import argparse, collections, json, os, socket, subprocess, sys, tempfile, time
 
-from cluster import ROOT, Node, wait, whole
+from cluster import EIGHT_SHARDS, ROOT, Node, wait, whole
 
 QUEUES = ["critical", "default", "low"]
 BACKLOG = 2000
@@ -83,7 +83,7 @@ def main():
         return sum(call(ports[0], "LLEN", "queue:" + queue) for queue in QUEUES)
 
     nodes = [Node(i, args.base_http_port, args.base_cluster_port, log="%s/n%d.log" % (logs, i), root=args.root,
-                  more=["--data", "%s/%d" % (data.name, i), "--resp", "127.0.0.1:%d" % ports[i]]
+                  more=["--data", "%s/%d" % (data.name, i), "--resp", "127.0.0.1:%d" % ports[i], *EIGHT_SHARDS]
                   + ([] if args.no_redeliver else ["--redeliver"])) for i in range(3)]
     sidekiq, jobs = None, 0
     try:

@@ -96,7 +96,7 @@ def script(memdi, folder, args, work="rate limiter"):
 
 
 def alone(memdi, folder, args):
-    node = OneMemdi(folder)
+    node = OneMemdi(folder, EIGHT_SHARDS)
     try:
         node.await_ready()
         return script(node, folder, args, "rate limiter, one node")
