@@ -173,7 +173,7 @@ class ClientMemoryIT {
               "0");
       List<String> jvm = List.of("-Xmx256m", "-XX:-UseSerialGC", "-XX:+UseG1GC");
       nodes.add(new Node("n" + i, seeds.get(i), seeds, settings, "dev.memdi.Main", jvm, logs));
-      nodes.getLast().set("memdi.cluster.shards", 8);
+      nodes.getLast().set("memdi.cluster.shards", ShardChoice.SHARDS);
     }
     Node.startAtOnce(nodes);
     for (Node node : nodes) {

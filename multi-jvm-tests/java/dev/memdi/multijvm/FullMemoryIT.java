@@ -36,9 +36,14 @@ class FullMemoryIT {
     String address = "127.0.0.1:" + Ports.free();
     Map<String, String> settings =
         Map.of(
-            "memdi.cluster.expect", "1",
-            "memdi.cluster.replicas", "1",
-            "memdi.cluster.durability", "async");
+            "memdi.cluster.expect",
+            "1",
+            "memdi.cluster.replicas",
+            "1",
+            "memdi.cluster.shards",
+            Integer.toString(ShardChoice.SHARDS),
+            "memdi.cluster.durability",
+            "async");
     Node node =
         new Node(
             "a",

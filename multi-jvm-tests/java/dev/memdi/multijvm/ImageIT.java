@@ -114,7 +114,7 @@ class ImageIT {
     return command.toArray(String[]::new);
   }
 
-  /** The keys are in all shards. After a kill, a write may time out before the election. */
+  /** After a kill, a write may time out before the election. */
   private void write(ComposeService node, String value) {
     StringBuilder command = new StringBuilder("mset");
     for (int i = 0; i < KEYS; i++) {

@@ -68,7 +68,7 @@ class LargeMessagesIT {
     for (int i = 0; i < 3; i++) {
       List<String> jvm = List.of("-Xmx" + heapMb + "m", "-XX:-UseSerialGC", "-XX:+UseG1GC");
       Node node = new Node("n" + i, seeds.get(i), seeds, settings, "dev.memdi.Main", jvm, logs);
-      node.set("memdi.cluster.shards", 8);
+      node.set("memdi.cluster.shards", ShardChoice.SHARDS);
       node.set("memdi.node.resp.enabled", "on");
       node.set("memdi.node.resp.port", ports.get(i));
       node.keepIn(logs.resolve("data" + i));
@@ -272,7 +272,7 @@ class LargeMessagesIT {
 
   private Optional<String> leadersHaveGathered() throws Exception {
     for (Node node : nodes) {
-      if (node.metric("memdi_raft_role{keyspace=\"default\"") == 8 * 4) {
+      if (node.metric("memdi_raft_role{keyspace=\"default\"") == ShardChoice.SHARDS * 4) {
         return Optional.empty();
       }
     }

@@ -32,7 +32,9 @@ final class RollingUpgrade {
   }
 
   static RealCluster clusterOf(Release release) {
-    return RealCluster.direct(2)
+    return (release.equals(Release.V0_3_0)
+            ? RealCluster.withEarlierDefault()
+            : RealCluster.direct(2))
         .on(new PlainDisks())
         .with("memdi.keyspaces", "[{name=default},{name=presence,mode=leaderless,durability=sync}]")
         .preparing(node -> {

@@ -47,7 +47,7 @@ final class SmallHeaps implements AutoCloseable {
     for (int i = 0; i < size; i++) {
       Node node = new Node("n" + i, seeds.get(i), seeds, settings, "dev.memdi.Main", JVM, folder);
       node.set("memdi.cluster.expect", size);
-      node.set("memdi.cluster.shards", 8);
+      node.set("memdi.cluster.shards", ShardChoice.SHARDS);
       node.serveResp();
       node.keepIn(folder.resolve("data" + i));
       nodes.add(node);
