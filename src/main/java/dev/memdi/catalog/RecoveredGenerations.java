@@ -69,8 +69,7 @@ final class RecoveredGenerations {
     if (undecided.isPresent() && listed.flatMap(KeyspaceShards::loading).isEmpty()) {
       return Optional.of(withLoading(listed.orElse(note), undecided));
     }
-    // The lost catalog has dropped these shards, so the driver would wait for their answers
-    // forever.
+    // The lost catalog has dropped these shards, so the driver would wait for them forever.
     return listed.flatMap(record ->
         record.retired().stream()
             .filter(old -> !note.retired().contains(old))

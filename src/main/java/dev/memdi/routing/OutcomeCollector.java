@@ -75,8 +75,7 @@ public final class OutcomeCollector {
           done.add(part);
           results.add(part.result());
         }
-        // The RoutedRequest forwards these sets, but only if it is certain that all others are
-        // done.
+        // The RoutedRequest forwards these sets, but only if all others are certainly done.
         case Outcome.Refused(Refusal why)
             when operation instanceof Operation.SetMany
                 && Retirement.successorIn(why).isPresent() ->

@@ -114,8 +114,8 @@ final class ReshardingState {
   }
 
   Outcome apply(ReshardingMessage message, WriteBounds.Room room, long index, long stamp) {
-    transaction.begin(
-        WriteBounds.WIDEST, index, stamp); // an interruption must undo no earlier write
+    // an interruption must undo no earlier write
+    transaction.begin(WriteBounds.WIDEST, index, stamp);
     transaction.noteCommands();
     switch (message) {
       case ReshardingMessage.BeginLoading() ->

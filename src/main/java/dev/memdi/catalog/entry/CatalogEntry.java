@@ -48,8 +48,9 @@ public record CatalogEntry(SortedMap<String, String> fields) {
    * The value of a field that is a number; 0 if there is none, or a later version writes another.
    */
   public long number(String name) {
+    String text = field(name);
     try {
-      return Math.max(0, Long.parseLong(field(name)));
+      return text.isEmpty() ? 0 : Math.max(0, Long.parseLong(text));
     } catch (NumberFormatException e) {
       return 0;
     }
