@@ -70,6 +70,7 @@ class RecordedRepliesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("dev.memdi.command.RandomComparison#all")
+  @Tag("long")
   void randomCommandsGetTheRepliesOfRedis(RandomComparison type) throws IOException {
     type.play(() -> node.raw(0)).assertIsAsRecorded();
   }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,6 +25,7 @@ class BruteForceTest {
     "5, true, false, true", "6, true, false, true", "5, true, true, true",
     "7, false, false, false", "6, false, true, false", "6, true, false, false"
   })
+  @Tag("long")
   void agrees(int calls, boolean two, boolean mortal, boolean revisions) {
     int bad = 0;
     for (int seed = 0; seed < HISTORIES; seed++) {

@@ -19,6 +19,7 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +78,7 @@ class FalsifiedHistoriesTest {
    */
   @ParameterizedTest
   @MethodSource("lies")
+  @Tag("long")
   void rejected(SimulatedRun.Workload workload, Lie lie) {
     int told = 0;
     int rejected = 0;

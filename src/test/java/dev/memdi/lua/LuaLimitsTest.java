@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.memdi.lua.library.StandardLibrary;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LuaLimitsTest {
@@ -126,6 +127,7 @@ class LuaLimitsTest {
   }
 
   @Test
+  @Tag("long")
   void millionRoundsPassWithTheDefaults() {
     assertThat(LuaRuns.run("local t,n={},0 for i=1,1e6 do t[i]=i n=n+t[i]%7 end return n"))
         .isEqualTo("2999998");

@@ -41,6 +41,7 @@ class DeletedHashesTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag("long")
   void nothingThatWasDeletedComesBack(long seed) {
     play(run(seed));
   }

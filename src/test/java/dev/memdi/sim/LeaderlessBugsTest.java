@@ -5,6 +5,7 @@ import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.testing.PlantedBug;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -52,6 +53,7 @@ class LeaderlessBugsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("bugs")
+  @Tag("long")
   void usersNotice(Bug bug) {
     bug.planted().assertCaught(SEEDS, seed -> run(seed, bug.rules()));
   }

@@ -48,6 +48,7 @@ class LeaderlessSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag("long")
   void statesArriveInSlices(long seed) {
     run(
         seed,
@@ -85,6 +86,7 @@ class LeaderlessSimulationTest {
   /** Three of five nodes have a replica, and they change. */
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag("long")
   void replicasMoveFromNodeToNode(long seed) {
     try (LeaderlessCluster cluster =
         new LeaderlessCluster(LeaderlessRun.of(seed).nodes(5).copies(3))) {

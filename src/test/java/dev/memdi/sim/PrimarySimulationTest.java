@@ -31,6 +31,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -71,6 +72,7 @@ class PrimarySimulationTest {
 
   @ParameterizedTest(name = "seed {0}, {1} nodes, leaders = {2}")
   @MethodSource("clusters")
+  @Tag("long")
   void everyNodeServesSoonAfterALinkOfALeaderBreaks(long seed, int nodes, String leaders) {
     try (Run run = new Run(seed, nodes == 3 ? THREE : FIVE, leaders)) {
       run.breakLinkOfLeader(0);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -46,12 +47,14 @@ class SimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("fewerSeeds")
+  @Tag("long")
   void fiveVoters(long seed) {
     run(seed, Scenario.fiveVoters());
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("fewerSeeds")
+  @Tag("long")
   void threeVotersAndTwoSpareNodes(long seed) {
     run(seed, Scenario.withSpares());
   }
@@ -82,6 +85,7 @@ class SimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("fewerSeeds")
+  @Tag("long")
   void aKeyspaceOnDiskBesideOneWhoseDisksLagBehind(long seed) {
     run(seed, Scenario.threeNodes().lagging().beside(Durability.SYNC));
   }
@@ -145,6 +149,7 @@ class SimulationTest {
 
   /** Names of snapshots, times and writers of events, and whatever else is written. */
   @Test
+  @Tag("long")
   void oneSeedTwiceLeavesTheSameFilesOnItsDisks() {
     Left once = left(7);
     Left again = left(7);

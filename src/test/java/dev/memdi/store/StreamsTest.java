@@ -18,6 +18,7 @@ import dev.memdi.command.registry.DataCommands;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a comparison with Redis can't show: chosen times, waiting, bounds and the layout. */
@@ -159,6 +160,7 @@ class StreamsTest {
   }
 
   @Test
+  @Tag("long")
   void hugeBacklogIsReadAndRemovedInStepsOnlyInAnOldLog() {
     fill(120_000);
     long withoutGroups = shard.state.bytes();

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.platform.engine.Filter;
@@ -47,6 +48,7 @@ class ProfilesTest {
   }
 
   @Test
+  @Tag("long")
   void aSliceRunsItsClassesAndNoOthers() {
     List<String> listed = Slices.all().stream().flatMap(List::stream).toList();
     assertThat(classesWith(new SliceFilter(Optional.of(listed))))

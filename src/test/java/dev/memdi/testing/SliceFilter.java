@@ -13,8 +13,10 @@ public final class SliceFilter implements PostDiscoveryFilter {
   /** The long tests that CI runs for every commit, by adding {@code -Dsmoke} to its first slice. */
   static final List<String> SMOKE =
       List.of(
+          "dev.memdi.EarlierReleasesTest",
           "dev.memdi.architecture.ArchitectureTest",
           "dev.memdi.architecture.SourceSizeTest",
+          "dev.memdi.command.RecordedRepliesTest",
           "dev.memdi.multijvm.SmokeIT");
 
   private final Optional<List<String>> classes;

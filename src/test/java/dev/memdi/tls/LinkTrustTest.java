@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import javax.security.auth.x500.X500Principal;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which nodes open links to each other: with BoringSSL, where it can be loaded. */
@@ -71,6 +72,7 @@ class LinkTrustTest {
   }
 
   @Test
+  @Tag("long")
   void nodeAcceptsNobodyElse() throws Exception {
     List<TlsContexts> others =
         List.of(

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ListViewTest {
@@ -54,6 +55,7 @@ class ListViewTest {
   }
 
   @Test
+  @Tag("long")
   void aMillionElementsAreTrimmedOrRefused() {
     shard.fill("RPUSH k", 1_000_000);
     for (String line : List.of("LRANGE k 0 -1", "LPOP k 999999", "SORT k")) {

@@ -17,6 +17,7 @@ import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.serialization.ByteBufferSerializer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.apache.pekko.testkit.javadsl.TestKit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -122,6 +123,7 @@ class EventFormsTest {
   }
 
   @Test
+  @Tag("long")
   void anEventOf64MiBIsAnEventAsAnyOther() throws Exception {
     expectKept(blob(1).bytes(), blob(64 << 20).bytes(), blob(2).bytes());
   }

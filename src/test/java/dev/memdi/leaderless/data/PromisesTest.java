@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees to users that involve several replicas. */
@@ -295,6 +296,7 @@ class PromisesTest {
    * A larger message is dropped. No replica would ever get the key, or the others in the message.
    */
   @Test
+  @Tag("long")
   void messagesFitIntoAFrame() {
     Node a = new Node(1, BESIDE);
     Node b = new Node(2, BESIDE);

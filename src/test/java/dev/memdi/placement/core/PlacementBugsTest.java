@@ -104,12 +104,14 @@ class PlacementBugsTest {
 
   @ParameterizedTest(name = "{0}")
   @EnumSource
+  @Tag("long")
   void nothingGoesWrongWhen(ArrangedPlacement event) {
     event.run(PlacementBug.NONE);
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("bugs")
+  @Tag("long")
   void isCaught(Caught caught) {
     PlacementCheck.Failed failed =
         catchThrowableOfType(PlacementCheck.Failed.class, () -> caught.event.run(caught.bug));

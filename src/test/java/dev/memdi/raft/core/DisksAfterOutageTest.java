@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -53,6 +54,7 @@ class DisksAfterOutageTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void mistakeInTheRuleIsNoticed(Mistake mistake) {
     assertThat(firstFailure(4_000, mistake::told)).isPresent();
   }

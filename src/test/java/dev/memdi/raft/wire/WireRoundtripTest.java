@@ -2,10 +2,6 @@ package dev.memdi.raft.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.ArchConfiguration;
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Changes;
 import dev.memdi.api.codec.ApiArbitraries;
@@ -21,9 +17,10 @@ import dev.memdi.raft.core.log.Payload;
 import dev.memdi.raft.storage.LogEvent;
 import dev.memdi.testing.FewerTries;
 import java.io.NotSerializableException;
+import java.net.URISyntaxException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.EdgeCasesMode;
@@ -35,6 +32,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Every message is read back as it was written. */
 @PropertyDefaults(edgeCases = EdgeCasesMode.NONE)
@@ -90,7 +88,7 @@ class WireRoundtripTest {
   }
 
   @Example
-  void everyKindOfMessageHasASample() {
+  void everyKindOfMessageHasASample() throws URISyntaxException {
     Set<Class<?>> sampled = new HashSet<>();
     for (Object sample : WireSamples.all(system).values()) {
       parts(sample).map(Object::getClass).forEach(sampled::add);
@@ -116,18 +114,12 @@ class WireRoundtripTest {
   }
 
   /** By a look at the class files, whatever the interface permits. */
-  private static Set<Class<?>> remoteClasses() {
-    JavaClasses memdi =
-        ArchConfiguration.withThreadLocalScope(configuration -> {
-          configuration.setResolveMissingDependenciesFromClassPath(false); // slow
-          return new ClassFileImporter()
-              .importUrl(RemoteMessage.class.getProtectionDomain().getCodeSource().getLocation());
-        });
-    Set<Class<?>> classes =
-        memdi.stream()
-            .filter(type -> type.isAssignableTo(RemoteMessage.class) && !type.isInterface())
-            .map(JavaClass::reflect)
-            .collect(Collectors.toSet());
+  private static List<Class<?>> remoteClasses() throws URISyntaxException {
+    List<Class<?>> classes =
+        ReflectionSupport.findAllClassesInClasspathRoot(
+            RemoteMessage.class.getProtectionDomain().getCodeSource().getLocation().toURI(),
+            type -> RemoteMessage.class.isAssignableFrom(type) && !type.isInterface(),
+            _ -> true);
     assertThat(classes).contains(Replicator.Write.class);
     return classes;
   }

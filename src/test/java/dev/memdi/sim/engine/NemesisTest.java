@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NemesisTest {
@@ -61,6 +62,7 @@ class NemesisTest {
   }
 
   @Test
+  @Tag("long")
   void allIsWellAgainWhenTheScriptIsOver() {
     nemesis.target(() -> Optional.of(all.getFirst().node()));
     FaultPlan plan = FaultPlan.of(Duration.ofMinutes(2)).only(FaultKind.values());

@@ -73,6 +73,7 @@ class CommandRulesTest {
 
   /** A user with more rules has these commands too, so no rule forbids more than it names. */
   @Test
+  @Tag("long")
   void userWithOneCommandRunsItAloneInTransactionsAndInScripts() {
     for (List<String> request : CommandNeedsTest.ofAllCommands()) {
       String rules = "~* &* +" + commandOf(request).name();
