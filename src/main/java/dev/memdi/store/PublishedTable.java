@@ -366,6 +366,12 @@ public final class PublishedTable {
     abandoned = true;
   }
 
+  /** The store has stopped. This object may outlive it, and must not retain its table. */
+  void release() {
+    view = null;
+    tableTasks = _ -> {};
+  }
+
   boolean isAbandoned() {
     return abandoned;
   }

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -263,6 +264,12 @@ public final class Store extends AbstractBehavior<Store.Command> {
             ChildFailed.class,
             failed -> {
               throw new IllegalStateException("a long run has failed", failed.getCause());
+            })
+        .onSignal(
+            PostStop.class,
+            _ -> {
+              publishedTable.release();
+              return this;
             })
         .build();
   }

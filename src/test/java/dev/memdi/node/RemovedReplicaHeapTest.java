@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.Memdi;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
@@ -51,6 +52,8 @@ class RemovedReplicaHeapTest {
       }
       Memdi node = cluster.node(REMOVED);
       Status.Node before = await(node, replica -> replica.keys() == KEYS);
+      // makes the store publish a view of its table
+      node.keyValues().with(Consistency.LOCAL).get(Key.utf8("absent")).toCompletableFuture().join();
       long full = heap();
 
       unwant(cluster, new TreeSet<>(List.of(before.id())));
