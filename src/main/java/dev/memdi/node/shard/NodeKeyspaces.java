@@ -306,7 +306,7 @@ public final class NodeKeyspaces {
       if (isRenamed) {
 
         hide(present); // until it is shown with that name
-        host.announce(counted.serving(changed.keyspace()));
+        ShardedKeyspace.announce(context.getLog(), counted.serving(changed.keyspace()));
       }
       present.router.ifPresent(router -> router.changed(changed.keyspace()));
     }

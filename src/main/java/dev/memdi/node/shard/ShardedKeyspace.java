@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
 
 /**
  * The generations of a keyspace with leaders on this node, whether it is configured or created.
@@ -39,18 +40,7 @@ public final class ShardedKeyspace {
       NodeParts parts,
       ShardSpawner spawner,
       LeaderDirectory leaders,
-      Runnable retry) {
-    void announce(Keyspace keyspace) {
-      events
-          .actor()
-          .getLog()
-          .info(
-              "keyspace {} has the shards {} to {}",
-              keyspace.name(),
-              keyspace.first(),
-              keyspace.end() - 1);
-    }
-  }
+      Runnable retry) {}
 
   private static final Comparator<ShardGeneration> BY_AGE =
       Comparator.comparingInt(ShardGeneration::first);
@@ -299,7 +289,7 @@ public final class ShardedKeyspace {
     parts.board().shardsAre(keyspace, stateOf(generation));
     if (keyspace.isCreated()) {
       parts.keyspaceRecords().starting(keyspace);
-      host.announce(keyspace);
+      announce(host.events().actor().getLog(), keyspace);
     }
     host.spawner().followPolicy(initial, actors.use);
     actors.shards.addAll(
@@ -323,6 +313,14 @@ public final class ShardedKeyspace {
             host.spawner().peers());
     host.spawner().copies().started(shards, reads, actors.shards.getFirst().coordinator());
     return shards;
+  }
+
+  static void announce(Logger log, Keyspace keyspace) {
+    log.info(
+        "keyspace {} has the shards {} to {}",
+        keyspace.name(),
+        keyspace.first(),
+        keyspace.end() - 1);
   }
 
   private Optional<ShardBootstrap.InitialVoters> initialVoters(int shard) {
