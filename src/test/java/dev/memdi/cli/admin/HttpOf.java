@@ -29,13 +29,19 @@ public final class HttpOf {
     return url(node, access, "");
   }
 
-  /** The routes see these further settings, and not those of the node. */
+  /** The routes see these further settings, and of the node's only its number of shards. */
   public static String url(Memdi node, Access access, String settings) throws Exception {
     int port =
         HttpEdge.serve(
                 node.system(),
                 LoopExecutor.threadsOf(node.system()).toCompletableFuture().join(),
-                LiveSettings.of(ConfigFactory.parseString(SETTINGS + settings)),
+                LiveSettings.of(
+                    ConfigFactory.parseString(SETTINGS + settings)
+                        .withFallback(
+                            node.system()
+                                .settings()
+                                .config()
+                                .withOnlyPath("memdi.cluster.shards"))),
                 node.routers(),
                 node.administration(),
                 access,
