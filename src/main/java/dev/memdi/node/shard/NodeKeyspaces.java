@@ -75,8 +75,8 @@ public final class NodeKeyspaces {
   private final Set<Integer> gone = new HashSet<>(); // the first shards of dropped keyspaces
   private final Map<String, CreatedRouter> routers = new HashMap<>(); // also of dropped keyspaces
   private volatile CreatedKeyspaces counted; // the catalog's latest list
-  private volatile CreatedKeyspaces received = CreatedKeyspaces.NONE; // never from the note
-  private CreatedKeyspaces offered = CreatedKeyspaces.NONE; // the last list, even if it was ignored
+  private CreatedKeyspaces received = CreatedKeyspaces.NONE; // the same, but never from the disk
+  private volatile CreatedKeyspaces offered = CreatedKeyspaces.NONE; // the last, even if ignored
   private CreatedKeyspaces lastSaved;
   private boolean hasCurrentCatalog;
   private boolean savesAgain;
@@ -157,9 +157,9 @@ public final class NodeKeyspaces {
     return counted.isEmpty();
   }
 
-  /** The last list of a catalog that this run has followed. Thread-safe. */
-  CreatedKeyspaces received() {
-    return received;
+  /** The catalog's last list, unless this node has ignored it. Thread-safe. */
+  Optional<CreatedKeyspaces> followedList() {
+    return Optional.of(offered).filter(counted::equals);
   }
 
   /** Thread-safe. */

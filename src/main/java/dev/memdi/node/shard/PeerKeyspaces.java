@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Gets the list of keyspaces from another node, if this one has started empty and the catalog does
@@ -28,39 +29,50 @@ public final class PeerKeyspaces {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
   private final EventContext<?, Event> events;
-  private final NodeKeyspaces keyspaces;
+
   private final Peers peers;
   private boolean hasCatalog;
 
   public PeerKeyspaces(
       EventContext<?, Event> events, NodeParts parts, NodeKeyspaces keyspaces, Peers peers) {
     this.events = events;
-    this.keyspaces = keyspaces;
     this.peers = peers;
     // The list of a node without data may be that of a cluster that has since restarted empty.
     if (parts.settings().node().holdsData()) {
-      peers.serve(PeerNote.Topic.KEYSPACES, (_, _) -> encode(keyspaces.received()));
+      peers.serve(PeerNote.Topic.KEYSPACES, (_, _) -> encode(keyspaces.followedList()));
     }
-    if (!parts.settings().cluster().autoShards().isEmpty() && isNeeded()) {
+    if (!parts.settings().cluster().autoShards().isEmpty() && keyspaces.hasNoList()) {
       events.tellAfter(INTERVAL, new Ask());
     }
   }
 
-  private static Bytes encode(CreatedKeyspaces list) {
-    return list.isEmpty() ? Bytes.EMPTY : Bytes.utf8(list.toString());
+  /**
+   * Only a resharded list is needed, and only that is restored to a catalog that restarts empty.
+   */
+  private static Bytes encode(Optional<CreatedKeyspaces> list) {
+    return Bytes.utf8(list.filter(CreatedKeyspaces::isResharded).map(Object::toString).orElse(""));
+  }
+
+  private static Stream<CreatedKeyspaces> decode(Bytes answer) {
+    try {
+      return Stream.of(CreatedKeyspaces.parse(answer.utf8()));
+    } catch (IllegalArgumentException _) {
+      return Stream.empty(); // no list, or that of a later release
+    }
+  }
+
+  /** Grows with each switch, which uses no new shard numbers. */
+  private static long switches(CreatedKeyspaces list) {
+    return list.generations().values().stream().mapToLong(it -> it.serving().first()).sum();
   }
 
   public void catalogChanged(ClusterCatalog catalog) {
     hasCatalog |= catalog.isKnown();
   }
 
-  private boolean isNeeded() {
-    return !hasCatalog && keyspaces.hasNoList();
-  }
-
-  /** Returns the list that this node should follow, once it has one. */
+  /** Returns the list that this node should follow, if the event brings one. */
   public Optional<CreatedKeyspaces> on(Event event) {
-    if (!isNeeded()) {
+    if (hasCatalog) {
       return Optional.empty();
     }
     return switch (event) {
@@ -73,9 +85,10 @@ public final class PeerKeyspaces {
       }
       case Answered(var lists) ->
           lists.stream()
-              .filter(list -> !list.isEmpty())
-              .map(list -> CreatedKeyspaces.parse(list.utf8()))
-              .max(Comparator.comparingInt(CreatedKeyspaces::next));
+              .flatMap(PeerKeyspaces::decode)
+              .max(
+                  Comparator.comparingInt(CreatedKeyspaces::next)
+                      .thenComparingLong(PeerKeyspaces::switches));
     };
   }
 }
