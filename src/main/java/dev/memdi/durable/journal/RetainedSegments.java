@@ -44,6 +44,7 @@ public final class RetainedSegments {
 
   /** Updates the shares, when the journal of that actor system has filled a segment. */
   public static void tell(Map<String, Long> shares, ActorSystem system) {
+    Logs.ID.get(system).known.values().forEach(RetainedSegments::settled);
     shares.forEach((id, share) -> {
       RetainedSegments one = by(id, system);
       one.ids = shares.size();
