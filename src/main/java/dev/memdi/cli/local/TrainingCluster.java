@@ -116,10 +116,10 @@ public final class TrainingCluster {
       for (int i = 0; i < NODES; i++) {
         load.add(http.get(i), redis.get(i));
       }
-      long begun = System.nanoTime();
       if (loadsAllClasses) {
         load.reshard(http.getFirst(), SHARDS, PATIENCE);
       }
+      long begun = System.nanoTime();
       do {
         load.round();
       } while (System.nanoTime() - begun < time.toNanos());
