@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.raft.Stage;
 import dev.memdi.raft.core.DurableChange;
@@ -17,6 +18,7 @@ import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.Payload;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -45,7 +47,8 @@ class WriteAheadTest {
   private Log log = Log.startingAt(new Log.Base(0, 0, 0, Configuration.NONE));
 
   private Entry entry(int bytes) {
-    Burst burst = new Burst(1, Bytes.wrap(new byte[bytes]));
+    Burst burst =
+        new Burst(1, Bytes.wrap(Arrays.copyOf(BurstEncoder.forget(0).bytes().array(), bytes)));
     return new Entry(4, log.lastIndex() + 1, 0, new Payload.Commands(List.of(burst)));
   }
 
@@ -328,19 +331,19 @@ class WriteAheadTest {
     assertThat(isDoneAtOnce(0, appends(40))).isTrue();
     WriteAhead.Batch first = nextOfLagging(0);
     assertThat(isDoneAtOnce(0, appends(40))).as("not more than the bound before it").isTrue();
-    assertThat(isDoneAtOnce(0, appends(1))).isFalse();
+    assertThat(isDoneAtOnce(0, appends(2))).isFalse();
 
     lagging.done(first.ticket());
     lagging.done(nextOfLagging(0).ticket());
-    assertThat(isDoneAtOnce(0, appends(1))).isTrue();
+    assertThat(isDoneAtOnce(0, appends(2))).isTrue();
   }
 
   @Test
   void acknowledgementsWaitForALogThatTakesTooLong() {
-    assertThat(isDoneAtOnce(0, appends(1))).isTrue();
+    assertThat(isDoneAtOnce(0, appends(2))).isTrue();
     nextOfLagging(10);
 
-    assertThat(isDoneAtOnce(1010, appends(1))).isTrue();
-    assertThat(isDoneAtOnce(1011, appends(1))).isFalse();
+    assertThat(isDoneAtOnce(1010, appends(2))).isTrue();
+    assertThat(isDoneAtOnce(1011, appends(2))).isFalse();
   }
 }
