@@ -203,9 +203,9 @@ public final class Watch implements AutoCloseable {
         Executor inbox = inbox();
         backend.ask(
             progress.restarted(progress.shards()).question(0),
-            _ -> {},
-            _ -> inbox.execute(this::close),
-            _ -> {});
+            changes -> {},
+            next -> inbox.execute(this::close),
+            refusal -> {});
       });
     }
   }

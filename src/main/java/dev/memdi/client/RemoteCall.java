@@ -184,7 +184,7 @@ final class RemoteCall {
     backend.ask(
         ChangesQuestion.ofKey(shard, key, Math.max(from, seen(key) + 1)),
         changes -> changed(key, changes),
-        _ -> {}, // only for watches: the node finds the shard of a key
+        next -> {}, // only for watches: the node finds the shard of a key
         why -> end(new Outcome.Refused(why)));
   }
 

@@ -16,6 +16,7 @@ public final class SliceFilter implements PostDiscoveryFilter {
           "dev.memdi.EarlierReleasesTest",
           "dev.memdi.architecture.ArchitectureTest",
           "dev.memdi.architecture.SourceSizeTest",
+          "dev.memdi.client.ClientArtifactTest",
           "dev.memdi.command.RecordedRepliesTest",
           "dev.memdi.multijvm.SmokeIT");
 

@@ -122,7 +122,7 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
     }
     ByteReader message = in.takeReader();
     if (whole) {
-      var _ = in.takeVarint(); // the allowance
+      in.takeUpTo(62, "an allowance");
     }
     left--;
     return message;

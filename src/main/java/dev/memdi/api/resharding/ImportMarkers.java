@@ -35,6 +35,7 @@ public final class ImportMarkers {
 
   /** Whether the outcome of {@link #query} shows an import. */
   public static boolean areIn(Outcome outcome) {
-    return outcome instanceof Outcome.Done(Result.Counted(long markers), _) && markers > 0;
+    return outcome instanceof Outcome.Done(Result.Counted(long markers), var assurance)
+        && markers > 0;
   }
 }

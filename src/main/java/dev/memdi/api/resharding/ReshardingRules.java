@@ -3,7 +3,7 @@ package dev.memdi.api.resharding;
 /** The rules that make resharding safe. Tests switch one off, to show that a check notices. */
 @FunctionalInterface
 public interface ReshardingRules {
-  ReshardingRules ALL = _ -> true;
+  ReshardingRules ALL = rule -> true;
 
   boolean follows(Rule rule);
 

@@ -25,7 +25,8 @@ public record ShardStatus(
 
   /** The status in the outcome of the query or of a message; empty unless that was done. */
   public static Optional<ShardStatus> in(Outcome outcome) {
-    return outcome instanceof Outcome.Done(Result.Replied(ReplyValue.Bulk(Bytes bytes)), _)
+    return outcome
+            instanceof Outcome.Done(Result.Replied(ReplyValue.Bulk(Bytes bytes)), var assurance)
         ? Optional.of(ReshardingCodec.readStatus(bytes))
         : Optional.empty();
   }
