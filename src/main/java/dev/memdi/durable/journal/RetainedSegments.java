@@ -24,8 +24,8 @@ public final class RetainedSegments {
 
   /**
    * This id's share of the journal: everything on disk since its oldest event, divided by the
-   * number of persistence ids with events. Updated whenever a segment is full. If no share exceeds
-   * a limit, the journal is no larger than that limit for each id.
+   * number of persistence ids in use. Updated whenever a segment is full. If no share exceeds a
+   * limit, the journal is no larger than that limit for each id.
    */
   public long bytes() {
     return bytes;

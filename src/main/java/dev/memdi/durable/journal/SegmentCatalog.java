@@ -27,6 +27,12 @@ final class SegmentCatalog {
   /** A damaged range whose records could be anyone's. */
   private record Hole(long segment, long offset, Damage damage) {}
 
+  /**
+   * Logs without events count towards the journal's bound, since they may just have saved a
+   * snapshot. But only so many do: the ids of dropped shards stay known for ever.
+   */
+  static final int MAX_EMPTY_LOGS = 8;
+
   private final TreeMap<Long, Segment> segments = new TreeMap<>();
   private final Map<String, IdState> states = new HashMap<>();
   private @Nullable Hole hole;
@@ -204,7 +210,6 @@ final class SegmentCatalog {
 
   /**
    * For each persistence id with events, its {@linkplain RetainedSegments share} of the journal.
-   * The ids of dropped shards stay known for ever, and must not raise the bound.
    */
   Map<String, Long> shares() {
     Map<String, Long> shares = new HashMap<>();
@@ -213,7 +218,8 @@ final class SegmentCatalog {
             .findFirst()
             .map(oldest -> segments.tailMap(oldest.number()).values())
             .ifPresent(kept -> shares.put(id, kept.stream().mapToLong(Segment::dataEnd).sum())));
-    shares.replaceAll((_, held) -> held / shares.size());
+    int logs = Math.min(states.size(), shares.size() + MAX_EMPTY_LOGS);
+    shares.replaceAll((_, held) -> held / logs);
     return shares;
   }
 

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
@@ -31,10 +32,6 @@ class RetainedSegmentsTest {
     var random = new SplittableRandom(seed);
     disk = new FragileDisk();
     log = new LogDriver(disk, SEGMENT, seed);
-    for (int i = 0; i < 12; i++) {
-      write("dropped" + i, "d".repeat(300));
-      log.delete("dropped" + i, 1).get();
-    }
     write("once", "x");
     for (int i = 0; i < 1500; i++) {
       write("busy", "b".repeat(random.nextInt(600)));
@@ -51,6 +48,19 @@ class RetainedSegmentsTest {
       assertThat(bytes()).isLessThan(BOUND);
     }
     assertThat(new HashSet<>(disk.list())).doesNotContain(SegmentName.plain(1));
+  }
+
+  @Example
+  void droppedLogsDoNotRaiseTheBoundForEver() throws IOException {
+    for (int i = 0; i < 50; i++) {
+      write("dropped" + i, "d".repeat(300));
+      log.delete("dropped" + i, 1).get();
+    }
+    write("once", "x");
+    for (int i = 0; i < 1500; i++) {
+      write("busy", "b".repeat(600));
+      assertThat(bytes()).isLessThan(BOUND + SegmentCatalog.MAX_EMPTY_LOGS * LOG_BYTES);
+    }
   }
 
   private void write(String id, String text) throws IOException {
