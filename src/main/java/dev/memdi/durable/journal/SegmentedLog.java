@@ -6,10 +6,12 @@ import dev.memdi.durable.journal.JournalRequest.Change;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 
 /**
@@ -223,7 +225,11 @@ final class SegmentedLog {
 
   /** Drops one dead segment; if there are more, the next follows when this one is gone. */
   private void reclaim() {
-    catalog.dropNext().ifPresent(segment -> waiting.add(new JournalRequest.Drop(segment)));
+    if (Stream.of(waiting, batch)
+        .flatMap(Collection::stream)
+        .noneMatch(JournalRequest.Drop.class::isInstance)) {
+      catalog.dropNext().ifPresent(segment -> waiting.add(new JournalRequest.Drop(segment)));
+    }
   }
 
   private void remove(Segment segment) throws IOException {

@@ -44,6 +44,7 @@ public final class FragileDisk implements Disk {
   boolean full;
   boolean slow;
   int forces;
+  final List<String> deleted = new ArrayList<>();
   long bytesRead;
 
   /** Stops the machine; the same files are there, less what was lost, on the disk returned. */
@@ -223,6 +224,7 @@ public final class FragileDisk implements Disk {
   @Override
   public void delete(String name) throws IOException {
     change();
+    deleted.add(name);
     names.remove(name);
     namesChanged();
   }

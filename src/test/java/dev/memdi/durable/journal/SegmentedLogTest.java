@@ -181,6 +181,23 @@ class SegmentedLogTest {
   }
 
   @Test
+  void deletionsThatOverlapDropEachSegmentOnce() throws IOException {
+    for (int i = 1; i <= 100; i++) {
+      log.write("a", i, "x".repeat(1000)).get();
+    }
+    disk.slow = true;
+    var first = log.delete("a", 90);
+    var second = log.delete("a", 100);
+    disk.slow = false;
+
+    disk.complete();
+
+    first.get();
+    second.get();
+    assertThat(disk.deleted).hasSizeGreaterThan(4).doesNotHaveDuplicates();
+  }
+
+  @Test
   void aReplayReadsTheSegmentsOfItsPersistenceIdOnly() throws IOException {
     for (int i = 1; i <= 50; i++) {
       log.write("a", i, "x".repeat(1000)).get();
