@@ -83,12 +83,15 @@ public final class PeerKeyspaces {
         events.tellAfter(INTERVAL, event);
         yield Optional.empty();
       }
-      case Answered(var lists) ->
-          lists.stream()
-              .flatMap(PeerKeyspaces::decode)
-              .max(
-                  Comparator.comparingInt(CreatedKeyspaces::next)
-                      .thenComparingLong(PeerKeyspaces::switches));
+      case Answered(var lists) -> latest(lists);
     };
+  }
+
+  static Optional<CreatedKeyspaces> latest(Collection<Bytes> lists) {
+    return lists.stream()
+        .flatMap(PeerKeyspaces::decode)
+        .max(
+            Comparator.comparingInt(CreatedKeyspaces::next)
+                .thenComparingLong(PeerKeyspaces::switches));
   }
 }
