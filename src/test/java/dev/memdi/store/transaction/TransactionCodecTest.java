@@ -20,6 +20,7 @@ import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.store.transaction.ShardEffects.ElementWrite;
 import dev.memdi.store.transaction.ShardEffects.KeyWrite;
 import dev.memdi.table.StoredValue;
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logs and snapshots store these bytes, so a change of them needs a new feature level. */
 class TransactionCodecTest {
@@ -75,6 +77,26 @@ class TransactionCodecTest {
 
     assertThat(effects.toBytes()).isEqualTo(stored);
     assertThat(ShardEffects.read(stored)).isEqualTo(effects);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void retirementIsRecognizedInCommitsAndReleases(boolean retires) {
+    Bytes effects =
+        (retires ? ShardEffects.retire(new ShardGeneration(8, 2)) : effects()).toBytes();
+    var commit =
+        new CommitMessage.Commit(
+            ID, Map.of(), new TreeMap<>(Map.of(0, effects)), List.of(), List.of());
+
+    assertThat(isRetirement(commit)).isEqualTo(retires);
+    assertThat(isRetirement(new CommitMessage.Release(ID, Optional.of(effects))))
+        .isEqualTo(retires);
+    assertThat(isRetirement(new CommitMessage.Release(ID, Optional.empty()))).isFalse();
+  }
+
+  private static boolean isRetirement(CommitMessage message) {
+    return TransactionCodec.isRetirement(
+        new ByteReader(TransactionCodec.operation(message).message()));
   }
 
   static Stream<Specimen<?>> specimens() {
