@@ -18,7 +18,9 @@ public final class SliceFilter implements PostDiscoveryFilter {
           "dev.memdi.architecture.SourceSizeTest",
           "dev.memdi.client.ClientArtifactTest",
           "dev.memdi.command.RecordedRepliesTest",
-          "dev.memdi.multijvm.SmokeIT");
+          "dev.memdi.edge.resp.dispatch.CommandRulesTest",
+          "dev.memdi.multijvm.SmokeIT",
+          "dev.memdi.tls.LinkTrustTest");
 
   private final Optional<List<String>> classes;
 
