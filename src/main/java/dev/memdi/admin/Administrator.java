@@ -301,7 +301,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
                   .toList();
           ClusterReport clusterReport =
               ClusterReport.of(parts.settings().keyspaces().shards(), view, ofMembers)
-                  .only(shard -> parts.board().stateOf(shard) != ShardState.DROPPED);
+                  .only(shard -> parts.board().shardStates().of(shard) != ShardState.DROPPED);
           health.found(clusterReport, asked);
           whenDone.accept(clusterReport);
         });
@@ -332,7 +332,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
   }
 
   private boolean isShard(int shard) {
-    return parts.board().servingShards(parts.settings().keyspaces()).contains(shard)
+    return parts.board().shardStates().serving(parts.settings().keyspaces()).contains(shard)
         || ClusterReport.replica(parts.board().node(), shard).isPresent();
   }
 

@@ -66,7 +66,7 @@ final class NodeHealth {
   }
 
   private ClusterReport serving(ClusterReport report) {
-    return report.only(shard -> board.stateOf(shard) == ShardState.SERVING);
+    return report.only(shard -> board.shardStates().serves(shard));
   }
 
   /**

@@ -3,7 +3,6 @@ package dev.memdi.admin;
 import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Findings;
 import dev.memdi.api.Keyspace;
-import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Shortage;
 import dev.memdi.api.Status;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Reports this node's replicas without asking any other node. */
@@ -30,16 +28,8 @@ public interface NodeReport {
     return Optional.empty();
   }
 
-  /** Records the state of one generation of a keyspace. */
-  default void shardsAre(Keyspace generation, ShardState state) {}
-
-  default ShardState stateOf(int shard) {
-    return ShardState.SERVING;
-  }
-
-  /** The shards that serve the configured keyspaces now. */
-  default List<Integer> servingShards(Keyspaces configured) {
-    return IntStream.range(0, configured.shards()).boxed().toList();
+  default ShardStates shardStates() {
+    return new ShardStates();
   }
 
   /** The names of all keyspaces that clients can use. */

@@ -49,9 +49,9 @@ public final class Readiness {
     this.serving = serving(node, board).toList();
     this.standby =
         node.replicas().stream()
-            .filter(replica -> board.stateOf(replica.shard()) == ShardState.STANDBY)
+            .filter(replica -> board.shardStates().of(replica.shard()) == ShardState.STANDBY)
             .toList();
-    this.configured = board.servingShards(settings.keyspaces());
+    this.configured = board.shardStates().serving(settings.keyspaces());
   }
 
   /** Judges a node by its own report alone. */
@@ -64,8 +64,7 @@ public final class Readiness {
   }
 
   private static Stream<Status.Replica> serving(Status.Node node, NodeReport board) {
-    return node.replicas().stream()
-        .filter(replica -> board.stateOf(replica.shard()) == ShardState.SERVING);
+    return node.replicas().stream().filter(replica -> board.shardStates().serves(replica.shard()));
   }
 
   /** Judges a node by its own report and by what is known of the cluster. */

@@ -3,7 +3,7 @@ package dev.memdi.metrics;
 import dev.memdi.admin.LeaderlessReport;
 import dev.memdi.admin.NodeReport;
 import dev.memdi.admin.Readiness;
-import dev.memdi.admin.ShardState;
+import dev.memdi.admin.ShardStates;
 import dev.memdi.api.Clock;
 import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Finding;
@@ -64,8 +64,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   private final Map<Integer, Shard> shards = new ConcurrentSkipListMap<>();
   private final Map<Integer, Shard> hashed = new ConcurrentHashMap<>(); // the same, for each step
 
-  private final Map<Integer, ShardState> notServing = new ConcurrentHashMap<>();
-  private final Map<String, Keyspace> serving = new ConcurrentHashMap<>(); // the configured ones
+  private final ShardStates states = new ShardStates();
   private final LeaderlessBoard leaderless = new LeaderlessBoard();
   private final Findings findings = new Findings();
   private final MeterRegistry registry;
@@ -144,7 +143,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   private List<Finding> ofReplicas() {
     ShardFindings found = new ShardFindings(self.name(), memory);
     shards.forEach((number, shard) -> {
-      if (stateOf(number) == ShardState.SERVING) {
+      if (states.serves(number)) {
         found.add(shard.keyspace(), shard.replica());
       } else {
         found.addFaults(shard.replica());
@@ -245,8 +244,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
     return new Shard(
         keyspace,
         replica,
-        new ShardMeters(
-            number, keyspace, replica, () -> stateOf(number) == ShardState.SERVING, registry));
+        new ShardMeters(number, keyspace, replica, () -> states.serves(number), registry));
   }
 
   /** The replicas of that keyspace have ended. */
@@ -263,26 +261,8 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   }
 
   @Override
-  public void shardsAre(Keyspace generation, ShardState state) {
-    for (int shard = generation.first(); shard < generation.end(); shard++) {
-      notServing.compute(shard, (_, _) -> state == ShardState.SERVING ? null : state);
-    }
-    if (state == ShardState.SERVING && settings.hasKeyspace(generation.name())) {
-      serving.put(generation.name(), generation);
-    }
-  }
-
-  @Override
-  public ShardState stateOf(int shard) {
-    return notServing.getOrDefault(shard, ShardState.SERVING);
-  }
-
-  @Override
-  public List<Integer> servingShards(Keyspaces configured) {
-    return configured.inOrder().stream()
-        .map(keyspace -> serving.getOrDefault(keyspace.name(), keyspace))
-        .flatMap(keyspace -> IntStream.range(keyspace.first(), keyspace.end()).boxed())
-        .toList();
+  public ShardStates shardStates() {
+    return states;
   }
 
   /** Null if the shard was dropped. */

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.config.ClusterSettings;
 import java.util.Map;
 import java.util.Optional;
@@ -77,6 +78,10 @@ class ReadinessTest {
   }
 
   private static String besideStandby(Status.Replica own, Status.Replica other) {
+    var states = new ShardStates();
+    states.set(
+        new ShardGeneration(own.shard(), 1).applyTo(Reports.SETTINGS.keyspaces().byDefault()),
+        ShardState.STANDBY);
     NodeReport board =
         new NodeReport() {
           @Override
@@ -85,8 +90,8 @@ class ReadinessTest {
           }
 
           @Override
-          public ShardState stateOf(int shard) {
-            return shard == own.shard() ? ShardState.STANDBY : ShardState.SERVING;
+          public ShardStates shardStates() {
+            return states;
           }
         };
     var report = new ClusterReport(2, FOUR, Map.of(Reports.id("b"), node("b", other)));

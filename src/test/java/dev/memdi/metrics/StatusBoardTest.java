@@ -134,8 +134,8 @@ class StatusBoardTest {
     Keyspace old = TWO_SHARDS.keyspaces().byDefault();
     Keyspace next = new ShardGeneration(1024, 1).applyTo(old);
     board.created(next);
-    board.shardsAre(next, ShardState.SERVING);
-    board.shardsAre(old, ShardState.STANDBY);
+    board.shardStates().set(next, ShardState.SERVING);
+    board.shardStates().set(old, ShardState.STANDBY);
     board.leaderMissing(0, Optional.of("its voters have restarted"));
     board.stepped(1024, core, new Input.Heartbeat(), core.step(clock.nanos, new Input.Heartbeat()));
     assertThat(board.node().readiness()).isEqualTo("shard 1024 has no leader");
@@ -145,7 +145,7 @@ class StatusBoardTest {
     assertThat(board.node().ready()).isTrue();
     assertThat(problems()).isEmpty();
 
-    board.shardsAre(old, ShardState.DROPPED);
+    board.shardStates().set(old, ShardState.DROPPED);
     board.dropped(old);
     assertThat(board.node().ready()).isTrue();
     assertThat(meters.getMeters()).noneMatch(meter -> "0".equals(meter.getId().getTag("shard")));

@@ -90,7 +90,7 @@ public final class ShardedKeyspace {
                 host.events().tell(new NodeKeyspaces.SuccessorNamed(initial.first(), successor)));
     if (created.isEmpty() && held().noneMatch(ShardGeneration.of(initial)::equals)) {
       // the board begins with the configured shards
-      parts.board().shardsAre(initial, ShardState.DROPPED);
+      parts.board().shardStates().set(initial, ShardState.DROPPED);
       parts.keyspaceRecords().dropped(initial);
     }
   }
@@ -202,7 +202,7 @@ public final class ShardedKeyspace {
     added.forEach(generation -> router.add(start(generation)));
     router.serve(record.serving());
     // first, so that the node is never ready for lack of any serving shard
-    parts.board().shardsAre(record.serving().applyTo(initial), ShardState.SERVING);
+    parts.board().shardStates().set(record.serving().applyTo(initial), ShardState.SERVING);
     if (record.id() == 0) {
       host.leaders().firstShardIs(record.serving().first());
     }
@@ -210,7 +210,7 @@ public final class ShardedKeyspace {
       if (record.isObsolete(generation, catalog) && dropped.add(generation)) {
         router.remove(generation);
       }
-      parts.board().shardsAre(actors.keyspace, stateOf(generation));
+      parts.board().shardStates().set(actors.keyspace, stateOf(generation));
       if (isSaved && dropped.contains(generation) && !mayHaveForeignData(actors)) {
         actors.delete();
       }
@@ -286,7 +286,7 @@ public final class ShardedKeyspace {
             .engines()
             .starting(
                 new CreatedKeyspace(initial, first.initialVoters()).withEngine(first.engine())));
-    parts.board().shardsAre(keyspace, stateOf(generation));
+    parts.board().shardStates().set(keyspace, stateOf(generation));
     if (keyspace.isCreated()) {
       parts.keyspaceRecords().starting(keyspace);
       announce(host.events().actor().getLog(), keyspace);
@@ -339,7 +339,7 @@ public final class ShardedKeyspace {
         actors.shards.forEach(
             shard -> shard.session().tell(new ShardSession.Dropped(initial.name())));
       }
-      parts.board().shardsAre(actors.keyspace, ShardState.DROPPED);
+      parts.board().shardStates().set(actors.keyspace, ShardState.DROPPED);
       actors.delete();
     });
   }
