@@ -8,6 +8,7 @@ import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.CommitReply;
 import dev.memdi.store.transaction.TransactionCodec;
+import dev.memdi.store.transaction.UncommittedWrites;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ final class BatchPreparation {
   /** The batch can be committed with these checks at its home. */
   record Prepared(BatchRun run, Map<Key, Long> checks) implements End {}
 
-  /** A shard did not answer, or no request is left. */
+  /** A shard did not answer, no request is left, or the batch can't be pipelined. */
   record Aborted() implements End {}
 
   record Fenced(long byEpoch) implements End {}
@@ -99,17 +100,47 @@ final class BatchPreparation {
     this.whenDone = whenDone;
     if (triesLoop && areShortScripts()) {
       BatchRun run = new BatchRun(context, this::shard, time, room());
-      run.limitToLoop();
-      List<WaitingExec> staying =
-          run.lacksDeclaredKeys(requests) ? requests : run.execute(requests);
-      leftLoop = run.mustDiscard() || run.lacksData();
+      leftLoop = !runsWithin(CoordinatorLimits.LOOP_STEPS, run);
       if (!leftLoop) {
-        requests = staying;
         afterRun(run);
         return;
       }
     }
     run();
+  }
+
+  /**
+   * Runs once on the writes of the batches in flight. It aborts unless it can commit
+   * optimistically, since locks and fetches would not see these writes.
+   */
+  void startPipelined(UncommittedWrites earlier, boolean triesLoop, Consumer<End> whenDone) {
+    boolean onLoop = triesLoop && areShortScripts();
+    long steps = onLoop ? CoordinatorLimits.LOOP_STEPS : CoordinatorLimits.PIPELINED_STEPS;
+    BatchRun run = new BatchRun(context, this::shard, time, room());
+    run.continueFrom(earlier);
+    Runnable execute =
+        () -> {
+          boolean isComplete = runsWithin(steps, run);
+          leftLoop = onLoop && !isComplete;
+          if (isComplete && !run.isLong() && needsNoLock(run)) {
+            whenDone.accept(optimistic(run));
+          } else {
+            // A refusal may follow from writes that never commit.
+            requests.forEach(request -> request.refusal = Optional.empty());
+            whenDone.accept(new Aborted());
+          }
+        };
+    context.host().offLoopIf(!onLoop, execute);
+  }
+
+  private boolean runsWithin(long steps, BatchRun run) {
+    run.limitTo(steps);
+    List<WaitingExec> staying = run.lacksDeclaredKeys(requests) ? requests : run.execute(requests);
+    if (run.mustDiscard() || run.lacksData()) {
+      return false;
+    }
+    requests = staying;
+    return true;
   }
 
   /** Cancels a run that is suspended for a fetch. Any thread may call it. */
@@ -173,19 +204,26 @@ final class BatchPreparation {
   }
 
   private void afterRun(BatchRun run) {
-    Map<Integer, Map<Key, Long>> read = run.table().revisions();
     if (requests.isEmpty()) {
       whenDone.accept(new Aborted());
-    } else if (participants.isEmpty()
+    } else if (needsNoLock(run)) {
+      whenDone.accept(optimistic(run));
+    } else {
+      lockOrEnd(run);
+    }
+  }
+
+  private boolean needsNoLock(BatchRun run) {
+    return participants.isEmpty()
         && !locksHome
         && !isLong // a rejected commit would cost two more runs, and a lock at most one
         && !run.table().wasListed()
         && time.lag(run.table(), context.home()) == 0
-        && Set.of(context.home()).containsAll(read.keySet())) {
-      whenDone.accept(new Prepared(run, read.getOrDefault(context.home(), Map.of())));
-    } else {
-      lockOrEnd(run);
-    }
+        && Set.of(context.home()).containsAll(run.table().revisions().keySet());
+  }
+
+  private Prepared optimistic(BatchRun run) {
+    return new Prepared(run, run.table().revisions().getOrDefault(context.home(), Map.of()));
   }
 
   private BatchShard shard(int number) {

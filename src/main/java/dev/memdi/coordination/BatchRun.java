@@ -13,6 +13,7 @@ import dev.memdi.store.transaction.MergedTable;
 import dev.memdi.store.transaction.PendingRevisions;
 import dev.memdi.store.transaction.ShardEffects;
 import dev.memdi.store.transaction.ShardQuestion;
+import dev.memdi.store.transaction.UncommittedWrites;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
@@ -59,7 +60,8 @@ final class BatchRun implements MergedTable.Shards {
   private long answerBytes;
   private OptionalLong moment = OptionalLong.empty();
   private boolean mustDiscard;
-  private boolean onLoop;
+  private boolean isBounded;
+  private @Nullable UncommittedWrites uncommitted;
 
   BatchRun(
       CoordinatorContext context,
@@ -81,7 +83,7 @@ final class BatchRun implements MergedTable.Shards {
    */
   List<WaitingExec> execute(List<WaitingExec> requests) {
     for (WaitingExec request : requests) {
-      if ((onLoop && mustDiscard)
+      if ((isBounded && mustDiscard)
           || (!answered.isEmpty() && isFull(startMillis - requests.getFirst().arrivedMillis))) {
         break;
       }
@@ -94,12 +96,25 @@ final class BatchRun implements MergedTable.Shards {
     return answered;
   }
 
-  /**
-   * Restricts the run to an event loop's budget and to the home. It is discarded if it needs more.
-   */
-  void limitToLoop() {
-    onLoop = true;
-    executor.limitToLoop(CoordinatorLimits.LOOP_STEPS);
+  /** Restricts the run to the home and to these steps of Lua. It is discarded if it needs more. */
+  void limitTo(long steps) {
+    isBounded = true;
+    executor.limitToLoop(steps);
+  }
+
+  /** Makes the run continue from the writes of the batches in flight. */
+  void continueFrom(UncommittedWrites writes) {
+    uncommitted = writes;
+  }
+
+  @Override
+  public @Nullable UncommittedWrites uncommitted() {
+    return uncommitted;
+  }
+
+  /** Whether it has read only this node's heap, so that a later run can use its collections. */
+  boolean isInHeap() {
+    return fetching.isEmpty();
   }
 
   /** Whether declared keys must be fetched. Checking before {@link #execute} saves a rerun. */
@@ -147,7 +162,7 @@ final class BatchRun implements MergedTable.Shards {
             || !request.onlyReads()
             || (request.exec.needsRevisions() && PendingRevisions.areIn(outcome));
     if (request.refusal.isPresent() // a script may write while writes are paused
-        || (onLoop && (unusable.isPresent() || outcome instanceof Outcome.Refused))) {
+        || (isBounded && (unusable.isPresent() || outcome instanceof Outcome.Refused))) {
       mustDiscard = true;
       return;
     }
@@ -237,7 +252,7 @@ final class BatchRun implements MergedTable.Shards {
   @Override
   public @Nullable Table copy(int shard) {
     if (!context.mayUse(shard)
-        || (onLoop && shard != context.home())
+        || (isBounded && shard != context.home())
         || context.messenger().unresponsive().contains(shard)) {
       unusable = Optional.of(shard);
       return null;
@@ -335,7 +350,7 @@ final class BatchRun implements MergedTable.Shards {
 
   /** Whether the run includes changes of a request that was then deferred or refused. */
   boolean mustDiscard() {
-    return mustDiscard;
+    return mustDiscard || table.lacksRevision();
   }
 
   /** Whether the shard was locked whole before the run took its snapshot. */
@@ -368,8 +383,8 @@ final class BatchRun implements MergedTable.Shards {
     return executor.afterCommit();
   }
 
-  /** Encodes the effects for each given shard. The caller must include every changed shard. */
-  SortedMap<Integer, Bytes> effects(Collection<Integer> of, CommitSize size) {
+  /** The changes by shard. Call it only once. */
+  SortedMap<Integer, List<ShardEffects.KeyWrite>> writes(CommitSize size) {
     SortedMap<Integer, List<ShardEffects.KeyWrite>> writes = executor.writes(size::add);
     context
         .clocks()
@@ -380,6 +395,12 @@ final class BatchRun implements MergedTable.Shards {
               .add(ShardEffects.KeyWrite.hidden(skews));
           counts().add(context.clocks()::saved);
         });
+    return writes;
+  }
+
+  /** Encodes the effects for each given shard. The caller must include every changed shard. */
+  SortedMap<Integer, Bytes> effects(
+      Collection<Integer> of, Map<Integer, List<ShardEffects.KeyWrite>> writes) {
     SortedMap<Integer, Bytes> effects = new TreeMap<>();
     for (int shard : of) {
       effects.put(

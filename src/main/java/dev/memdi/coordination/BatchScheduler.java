@@ -29,6 +29,7 @@ final class BatchScheduler {
   private final ShardMessenger messenger;
   private final ExecQueue queue;
   private final Runnable wakeUp;
+  private final BatchPipeline pipeline;
   private Freeze freeze = Freeze.NONE; // the home's, which is constant within an epoch
   private Optional<ShardGeneration> successor = Optional.empty(); // likewise
   private volatile @Nullable WaitingRetirement retirement;
@@ -46,12 +47,18 @@ final class BatchScheduler {
     this.messenger = context.messenger();
     this.queue = queue;
     this.wakeUp = wakeUp;
+    this.pipeline = new BatchPipeline(context, queue, wakeUp);
+  }
+
+  BatchPipeline pipeline() {
+    return pipeline;
   }
 
   /** Ends all waits, since the coordinator has cancelled the timers of the previous epoch. */
   void beginEpoch(CommitReply.Begun begun) {
     freeze = begun.freeze();
     successor = begun.successor();
+    pipeline.beginEpoch();
     retryScheduled = false;
     awaitedBlindRequests = 0;
   }
@@ -77,6 +84,7 @@ final class BatchScheduler {
 
   /** Returns the batch to start now, or null. The first request in line decides its kind. */
   @Nullable Batch next(Supplier<BatchId> ids) {
+    pipeline.reset();
     Batch retiring = retirementBatch(ids);
     if (retiring != null) {
       return retiring;
@@ -104,6 +112,15 @@ final class BatchScheduler {
     return size == 0
         ? ownBatch(requests.getFirst(), ids)
         : new ExecBatch(context, this, ids.get(), requests.subList(0, Math.min(size, maxRequests)));
+  }
+
+  /** Returns a batch to start behind those in flight, or null. */
+  @Nullable Batch nextPipelined(Supplier<BatchId> ids) {
+    if (retirement != null || successor.isPresent() || freeze.at(homeTime) != Freeze.State.OPEN) {
+      pipeline.drain();
+    }
+    List<WaitingExec> requests = pipeline.next(maxRequests);
+    return requests.isEmpty() ? null : new ExecBatch(context, this, ids.get(), requests);
   }
 
   private @Nullable Batch retirementBatch(Supplier<BatchId> ids) {

@@ -8,6 +8,7 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.RetirementHook;
 import dev.memdi.api.resharding.RetirementResult;
 import dev.memdi.api.resharding.ShardGeneration;
@@ -15,6 +16,7 @@ import dev.memdi.command.Scripts;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.raft.environment.ReplicaListener;
+import dev.memdi.routing.ClusterLimits;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.routing.Submission;
@@ -120,6 +122,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       List<ShardAccess> shards,
       ReplicaListener listener,
       CoordinatorLimits limits,
+      ClusterLimits cluster,
       DataMemory memory,
       Scripts scripts,
       CommitRules rules,
@@ -309,7 +312,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     switch (command) {
       case Arrived arrived when current != null -> {
         current.add(arrived.burst, arrived.shardTime, arrived.nanos / 1_000_000, arrived.replyTo);
-        if (!current.isBusy()) {
+        if (current.mayProceed()) {
           proceedSoon();
         }
       }
@@ -417,6 +420,11 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     @Override
     public boolean hasLittleCapacity() {
       return setup.memory.hasLittleCapacity(setup.firstShard + home);
+    }
+
+    @Override
+    public boolean mayPipeline() {
+      return setup.cluster.has(Feature.PIPELINED_COMMITS);
     }
 
     @Override

@@ -57,6 +57,11 @@ interface CoordinatorHost {
     return 0;
   }
 
+  /** Whether all nodes have {@code Feature.PIPELINED_COMMITS}. */
+  default boolean mayPipeline() {
+    return false;
+  }
+
   /** Reports events for the metrics. */
   void count(CoordinatorEvent event, int times);
 

@@ -36,6 +36,9 @@ public record CoordinatorLimits(long operationBytes, Duration patience) {
   /** The budget of Lua steps for a run on an event loop: about a millisecond at most. */
   static final long LOOP_STEPS = 100_000;
 
+  /** The budget for a pipelined run on another thread. It delays the replies of earlier batches. */
+  static final long PIPELINED_STEPS = 50 * LOOP_STEPS;
+
   /** After a run had to leave the event loop, this many batches start on another thread. */
   static final int BATCHES_OFF_LOOP = 16;
 

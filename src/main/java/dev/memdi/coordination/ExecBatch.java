@@ -9,12 +9,14 @@ import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.CommitReply;
+import dev.memdi.store.transaction.ShardEffects;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 
 /**
  * The ordinary batch, which executes scripts and transactions, and commits refusals. Its first
@@ -24,6 +26,8 @@ final class ExecBatch implements Batch {
   private final CoordinatorContext context;
   private final BatchScheduler scheduler;
   private final BatchPreparation preparation;
+  private final BatchPipeline pipeline;
+  private final int predecessors;
 
   // Taken from the last run. The run itself is not kept, since its table can be huge.
   private List<Runnable> afterCommit = List.of();
@@ -42,12 +46,19 @@ final class ExecBatch implements Batch {
       List<WaitingExec> requests) {
     this.context = context;
     this.scheduler = scheduler;
+    this.pipeline = scheduler.pipeline();
+    this.predecessors = pipeline.depth();
     this.preparation = new BatchPreparation(context, id, requests, scheduler.isContended());
   }
 
   @Override
   public void prepare(Listener listener) {
-    preparation.start(scheduler.triesEventLoop(), end -> prepared(end, listener));
+    Consumer<BatchPreparation.End> whenDone = end -> prepared(end, listener);
+    if (predecessors == 0) {
+      preparation.start(scheduler.triesEventLoop(), whenDone);
+    } else {
+      preparation.startPipelined(pipeline.writes(), scheduler.triesEventLoop(), whenDone);
+    }
   }
 
   private void prepared(BatchPreparation.End end, Listener listener) {
@@ -55,7 +66,7 @@ final class ExecBatch implements Batch {
     scheduler.recordPreparation(preparation);
     switch (end) {
       case BatchPreparation.Prepared(BatchRun run, Map<Key, Long> checks) -> {
-        Draft draft = amended -> propose(run, checks, amended);
+        Draft draft = amended -> propose(run, checks, predecessors == 0 ? amended : List.of());
         boolean isLarge = run.bytes() > CoordinatorLimits.LOOP_BYTES;
         context.host().offLoopIf(isLarge, () -> listener.prepared(draft));
       }
@@ -74,12 +85,14 @@ final class ExecBatch implements Batch {
         new CommitSize(
             context.limits(), preparation.requests().getLast().bounds, context.host().freeBytes());
     Proposal proposal;
+    Map<Integer, List<ShardEffects.KeyWrite>> writes;
     try {
-      SortedMap<Integer, Bytes> effects = run.effects(shards, size);
+      writes = run.writes(size);
+      SortedMap<Integer, Bytes> effects = run.effects(shards, writes);
       proposal =
           new Proposal(
               new CommitMessage.Commit(
-                  preparation.id(), checks, effects, run.answers(), amended, edge));
+                  preparation.id(), checks, effects, run.answers(), amended, edge, predecessors));
       commitBytes = OperationSize.of(proposal.encoded());
       size.check(commitBytes);
     } catch (CommitSize.Exceeded e) {
@@ -95,6 +108,13 @@ final class ExecBatch implements Batch {
     counts = run.counts();
     unlogged = run.unloggedAnswers();
     changedBytes = run.table().bytes();
+    if (preparation.participants().isEmpty()) {
+      pipeline.add(
+          preparation.id(),
+          preparation.requests(),
+          run,
+          writes.getOrDefault(context.home(), List.of()));
+    }
     return proposal;
   }
 
@@ -126,6 +146,10 @@ final class ExecBatch implements Batch {
     counts.forEach(Runnable::run);
     context.replies().send(unlogged);
     throttled = !afterCommit.isEmpty() && context.scripts().publishTooFast();
+    pipeline.committed(commit.id());
+    if (throttled) {
+      pipeline.drain();
+    }
     afterCommit = List.of(); // these can be large, and the releases can take long
     counts = List.of();
     unlogged = List.of();

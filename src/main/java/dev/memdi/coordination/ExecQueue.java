@@ -42,6 +42,10 @@ final class ExecQueue {
     return waiting.isEmpty();
   }
 
+  int size() {
+    return waiting.size();
+  }
+
   /** The number of requests for blind batches, including those in flight. */
   int blindRequests() {
     return (int)
@@ -99,9 +103,32 @@ final class ExecQueue {
     return refusing ? late : timely;
   }
 
+  /**
+   * The requests for a pipelined batch. They end before the first one that can't join or may be
+   * late, so that none starves.
+   */
+  List<WaitingExec> nextBehind(
+      Set<WaitingExec> inFlight, Predicate<WaitingExec> canJoin, int maxRequests, long nowMillis) {
+    List<WaitingExec> batch =
+        waiting.values().stream()
+            .filter(request -> !inFlight.contains(request))
+            .takeWhile(request ->
+                nowMillis - request.arrivedMillis <= inTimeMillis() && canJoin.test(request))
+            .limit(Math.min(maxRequests, CoordinatorLimits.MAX_REQUESTS))
+            .toList();
+    batchBegun = batch.isEmpty() ? batchBegun : OptionalLong.of(nowMillis);
+    return batch;
+  }
+
+  /** The longest wait after which a request is still likely to commit before its timeout. */
+  private long inTimeMillis() {
+    long patience = limits.patience().toMillis();
+    return Math.max(patience / 4, patience - 2 * usualBatchMillis);
+  }
+
   private List<WaitingExec> refuseLate(Set<Integer> unresponsiveShards, long nowMillis) {
     long patience = limits.patience().toMillis();
-    long inTime = Math.max(patience / 4, patience - 2 * usualBatchMillis);
+    long inTime = inTimeMillis();
     List<WaitingExec> late = new ArrayList<>();
     for (WaitingExec request : waiting.values()) {
       long waited = nowMillis - request.arrivedMillis;

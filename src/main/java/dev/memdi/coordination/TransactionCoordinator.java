@@ -17,6 +17,8 @@ import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.CommitReply;
 import dev.memdi.store.transaction.CommitRules;
 import dev.memdi.store.transaction.PendingRevisions;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs two-phase commit for a home shard during one leadership, one {@link Batch} at a time.
+ * Runs two-phase commit for a home shard during one leadership. It completes one {@link Batch} at a
+ * time, while those of the {@link BatchPipeline} wait behind it.
  *
  * <pre>
  *   Begin ─► complete the last decision ─┐
@@ -48,6 +51,7 @@ final class TransactionCoordinator {
   private final ShardMessenger messenger;
   private final ExecQueue queue;
   private final BatchScheduler scheduler;
+  private final Deque<Attempt> inFlight = new ArrayDeque<>();
   private long epoch; // 0 until the first Begin is applied
   private long lastBatchNumber; // within the epoch
   private boolean busy;
@@ -110,9 +114,17 @@ final class TransactionCoordinator {
     var _ = queue.restartTimeouts(_ -> true, context.host().millis());
   }
 
-  /** Begins the first epoch, or starts a batch if requests wait and no batch is in flight. */
+  /** Whether {@link #proceed} may have work. */
+  boolean mayProceed() {
+    return !busy || (!inFlight.isEmpty() && !suspectsStaleLock && scheduler.pipeline().isReady());
+  }
+
+  /** Begins the first epoch, or starts a batch if requests wait and it may start. */
   void proceed() {
     if (busy) {
+      if (mayProceed()) {
+        start(scheduler.nextPipelined(this::nextId));
+      }
       return;
     }
     if (epoch == 0) {
@@ -122,11 +134,15 @@ final class TransactionCoordinator {
     if (suspectsStaleLock) {
       dropStaleLocks();
     }
-    Batch batch = scheduler.next(this::nextId);
+    start(scheduler.next(this::nextId));
+  }
+
+  private void start(@Nullable Batch batch) {
     if (batch != null) {
       busy = true;
       current = batch;
-      batch.prepare(new Attempt(batch));
+      inFlight.add(new Attempt(batch));
+      batch.prepare(inFlight.getLast());
     }
   }
 
@@ -164,6 +180,7 @@ final class TransactionCoordinator {
     messenger.cancelAll();
     busy = true;
     current = null;
+    inFlight.clear();
     messenger.send(
         context.home(),
         new CommitMessage.Begin(context.home(), above),
@@ -192,34 +209,29 @@ final class TransactionCoordinator {
   }
 
   /**
-   * Sends a commit to the home, and handles the reply.
+   * Handles the home's reply to a commit.
    *
    * @param whenFailed runs first if the commit is rejected or fenced
    */
-  private void commit(
-      Batch.Proposal proposal,
+  private void onReply(
+      CommitReply reply,
       LongConsumer whenApplied,
       Consumer<CommitReply> whenFailed,
       Runnable whenRejected) {
-    messenger.send(
-        context.home(),
-        proposal.encoded(),
-        reply -> {
-          switch (reply) {
-            case CommitReply.Applied(long index) -> whenApplied.accept(index);
-            case CommitReply.Rejected(List<BatchAnswer> settled) -> {
-              whenFailed.accept(reply);
-              context.replies().send(settled);
-              whenRejected.run();
-            }
-            case CommitReply.Fenced(long byEpoch) -> {
-              whenFailed.accept(reply);
-              begin(byEpoch);
-            }
-            case CommitReply.Begun _, CommitReply.Locked _, CommitReply.Unfinished _ ->
-                throw new IllegalStateException("no reply to a commit: " + reply);
-          }
-        });
+    switch (reply) {
+      case CommitReply.Applied(long index) -> whenApplied.accept(index);
+      case CommitReply.Rejected(List<BatchAnswer> settled) -> {
+        whenFailed.accept(reply);
+        context.replies().send(settled);
+        whenRejected.run();
+      }
+      case CommitReply.Fenced(long byEpoch) -> {
+        whenFailed.accept(reply);
+        begin(byEpoch);
+      }
+      case CommitReply.Begun _, CommitReply.Locked _, CommitReply.Unfinished _ ->
+          throw new IllegalStateException("no reply to a commit: " + reply);
+    }
   }
 
   /**
@@ -281,19 +293,28 @@ final class TransactionCoordinator {
     }
     var empty = new CommitMessage.Commit(nextId(), Map.of(), new TreeMap<>(), List.of(), amended);
     amended = List.of();
-    commit(new Batch.Proposal(empty), _ -> then.run(), _ -> {}, then);
+    messenger.send(context.home(), empty, reply -> onReply(reply, _ -> then.run(), _ -> {}, then));
   }
 
+  /** Ends the oldest batch, or the recovery. */
   private void next() {
     context.host().keepAlive(() -> {});
     current = null;
-    busy = false;
-    proceed();
+    inFlight.pollFirst();
+    busy = !inFlight.isEmpty();
+    Runnable completion = busy ? inFlight.getFirst().completion : null;
+    if (completion == null) {
+      proceed();
+    } else {
+      completion.run();
+    }
   }
 
   /** Takes one batch from the end of its prepare phase to its release or abort. */
   private final class Attempt implements Batch.Listener {
     private final Batch batch;
+    private CommitMessage.@Nullable Commit proposed; // only if it is pipelined
+    private @Nullable Runnable completion; // of a reply that has overtaken an earlier batch
 
     Attempt(Batch batch) {
       this.batch = batch;
@@ -312,7 +333,20 @@ final class TransactionCoordinator {
       LongConsumer whenApplied =
           index ->
               context.host().offLoopIf(batch.completesOffLoop(), () -> committed(commit, index));
-      commit(proposal, whenApplied, batch::commitFailed, this::failed);
+      proposed = commit.predecessors() > 0 ? commit : null;
+      messenger.send(
+          context.home(),
+          proposal.encoded(),
+          reply -> inOrder(() -> onReply(reply, whenApplied, batch::commitFailed, this::failed)));
+    }
+
+    /** Runs a task once all earlier batches have ended, unless this one is discarded. */
+    private void inOrder(Runnable task) {
+      if (equals(inFlight.peekFirst())) {
+        task.run();
+      } else {
+        completion = task;
+      }
     }
 
     private void committed(CommitMessage.Commit commit, long index) {
@@ -323,8 +357,23 @@ final class TransactionCoordinator {
 
     @Override
     public void failed() {
+      inOrder(this::abort);
+    }
+
+    /** The batches behind this one can never commit. Their requests stay in the queue. */
+    private void abort() {
       batch.abort();
+      while (inFlight.size() > 1) {
+        inFlight.removeLast().discard();
+      }
       next();
+    }
+
+    private void discard() {
+      if (proposed != null && !context.rules().discardsPipelinedBatches()) {
+        context.replies().send(proposed.answers());
+      }
+      batch.abort();
     }
 
     @Override

@@ -12,10 +12,10 @@ import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.store.history.Causes;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
-import dev.memdi.store.transaction.CommitDecision;
 import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.CommitReply;
 import dev.memdi.store.transaction.ParticipantState;
+import dev.memdi.store.transaction.PendingRevisions;
 import dev.memdi.store.transaction.ShardEffects;
 import dev.memdi.store.transaction.ShardLock;
 import dev.memdi.store.transaction.TransactionCodec;
@@ -25,7 +25,9 @@ import dev.memdi.table.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -169,11 +171,14 @@ final class Participant {
       long index,
       StateMachine.OutcomeListener outcomes) {
     BatchId id = commit.id();
-    Optional<CommitDecision> done = state.decision().filter(last -> last.id().equals(id));
+    OptionalLong done = state.commitIndexOf(id);
     if (done.isPresent()) {
-      return new CommitReply.Applied(done.get().index());
+      return new CommitReply.Applied(done.getAsLong());
     }
-    if (id.epoch() != state.epoch() && rules.fencesOldEpochs()) {
+    if (id.epoch() != state.epoch()
+        && (commit.predecessors() == 0
+            ? rules.fencesOldEpochs()
+            : rules.fencesPipelinedBatches())) {
       return new CommitReply.Fenced(state.epoch());
     }
     if (id.epoch() == state.epoch() && state.hasFinished(id)) {
@@ -194,7 +199,7 @@ final class Participant {
     }
     boolean cancelled =
         effects.flatMap(ShardEffects::successor).filter(resharding::forbids).isPresent();
-    if (cancelled || !settled.isEmpty() || !holds(commit.checks())) {
+    if (cancelled || !settled.isEmpty() || !isValid(commit)) {
       state = rules.finishesRejected() ? state.finishing(id) : state;
       return new CommitReply.Rejected(settled);
     }
@@ -202,7 +207,7 @@ final class Participant {
       commit.answers().forEach(this::keep);
     }
     commit.answers().forEach(answer -> pops.add(answer.popped()));
-    state = state.with(commit.decisionAt(index));
+    state = state.with(commit.decisionAt(index), commit.predecessors());
     if (!awaitsRelease(id)) {
       effects.ifPresent(this::apply);
       state = state.finishing(id);
@@ -221,16 +226,28 @@ final class Participant {
         answer::outcome);
   }
 
-  private boolean holds(Map<Key, Long> checks) {
-    for (Map.Entry<Key, Long> check : checks.entrySet()) {
+  /** Whether the shard is in the state that the batch has read. */
+  private boolean isValid(CommitMessage.Commit commit) {
+    if (commit.predecessors() > 0 && state.commitIndexOf(commit.id().previous()).isEmpty()) {
+      return !rules.requiresPredecessors();
+    }
+    for (Map.Entry<Key, Long> check : commit.checks().entrySet()) {
       if (executor.hasDueKeys()) {
         executor.removeIfDue(check.getKey());
       }
-      if (revisionOf(check.getKey()) != check.getValue()) {
+      if (!matches(revisionOf(check.getKey()), check.getValue(), commit)) {
         return false;
       }
     }
     return true;
+  }
+
+  private boolean matches(long revision, long checked, CommitMessage.Commit commit) {
+    if (commit.predecessors() == 0 || checked < PendingRevisions.FIRST) {
+      return revision == checked;
+    }
+    OptionalLong written = state.commitIndexOf(PendingRevisions.batchOf(checked, commit.id()));
+    return written.equals(OptionalLong.of(revision)) || !rules.checksUncommittedReads();
   }
 
   private CommitReply release(
@@ -298,9 +315,11 @@ final class Participant {
     effects.successor().ifPresent(this::retire);
     effects.freeze().ifPresent(this::apply);
     effects.sets().ifPresent(this::apply);
+    List<ShardEffects.KeyWrite> writes = new ArrayList<>(effects.writes());
+    writes.replaceAll(this::withNumberOfHolder);
     // All keys give up their collections first, since others may have got them by a rename.
-    effects.writes().forEach(write -> clear(write, effects.shardTime()));
-    for (ShardEffects.KeyWrite write : effects.writes()) {
+    writes.forEach(write -> clear(write, effects.shardTime()));
+    for (ShardEffects.KeyWrite write : writes) {
       StoredValue stored = write.stored();
       Key key = new Key(stored.key());
       if (stored.isRemoval()) {
@@ -315,6 +334,16 @@ final class Participant {
       }
       var _ = transaction.put(key, stored, stored.deadline(), write.causes());
     }
+  }
+
+  private ShardEffects.KeyWrite withNumberOfHolder(ShardEffects.KeyWrite write) {
+    if (write.holder().isEmpty()) {
+      return write;
+    }
+    long number =
+        Objects.requireNonNull(table.get(write.holder().get())).number(); // it was checked
+    return new ShardEffects.KeyWrite(
+        write.stored().withNumber(number), write.causes(), false, write.elements());
   }
 
   private void clear(ShardEffects.KeyWrite write, long shardTime) {

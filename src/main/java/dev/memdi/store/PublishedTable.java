@@ -303,7 +303,7 @@ public final class PublishedTable {
     answeredByFollower = index;
   }
 
-  /** Knows only the latest such index, since a coordinator has one batch at a time. */
+  /** Knows only the latest such index. An edge ignores a second answer for an earlier one. */
   public boolean isAnsweredByFollower(long index) {
     return answeredByFollower == index;
   }

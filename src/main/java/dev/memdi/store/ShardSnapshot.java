@@ -62,6 +62,7 @@ public final class ShardSnapshot {
   static final int ROW_UNCONFIRMED = 9;
   static final int ROW_FREEZE = 10;
   static final int ROW_LIFECYCLE = 11;
+  static final int ROW_PIPELINED_TRANSACTIONS = 12;
 
   /** A row of the session data. */
   sealed interface Row {}
@@ -252,7 +253,7 @@ public final class ShardSnapshot {
   private static void encode(Row row, ByteWriter out) {
     switch (row) {
       case Transactions(ParticipantState state) -> {
-        out.putByte(ROW_TRANSACTIONS);
+        out.putByte(state.predecessors().isEmpty() ? ROW_TRANSACTIONS : ROW_PIPELINED_TRANSACTIONS);
         TransactionCodec.write(state, out);
       }
       case Frozen(Freeze freeze) -> {

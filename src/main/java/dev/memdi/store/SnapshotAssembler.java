@@ -182,7 +182,9 @@ public final class SnapshotAssembler {
   private static ShardSnapshot.Row session(int tag, ByteReader in) {
     return switch (tag) {
       case ShardSnapshot.ROW_TRANSACTIONS ->
-          new ShardSnapshot.Transactions(TransactionCodec.readState(in));
+          new ShardSnapshot.Transactions(TransactionCodec.readState(in, false));
+      case ShardSnapshot.ROW_PIPELINED_TRANSACTIONS ->
+          new ShardSnapshot.Transactions(TransactionCodec.readState(in, true));
       case ShardSnapshot.ROW_UNCONFIRMED ->
           new ShardSnapshot.Unconfirmed(new Popped(OperationCodec.readCall(in)));
       case ShardSnapshot.ROW_FREEZE -> new ShardSnapshot.Frozen(Freeze.read(in));

@@ -554,8 +554,12 @@ final class WriteTransaction {
       case Condition.Always _ -> true;
       case Condition.Absent _ -> stored == null;
       case Condition.Present _ -> stored != null;
-      case Condition.AtRevision(Revision revision) ->
-          stored != null && stored.revision() == revision.index();
+      case Condition.AtRevision(Revision revision) -> {
+        if (merged != null && stored != null) {
+          merged.usesRevisionOf(stored);
+        }
+        yield stored != null && stored.revision() == revision.index();
+      }
       case Condition.Holds(Bytes value) ->
           stored != null
               && !stored.isCollection()

@@ -43,7 +43,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * The real coordinators and state machines of three shards, with perfect logs in place of Raft.
+ * The real coordinators and state machines of some shards, with perfect logs in place of Raft.
  * Messages are lost, doubled and late. Deposed coordinators run on, replicas lag or are missing,
  * shards are away, and their clocks are far apart. One seed decides everything.
  */
@@ -63,6 +63,7 @@ final class CommitModel implements TransactionClients.Nodes {
   private final RandomGenerator random;
   private final StoreRules rules;
   private final Checked checked;
+  private final int shardCount;
   private final Scripts scripts;
   private final List<Invariant> invariants;
   private final List<PerfectShard> shards = new ArrayList<>();
@@ -73,17 +74,27 @@ final class CommitModel implements TransactionClients.Nodes {
   private boolean faulty;
 
   CommitModel(long seed, StoreRules rules, Checked checked) {
-    this(seed, rules, checked, CommitModel::script);
+    this(seed, rules, checked, SHARDS);
+  }
+
+  CommitModel(long seed, StoreRules rules, Checked checked, int shardCount) {
+    this(seed, rules, checked, shardCount, CommitModel::script);
   }
 
   CommitModel(long seed, StoreRules rules, Checked checked, Scripts scripts) {
+    this(seed, rules, checked, SHARDS, scripts);
+  }
+
+  private CommitModel(
+      long seed, StoreRules rules, Checked checked, int shardCount, Scripts scripts) {
+    this.shardCount = shardCount;
     this.scripts = scripts;
     this.random = new SplittableRandom(seed);
     this.rules = rules;
     this.checked = checked;
     this.invariants =
         checked == Checked.NOTHING ? List.of(new NoLockRemains()) : CommitInvariant.all();
-    for (int shard = 0; shard < SHARDS; shard++) {
+    for (int shard = 0; shard < shardCount; shard++) {
       shards.add(new PerfectShard(shard, rules, this::check));
       elect(shard);
     }
@@ -91,8 +102,8 @@ final class CommitModel implements TransactionClients.Nodes {
 
   /** Throws any violation, and returns how many requests of each kind were done. */
   Map<String, Integer> run() {
-    var clients = new TransactionClients(this, SHARDS, random, checked);
-    clients.start(5, 80, 8);
+    var clients = new TransactionClients(this, shardCount, random, checked);
+    clients.start(5, shardCount == 1 ? 200 : 80, 8);
     runWithFaults(50, clients::isIdle);
     clients.readEverything();
     runUntil(clients::isIdle);
@@ -120,7 +131,7 @@ final class CommitModel implements TransactionClients.Nodes {
     if (!faulty) {
       return;
     }
-    int number = random.nextInt(SHARDS);
+    int number = random.nextInt(shardCount);
     PerfectShard shard = shards.get(number);
     switch (random.nextInt(20)) {
       case 0, 1, 2 -> elect(random.nextBoolean() ? 0 : number);
@@ -167,7 +178,7 @@ final class CommitModel implements TransactionClients.Nodes {
     Operation operation = request.operation();
     List<Integer> used =
         operation.keys().stream()
-            .map(key -> HashSlot.shardOf(HashSlot.of(key), SHARDS))
+            .map(key -> HashSlot.shardOf(HashSlot.of(key), shardCount))
             .distinct()
             .toList();
     int home = used.size() == 1 ? used.getFirst() : 0;
@@ -327,12 +338,12 @@ final class CommitModel implements TransactionClients.Nodes {
   private final class Leadership implements CoordinatorHost {
     final int home;
     final TransactionCoordinator coordinator;
-    private final int withoutReplica = random.nextInt(2 * SHARDS);
+    private final int withoutReplica = random.nextInt(2 * shardCount);
     private final long clockOffset = random.nextInt(1_000_000);
 
     Leadership(int home) {
       this.home = home;
-      this.coordinator = new TransactionCoordinator(home, SHARDS, LIMITS, scripts, rules, this);
+      this.coordinator = new TransactionCoordinator(home, shardCount, LIMITS, scripts, rules, this);
     }
 
     void add(Burst burst) {
@@ -391,6 +402,11 @@ final class CommitModel implements TransactionClients.Nodes {
     @Override
     public void answer(Map<WaitingExec, Outcome> outcomes) {
       outcomes.forEach((request, outcome) -> requests.get(request.id).accept(outcome));
+    }
+
+    @Override
+    public boolean mayPipeline() {
+      return true;
     }
 
     @Override

@@ -27,6 +27,7 @@ public final class CommitBugs {
     addOfRuns(bugs);
     addOfRecovery(bugs);
     addOfClocks(bugs);
+    addOfPipelines(bugs);
     return bugs;
   }
 
@@ -176,7 +177,12 @@ public final class CommitBugs {
           @Override
           public ParticipantState inSnapshot(ParticipantState all) {
             return new ParticipantState(
-                all.epoch(), Optional.empty(), all.finished(), all.decision(), all.released());
+                all.epoch(),
+                Optional.empty(),
+                all.finished(),
+                all.decision(),
+                all.released(),
+                all.predecessors());
           }
         });
     bugs.put(
@@ -185,7 +191,47 @@ public final class CommitBugs {
           @Override
           public ParticipantState inSnapshot(ParticipantState all) {
             return new ParticipantState(
-                all.epoch(), all.lock(), all.finished(), Optional.empty(), all.released());
+                all.epoch(),
+                all.lock(),
+                all.finished(),
+                Optional.empty(),
+                all.released(),
+                all.predecessors());
+          }
+        });
+  }
+
+  private static void addOfPipelines(Map<String, StoreRules> bugs) {
+    bugs.put(
+        "a discarded batch replies",
+        new StoreRules() {
+          @Override
+          public boolean discardsPipelinedBatches() {
+            return false;
+          }
+        });
+    bugs.put(
+        "a batch commits behind a rejected one",
+        new StoreRules() {
+          @Override
+          public boolean requiresPredecessors() {
+            return false;
+          }
+        });
+    bugs.put(
+        "a deposed coordinator continues its pipeline",
+        new StoreRules() {
+          @Override
+          public boolean fencesPipelinedBatches() {
+            return false;
+          }
+        });
+    bugs.put(
+        "a write between two pipelined batches is missed",
+        new StoreRules() {
+          @Override
+          public boolean checksUncommittedReads() {
+            return false;
           }
         });
   }

@@ -56,7 +56,8 @@ public enum Feature {
   SCRIPT_TRACES(9, "reports of the commands and changes of scripts", Mode.LEADER),
   NEW_KEY_EVENTS(9, "notifications of new keys", Mode.LEADER),
   KILL_BY_AGE(9, "CLIENT KILL MAXAGE"),
-  RESHARDING(9, "resharding", Mode.LEADER);
+  RESHARDING(9, "resharding", Mode.LEADER),
+  PIPELINED_COMMITS(9, "pipelined commits of scripts", Mode.LEADER);
 
   private enum Mode {
     /** For all keyspaces. */

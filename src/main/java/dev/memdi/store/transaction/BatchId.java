@@ -16,6 +16,10 @@ public record BatchId(int home, long epoch, long count) {
     return home == other.home && (epoch == other.epoch ? count > other.count : epoch > other.epoch);
   }
 
+  public BatchId previous() {
+    return new BatchId(home, epoch, count - 1);
+  }
+
   void write(ByteWriter out) {
     out.putVarint(home);
     out.putVarint(epoch);

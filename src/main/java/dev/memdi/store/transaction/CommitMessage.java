@@ -55,6 +55,8 @@ public sealed interface CommitMessage {
    * @param amended the final form of the previous decision's provisional answers
    * @param edge the incarnation of a node whose follower may answer that node's requests, or 0.
    *     Only a batch without locks has one, so its checks name all keys that it changes.
+   * @param predecessors the number of batches directly before it that were uncommitted during its
+   *     run. It commits only after them, and its checks may have {@link PendingRevisions#ofBatch}
    */
   record Commit(
       BatchId id,
@@ -62,7 +64,8 @@ public sealed interface CommitMessage {
       SortedMap<Integer, Bytes> effects,
       List<BatchAnswer> answers,
       List<BatchAnswer> amended,
-      long edge)
+      long edge,
+      int predecessors)
       implements CommitMessage {
 
     /** A commit whose requests only the coordinator answers. */
@@ -72,7 +75,7 @@ public sealed interface CommitMessage {
         SortedMap<Integer, Bytes> effects,
         List<BatchAnswer> answers,
         List<BatchAnswer> amended) {
-      this(id, checks, effects, answers, amended, 0);
+      this(id, checks, effects, answers, amended, 0, 0);
     }
 
     /** The decision if the batch is committed at that index. */

@@ -34,6 +34,26 @@ public interface CommitRules {
     return true;
   }
 
+  /** That includes a pipelined batch whose predecessor is still the last decision. */
+  default boolean fencesPipelinedBatches() {
+    return true;
+  }
+
+  /** A pipelined batch commits only if the batches whose writes it may have read are committed. */
+  default boolean requiresPredecessors() {
+    return true;
+  }
+
+  /** No other write has changed a key between the batch that wrote it and one that read it. */
+  default boolean checksUncommittedReads() {
+    return true;
+  }
+
+  /** No request is answered from a batch behind a rejected one. */
+  default boolean discardsPipelinedBatches() {
+    return true;
+  }
+
   /** A rejected batch never commits, even if its message arrives again. */
   default boolean finishesRejected() {
     return true;

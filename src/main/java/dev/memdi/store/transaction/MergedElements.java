@@ -2,6 +2,7 @@ package dev.memdi.store.transaction;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
+import dev.memdi.api.Key;
 import dev.memdi.store.transaction.ShardEffects.ElementWrite;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.Elements;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +25,12 @@ final class MergedElements extends Elements implements OrderedCells {
   /** The first number for a collection of a shard. New collections have lower ones. */
   private static final long FIRST_OF_SHARDS = 1L << 60;
 
-  /** Where the elements of a collection are, and their number there. */
-  private record Origin(Elements elements, long number) {
+  /**
+   * Where the elements of a collection are, and their number there.
+   *
+   * @param holder its key, if the shard may have another number for it
+   */
+  private record Origin(Elements elements, long number, Optional<Key> holder) {
     byte[] key(byte[] merged) {
       return Elements.withNumber(merged, number);
     }
@@ -52,9 +58,14 @@ final class MergedElements extends Elements implements OrderedCells {
   private long bytes; // of these ranges, and of the values for these names
 
   /** Returns the number that a collection of a shard has here. */
-  long add(Elements ofShard, long number) {
-    ofShards.add(new Origin(ofShard, number));
+  long add(Elements ofShard, long number, Optional<Key> holder) {
+    ofShards.add(new Origin(ofShard, number, holder));
     return FIRST_OF_SHARDS + ofShards.size() - 1;
+  }
+
+  /** Where a collection is, under the number that its {@link #writeOf} has. */
+  Elements storageOf(long number) {
+    return origin(number).elements;
   }
 
   /** The write for the key of a collection, with the number that its shard knows. */
@@ -64,7 +75,7 @@ final class MergedElements extends Elements implements OrderedCells {
     if (stored.isInPieces() && number >= FIRST_OF_SHARDS) {
       patches.addTo(writes, number, this);
       return new ShardEffects.KeyWrite(
-          stored.withNumber(origin.number), causes, false, writes.finish());
+          stored.withNumber(origin.number), causes, false, writes.finish(), origin.holder);
     }
     ranges
         .getOrDefault(number, List.of())
@@ -86,7 +97,11 @@ final class MergedElements extends Elements implements OrderedCells {
               return true;
             });
     return new ShardEffects.KeyWrite(
-        stored.withNumber(origin.number), causes, number < FIRST_OF_SHARDS, writes.finish());
+        stored.withNumber(origin.number),
+        causes,
+        number < FIRST_OF_SHARDS,
+        writes.finish(),
+        origin.holder);
   }
 
   /** About the heap that the changes take, and an upper bound for their encoded size. */
@@ -230,7 +245,7 @@ final class MergedElements extends Elements implements OrderedCells {
 
   private Origin origin(long number) {
     return number < FIRST_OF_SHARDS
-        ? new Origin(created, number)
+        ? new Origin(created, number, Optional.empty())
         : ofShards.get((int) (number - FIRST_OF_SHARDS));
   }
 

@@ -61,6 +61,11 @@ public final class MergedTable implements WritableTable {
       throw new UnsupportedOperationException();
     }
 
+    /** Writes that take precedence over the snapshots; null unless the batch is pipelined. */
+    default @Nullable UncommittedWrites uncommitted() {
+      return null;
+    }
+
     /** Whether the run has missed data, and so will be repeated. */
     default boolean lacksData() {
       return false;
@@ -102,6 +107,7 @@ public final class MergedTable implements WritableTable {
   private final Map<Bytes, Long> counts = new HashMap<>(); // of the prefixes that were counted
   private @Nullable MergedNames names; // most runs list nothing
   private boolean listed;
+  private boolean lacksRevision;
   private long heap;
   private long bytes;
   private long visited;
@@ -155,6 +161,16 @@ public final class MergedTable implements WritableTable {
     return listed;
   }
 
+  /** Records that the run depends on the revision of a value. */
+  public void usesRevisionOf(StoredValue stored) {
+    lacksRevision |= stored.revision() == PendingRevisions.UNCOMMITTED;
+  }
+
+  /** Whether the run is invalid, since it needed a revision that is not known yet. */
+  public boolean lacksRevision() {
+    return lacksRevision;
+  }
+
   /** About how many keys all listings have read. */
   public long visited() {
     return visited + (names == null ? 0 : names.visited());
@@ -186,6 +202,10 @@ public final class MergedTable implements WritableTable {
     return !stored.isRemoval() && stored.hasElements()
         ? elements.writeOf(stored, causes, new ElementPacker(shards.allowsLargeData(), packed))
         : new ShardEffects.KeyWrite(stored, causes, false, List.of());
+  }
+
+  Elements elementsOf(Key key) {
+    return elements.storageOf(Objects.requireNonNull(touched.get(key)).number());
   }
 
   /**
@@ -374,15 +394,29 @@ public final class MergedTable implements WritableTable {
       return StoredValue.removal(key.bytes(), 0);
     }
     var _ = shards.shardTime(shard); // a run that lacks the clocks' skews must learn that now
-    StoredValue stored = copy.get(key);
-    if (stored == null || isDue(stored, shard)) {
+    UncommittedWrites earlier = shards.uncommitted();
+    UncommittedWrites.Version written = earlier == null ? null : earlier.get(key);
+    StoredValue stored = written == null ? copy.get(key) : written.stored();
+    long revision = 0;
+    if (stored == null || stored.isRemoval() || isDue(stored, shard)) {
       stored = StoredValue.removal(key.bytes(), 0);
-    } else if (stored.hasElements()) {
-      stored = stored.withNumber(elements.add(copy.elements(), stored.number()));
+    } else if (written == null) {
+      revision = stored.revision();
+      stored = renumber(stored, copy.elements(), Optional.empty());
+    } else {
+      revision = PendingRevisions.ofBatch(written.writer());
+      stored = stored.as(key.bytes(), PendingRevisions.UNCOMMITTED, stored.deadline());
+      stored = renumber(stored, written.elements(), Optional.of(key));
     }
-    revisions.computeIfAbsent(shard, _ -> new LinkedHashMap<>()).put(key, stored.revision());
+    revisions.computeIfAbsent(shard, _ -> new LinkedHashMap<>()).put(key, revision);
     bytes += BYTES_PER_KEY + 2L * key.bytes().length();
     return stored;
+  }
+
+  private StoredValue renumber(StoredValue stored, @Nullable Elements in, Optional<Key> holder) {
+    return stored.hasElements()
+        ? stored.withNumber(elements.add(Objects.requireNonNull(in), stored.number(), holder))
+        : stored;
   }
 
   @Override
@@ -402,7 +436,7 @@ public final class MergedTable implements WritableTable {
   }
 
   private static long writtenBytes(@Nullable StoredValue stored) {
-    return stored == null || stored.revision() < PendingRevisions.FIRST
+    return stored == null || stored.revision() <= PendingRevisions.UNCOMMITTED
         ? 0
         : BYTES_PER_KEY + stored.length();
   }

@@ -1,9 +1,12 @@
 package dev.memdi.store.transaction;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What a shard knows of two-phase commit. It is part of the replicated state.
@@ -12,18 +15,26 @@ import java.util.TreeMap;
  * @param finished by home: no batch up to this one may lock or commit
  * @param decision the last batch that was committed with this shard as its home
  * @param released the last committed batch of another home that this shard has applied
+ * @param predecessors the indices of the decision's {@link CommitMessage.Commit#predecessors}, the
+ *     latest first. Later batches may have read their writes too
  */
 public record ParticipantState(
     long epoch,
     Optional<ShardLock> lock,
     SortedMap<Integer, BatchId> finished,
     Optional<CommitDecision> decision,
-    Optional<Released> released) {
+    Optional<Released> released,
+    List<Long> predecessors) {
 
   /** The state of a shard that no coordinator has used. */
   public static final ParticipantState UNUSED =
       new ParticipantState(
-          0, Optional.empty(), Collections.emptySortedMap(), Optional.empty(), Optional.empty());
+          0,
+          Optional.empty(),
+          Collections.emptySortedMap(),
+          Optional.empty(),
+          Optional.empty(),
+          List.of());
 
   /** A batch, and the index at which its effects were applied. */
   public record Released(BatchId id, long index) {}
@@ -45,22 +56,42 @@ public record ParticipantState(
     }
     Optional<ShardLock> kept =
         lock.filter(held -> held.id().home() != id.home() || held.id().isAfter(id));
-    return new ParticipantState(epoch, kept, more, decision, released);
+    return new ParticipantState(epoch, kept, more, decision, released, predecessors);
   }
 
   public ParticipantState withEpoch(long other) {
-    return new ParticipantState(other, lock, finished, decision, released);
+    return new ParticipantState(other, lock, finished, decision, released, predecessors);
   }
 
   public ParticipantState with(ShardLock other) {
-    return new ParticipantState(epoch, Optional.of(other), finished, decision, released);
+    return new ParticipantState(
+        epoch, Optional.of(other), finished, decision, released, predecessors);
   }
 
-  public ParticipantState with(CommitDecision other) {
-    return new ParticipantState(epoch, lock, finished, Optional.of(other), released);
+  /** Replaces the decision, and keeps the indices of that many batches before the new one. */
+  public ParticipantState with(CommitDecision other, int kept) {
+    List<Long> indices =
+        kept == 0
+            ? List.of()
+            : Stream.concat(decision.stream().map(CommitDecision::index), predecessors.stream())
+                .limit(kept)
+                .toList();
+    return new ParticipantState(epoch, lock, finished, Optional.of(other), released, indices);
+  }
+
+  /** The index at which a batch was committed, if it is the decision or one of its predecessors. */
+  public OptionalLong commitIndexOf(BatchId id) {
+    CommitDecision last = decision.orElse(null);
+    if (last == null || last.id().epoch() != id.epoch()) {
+      return OptionalLong.empty();
+    }
+    long distance = last.id().count() - id.count();
+    return distance < 0 || distance > predecessors.size()
+        ? OptionalLong.empty()
+        : OptionalLong.of(distance == 0 ? last.index() : predecessors.get((int) distance - 1));
   }
 
   public ParticipantState with(Released other) {
-    return new ParticipantState(epoch, lock, finished, decision, Optional.of(other));
+    return new ParticipantState(epoch, lock, finished, decision, Optional.of(other), predecessors);
   }
 }

@@ -22,7 +22,20 @@ public final class PendingRevisions {
   /** The lowest placeholder. */
   public static final long FIRST = 1L << 62;
 
+  /** In a run, the revision of a key that an earlier, uncommitted batch has written. */
+  static final long UNCOMMITTED = FIRST;
+
   private PendingRevisions() {}
+
+  /** In a check, the placeholder for the index at which an earlier batch of the epoch commits. */
+  public static long ofBatch(BatchId writer) {
+    return FIRST + writer.count();
+  }
+
+  /** The batch of a placeholder in the checks of {@code reader}. */
+  public static BatchId batchOf(long placeholder, BatchId reader) {
+    return new BatchId(reader.home(), reader.epoch(), placeholder - FIRST);
+  }
 
   /** Whether an outcome has a placeholder. */
   public static boolean areIn(Outcome outcome) {

@@ -2,6 +2,7 @@ package dev.memdi.store.transaction;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
+import dev.memdi.api.Key;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
@@ -46,6 +47,7 @@ public record ShardEffects(
   private static final int VALUE = 1;
   private static final int OLD_COLLECTION = 2;
   private static final int NEW_COLLECTION = 3;
+  private static final int COLLECTION_OF_KEY = 4;
 
   private static final int PUT = 0;
   private static final int REMOVE = 1;
@@ -59,9 +61,20 @@ public record ShardEffects(
    * @param stored its value, its collection or its removal; the revision means nothing
    * @param isNew whether the shard must choose a number for the collection
    * @param elements the changes of the collection, in order
+   * @param holder the key that holds the collection before the batch. It replaces the number, which
+   *     is unknown if an uncommitted batch has created the collection
    */
   public record KeyWrite(
-      StoredValue stored, List<Cause> causes, boolean isNew, List<ElementWrite> elements) {
+      StoredValue stored,
+      List<Cause> causes,
+      boolean isNew,
+      List<ElementWrite> elements,
+      Optional<Key> holder) {
+    public KeyWrite(
+        StoredValue stored, List<Cause> causes, boolean isNew, List<ElementWrite> elements) {
+      this(stored, causes, isNew, elements, Optional.empty());
+    }
+
     /** The write of a hidden key, of which no client is notified. */
     public static KeyWrite hidden(StoredValue stored) {
       return new KeyWrite(stored, List.of(Cause.SET), false, List.of());
@@ -176,7 +189,12 @@ public record ShardEffects(
       out.putByte(REMOVAL);
       return;
     }
-    out.putByte(!stored.hasElements() ? VALUE : write.isNew ? NEW_COLLECTION : OLD_COLLECTION);
+    if (write.holder.isPresent()) {
+      out.putByte(COLLECTION_OF_KEY);
+      out.putBytes(write.holder.get().bytes());
+    } else {
+      out.putByte(!stored.hasElements() ? VALUE : write.isNew ? NEW_COLLECTION : OLD_COLLECTION);
+    }
     out.putBytes(stored.value());
     out.putBoolean(stored.hasDeadline());
     if (stored.hasDeadline()) {
@@ -218,10 +236,12 @@ public record ShardEffects(
   private static KeyWrite takeKey(ByteReader in) {
     Bytes key = in.takeBytes();
     List<Cause> causes = List.copyOf(in.takeList("causes", () -> takeCause(in)));
-    long kind = in.takeUpTo(NEW_COLLECTION, "the kind of a write");
+    long kind = in.takeUpTo(COLLECTION_OF_KEY, "the kind of a write");
     if (kind == REMOVAL) {
       return new KeyWrite(StoredValue.removal(key, 0), causes, false, List.of());
     }
+    Optional<Key> holder =
+        kind == COLLECTION_OF_KEY ? Optional.of(new Key(in.takeBytes())) : Optional.empty();
     StoredValue stored =
         StoredValue.of(
             key, in.takeBytes(), 0, in.takeBoolean() ? in.takeSigned() : StoredValue.NO_DEADLINE);
@@ -232,7 +252,8 @@ public record ShardEffects(
                 .orElseThrow(() -> new MalformedBytesException("no collection at key " + key)),
         causes,
         kind == NEW_COLLECTION,
-        in.takeList("elements", () -> takeElement(in)));
+        in.takeList("elements", () -> takeElement(in)),
+        holder);
   }
 
   private static Cause takeCause(ByteReader in) {

@@ -38,6 +38,7 @@ public final class TransactionCodec {
   private static final int RELEASE = 4;
   private static final int COMMIT_WITH_EDGE = 5;
   private static final int BLIND_LOCK = 6;
+  private static final int PIPELINED_COMMIT = 7;
 
   private static final int BEGUN = 1;
   private static final int LOCKED = 2;
@@ -65,10 +66,17 @@ public final class TransactionCodec {
         putLock(id, keys, whole, out);
       }
       case CommitMessage.Commit commit -> {
-        out.putByte(commit.edge() == 0 ? COMMIT : COMMIT_WITH_EDGE);
+        int tag =
+            commit.predecessors() > 0
+                ? PIPELINED_COMMIT
+                : commit.edge() == 0 ? COMMIT : COMMIT_WITH_EDGE;
+        out.putByte(tag);
         commit.id().write(out);
-        if (commit.edge() != 0) {
+        if (tag != COMMIT) {
           out.putLong(commit.edge());
+        }
+        if (tag == PIPELINED_COMMIT) {
+          out.putVarint(commit.predecessors());
         }
         putAll(
             commit.checks().entrySet(),
@@ -98,11 +106,19 @@ public final class TransactionCodec {
       case LOCK, BLIND_LOCK ->
           new CommitMessage.Lock(
               BatchId.read(in), takeKeys(in), in.takeBoolean(), tag == BLIND_LOCK);
-      case COMMIT, COMMIT_WITH_EDGE -> {
+      case COMMIT, COMMIT_WITH_EDGE, PIPELINED_COMMIT -> {
         BatchId id = BatchId.read(in);
         long edge = tag == COMMIT ? 0 : in.takeLong();
+        int predecessors =
+            tag == PIPELINED_COMMIT ? (int) in.takeUpTo(Integer.MAX_VALUE, "predecessors") : 0;
         yield new CommitMessage.Commit(
-            id, takeChecks(in), takeEffects(in), takeAnswers(in), takeAnswers(in), edge);
+            id,
+            takeChecks(in),
+            takeEffects(in),
+            takeAnswers(in),
+            takeAnswers(in),
+            edge,
+            predecessors);
       }
       case RELEASE -> new CommitMessage.Release(BatchId.read(in), takeOptional(in, in::takeBytes));
       default -> throw new MalformedBytesException("unknown tag of a coordinator's message " + tag);
@@ -133,7 +149,8 @@ public final class TransactionCodec {
   /** The {@link CommitMessage.Commit#edge} of a commit; 0 for other messages. */
   public static long edgeOf(Bytes message) {
     ByteReader in = new ByteReader(message);
-    if (in.takeByte() != COMMIT_WITH_EDGE) {
+    int tag = in.takeByte();
+    if (tag != COMMIT_WITH_EDGE && tag != PIPELINED_COMMIT) {
       return 0;
     }
     var _ = BatchId.read(in);
@@ -210,6 +227,7 @@ public final class TransactionCodec {
     };
   }
 
+  /** The caller must record whether the state has predecessors, for {@link #readState}. */
   public static void write(ParticipantState state, ByteWriter out) {
     out.putVarint(state.epoch());
     putOptional(state.lock(), out, lock -> putLock(lock.id(), lock.keys(), lock.isWhole(), out));
@@ -222,9 +240,12 @@ public final class TransactionCodec {
           released.id().write(out);
           out.putVarint(released.index());
         });
+    if (!state.predecessors().isEmpty()) {
+      putAll(state.predecessors(), out, out::putVarint);
+    }
   }
 
-  public static ParticipantState readState(ByteReader in) {
+  public static ParticipantState readState(ByteReader in, boolean hasPredecessors) {
     long epoch = in.takeVarint();
     Optional<ShardLock> lock =
         takeOptional(in, () -> new ShardLock(BatchId.read(in), takeKeys(in), in.takeBoolean()));
@@ -235,7 +256,8 @@ public final class TransactionCodec {
         lock,
         finished,
         takeOptional(in, () -> takeDecision(in)),
-        takeOptional(in, () -> new ParticipantState.Released(BatchId.read(in), in.takeVarint())));
+        takeOptional(in, () -> new ParticipantState.Released(BatchId.read(in), in.takeVarint())),
+        hasPredecessors ? in.takeList("predecessors", in::takeVarint) : List.of());
   }
 
   private static void putLock(BatchId id, Collection<Key> keys, boolean whole, ByteWriter out) {

@@ -110,7 +110,7 @@ class MergedTableTest implements MergedTable.Shards {
         };
     running.add(new FetchedRows(waiter, 1 << 20, true));
     MergedElements elements = new MergedElements();
-    long number = elements.add(running.getFirst().table().elements(), 1);
+    long number = elements.add(running.getFirst().table().elements(), 1, Optional.empty());
 
     Elements.Removed range =
         elements.removeRange(

@@ -108,8 +108,18 @@ class TransactionCodecTest {
             new CommitMessage.Commit(ID, Map.of(A, 4L), EFFECTS, List.of(ANSWER), List.of()),
             "0300ac0207010161040102016501fffffffffffffffb120201030401020100"),
         message(
-            new CommitMessage.Commit(ID, Map.of(A, 4L), EFFECTS, List.of(), List.of(), -5),
+            new CommitMessage.Commit(ID, Map.of(A, 4L), EFFECTS, List.of(), List.of(), -5, 0),
             "0500ac0207fffffffffffffffb01016104010201650000"),
+        message(
+            new CommitMessage.Commit(
+                ID,
+                Map.of(A, PendingRevisions.ofBatch(ID.previous())),
+                EFFECTS,
+                List.of(),
+                List.of(),
+                -5,
+                2),
+            "0700ac0207fffffffffffffffb02010161868080808080808040010201650000"),
         message(new CommitMessage.Release(ID, Optional.of(Bytes.utf8("e"))), "0400ac0207010165"),
         message(new CommitMessage.Release(ID, Optional.empty()), "0400ac020700"),
         reply(
@@ -132,11 +142,30 @@ class TransactionCodecTest {
             "ac020100ac0208010161000200ac02070102030100ac0207b6020102016501ffffffffff"
                 + "fffffb12020103040102010100ac02070c",
             TransactionCodecTest::bytesOf,
-            bytes -> TransactionCodec.readState(new ByteReader(bytes))));
+            bytes -> TransactionCodec.readState(new ByteReader(bytes), false)));
+  }
+
+  static Stream<Specimen<?>> specimensOfPipelines() {
+    StoredValue hash =
+        StoredValue.collection(B.bytes(), CollectionType.HASH, 6, 0, StoredValue.NO_DEADLINE);
+    return Stream.of(
+        new Specimen<>(
+            new ShardEffects(
+                0, List.of(new KeyWrite(hash, List.of(), false, List.of(), Optional.of(A)))),
+            "0001016200040161090100000000000000060000",
+            ShardEffects::toBytes,
+            ShardEffects::read),
+        new Specimen<>(
+            ParticipantState.UNUSED
+                .with(DECISION, 0)
+                .with(new CommitDecision(ID, 311, new TreeMap<>(), List.of()), 1),
+            "0000000100ac0207b70200000001b602",
+            TransactionCodecTest::bytesOf,
+            bytes -> TransactionCodec.readState(new ByteReader(bytes), true)));
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("specimens")
+  @MethodSource({"specimens", "specimensOfPipelines"})
   <T> void keepsItsBytes(Specimen<T> specimen) {
     assertThat(HexFormat.of().formatHex(specimen.write.apply(specimen.value).array()))
         .isEqualTo(specimen.hex);
@@ -148,7 +177,7 @@ class TransactionCodecTest {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("specimens")
+  @MethodSource({"specimens", "specimensOfPipelines"})
   void isMalformedIfCutShort(Specimen<?> specimen) {
     for (int length = 0; length < specimen.bytes().length(); length++) {
       Bytes start = Bytes.wrap(Arrays.copyOf(specimen.bytes().array(), length));
@@ -158,7 +187,7 @@ class TransactionCodecTest {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("specimens")
+  @MethodSource({"specimens", "specimensOfPipelines"})
   void isAValueOrMalformedIfAByteIsWrong(Specimen<?> specimen) {
     for (int at = 0; at < specimen.bytes().length(); at++) {
       for (int wrong : new int[] {0, 1, 0x63, 0x7f, 0x80, 0xff}) {
@@ -221,7 +250,7 @@ class TransactionCodecTest {
         .finishing(ID)
         .finishing(new BatchId(1, 2, 3))
         .with(new ShardLock(new BatchId(0, 300, 8), List.of(A), false))
-        .with(DECISION)
+        .with(DECISION, 0)
         .with(new ParticipantState.Released(ID, 12));
   }
 

@@ -1,0 +1,163 @@
+package dev.memdi.coordination;
+
+import dev.memdi.api.HashSlot;
+import dev.memdi.api.Key;
+import dev.memdi.store.transaction.BatchAnswer;
+import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.ShardEffects;
+import dev.memdi.store.transaction.UncommittedWrites;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+
+/**
+ * Lets a coordinator run its next batch while earlier ones commit. The run reads their uncommitted
+ * writes, and the home commits it only after them. Only batches without locks are pipelined.
+ *
+ * <pre>
+ *   batch 1   run │ commit ──────────► reply
+ *   batch 2       │ run │ commit ──────────► reply
+ *   batch 3             │ run │ commit ──────────► reply
+ * </pre>
+ *
+ * <p>Once a batch can't be added, the pipeline drains, and the next batch begins a new one.
+ */
+final class BatchPipeline {
+  static final int MAX_DEPTH = 32;
+
+  /** A collection that all batches change retains the first batch's snapshot of the table. */
+  static final long MAX_AGE_MILLIS = 1_000;
+
+  /** From this many requests on, they wait for {@link #LINGER} to share a commit. */
+  static final int BUSY_REQUESTS = Integer.getInteger("x.busy", 8);
+
+  static final Duration LINGER = Duration.ofMillis(Integer.getInteger("x.linger", 5));
+
+  private record InFlight(BatchId id, List<WaitingExec> requests, List<Key> keys, long bytes) {}
+
+  private final CoordinatorContext context;
+  private final ExecQueue queue;
+  private final Runnable wakeUp;
+  private final Queue<InFlight> batches = new ArrayDeque<>();
+  private final Set<WaitingExec> requests = new HashSet<>();
+  private UncommittedWrites writes = new UncommittedWrites();
+  private long bytes;
+  private long startMillis;
+  private long lastAddedMillis;
+  private boolean open; // all batches in flight were added
+  private boolean lingering;
+
+  BatchPipeline(CoordinatorContext context, ExecQueue queue, Runnable wakeUp) {
+    this.context = context;
+    this.queue = queue;
+    this.wakeUp = wakeUp;
+  }
+
+  UncommittedWrites writes() {
+    return writes;
+  }
+
+  int depth() {
+    return batches.size();
+  }
+
+  /** The coordinator has cancelled its timers. */
+  void beginEpoch() {
+    lingering = false;
+  }
+
+  /** Call it when no batch is in flight. It forgets the discarded ones. */
+  void reset() {
+    open = false;
+    if (!batches.isEmpty()) {
+      batches.clear();
+      requests.clear();
+      writes = new UncommittedWrites();
+      bytes = 0;
+    }
+  }
+
+  /** Offers a batch without locks, whose commit is about to be sent. */
+  void add(BatchId id, List<WaitingExec> executed, BatchRun run, List<ShardEffects.KeyWrite> own) {
+    lastAddedMillis = context.host().millis();
+    startMillis = batches.isEmpty() ? lastAddedMillis : startMillis;
+    open =
+        context.host().mayPipeline()
+            && run.isInHeap()
+            && run.unloggedAnswers().isEmpty()
+            && run.answers().stream().noneMatch(BatchAnswer::provisional)
+            && bytes + run.bytes() <= context.limits().batchBytes();
+    if (open) {
+      batches.add(new InFlight(id, executed, writes.add(id, own, run.table()), run.bytes()));
+      requests.addAll(executed);
+      bytes += run.bytes();
+      if (queue.size() > requests.size()) {
+        context.messenger().later(Duration.ZERO, wakeUp);
+      }
+    }
+  }
+
+  void committed(BatchId id) {
+    if (!batches.isEmpty() && batches.element().id.equals(id)) {
+      InFlight first = batches.remove();
+      first.requests.forEach(requests::remove);
+      writes.remove(id, first.keys);
+      bytes -= first.bytes;
+    }
+  }
+
+  void drain() {
+    open = false;
+  }
+
+  /** Whether {@link #next} may start a batch or a timer. */
+  boolean isReady() {
+    return open
+        && !batches.isEmpty()
+        && batches.size() < MAX_DEPTH
+        && queue.size() > requests.size()
+        && !(lingering && shouldLinger());
+  }
+
+  /** The requests of a batch that should start now. No other one starts until it is added. */
+  List<WaitingExec> next(int maxRequests) {
+    long now = context.host().millis();
+    if (!isReady() || now - startMillis > MAX_AGE_MILLIS) {
+      return List.of();
+    }
+    if (shouldLinger()) {
+      lingering = true;
+      context.messenger().later(LINGER.minusMillis(now - lastAddedMillis), this::endLinger);
+      return List.of();
+    }
+    open = false;
+    return queue.nextBehind(requests, this::canJoin, maxRequests, now);
+  }
+
+  private boolean shouldLinger() {
+    return queue.size() >= BUSY_REQUESTS
+        && context.host().millis() - lastAddedMillis < LINGER.toMillis();
+  }
+
+  private void endLinger() {
+    lingering = false;
+    wakeUp.run();
+  }
+
+  private boolean canJoin(WaitingExec request) {
+    return request.refusal.isEmpty()
+        && request.control == null
+        && !request.blind
+        && !request.mustNotWrite
+        && !request.exec.needsRevisions()
+        && request.bytes <= context.limits().batchBytes()
+        && (context.shards() == 1 || request.exec.keys().stream().allMatch(this::isAtHome));
+  }
+
+  private boolean isAtHome(Key key) {
+    return HashSlot.shardOf(HashSlot.of(key), context.shards()) == context.home();
+  }
+}
