@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Scripts and transactions over three shards, with the real actors and all faults. {@code
+ * Scripts and transactions over one or three shards, with the real actors and all faults. {@code
  * -Dsim.seed=SEED} runs one seed alone.
  */
 @Tag("long")
@@ -38,7 +38,8 @@ class TransactionsSimulationTest {
           THREE.onDisk(),
           Scenario.withSpares().ofShards(3),
           THREE.onDisk().with(Scenario.Tables.IN_ENGINE),
-          THREE.lagging().with(Scenario.Tables.MIXED));
+          THREE.lagging().with(Scenario.Tables.MIXED),
+          THREE.onDisk().ofShards(1));
 
   /** Some bugs of the model, to prove that its checks work with real actors too. */
   private static final String CAUGHT =

@@ -1,0 +1,328 @@
+package dev.memdi.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.RandomCalls;
+import dev.memdi.command.RandomComparison;
+import dev.memdi.command.registry.DataCommands;
+import dev.memdi.raft.environment.CoordinatorEvent;
+import dev.memdi.routing.ShardCopy;
+import dev.memdi.store.PublishedTable;
+import dev.memdi.store.StoreRules;
+import dev.memdi.store.transaction.CommitMessage;
+import dev.memdi.store.transaction.TransactionCodec;
+import dev.memdi.testing.TestProfile;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** One coordinator, whose messages wait until the test delivers them to its shard. */
+class BatchPipelineTest implements CoordinatorHost {
+  private record Sent(Operation operation, Consumer<Outcome> reply) {}
+
+  private final PerfectShard shard = newShard();
+  private final TransactionCoordinator coordinator =
+      new TransactionCoordinator(
+          0,
+          1,
+          new CoordinatorLimits(32 << 20, Duration.ofSeconds(3)),
+          (_, _) -> fail("no script was sent"),
+          StoreRules.SOUND,
+          this);
+  private final Deque<Sent> inFlight = new ArrayDeque<>();
+  private final Map<Long, Outcome> answers = new TreeMap<>();
+  private final List<Runnable> timers = new ArrayList<>();
+  private boolean upgraded = true;
+  private long sessions;
+  private long millis;
+  private int pipelined;
+
+  private static PerfectShard newShard() {
+    var shard = new PerfectShard(0, StoreRules.SOUND, _ -> {});
+    shard.memory = 64 << 20;
+    return shard;
+  }
+
+  @BeforeEach
+  void beginEpoch() {
+    coordinator.proceed();
+    deliverAll();
+  }
+
+  @Test
+  void eachRequestIsSentAtOnceAndAnsweredAfterItsOwnCommit() {
+    add("rpush a 1", "rename a b", "rpush b 2", "llen b");
+    assertThat(inFlight).hasSize(4);
+
+    for (int committed = 0; committed < 4; committed++) {
+      assertThat(answers).hasSize(committed);
+      deliver(inFlight.remove());
+    }
+
+    assertThat(inFlight).isEmpty();
+    assertThat(numbers()).containsExactly(1L, 2L, 2L);
+  }
+
+  @Test
+  void nothingIsPipelinedBeforeAllNodesAreUpgraded() {
+    upgraded = false;
+
+    add("incr a", "incr a");
+    deliverAll();
+
+    assertThat(pipelined).isZero();
+    assertThat(numbers()).containsExactly(1L, 2L);
+  }
+
+  @ParameterizedTest(name = "after {0} commits")
+  @CsvSource({"0, 11, 12, 13", "1, 1, 11, 12", "2, 1, 2, 11"})
+  void batchesRunAgainFromTheOneThatAnotherWriteInvalidates(
+      int commits, long first, long second, long third) {
+    add("incr a", "incr a", "incr a");
+    IntStream.range(0, commits).forEach(_ -> deliver(inFlight.remove()));
+
+    shard.write(++sessions, steps(RandomCalls.of("set a 10")), millis, _ -> {});
+    deliverAll();
+
+    assertThat(numbers()).containsExactly(first, second, third);
+  }
+
+  @Test
+  void snapshotKeepsTheIndicesThatLaterCommitsCheck() {
+    add("incr a", "incr b", "incr a");
+    deliver(inFlight.remove());
+    deliver(inFlight.remove());
+
+    shard.restart();
+    deliver(inFlight.remove());
+
+    assertThat(numbers()).containsExactly(1L, 1L, 2L);
+  }
+
+  @Test
+  void retriedCommitIsRecognizedBehindLaterOnes() {
+    add("incr a", "incr a", "incr a");
+    Sent first = inFlight.remove();
+    deliver(new Sent(first.operation, _ -> {}));
+    deliverAll();
+    assertThat(answers).isEmpty();
+
+    deliver(first);
+
+    assertThat(numbers()).containsExactly(1L, 2L, 3L);
+  }
+
+  @Test
+  void conditionOnARevisionWaitsUntilTheCoordinatorKnowsIt() {
+    add("incr a");
+    deliver(new Sent(inFlight.element().operation, _ -> {}));
+    var seen = new Condition.AtRevision(new Revision(shard.atLeader().appliedIndex()));
+
+    add(
+        new Operation.Steps(
+            List.of(new Operation.Check(Key.utf8("a"), seen)), List.of(RandomCalls.of("incr a"))));
+    deliverAll();
+
+    assertThat(numbers()).containsExactly(1L, 2L);
+  }
+
+  @Test
+  void manyRequestsShareACommitAfterAShortWait() {
+    IntStream.range(0, 30).forEach(_ -> add("incr a"));
+    assertThat(inFlight).hasSize(BatchPipeline.BUSY_REQUESTS - 1);
+
+    millis += BatchPipeline.LINGER.toMillis();
+    List.copyOf(timers).forEach(Runnable::run);
+    List.copyOf(inFlight).forEach(this::deliver);
+
+    assertThat(numbers()).hasSize(30);
+  }
+
+  @Test
+  void oldPipelineDrains() {
+    add("rpush a 1");
+    millis += BatchPipeline.MAX_AGE_MILLIS + 1;
+
+    add("rpush a 2");
+    deliverAll();
+
+    assertThat(pipelined).isZero();
+    assertThat(numbers()).containsExactly(1L, 2L);
+  }
+
+  static List<Function<Random, List<String>>> generators() {
+    return RandomComparison.generators();
+  }
+
+  @ParameterizedTest(name = "generator {index}")
+  @MethodSource("generators")
+  void commandsOfAllTypesAnswerAsOnAShardWithoutCoordinator(
+      Function<Random, List<String>> commands) {
+    Random random = new Random(TestProfile.firstSeed());
+    PerfectShard reference = newShard();
+    Map<Long, Outcome> expected = new TreeMap<>();
+    Map<Long, List<String>> sent = new HashMap<>();
+    List<String> keys = new ArrayList<>();
+    for (int i = 0; i < TestProfile.count(300, 3_000); i++) {
+      List<String> command =
+          keys.isEmpty() || random.nextInt(8) > 0
+              ? commands.apply(random)
+              : List.of(
+                  random.nextBoolean() ? "RENAME" : "COPY",
+                  keys.get(random.nextInt(keys.size())),
+                  keys.getLast());
+      stepOf(command)
+          .ifPresent(step -> {
+            step.keys().forEach(key -> keys.add(key.bytes().utf8()));
+            add(steps(step));
+            sent.put(sessions, command);
+            reference.write(sessions, steps(step), 0, outcome -> expected.put(sessions, outcome));
+          });
+      while (expected.size() - answers.size() > random.nextInt(2, 7)) {
+        deliver(inFlight.remove());
+      }
+    }
+    deliverAll();
+
+    assertThat(pipelined).isGreaterThan(sent.size() / 2);
+    expected.forEach((id, outcome) ->
+        assertThat(replyOf(answers.get(id))).as("%s", sent.get(id)).isEqualTo(replyOf(outcome)));
+  }
+
+  private Optional<Step> stepOf(List<String> command) {
+    List<Bytes> arguments =
+        command.stream().map(it -> Bytes.wrap(it.getBytes(StandardCharsets.ISO_8859_1))).toList();
+    try {
+      return Optional.<Step>of(DataCommands.step(arguments, 0, shard.time(0), 1))
+          .filter(step -> !step.keys().isEmpty());
+    } catch (CommandException _) {
+      return Optional.empty(); // the edge answers it
+    }
+  }
+
+  /** Omits the revision of a blocked command. */
+  private static Object replyOf(Outcome outcome) {
+    return outcome instanceof Outcome.Done(Result.Many(List<Result> results), _)
+            && results.getFirst() instanceof Result.Replied(ReplyValue reply)
+        ? (reply instanceof ReplyValue.Blocked ? "blocked" : reply)
+        : outcome;
+  }
+
+  private List<Long> numbers() {
+    return answers.values().stream()
+        .flatMap(
+            it -> replyOf(it) instanceof ReplyValue.Int(long n) ? Stream.of(n) : Stream.empty())
+        .toList();
+  }
+
+  private static Operation.Steps steps(Step step) {
+    return new Operation.Steps(List.of(), List.of(step));
+  }
+
+  private void add(String... commands) {
+    Stream.of(commands).forEach(line -> add(steps(RandomCalls.of(line))));
+  }
+
+  private void add(Operation.Steps steps) {
+    coordinator.add(
+        shard.burst(++sessions, new Operation.Exec(steps, false)),
+        shard.time(millis),
+        millis,
+        CommitModel.EDGE);
+    coordinator.proceed();
+  }
+
+  private void deliverAll() {
+    while (!inFlight.isEmpty()) {
+      deliver(inFlight.remove());
+    }
+  }
+
+  private void deliver(Sent sent) {
+    switch (sent.operation) {
+      case Operation.Write write -> shard.write(++sessions, write, millis, sent.reply);
+      case Operation.Read read -> shard.read(read, millis, sent.reply);
+    }
+  }
+
+  @Override
+  public void submit(int to, Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+    if (operation instanceof Operation.Coordination(Bytes message)
+        && TransactionCodec.readMessage(message) instanceof CommitMessage.Commit commit
+        && commit.predecessors() > 0) {
+      pipelined++;
+    }
+    inFlight.add(new Sent(operation, whenDone));
+  }
+
+  @Override
+  public boolean mayPipeline() {
+    return upgraded;
+  }
+
+  @Override
+  public Optional<PublishedTable> replica(int number) {
+    return Optional.of(shard.atLeader());
+  }
+
+  @Override
+  public void askReplica(int number, Runnable then) {
+    fail("the replica has published its table");
+  }
+
+  @Override
+  public void copy(int number, Consumer<ShardCopy.Opening> whenDone) {
+    fail("nobody takes a backup");
+  }
+
+  @Override
+  public void count(CoordinatorEvent event, int times) {}
+
+  @Override
+  public void schedule(Duration delay, Runnable task) {
+    timers.add(task);
+  }
+
+  @Override
+  public void answer(Map<WaitingExec, Outcome> outcomes) {
+    outcomes.forEach((request, outcome) -> answers.put(request.id.incarnation(), outcome));
+  }
+
+  @Override
+  public long millis() {
+    return millis;
+  }
+
+  @Override
+  public long epochMicros() {
+    return 0;
+  }
+}
