@@ -73,6 +73,7 @@ final class CommandPipeline {
   private final Runnable whenDone;
   private final SetRuns runs;
   private final PopReplies pops;
+  private final ArrivalOrder arrivals;
   private final Command set;
   private final long maxBatchBytes;
   private final BatchSize batchSize = new BatchSize();
@@ -103,6 +104,8 @@ final class CommandPipeline {
     this.client = client;
     this.inbox = inbox;
     this.runs = runs;
+    this.arrivals = new ArrivalOrder(backend, client, context);
+    inbox.listen(arrivals);
     this.pops = new PopReplies(client, backend.live(), context);
     this.set = StandardCommands.table().named("set").orElseThrow();
     this.context = context;
@@ -112,17 +115,24 @@ final class CommandPipeline {
     this.maxBatchBytes = backend.settings().node().resp().inFlightBytes();
   }
 
-  PopReplies pops() {
-    return pops;
+  /** Call it before more input is added to the queue. */
+  void inputArrives() {
+    pops.clientContinues();
+    arrivals.endGroup();
   }
 
   /** The connection has closed. A batch that is in flight returns the popped elements itself. */
   void closed() {
     if (!busy) {
-      inbox.executed();
+      executed();
       pops.fail(List.of());
     }
     resumeBatch();
+  }
+
+  private void executed() {
+    inbox.executed();
+    arrivals.executed(inbox.isClosed() ? Long.MAX_VALUE : inbox.removed());
   }
 
   boolean isBusy() {
@@ -156,7 +166,7 @@ final class CommandPipeline {
 
   /** Starts the next batch if it has only plain {@code SET}s, and these can stay bytes. */
   boolean startPlainSets() {
-    PlainSets sets = inbox.plainSets(batchSize.limit(), usualCommands);
+    PlainSets sets = inbox.plainSets(batchSize.limit());
     GuardedRouter router = client.router().pinned();
     if (sets == null
         || !CommandDispatcher.runsUnchanged(set, client, backend)
@@ -224,15 +234,24 @@ final class CommandPipeline {
             .isPresent();
   }
 
-  /** Starts the next batch, unless invalidations must go first. The queue must have a request. */
+  /**
+   * Starts the next batch, unless it must wait for writes or invalidations. The queue must have a
+   * request.
+   */
   void startBatch() {
+    if (arrivals.isWaiting()) {
+      return;
+    }
     Tracker tracker = client.tracker();
-    if (tracker == null || tracker.admitsBatch(() -> onThread(context, this::afterInvalidations))) {
+    if (!arrivals.admits(inbox.removed() + 1)) {
+      flushSoon();
+      arrivals.await(this::afterWait);
+    } else if (tracker == null || tracker.admitsBatch(() -> onThread(context, this::afterWait))) {
       runBatch();
     }
   }
 
-  private void afterInvalidations() {
+  private void afterWait() {
     if (!busy && context.channel().isActive()) {
       whenDone.run();
     }
@@ -345,7 +364,7 @@ final class CommandPipeline {
           return;
         }
       }
-      more = batched;
+      more = batched && !arrivals.followsWrites(inbox.removed() + 1);
     }
     submit(batch, out, waiting, taken);
   }
@@ -444,7 +463,7 @@ final class CommandPipeline {
     return command.mode() == Command.Mode.BATCHED && (waiting.isEmpty() || !command.isReport());
   }
 
-  private static boolean mayBlock(Command command, WireRequest request) {
+  static boolean mayBlock(Command command, WireRequest request) {
     return command.has(Command.Flag.BLOCKING) && BlockingCall.mayBlock(request.words());
   }
 
@@ -583,7 +602,7 @@ final class CommandPipeline {
   }
 
   private void finishBatch(ReplyWriter out, List<Supplier<Reply>> waiting, int requests) {
-    inbox.executed();
+    executed();
     if (!busy) {
       pops.fail(waiting);
       return; // giveUp() has answered it

@@ -244,7 +244,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     idleSeconds = 0;
-    pipeline().pops().clientContinues();
+    pipeline().inputArrives();
     ByteBuf more = (ByteBuf) message;
     try {
       if (gracefulClose().dropsInput()) {

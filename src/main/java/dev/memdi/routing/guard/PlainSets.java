@@ -41,7 +41,7 @@ public final class PlainSets {
     return places[FIELDS * set];
   }
 
-  int nameLength(int set) {
+  public int nameLength(int set) {
     return places[FIELDS * set + 1];
   }
 

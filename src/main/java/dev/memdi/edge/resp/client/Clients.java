@@ -26,6 +26,7 @@ public final class Clients {
   private final AtomicLong errorLoggedAt = new AtomicLong(); // time of the last log line about one
   private final AtomicLong unparsed = new AtomicLong();
   private final PublishPause publishPause = new PublishPause();
+  private final PendingWrites pendingWrites = new PendingWrites();
   private volatile long limit;
   private volatile long receivedBefore; // at the last reset of the statistics
   private final Peers peers;
@@ -55,6 +56,10 @@ public final class Clients {
 
   public PublishPause publishPause() {
     return publishPause;
+  }
+
+  public PendingWrites pendingWrites() {
+    return pendingWrites;
   }
 
   public Redirects redirects() {

@@ -29,6 +29,14 @@ public final class RequestQueue {
   private static final String TOO_MUCH =
       "ERR the requests of all clients take too much memory: try again later";
 
+  /** Learns of requests when they arrive. A client's first request has the number 1. */
+  public interface Listener {
+    default void arrived(long number, WireRequest request) {}
+
+    /** These sets arrive again, one by one, if they are parsed after all. */
+    default void arrived(long lastNumber, PlainSets sets) {}
+  }
+
   private final RequestParser parser;
   private final long maxWaiting;
   private final long maxUnparsed;
@@ -60,6 +68,10 @@ public final class RequestQueue {
   private boolean closed;
   private boolean oneByOne; // the client had not authenticated at the last parsing
   private long anonymousRequests;
+  private Listener listener = new Listener() {};
+  private long removed;
+  private int announcedSets; // of the deferred input
+  private int announcedBytes;
 
   /**
    * @param unparsedOfAll the unparsed bytes of all connections of the node
@@ -89,6 +101,15 @@ public final class RequestQueue {
     this.maxWaiting = settings.node().resp().inFlightBytes();
     this.maxUnparsed = settings.limits().sessionPendingBytes();
     this.maxDeferred = Math.min(maxWaiting, maxUnparsed / 4);
+  }
+
+  public void listen(Listener arrivals) {
+    listener = arrivals;
+  }
+
+  /** The number of the last request that was removed. */
+  public long removed() {
+    return removed;
   }
 
   /** Adds input; ignores it after a protocol error or after {@link #close}. */
@@ -131,7 +152,8 @@ public final class RequestQueue {
             && unread.length() <= maxDeferred
             && !pausing
             && !guard.isNearlyFull()
-            && !isUnauthenticated.getAsBoolean();
+            && !isUnauthenticated.getAsBoolean()
+            && announceSets();
     if (deferred) {
       oneByOne = false;
       countUnparsed();
@@ -140,14 +162,34 @@ public final class RequestQueue {
     }
   }
 
+  /** Returns false if the new input has requests that need the parser. */
+  private boolean announceSets() {
+    PlainSets sets = SetScanner.scan(unread, announcedBytes, Integer.MAX_VALUE, 1);
+    if (sets != null && sets.count() > 0) {
+      announcedSets += sets.count();
+      announcedBytes = endOf(sets) - unread.from;
+      listener.arrived(removed + announcedSets, sets);
+    }
+    return sets != null && unread.length() - announcedBytes < SetScanner.TOO_LONG;
+  }
+
+  private static int endOf(PlainSets sets) {
+    return sets.end(sets.count() - 1) + 2;
+  }
+
   /** The next requests if they are all plain {@code SET}s, at most {@code limit}; else null. */
-  public @Nullable PlainSets plainSets(int limit, int expected) {
-    return deferred ? SetScanner.scan(unread, limit, expected) : null;
+  public @Nullable PlainSets plainSets(int limit) {
+    return deferred && announcedSets > 0
+        ? SetScanner.scan(unread, 0, limit, Math.min(limit, announcedSets))
+        : null;
   }
 
   /** Removes the requests that {@link #plainSets} has just returned. */
   public void remove(PlainSets sets) {
-    unread.lend(sets.end(sets.count() - 1) + 2);
+    removed += sets.count();
+    announcedSets -= sets.count();
+    announcedBytes -= endOf(sets) - unread.from;
+    unread.lend(endOf(sets));
     deferOrParse();
   }
 
@@ -165,6 +207,8 @@ public final class RequestQueue {
   /** Parses requests until too many of them wait. */
   private void parse() {
     deferred = false;
+    announcedSets = 0;
+    announcedBytes = 0;
     try {
       oneByOne = isUnauthenticated.getAsBoolean();
       WireRequest next = pausing ? null : parser.next(unread);
@@ -173,6 +217,9 @@ public final class RequestQueue {
       }
       while (next != null) {
         queue.add(next);
+        if (!oneByOne) {
+          listener.arrived(removed + queue.size(), next);
+        }
         pausing = oneByOne;
         anonymousRequests += oneByOne ? 1 : 0;
         addWaiting(next.weight());
@@ -232,6 +279,7 @@ public final class RequestQueue {
   }
 
   public void removeFirst() {
+    removed++;
     long weight = queue.remove().weight();
     addWaiting(-weight);
     setTaken(taken + weight);

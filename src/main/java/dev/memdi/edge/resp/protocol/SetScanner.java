@@ -26,6 +26,9 @@ public final class SetScanner {
 
   private static final int MAX_DIGITS = 5;
 
+  /** The lowest length with more digits. */
+  static final int TOO_LONG = 100_000;
+
   private final byte[] array;
   private final int end;
   private int at;
@@ -44,11 +47,11 @@ public final class SetScanner {
   }
 
   /**
-   * The complete sets at the start of the input, at most {@code limit}. Null if there are none, or
-   * if another command follows that could share a batch with them.
+   * The complete sets behind the skipped bytes of the input, at most {@code limit}. Null if another
+   * command follows that could share a batch with them.
    */
-  static @Nullable PlainSets scan(InputBuffer in, int limit, int expected) {
-    SetScanner scanner = new SetScanner(in.array, in.from, in.to);
+  static @Nullable PlainSets scan(InputBuffer in, int skipped, int limit, int expected) {
+    SetScanner scanner = new SetScanner(in.array, in.from + skipped, in.to);
     PlainSets sets = new PlainSets(in.array, expected);
     while (sets.count() < limit && in.to - scanner.at >= HEAD.length) {
       if (!beginsSet(in.array, scanner.at, in.to)) {
@@ -63,7 +66,7 @@ public final class SetScanner {
       }
       sets.add(nameAt, nameLength, valueAt, scanner.length);
     }
-    return sets.count() == 0 ? null : sets;
+    return sets;
   }
 
   /** Skips an argument and returns its position; -1 if it is incomplete, malformed or very long. */

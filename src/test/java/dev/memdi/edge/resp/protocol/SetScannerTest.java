@@ -9,10 +9,13 @@ import dev.memdi.routing.guard.PlainSets;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -33,6 +36,7 @@ class SetScannerTest {
     }
 
     RequestQueue scanned = queue();
+    Map<Long, WireRequest> announced = announcedBy(scanned);
     List<Supplier<WireRequest>> found = new ArrayList<>(); // later input must not change them
     int at = 0;
     while (at < input.length || !scanned.isEmpty()) {
@@ -46,20 +50,41 @@ class SetScannerTest {
 
     assertThat(found.stream().map(Supplier::get).toList()).isEqualTo(expected);
     assertThat(scanned.protocolError()).isEqualTo(parsed.protocolError());
+    assertThat(LongStream.rangeClosed(1, scanned.removed()).mapToObj(announced::get).toList())
+        .isEqualTo(expected);
+  }
+
+  private static Map<Long, WireRequest> announcedBy(RequestQueue inbox) {
+    Map<Long, WireRequest> announced = new HashMap<>();
+    inbox.listen(
+        new RequestQueue.Listener() {
+          @Override
+          public void arrived(long number, WireRequest request) {
+            announced.put(number, request);
+          }
+
+          @Override
+          public void arrived(long lastNumber, PlainSets sets) {
+            for (int i = 0; i < sets.count(); i++) {
+              arrived(lastNumber - sets.count() + 1 + i, SetScanner.request(sets, i));
+            }
+          }
+        });
+    return announced;
   }
 
   @Example
   void setsStayInOneBatchWithTheCommandBehindThem() {
     RequestQueue inbox = queue();
     inbox.append(Unpooled.copiedBuffer(request("sEt", "k", "v"), StandardCharsets.US_ASCII));
-    assertThat(inbox.plainSets(10, 0)).isNotNull();
+    assertThat(inbox.plainSets(10)).isNotNull();
 
     inbox.append(Unpooled.copiedBuffer(request("DEL", "a", "b"), StandardCharsets.US_ASCII));
-    assertThat(inbox.plainSets(10, 0)).isNull();
+    assertThat(inbox.plainSets(10)).isNull();
   }
 
   private static void take(RequestQueue inbox, List<Supplier<WireRequest>> found) {
-    PlainSets sets = inbox.plainSets(3, 0);
+    PlainSets sets = inbox.plainSets(3);
     if (sets != null) {
       inbox.remove(sets);
       for (int i = 0; i < sets.count(); i++) {

@@ -1,0 +1,215 @@
+package dev.memdi.edge.resp;
+
+import dev.memdi.access.Need;
+import dev.memdi.api.Bytes;
+import dev.memdi.command.KeySpec;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.PendingWrites;
+import dev.memdi.edge.resp.dispatch.Category;
+import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.RespBackend;
+import dev.memdi.edge.resp.protocol.RequestQueue;
+import dev.memdi.edge.resp.protocol.WireRequest;
+import dev.memdi.routing.guard.PlainSets;
+import io.netty.channel.ChannelHandlerContext;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a client's reads wait for the writes of their keys that other clients have sent to this
+ * node before. Linearizability does not require that, but Redis executes in the order of arrival,
+ * and programs that do not await a write's reply rely on it. Runs on the channel's thread.
+ *
+ * <p>Writes behind a waiting read are not announced. So waits form neither cycles nor chains.
+ */
+final class ArrivalOrder implements RequestQueue.Listener {
+  /** A write that is stuck, as in a client pause, delays reads for this long after its arrival. */
+  static final Duration MAX_WAIT = Duration.ofMillis(250);
+
+  /** Commands that count as reads here, although they lack that flag. */
+  private static final Set<String> OTHER_READS = Set.of("getex", "watch");
+
+  private static final int MAX_TRANSACTION_KEYS = 256;
+
+  private static final class OwnWrites {
+    final PendingWrites.Group group;
+    long lastRequest;
+
+    OwnWrites(PendingWrites.Group group) {
+      this.group = group;
+    }
+  }
+
+  private record Wait(long request, PendingWrites.Group writes) {}
+
+  private final RespBackend backend;
+  private final PendingWrites pending;
+  private final Client client;
+  private final ChannelHandlerContext context;
+  private final CRC32C hash = new CRC32C();
+  private final Queue<OwnWrites> own = new ArrayDeque<>(1);
+  private final Deque<Wait> waits = new ArrayDeque<>(1);
+  private @Nullable OwnWrites open;
+  private @Nullable List<Integer> transaction; // the hashes of the keys that EXEC will write
+  private long lastBlocking; // the requests behind it have not reached the store, as in Redis
+  private long lastExecuted;
+  private boolean waiting;
+
+  ArrivalOrder(RespBackend backend, Client client, ChannelHandlerContext context) {
+    this.backend = backend;
+    this.pending = backend.clients().pendingWrites();
+    this.client = client;
+    this.context = context;
+  }
+
+  @Override
+  public void arrived(long number, WireRequest request) {
+    Command command = backend.commands().find(request.words()).orElse(null);
+    if (command == null || lastBlocking > lastExecuted) {
+      return;
+    }
+    boolean hasKeys = command.keys().first() > 0 || command.keys().isMovable();
+    if (hasKeys ? CommandPipeline.mayBlock(command, request) : command.isIn(Category.BLOCKING)) {
+      lastBlocking = number;
+    } else if (!hasKeys) {
+      followTransaction(number, command.name());
+    } else if (command.has(Command.Flag.READONLY) || OTHER_READS.contains(command.name())) {
+      if (client.readsAtLeaders()) {
+        forEachKey(command.keys(), request.words(), key -> addRead(number, key));
+      }
+    } else if ((command.has(Command.Flag.WRITE) || command.isIn(Category.SCRIPTING))
+        && announcesWrites()) {
+      forEachKey(command.keys(), request.words(), key -> addWrite(number, key));
+    }
+  }
+
+  @Override
+  public void arrived(long lastNumber, PlainSets sets) {
+    if (announcesWrites()) {
+      for (int i = 0; i < sets.count(); i++) {
+        addWrite(lastNumber, hashOf(sets.array(), sets.nameAt(i), sets.nameLength(i)));
+      }
+    }
+  }
+
+  private void followTransaction(long number, String command) {
+    List<Integer> keys = transaction;
+    switch (command) {
+      case "multi" -> transaction = new ArrayList<>();
+      case "exec", "discard", "reset" -> transaction = null;
+      default -> {}
+    }
+    if (keys != null && command.equals("exec") && announcesWrites()) {
+      keys.forEach(key -> addWrite(number, key));
+    }
+  }
+
+  /** Writes that will be refused, or can't start soon, must not delay other clients. */
+  private boolean announcesWrites() {
+    return lastBlocking <= lastExecuted
+        && admits(Long.MAX_VALUE)
+        && context.channel().isWritable()
+        && !backend.isReplicaPort()
+        && client.node().meets(Need.WRITE);
+  }
+
+  private void forEachKey(KeySpec keys, List<Bytes> arguments, IntConsumer hashes) {
+    if (keys.isOneKey() && keys.first() < arguments.size()) {
+      hashes.accept(hashOf(arguments.get(keys.first())));
+    } else {
+      keys.find(arguments).forEach(key -> hashes.accept(hashOf(arguments.get(key.position()))));
+    }
+  }
+
+  private int hashOf(Bytes name) {
+    return hashOf(name.array(), 0, name.length());
+  }
+
+  /** Ignores the database, since a {@code SELECT} may still be queued. */
+  private int hashOf(byte[] name, int from, int length) {
+    hash.reset();
+    hash.update(name, from, length);
+    return (int) hash.getValue() ^ client.router().keyspace().name().hashCode();
+  }
+
+  private void addWrite(long request, int keyHash) {
+    if (open == null) {
+      open = new OwnWrites(pending.begin(client.id(), backend.clock().nanos()));
+      own.add(open);
+    }
+    open.lastRequest = Math.max(open.lastRequest, request);
+    pending.add(keyHash, open.group);
+    if (transaction != null && transaction.size() < MAX_TRANSACTION_KEYS) {
+      transaction.add(keyHash);
+    }
+  }
+
+  private void addRead(long request, int keyHash) {
+    PendingWrites.Group writes = pending.of(keyHash);
+    if (writes != null
+        && writes.client() != client.id()
+        && (waits.isEmpty() || waits.getLast().writes.number() != writes.number())) {
+      waits.add(new Wait(request, writes));
+      endGroup();
+    }
+  }
+
+  /** Later writes begin a new group, so that readers of the earlier ones do not wait for them. */
+  void endGroup() {
+    open = null;
+  }
+
+  /** Whether the request with that number may start. */
+  boolean admits(long request) {
+    while (!waits.isEmpty() && waits.getFirst().writes.done().isDone()) {
+      waits.removeFirst();
+    }
+    return waits.isEmpty() || waits.getFirst().request > request;
+  }
+
+  /** Such a request begins a batch, since the views of the current one may be too old for it. */
+  boolean followsWrites(long request) {
+    return !waits.isEmpty() && waits.getFirst().request <= request;
+  }
+
+  boolean isWaiting() {
+    return waiting;
+  }
+
+  /** Runs {@code retry} when the writes are done for which {@link #admits} has returned false. */
+  void await(Runnable retry) {
+    waiting = true;
+    PendingWrites.Group writes = waits.getFirst().writes;
+    long left = writes.arrivedNanos() + MAX_WAIT.toNanos() - backend.clock().nanos();
+    Future<?> timeout =
+        context
+            .executor()
+            .schedule(() -> writes.done().complete(false), left, TimeUnit.NANOSECONDS);
+    Runnable resume =
+        () -> {
+          timeout.cancel(false);
+          waiting = false;
+          retry.run();
+        };
+    var _ = writes.done().thenRun(() -> CommandPipeline.onThread(context, resume));
+  }
+
+  /** All requests up to that number have ended. */
+  void executed(long request) {
+    lastExecuted = request;
+    endGroup();
+    while (!own.isEmpty() && own.element().lastRequest <= request) {
+      own.remove().group.done().complete(true);
+    }
+  }
+}
