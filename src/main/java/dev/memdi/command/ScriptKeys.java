@@ -73,11 +73,16 @@ public interface ScriptKeys {
   void countSteps(long steps);
 
   /**
-   * On an event loop, the steps that the script may use. It must then be refused rather than do any
-   * long work, and runs again on another thread. Empty on that thread.
+   * The steps that the script may use in a speculative run. If it is refused there, it runs again
+   * without this limit.
    */
-  default OptionalLong stepsOnLoop() {
+  default OptionalLong stepsLeft() {
     return OptionalLong.empty();
+  }
+
+  /** Whether the script must be refused rather than do work that its steps do not bound. */
+  default boolean isOnEventLoop() {
+    return false;
   }
 
   /** Registers an action to run just before the batch is committed. The commit may still fail. */

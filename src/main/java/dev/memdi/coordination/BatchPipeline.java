@@ -31,10 +31,14 @@ final class BatchPipeline {
   /** A collection that all batches change retains the first batch's snapshot of the table. */
   static final long MAX_AGE_MILLIS = 1_000;
 
-  /** From this many requests on, they wait for {@link #LINGER} to share a commit. */
-  static final int BUSY_REQUESTS = Integer.getInteger("x.busy", 8);
+  /** From this many requests and other writes in flight on, requests linger to share a commit. */
+  static final int BUSY_REQUESTS = 8;
 
-  static final Duration LINGER = Duration.ofMillis(Integer.getInteger("x.linger", 5));
+  /** The longest such wait, counted from the previous batch. */
+  static final Duration LINGER = Duration.ofMillis(5);
+
+  /** After a pipelined run was wasted, this many batches commit alone. */
+  private static final int BACK_OFF_BATCHES = 4;
 
   private record InFlight(BatchId id, List<WaitingExec> requests, List<Key> keys, long bytes) {}
 
@@ -49,6 +53,7 @@ final class BatchPipeline {
   private long lastAddedMillis;
   private boolean open; // all batches in flight were added
   private boolean lingering;
+  private int backOff;
 
   BatchPipeline(CoordinatorContext context, ExecQueue queue, Runnable wakeUp) {
     this.context = context;
@@ -86,14 +91,18 @@ final class BatchPipeline {
     startMillis = batches.isEmpty() ? lastAddedMillis : startMillis;
     open =
         context.host().mayPipeline()
+            && backOff == 0
+            && executed.stream().noneMatch(request -> request.late)
             && run.isInHeap()
             && run.unloggedAnswers().isEmpty()
             && run.answers().stream().noneMatch(BatchAnswer::provisional)
-            && bytes + run.bytes() <= context.limits().batchBytes();
+            && bytes + run.bytesInFlight() <= context.limits().batchBytes();
+    backOff = Math.max(0, backOff - 1);
     if (open) {
-      batches.add(new InFlight(id, executed, writes.add(id, own, run.table()), run.bytes()));
+      batches.add(
+          new InFlight(id, executed, writes.add(id, own, run.table()), run.bytesInFlight()));
       requests.addAll(executed);
-      bytes += run.bytes();
+      bytes += run.bytesInFlight();
       if (queue.size() > requests.size()) {
         context.messenger().later(Duration.ZERO, wakeUp);
       }
@@ -107,6 +116,10 @@ final class BatchPipeline {
       writes.remove(id, first.keys);
       bytes -= first.bytes;
     }
+  }
+
+  void recordWastedRun() {
+    backOff = BACK_OFF_BATCHES;
   }
 
   void drain() {
@@ -138,7 +151,7 @@ final class BatchPipeline {
   }
 
   private boolean shouldLinger() {
-    return queue.size() >= BUSY_REQUESTS
+    return queue.size() + context.host().uncommittedWrites() >= BUSY_REQUESTS
         && context.host().millis() - lastAddedMillis < LINGER.toMillis();
   }
 

@@ -100,7 +100,7 @@ final class BatchPreparation {
     this.whenDone = whenDone;
     if (triesLoop && areShortScripts()) {
       BatchRun run = new BatchRun(context, this::shard, time, room());
-      leftLoop = !runsWithin(CoordinatorLimits.LOOP_STEPS, run);
+      leftLoop = !runsWithinBudget(run, /* onLoop= */ true);
       if (!leftLoop) {
         afterRun(run);
         return;
@@ -115,12 +115,12 @@ final class BatchPreparation {
    */
   void startPipelined(UncommittedWrites earlier, boolean triesLoop, Consumer<End> whenDone) {
     boolean onLoop = triesLoop && areShortScripts();
-    long steps = onLoop ? CoordinatorLimits.LOOP_STEPS : CoordinatorLimits.PIPELINED_STEPS;
+
     BatchRun run = new BatchRun(context, this::shard, time, room());
     run.continueFrom(earlier);
     Runnable execute =
         () -> {
-          boolean isComplete = runsWithin(steps, run);
+          boolean isComplete = runsWithinBudget(run, onLoop);
           leftLoop = onLoop && !isComplete;
           if (isComplete && !run.isLong() && needsNoLock(run)) {
             whenDone.accept(optimistic(run));
@@ -133,8 +133,8 @@ final class BatchPreparation {
     context.host().offLoopIf(!onLoop, execute);
   }
 
-  private boolean runsWithin(long steps, BatchRun run) {
-    run.limitTo(steps);
+  private boolean runsWithinBudget(BatchRun run, boolean onLoop) {
+    run.limit(onLoop);
     List<WaitingExec> staying = run.lacksDeclaredKeys(requests) ? requests : run.execute(requests);
     if (run.mustDiscard() || run.lacksData()) {
       return false;

@@ -96,10 +96,11 @@ final class BatchRun implements MergedTable.Shards {
     return answered;
   }
 
-  /** Restricts the run to the home and to these steps of Lua. It is discarded if it needs more. */
-  void limitTo(long steps) {
+  /** Restricts the run to the home and to a budget of work. It is discarded if it needs more. */
+  void limit(boolean onLoop) {
     isBounded = true;
-    executor.limitToLoop(steps);
+    executor.limitTo(
+        onLoop ? CoordinatorLimits.LOOP_STEPS : CoordinatorLimits.PIPELINED_STEPS, onLoop);
   }
 
   /** Makes the run continue from the writes of the batches in flight. */
@@ -137,6 +138,7 @@ final class BatchRun implements MergedTable.Shards {
   private boolean isFull(long waitedMillis) {
     return bytes() > context.limits().batchBytes()
         || !unlogged.isEmpty()
+        || (isBounded && executor.totalSteps() > CoordinatorLimits.PIPELINED_STEPS / 2)
         || heapBytes() > context.limits().memoryBytes(bounds) / 4
         || context.host().millis() - startMillis > CoordinatorLimits.runMillis(waitedMillis);
   }
@@ -329,6 +331,11 @@ final class BatchRun implements MergedTable.Shards {
     return table.bytes() + answerBytes;
   }
 
+  /** Like {@link #bytes}, with an upper bound for the messages that wait for its commit. */
+  long bytesInFlight() {
+    return bytes() + (afterCommit().isEmpty() ? 0 : executor.totalSteps());
+  }
+
   WriteBounds.Room room() {
     return room;
   }
@@ -348,7 +355,7 @@ final class BatchRun implements MergedTable.Shards {
     return false;
   }
 
-  /** Whether the run includes changes of a request that was then deferred or refused. */
+  /** Whether the run lacked a revision, or has changes of a deferred or refused request. */
   boolean mustDiscard() {
     return mustDiscard || table.lacksRevision();
   }

@@ -428,6 +428,11 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     }
 
     @Override
+    public long uncommittedWrites() {
+      return setup.shards.get(home).reads.uncommittedWrites();
+    }
+
+    @Override
     public long freeBytes() {
       return setup.memory.freeBytes();
     }

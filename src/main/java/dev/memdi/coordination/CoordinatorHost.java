@@ -62,6 +62,11 @@ interface CoordinatorHost {
     return false;
   }
 
+  /** About how many writes in the home's log are not committed yet. */
+  default long uncommittedWrites() {
+    return 0;
+  }
+
   /** Reports events for the metrics. */
   void count(CoordinatorEvent event, int times);
 

@@ -191,7 +191,10 @@ final class ExecBatch implements Batch {
 
   @Override
   public void abort() {
-    context.host().count(CoordinatorEvent.ABORT, 1);
+    if (predecessors > 0) {
+      pipeline.recordWastedRun();
+    }
+    context.host().count(predecessors > 0 ? CoordinatorEvent.RERUN : CoordinatorEvent.ABORT, 1);
     preparation.participants().forEach(shard -> context.messenger().abort(shard, preparation.id()));
   }
 

@@ -337,7 +337,12 @@ final class TransactionCoordinator {
       messenger.send(
           context.home(),
           proposal.encoded(),
-          reply -> inOrder(() -> onReply(reply, whenApplied, batch::commitFailed, this::failed)));
+          reply -> {
+            if (!(reply instanceof CommitReply.Applied) && inFlight.contains(this)) {
+              scheduler.pipeline().drain();
+            }
+            inOrder(() -> onReply(reply, whenApplied, batch::commitFailed, this::failed));
+          });
     }
 
     /** Runs a task once all earlier batches have ended, unless this one is discarded. */

@@ -172,6 +172,13 @@ public final class DirectReads {
     return permit != null && permit.core().isLeader() && appliedIndex() > 0;
   }
 
+  /** The number of indices in this replica's log that it does not know to be committed. */
+  public long uncommittedWrites() {
+    Opening current = opening;
+    Permit permit = current == null ? null : current.permit;
+    return permit == null ? 0 : permit.core().log().lastIndex() - permit.core().commit();
+  }
+
   /** See {@link PublishedTable#lastChange}; 0 if there is no replica. */
   public long lastChange() {
     Opening current = opening;

@@ -25,7 +25,7 @@ final class SessionWindow {
     OVERSIZED,
     /**
      * It is always admitted, since the requests that fill the window may be waiting for it. A
-     * coordinator has only one batch in flight.
+     * coordinator limits its batches in flight by itself.
      */
     COORDINATION;
 

@@ -48,7 +48,7 @@ public final class KeyspaceScripts implements Scripts {
       }
       ScriptCommand command = ScriptCommand.of(step.words()).orElseThrow(CommandException::syntax);
       command.checkArity(step.words());
-      if (keys.stepsOnLoop().isPresent() && !isBoundedBySteps(command, step)) {
+      if (keys.isOnEventLoop() && !isBoundedBySteps(command, step)) {
         throw new CommandException("ERR this command must not run on an event loop");
       }
       return execute(command, step, keys);

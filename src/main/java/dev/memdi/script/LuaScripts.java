@@ -175,15 +175,15 @@ public final class LuaScripts {
 
   private Outcome execute(
       LuaTable globals, String name, ScriptRequest request, ScriptKeys keys, Body body) {
-    OptionalLong onLoop = keys.stepsOnLoop();
+    OptionalLong stepsLeft = keys.stepsLeft();
     Optional<WriteBounds> bounds = keys.bounds();
     LuaLimits own = bounds.isEmpty() ? limits : limits.withBytes(bounds.get().memory());
     LuaState lua =
         StandardLibrary.newState(
             globals,
-            onLoop.isEmpty()
+            stepsLeft.isEmpty()
                 ? own
-                : own.withAtMostSteps(onLoop.getAsLong()).withStackBytes(STACK_OF_ANY_THREAD));
+                : own.withAtMostSteps(stepsLeft.getAsLong()).withStackBytes(STACK_OF_ANY_THREAD));
     long maxBytes = bounds.isEmpty() ? replyBytes : bounds.get().operation();
     ScriptRun run = new ScriptRun(lua, request, keys, this, maxBytes);
     var id = new LongScripts.Request(keyspace, request.epochMillis(), request.seed());

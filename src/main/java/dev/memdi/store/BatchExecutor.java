@@ -42,7 +42,7 @@ public final class BatchExecutor {
    */
   static final long MAX_STEPS = 200_000_000;
 
-  /** On an event loop, commands get one unit of work for this many steps of Lua. */
+  /** Under {@link #limitTo}, commands get one unit of work for this many steps of Lua. */
   private static final int STEPS_PER_UNIT = 8;
 
   /** After this many changes, a script's overwrites no longer keep the values that they replace. */
@@ -68,7 +68,9 @@ public final class BatchExecutor {
   private boolean isTransaction; // that request
   private @Nullable Runnable whenScriptMayWrite; // null if that request may write
   private long heldBesidesChanges; // by that request, less the heap of the table
-  private OptionalLong stepsOnLoop = OptionalLong.empty(); // that are left
+  private OptionalLong stepsLeft = OptionalLong.empty();
+  private long totalSteps;
+  private boolean onEventLoop;
 
   /** Ends a request whose result is of no use. */
   private static final class Stopped extends RuntimeException {
@@ -90,9 +92,10 @@ public final class BatchExecutor {
     this.executor = new WriteExecutor(StoreRules.SOUND, table, history, this::script);
   }
 
-  /** Lets all scripts together use only these steps: see {@link ScriptKeys#stepsOnLoop}. */
-  public void limitToLoop(long steps) {
-    stepsOnLoop = OptionalLong.of(steps);
+  /** Lets all scripts together use only these steps: see {@link ScriptKeys#stepsLeft}. */
+  public void limitTo(long steps, boolean onEventLoop) {
+    this.onEventLoop = onEventLoop;
+    stepsLeft = OptionalLong.of(steps);
     executor.transaction().budget().limitTo(steps / STEPS_PER_UNIT);
   }
 
@@ -160,6 +163,11 @@ public final class BatchExecutor {
     return writes;
   }
 
+  /** The steps of all scripts so far. Published bytes count too. */
+  public long totalSteps() {
+    return totalSteps;
+  }
+
   /** What scripts want done first, also those that were undone. */
   public List<Runnable> beforeCommit() {
     return beforeCommit;
@@ -205,7 +213,7 @@ public final class BatchExecutor {
       return script(script);
     }
     if (outcome instanceof Outcome.Refused) {
-      if (stepsOnLoop.isPresent()) {
+      if (stepsLeft.isPresent()) {
         throw new Stopped(); // refuses the whole request
       }
       afterCommit.subList(actions, afterCommit.size()).clear();
@@ -343,12 +351,18 @@ public final class BatchExecutor {
     @Override
     public void countSteps(long steps) {
       luaSteps += steps;
-      stepsOnLoop.ifPresent(left -> stepsOnLoop = OptionalLong.of(Math.max(1, left - steps)));
+      totalSteps += steps;
+      stepsLeft.ifPresent(left -> stepsLeft = OptionalLong.of(Math.max(1, left - steps)));
     }
 
     @Override
-    public OptionalLong stepsOnLoop() {
-      return stepsOnLoop;
+    public OptionalLong stepsLeft() {
+      return stepsLeft;
+    }
+
+    @Override
+    public boolean isOnEventLoop() {
+      return onEventLoop;
     }
 
     @Override

@@ -15,6 +15,7 @@ import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.RandomCalls;
 import dev.memdi.command.RandomComparison;
+import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.routing.ShardCopy;
@@ -54,7 +55,7 @@ class BatchPipelineTest implements CoordinatorHost {
           0,
           1,
           new CoordinatorLimits(32 << 20, Duration.ofSeconds(3)),
-          (_, _) -> fail("no script was sent"),
+          BatchPipelineTest::publish,
           StoreRules.SOUND,
           this);
   private final Deque<Sent> inFlight = new ArrayDeque<>();
@@ -164,6 +165,21 @@ class BatchPipelineTest implements CoordinatorHost {
     List.copyOf(inFlight).forEach(this::deliver);
 
     assertThat(numbers()).hasSize(30);
+  }
+
+  @Test
+  void largeMessagesOfScriptsEndThePipeline() {
+    var script = new Step.Script(List.of(Bytes.utf8("publish")), List.of(), 0, 0, 0);
+
+    IntStream.range(0, 6).forEach(_ -> add(steps(script)));
+
+    assertThat(inFlight).hasSize(2);
+  }
+
+  private static Outcome publish(Step.Script script, ScriptKeys keys) {
+    keys.countSteps(1_500_000);
+    keys.afterCommit(() -> {});
+    return keys.run(RandomCalls.of("incr a"));
   }
 
   @Test

@@ -106,7 +106,7 @@ class ScriptWorkTest implements MergedTable.Shards {
   void scriptsOnAnEventLoopShareFewSteps() {
     BatchExecutor executor = executor(LuaLimits.DEFAULT.steps());
     String script = "redis.call('incr', 'n') local s = ('x'):rep(2e6)";
-    executor.limitToLoop(100_000);
+    executor.limitTo(100_000, /* onEventLoop= */ true);
     assertThat(outcome(executor, 1, "eval", script, "0")).isInstanceOf(Outcome.Done.class);
     assertThat(outcome(executor, 1, "eval", script, "0")).isInstanceOf(Outcome.Refused.class);
   }
@@ -116,12 +116,12 @@ class ScriptWorkTest implements MergedTable.Shards {
     BatchExecutor loader = executor(LuaLimits.DEFAULT.steps());
     String sha = LuaScripts.sha(Bytes.utf8("return 1"));
     assertThat(run(loader, "return 1", 1)).singleElement().isInstanceOf(Result.Replied.class);
-    loader.limitToLoop(100_000);
+    loader.limitTo(100_000, /* onEventLoop= */ true);
     assertThat(outcome(loader, 1, "evalsha", sha, "0")).isInstanceOf(Outcome.Done.class);
     assertThat(outcome(loader, 1, "script", "flush")).isInstanceOf(Outcome.Refused.class);
 
     BatchExecutor withoutCache = executor(LuaLimits.DEFAULT.steps());
-    withoutCache.limitToLoop(100_000);
+    withoutCache.limitTo(100_000, /* onEventLoop= */ true);
     assertThat(outcome(withoutCache, 1, "evalsha", sha, "0")).isInstanceOf(Outcome.Refused.class);
   }
 

@@ -6,7 +6,10 @@ public enum CoordinatorEvent {
   REQUEST,
   /** A batch was committed. */
   BATCH,
-  /** A batch ran again, because its first run did not agree with its locks. */
+  /**
+   * A batch ran again, because its first run did not agree with its locks, or was pipelined in
+   * vain.
+   */
   RERUN,
   /** A batch was given up. Its requests go into a later one, or are refused. */
   ABORT
