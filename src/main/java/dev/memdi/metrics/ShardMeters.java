@@ -95,7 +95,7 @@ final class ShardMeters {
             case RERUN ->
                 counter(
                     "memdi.coordinator.reruns",
-                    "Batches that ran again because other writes changed their keys");
+                    "Batches that ran again, as when other writes changed their keys");
             case ABORT ->
                 counter(
                     "memdi.coordinator.aborts",
