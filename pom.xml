@@ -720,11 +720,12 @@
           <!-- Always a javac of its own: the -J options are then the same whichever JDK runs Maven. -->
           <fork>true</fork>
           <compilerArgs>
-            <!-- It is over before optimised code pays for itself. -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <!-- With less inlining, optimised code comes soon enough to pay for itself. -->
+            <arg>-J-XX:FreqInlineSize=100</arg>
+            <arg>-J-XX:InlineSmallCode=500</arg>
+            <arg>-J-XX:MaxInlineLevel=6</arg>
             <arg>-J-XX:+UseSerialGC</arg>
             <arg>-J-Xms1g</arg>
-            <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
             <!-- Only Linux has huge pages. -->
             <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
             <arg>-J-XX:+UseTransparentHugePages</arg>

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -95,6 +96,7 @@ class DeliberateBugsTest {
     assertThat(table().map(PlantedBug::name)).containsExactlyElementsOf(scenarios().keySet());
   }
 
+  @Tag("long")
   @ParameterizedTest(name = "{0}")
   @MethodSource("bugs")
   void isCaught(PlantedBug bug) {
