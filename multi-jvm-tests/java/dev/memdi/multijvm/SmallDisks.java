@@ -59,15 +59,20 @@ final class SmallDisks implements Disks {
     return disk(node.name()).resolve("filler");
   }
 
-  /** Fills the node's disk completely. */
+  /** Fills the node's disk completely. The node may free space when one of its writes fails. */
   void fill(Node node) throws IOException {
     try (OutputStream filler = Files.newOutputStream(filler(node))) {
       while (true) {
-        filler.write(BLOCK);
-      }
-    } catch (IOException full) {
-      if (Files.getFileStore(filler(node)).getUsableSpace() > 0) {
-        throw full;
+        try {
+          filler.write(BLOCK);
+        } catch (IOException failure) {
+          if (Files.getFileStore(filler(node)).getUsableSpace() == 0) {
+            return;
+          }
+          if (!String.valueOf(failure.getMessage()).contains("No space left")) {
+            throw failure;
+          }
+        }
       }
     }
   }
