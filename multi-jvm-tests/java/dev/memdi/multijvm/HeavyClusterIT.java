@@ -18,6 +18,13 @@ class HeavyClusterIT {
   private Path folder;
 
   @Test
+  void largeReadThatIsForwardedEndsNoNode() throws Exception {
+    try (SmallHeaps cluster = new SmallHeaps(3, Map.of(), folder)) {
+      new HeavyCommands(cluster).runWhenFull("hpttl");
+    }
+  }
+
+  @Test
   void noCommandEndsANode() throws Exception {
     try (SmallHeaps cluster = new SmallHeaps(3, Map.of(), folder)) {
       new HeavyCommands(cluster).run(STRIDE);

@@ -61,6 +61,19 @@ final class HeavyCommands {
     assertThat(fatal).as("commands that have ended a node").isEmpty();
   }
 
+  /** Tries one command with its longest arguments, while the memory is full. */
+  void runWhenFull(String command) throws Exception {
+    Example example =
+        ExampleRequests.all().stream()
+            .filter(it -> name(it).equals(command))
+            .findAny()
+            .orElseThrow();
+    cluster.fill(SmallHeaps.Fill.FULL);
+    thresholds = thresholds(SmallHeaps.Fill.FULL);
+    shrink(example, "longest", bytes -> example.longest(bytes, MAX_VALUE));
+    assertThat(fatal).as("commands that have ended a node").isEmpty();
+  }
+
   /**
    * The limits of a message and a value, and those of docs/internals/memory.md on a write's copies.
    */

@@ -152,13 +152,14 @@ final class SessionWindow {
         : refuseCopies(pending);
   }
 
-  /** Refuses a large write whose copies would not fit into the free heap. */
+  /** Refuses a large operation whose copies would not fit into the free heap. */
   Optional<Refusal> refuseCopies(PendingOperation pending) {
     Submission.Purpose purpose = pending.submission().purpose();
     boolean oversized = pending.size() == Size.OVERSIZED;
     if (!pending.size().isLarge()
         || (purpose == Submission.Purpose.REDELIVERY && !oversized)
-        || !(pending.operation() instanceof Operation.Write write)) {
+        || (!pending.isWrite() && view.nodes().size() <= 1)) { // only forwarding copies a read
+
       return Optional.empty();
     }
     boolean restores = purpose == Submission.Purpose.RESTORE;
@@ -166,7 +167,9 @@ final class SessionWindow {
     int copies =
         Math.max(
             MessageCopies.bySize(pending.bytes(), oversized, contended),
-            restores ? 0 : MessageCopies.byKind(write, contended));
+            !restores && pending.operation() instanceof Operation.Write write
+                ? MessageCopies.byKind(write, contended)
+                : 0);
     return MessageCopies.refusal(bounds(), pending.bytes(), memory.freeForData(), copies);
   }
 

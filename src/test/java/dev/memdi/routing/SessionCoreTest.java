@@ -478,6 +478,18 @@ class SessionCoreTest {
   @ParameterizedTest
   @CsvSource({"1, 20, false", "3, 20, true", "1, 16, false", "3, 16, true", "3, 15, false"})
   void largeWriteLeavesMemoryForThoseOfOtherNodes(int nodes, int mebibytes, boolean refused) {
+    assertRefusalForCopies(nodes, setOf(mebibytes << 20), refused);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 24, false", "3, 16, true", "3, 15, false"})
+  void largeReadNeedsMemoryForItsCopiesInACluster(int nodes, int mebibytes, boolean refused) {
+    Step.Call read = RandomCalls.of("ZSCORE k " + "m".repeat(mebibytes << 20));
+
+    assertRefusalForCopies(nodes, pop().of(new Operation.Call(read.call())), refused);
+  }
+
+  private void assertRefusalForCopies(int nodes, Request request, boolean refused) {
     Settings small =
         Settings.from(
             ConfigFactory.parseString("memdi.limits { command-memory = 110MiB, value = 24MiB }"));
@@ -486,8 +498,7 @@ class SessionCoreTest {
     ClusterView.Node node = ClusterLimitsTest.node(ClusterView.Node.LATEST);
     var _ = session.viewChanged(new ClusterView(Collections.nCopies(nodes, node)));
 
-    Optional<Refusal> refusal =
-        session.add(new Submission(setOf(mebibytes << 20), _ -> {}).with(Pacing.WAIT), 0);
+    Optional<Refusal> refusal = session.add(new Submission(request, _ -> {}).with(Pacing.WAIT), 0);
 
     assertThat(refusal.map(Refusal.TooLarge.class::cast).map(Refusal.TooLarge::what))
         .isEqualTo(Optional.of(Refusal.TooLarge.MEMORY).filter(_ -> refused));

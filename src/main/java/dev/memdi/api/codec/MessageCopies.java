@@ -40,8 +40,8 @@ public final class MessageCopies {
   private MessageCopies() {}
 
   /**
-   * The copies that count for a large write. One value that memdi 0.2 could store counts only under
-   * contention, so that a restore can always write it.
+   * The copies that count for a large write or forwarded read. One value that memdi 0.2 could store
+   * counts only under contention, so that a restore can always write it.
    *
    * @param oversized whether it is larger than a request of that release.
    * @param contended whether other nodes may begin such writes at the same time.
