@@ -323,6 +323,23 @@ class ReplicatorLogTest {
   }
 
   @Test
+  void logThatStaysOldQueuesOnlyOneRewrite() {
+    DurableLog.Append<LogEvent> first = appends(replicator.tell(append(1))).getFirst();
+    for (int index = 2; index <= 4; index++) {
+      logIsOld();
+      assertThat(only(Store.Capture.class, replicator.tell(append(index)))).isEmpty();
+    }
+    RetainedSegments.tell(Map.of(), KIT.system().classicSystem());
+
+    List<Object> heard = done(appends(done(first)).getFirst());
+    DurableLog.Rewrite<?> rewrite = only(DurableLog.Rewrite.class, heard).getFirst();
+    rewrite.replyTo().tell(new DurableLog.Done(rewrite.ticket()));
+
+    assertThat(only(DurableLog.Rewrite.class, done(appends(replicator.heard()).getFirst())))
+        .isEmpty();
+  }
+
+  @Test
   void logIsNotOldWhileALargeTableMayFillTheJournal() {
     done(appends(replicator.tell(append(1))).getFirst());
     var _ = new ReplicaBudget(replicator.caches, 99, 1, true).share(1L << 30);

@@ -228,11 +228,14 @@ public final class LogWriter {
         && !writeAhead.isSnapshotDue(MAX_TAILS * tail, Long.MAX_VALUE);
   }
 
-  /** Whether this log keeps more of the journal than all logs of the node may have together. */
+  /**
+   * Whether this log keeps more of the journal than all logs of the node may have together. A
+   * rewrite that is not done yet will free that.
+   */
   private boolean isOld() {
     CacheBudget.Share share = caches.share();
     long limit = (flusher.isPresent() ? share.engineLog() : share.log()).logBytes();
-    return retainedSegments.bytes(share.extraLogs()) > limit;
+    return retainedSegments.bytes(share.extraLogs()) > limit && !writeAhead.isRewriting();
   }
 
   /**
@@ -251,8 +254,10 @@ public final class LogWriter {
     }
     DurableState state =
         core.rules().kept(DurableState.of(created, core, index.getAsLong(), exposed));
+    // Larger rewrites could fill the journal by themselves, and so cause each other for ever.
+    long maxBytes = Math.min(MAX_REWRITTEN, limits.logBytes() / 4);
     // if the log in memory was compacted further, it lacks some of these entries
-    if (state.log().baseIndex() != index.getAsLong() || state.log().bytes() > MAX_REWRITTEN) {
+    if (state.log().baseIndex() != index.getAsLong() || state.log().bytes() > maxBytes) {
       return false;
     }
     writeAhead.rewrite(state.changesSinceCompaction(), core);

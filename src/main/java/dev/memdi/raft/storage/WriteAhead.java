@@ -216,6 +216,12 @@ public final class WriteAhead {
     seal(open, core);
   }
 
+  /** Whether a rewrite waits or is in flight. */
+  boolean isRewriting() {
+    return inFlight.filter(Batch::rewrite).isPresent()
+        || waiting.stream().anyMatch(open -> open.rewrite);
+  }
+
   private void add(Chunked snapshot, boolean awaited, Open open, RaftCore core) {
     // a change without effect, so that the snapshot has its own place among the changes
     open.changes.add(new DurableChange.TermAdvanced(core.term(), core.vote()));
