@@ -53,6 +53,7 @@ final class ArchiveRun implements AutoCloseable {
   final Bank bank;
   final FaultyStore store = new FaultyStore();
   ArchiveRules rules = ArchiveRules.SOUND;
+  ArchivePolicy policy = POLICY;
   boolean checksTransactions = true;
   Optional<Cluster.Life> onlyAt = Optional.empty();
   private final RandomGenerator random;
@@ -109,7 +110,7 @@ final class ArchiveRun implements AutoCloseable {
   }
 
   SimArchiver startArchiver() {
-    return new SimArchiver(world, this::node, store, POLICY, rules);
+    return new SimArchiver(world, this::node, store, policy, rules);
   }
 
   long now() {

@@ -9,6 +9,7 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Request;
+import dev.memdi.archive.ArchivePolicy;
 import dev.memdi.archive.ArchiveRules;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.log.Log;
@@ -21,6 +22,7 @@ import dev.memdi.sim.engine.Nemesis;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.invariant.RevisionsOnlyGrow;
 import dev.memdi.store.StoreRules;
+import dev.memdi.testing.PlantedBug;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +30,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -142,8 +145,25 @@ class ArchiveSimulationTest {
             return true;
           }
         };
-    assertThatThrownBy(() -> runCalmly(SCENARIO, bent))
-        .hasMessageContaining("every listed point restores");
+    assertCaught(
+        new PlantedBug("a point precedes its entries", "every listed point restores", 0),
+        seed -> runWithOneBase(seed, bent));
+  }
+
+  /** A point with a base of its own needs no entries. */
+  private static void runWithOneBase(long seed, ArchiveRules rules) throws IOException {
+    try (ArchiveRun run = new ArchiveRun(seed, SCENARIO, ROOMY)) {
+      run.rules = rules;
+      run.policy = new ArchivePolicy(Duration.ofMillis(400), Duration.ofHours(1), 600, 1 << 30);
+      run.play();
+      var _ = run.startArchiver();
+      run.world.run(Duration.ofSeconds(8));
+      assertThat(run.check()).isGreaterThan(10);
+    }
+  }
+
+  private static void assertCaught(PlantedBug bug, ThrowingConsumer<Long> run) {
+    bug.assertCaught(10, run::accept);
   }
 
   @Test
@@ -260,6 +280,9 @@ class ArchiveSimulationTest {
     try (ArchiveRun run = new ArchiveRun(1, SCENARIO, "")) {
       SimArchiver first = run.startArchiver();
       run.awaitCover(first);
+      assertThat(run.world.runUntil(() -> first.logReads > 0, Duration.ofSeconds(10)))
+          .as("the leaders know the archiver")
+          .isTrue();
       first.kill();
       for (int write = 0; write < 400; write++) {
         run.bank.submit(new Operation.Increment(Key.utf8("#count"), 1), () -> {});
@@ -314,8 +337,8 @@ class ArchiveSimulationTest {
         .hasMessageContaining("a restored point equals its snapshots");
   }
 
-  private static void runTwoArchivers(boolean overwrites) throws IOException {
-    try (ArchiveRun run = new ArchiveRun(1, SCENARIO, ROOMY)) {
+  private static void runTwoArchivers(long seed, boolean overwrites) throws IOException {
+    try (ArchiveRun run = new ArchiveRun(seed, SCENARIO, ROOMY)) {
       run.store.overwrites = overwrites;
       run.play();
       SimArchiver first = run.startArchiver();
@@ -329,12 +352,13 @@ class ArchiveSimulationTest {
 
   @Test
   void oneOfTwoArchiversStops() throws IOException {
-    runTwoArchivers(false);
+    runTwoArchivers(1, false);
   }
 
   @Test
   void anObjectThatIsOverwrittenIsNoticed() {
-    assertThatThrownBy(() -> runTwoArchivers(true))
-        .hasMessageContaining("does not continue the segment before it");
+    assertCaught(
+        new PlantedBug("an object is overwritten", "does not continue the segment before it", 0),
+        seed -> runTwoArchivers(seed, true));
   }
 }

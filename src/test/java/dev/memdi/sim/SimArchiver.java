@@ -38,6 +38,7 @@ final class SimArchiver {
   private final KeyspaceArchiver archiver;
   private boolean isAlive = true;
   int gaps;
+  int logReads;
 
   SimArchiver(
       World world,
@@ -108,6 +109,7 @@ final class SimArchiver {
       return;
     }
     long askedAt = now();
+    logReads++;
     await(
         LogFeed.read(node.get(), "sim", new FeedCodec.LogRequest(1, after.get())),
         answer -> {
