@@ -23,6 +23,9 @@ import java.util.Locale;
  * </pre>
  */
 final class PrimaryEntry {
+  /** The kind of a note whose sender has warmed up. Earlier releases ignore the kind. */
+  static final int FROM_WARM_NODE = 1;
+
   private static final Key KEY = Key.utf8("primary");
   private static final String GATHERED = "primary";
 
@@ -64,9 +67,10 @@ final class PrimaryEntry {
   }
 
   /** The message that passes a record on to another node. */
-  static PeerNote note(PrimaryRecord record) {
+  static PeerNote note(PrimaryRecord record, boolean isWarm) {
     Bytes entry = with(CatalogEntry.EMPTY, record).toBytes();
-    return new PeerNote(PeerNote.Topic.PRIMARY, 0, record.age(), Bytes.EMPTY, entry);
+    return new PeerNote(
+        PeerNote.Topic.PRIMARY, isWarm ? FROM_WARM_NODE : 0, record.age(), Bytes.EMPTY, entry);
   }
 
   private static CatalogEntry with(CatalogEntry entry, PrimaryRecord record) {
