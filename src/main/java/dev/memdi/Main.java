@@ -40,6 +40,7 @@ import dev.memdi.node.startup.ConfigurationCheck;
 import dev.memdi.node.startup.InitialAccess;
 import dev.memdi.node.startup.PreflightChecks;
 import dev.memdi.node.startup.WarmUp;
+import dev.memdi.node.startup.WarmUpPace;
 import dev.memdi.node.storage.LogInspection;
 import dev.memdi.node.storage.StoppedNodes;
 import java.io.IOException;
@@ -103,13 +104,21 @@ public final class Main implements Runnable {
     ProcessHalt process = ProcessHalt.install(ProcessHalt.STOPS_WITHIN);
     Config whole = InitialAccess.prepare(config, System.getenv());
     PreflightChecks.check(whole);
-    WarmUp.before(
-        Settings.from(whole),
-        (durability, time) -> new TrainingCluster(Main::startForTraining, durability).run(time));
-    if (Settings.from(whole).node().grpc().enabled()) {
+    Settings settings = Settings.from(whole);
+    boolean isWarm =
+        WarmUp.before(
+            settings,
+            (durability, time) ->
+                new TrainingCluster(Main::startForTraining, durability).run(time));
+    if (settings.node().grpc().enabled()) {
       GrpcLog.forward();
     }
-    process.limitStopOf(Memdi.start(whole).system());
+    Memdi node = Memdi.start(whole);
+    process.limitStopOf(node.system());
+    if (isWarm) {
+      node.catalog().warmedUp();
+    }
+    BackgroundWarmUp.start(node, settings.node());
   }
 
   private static void startRegistry(Config config) {
@@ -206,7 +215,10 @@ public final class Main implements Runnable {
             .addSubcommand(new UserCommand())
             .addSubcommand(new LogCommand(LogInspection::inspect))
             .addSubcommand(new VersionCommand())
-            .addSubcommand(new RehearseCommand(Main::startForTraining)));
+            .addSubcommand(
+                new RehearseCommand(
+                    Main::startForTraining,
+                    () -> BackgroundWarmUp.train(new WarmUpPace(), () -> false))));
   }
 
   private static CommandLine prepared(CommandLine memdi) {

@@ -105,10 +105,21 @@ final class ConfigReader {
     return read(key, "a number", 0.0, config::getDouble);
   }
 
+  /** Empty for {@code auto}. */
+  Optional<Duration> durationOrAuto(String key) {
+    return isAuto(key)
+        ? Optional.empty()
+        : Optional.of(duration(key, "auto or a duration, such as 0s or 10s"));
+  }
+
   Duration duration(String key) {
+    return duration(key, "a duration, such as 75ms or 2s");
+  }
+
+  private Duration duration(String key, String expected) {
     return read(
         key,
-        "a duration, such as 75ms or 2s",
+        expected,
         Duration.ZERO,
         path -> {
           Duration value = Durations.read(config, path);

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * @param zone the node's failure domain, such as a rack; empty if that is not known
  * @param holdsData false if the node serves requests, but never has a replica
  * @param clientMemory the bytes for the replies, messages and open transactions of all clients
- * @param warmUp the length of the training run before a server starts
+ * @param warmUp the length of the training run before a server starts; empty for {@code auto}
  */
 public record NodeSettings(
     String name,
@@ -25,7 +25,7 @@ public record NodeSettings(
     RespReplica respReplica,
     Grpc grpc,
     long clientMemory,
-    Duration warmUp) {
+    Optional<Duration> warmUp) {
   private static final Duration LONGEST_WARM_UP = Duration.ofMinutes(1);
   private static final Duration LONGEST_SLOW_READER = Duration.ofDays(1);
   static final Pattern EVENTS = Pattern.compile("[KEAg$lshzxetdnm]*");
@@ -296,7 +296,7 @@ public record NodeSettings(
         reader
             .bytesOrShare("memdi.node.client-memory", "the heap")
             .of(Runtime.getRuntime().maxMemory()),
-        reader.duration("memdi.node.warm-up"));
+        reader.durationOrAuto("memdi.node.warm-up"));
   }
 
   /** Seeds decide whether a new cluster starts, so they have to be nodes that hold data. */
@@ -336,10 +336,11 @@ public record NodeSettings(
         "must be the directory for this node's data, because memdi.cluster.durability or that of a"
             + " keyspace is not memory",
         "memdi.cluster.durability");
+    Duration training = warmUp.orElse(Duration.ZERO);
     problems.expect(
-        !warmUp.isNegative() && warmUp.compareTo(LONGEST_WARM_UP) <= 0,
+        !training.isNegative() && training.compareTo(LONGEST_WARM_UP) <= 0,
         "memdi.node.warm-up",
-        warmUp,
+        training,
         "must be from 0 to 60 seconds");
     problems.expect(
         holdsData || joinsOthers(cluster),

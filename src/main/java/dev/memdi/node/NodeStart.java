@@ -131,7 +131,8 @@ public record NodeStart(
     return new Space(settings.limits().memory(), disk);
   }
 
-  private static double cpuLoad() {
+  /** The value for {@link NodeParts#cpuLoad}. In a container, it is a share of the CPU limit. */
+  public static double cpuLoad() {
     return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean machine
         ? machine.getCpuLoad()
         : -1;

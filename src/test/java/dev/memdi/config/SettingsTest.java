@@ -93,7 +93,7 @@ class SettingsTest {
                     new NodeSettings.RespReplica(false, "127.0.0.1", 6380, Optional.empty()),
                     new NodeSettings.Grpc(false, "127.0.0.1", 50051, 10_000, 1024),
                     (long) (Runtime.getRuntime().maxMemory() * 0.1),
-                    Duration.ZERO),
+                    Optional.empty()),
                 settings.node()),
         () ->
             assertEquals(

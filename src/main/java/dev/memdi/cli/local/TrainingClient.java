@@ -6,8 +6,11 @@ import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.Socket;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.util.List;
 
 /**
@@ -41,36 +44,45 @@ final class TrainingClient implements Closeable {
     }
   }
 
-  private final Socket socket;
+  private final SocketAddress server;
+  private final SocketChannel socket;
   private final InputStream in;
   private final List<Pipeline> pipelines;
   private int next;
   private int awaited;
   private Bytes lastBody = Bytes.EMPTY;
 
-  /**
-   * Connects to a port of this machine. The client sends the pipelines in turn, again and again.
-   */
-  TrainingClient(int port, List<Pipeline> pipelines) throws IOException {
-    this.socket = new Socket(InetAddress.getLoopbackAddress(), port);
-    socket.setTcpNoDelay(true);
-    socket.setSoTimeout(PATIENCE_MILLIS);
-    this.in = new BufferedInputStream(socket.getInputStream());
+  /** Connects. The client sends the pipelines in turn, again and again. */
+  TrainingClient(SocketAddress server, List<Pipeline> pipelines) throws IOException {
+    this.server = server;
+    this.socket = SocketChannel.open(server);
+    if (server instanceof InetSocketAddress) {
+      socket.socket().setTcpNoDelay(true);
+      socket.socket().setSoTimeout(PATIENCE_MILLIS);
+      this.in = new BufferedInputStream(socket.socket().getInputStream());
+    } else {
+      this.in = new BufferedInputStream(Channels.newInputStream(socket));
+    }
     this.pipelines = pipelines;
   }
 
-  /** Sends the next HTTP request, and returns the body of its response. */
+  /** Sends the next request, and returns the body of its response, or its bulk string. */
   String call() throws IOException {
     sendNext();
     awaitAnswers();
     return lastBody.utf8();
   }
 
-  void sendNext() throws IOException {
+  /** Returns the number of requests. */
+  int sendNext() throws IOException {
     Pipeline pipeline = pipelines.get(next);
     next = (next + 1) % pipelines.size();
-    socket.getOutputStream().write(pipeline.bytes().array());
+    ByteBuffer bytes = ByteBuffer.wrap(pipeline.bytes().array());
+    while (bytes.hasRemaining()) {
+      socket.write(bytes);
+    }
     awaited += pipeline.answers();
+    return pipeline.answers();
   }
 
   /**
@@ -90,13 +102,14 @@ final class TrainingClient implements Closeable {
       readResponse();
     } else if (line.startsWith("$")) {
       int length = Integer.parseInt(line.substring(1));
-      in.skipNBytes(length < 0 ? 0 : length + 2L);
+      lastBody = Bytes.wrap(in.readNBytes(Math.max(0, length)));
+      in.skipNBytes(length < 0 ? 0 : 2);
     } else if (line.startsWith("*")) {
       for (int left = Integer.parseInt(line.substring(1)); left > 0; left--) {
         skipAnswer();
       }
     } else if (!line.startsWith("+") && !line.startsWith(":")) {
-      throw new IOException("port %d returned %s".formatted(socket.getPort(), line));
+      throw new IOException("%s returned %s".formatted(server, line));
     }
   }
 
@@ -114,7 +127,7 @@ final class TrainingClient implements Closeable {
     StringBuilder line = new StringBuilder();
     for (int next = in.read(); next != '\n'; next = in.read()) {
       if (next < 0) {
-        throw new EOFException("port %d closed the connection".formatted(socket.getPort()));
+        throw new EOFException("%s closed the connection".formatted(server));
       }
       if (next != '\r') {
         line.append((char) next);

@@ -73,7 +73,8 @@ public final class TrainingCluster {
 
   /**
    * With {@code loadsAllClasses}, the nodes also open a gRPC port, and begin with one shard like a
-   * new cluster. They then reshard, so that no real switch loads classes while clients wait.
+   * new cluster. They reshard after half of the time, so that no real switch loads classes while
+   * clients wait.
    */
   TrainingCluster(Start start, Durability durability, boolean loadsAllClasses) {
     this.start = start;
@@ -117,12 +118,10 @@ public final class TrainingCluster {
         load.add(http.get(i), redis.get(i));
       }
       if (loadsAllClasses) {
+        load.sendRoundsFor(time.dividedBy(2));
         load.reshard(http.getFirst(), SHARDS, PATIENCE);
       }
-      long begun = System.nanoTime();
-      do {
-        load.round();
-      } while (System.nanoTime() - begun < time.toNanos());
+      load.sendRoundsFor(loadsAllClasses ? time.dividedBy(2) : time);
     } finally {
       List<? extends CompletableFuture<?>> stopped =
           nodes.stream().map(node -> node.stop().toCompletableFuture()).toList();

@@ -3,8 +3,12 @@ package dev.memdi.cli.local;
 import dev.memdi.cli.local.TrainingClient.Pipeline;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -14,7 +18,7 @@ import java.util.stream.IntStream;
  * requests of applications, pipelines, and bursts of writes. One thread sends all of them, which
  * leaves CPU time for the JVM's compilers.
  */
-final class TrainingLoad implements Closeable {
+public final class TrainingLoad implements Closeable {
   private static final int KEYS = 4000;
   private static final int CONNECTIONS = 4;
   private static final int PIPELINE = 16;
@@ -36,74 +40,147 @@ final class TrainingLoad implements Closeable {
       """
           .replace(' ', '\t');
 
-  /** Connections that send at the same time, and how often they do so in a round. */
-  private record Group(List<TrainingClient> clients, int times) {
-    void send() throws IOException {
-      for (int i = 0; i < times; i++) {
-        for (TrainingClient client : clients) {
-          client.sendNext();
-        }
-        for (TrainingClient client : clients) {
-          client.awaitAnswers();
-        }
-      }
-    }
-  }
+  /** Adds a job and wakes a worker, as job queues such as BullMQ do. */
+  private static final String ADD_JOB =
+      """
+      local call = redis.call
+      local options = cmsgpack.unpack(cmsgpack.pack({attempts = 3, name = ARGV[1], tags = {1.5}}))
+      local id = call('INCR', KEYS[1] .. ':id')
+      local job = KEYS[1] .. ':' .. id
+      if call('EXISTS', job) == 1 or call('HEXISTS', KEYS[1], 'paused') == 1 then return -1 end
+      call('HMSET', job, 'data', ARGV[1], 'options', cjson.encode(options), 'delay', 0)
+      call('LPUSH', KEYS[1] .. ':wait', id)
+      call('XADD', KEYS[1] .. ':events', 'MAXLEN', '~', 100, '*', 'added', id)
+      call('ZADD', KEYS[2], 0, '0')
+      return tostring(id)
+      """
+          .replace(' ', '\t');
+
+  private static final String FINISH_JOB =
+      """
+      local function key(name) return KEYS[1] .. ':' .. name end
+      redis.call('ZRANGEBYSCORE', key('delayed'), 0, 4096, 'LIMIT', 0, 1000)
+      local id = redis.call('RPOPLPUSH', key('wait'), key('active'))
+      redis.call('SET', key('lock'), id, 'PX', 30000)
+      local fields, found = redis.call('HMGET', key(id), 'options', 'delay'), {}
+      for name, value in pairs(cjson.decode(fields[1])) do
+        if type(value) ~= 'table' then table.insert(found, string.sub(name, 1, 4)) end
+      end
+      for i = 1, #found do redis.call('HINCRBY', key(id), found[i], tonumber(fields[2]) + 1) end
+      local job = redis.call('HGETALL', key(id))
+      redis.call('LREM', key('active'), -1, redis.call('GET', key('lock')))
+      redis.call('DEL', key(id), key('lock'))
+      return {job, redis.call('LLEN', key('wait')), unpack(found)}
+      """
+          .replace(' ', '\t');
 
   private final List<TrainingClient> opened = new ArrayList<>();
-  private final List<Group> groups = new ArrayList<>();
+
+  /** The steps of a round. The connections of a step send at the same time. */
+  private final List<List<TrainingClient>> steps = new ArrayList<>();
+
+  private int next;
 
   /** Adds requests at the node with these ports. */
   void add(int http, int redis) throws IOException {
+    addRedis(loopback(redis));
+    addStep(List.of(open(loopback(http), overHttp())), 8);
+    var _ = open(loopback(http), List.of(Pipeline.ofRequest("GET", "/status", ""))).call();
+  }
+
+  /** Adds requests of the Redis protocol at that address. */
+  public void addRedis(SocketAddress redis) throws IOException {
     List<Pipeline> requests =
         IntStream.range(0, KEYS).mapToObj(TrainingLoad::request).map(Pipeline::ofCommands).toList();
-    groups.add(new Group(overRedis(redis, 1, requests), 8));
-    groups.add(new Group(overRedis(redis, APPLICATION_CONNECTIONS, requests), 8));
+    addStep(overRedis(redis, 1, requests), 8);
+    addStep(overRedis(redis, APPLICATION_CONNECTIONS, requests), 8);
     List<Pipeline> sets = pipelines(KEYS / PIPELINE, PIPELINE, TrainingLoad::set);
-    groups.add(new Group(overRedis(redis, CONNECTIONS, sets), 1));
+    addStep(overRedis(redis, CONNECTIONS, sets), 1);
     List<Pipeline> gets = pipelines(KEYS / PIPELINE, PIPELINE, TrainingLoad::get);
-    groups.add(new Group(overRedis(redis, CONNECTIONS, gets), 1));
+    addStep(overRedis(redis, CONNECTIONS, gets), 1);
     List<Pipeline> bursts = pipelines(KEYS / BURST, BURST, TrainingLoad::set);
-    groups.add(new Group(overRedis(redis, 1, bursts), 1));
-    groups.add(new Group(List.of(open(http, overHttp())), 8));
-    var _ = open(http, List.of(Pipeline.ofRequest("GET", "/status", ""))).call();
+    addStep(overRedis(redis, 1, bursts), 1);
+
+    String sha = open(redis, commands("SCRIPT LOAD " + ADD_JOB)).call();
+    TrainingClient worker =
+        open(redis, commands("BZPOPMIN {jobs}:marker 60", "EVAL " + FINISH_JOB + " 1 {jobs}"));
+    TrainingClient producer =
+        open(redis, commands("EVALSHA " + sha + " 2 {jobs} {jobs}:marker " + VALUE));
+    addStep(List.of(worker, producer), 4);
   }
 
   /** Reshards the default keyspace under a light load. Waits for the switch, up to the timeout. */
   void reshard(int http, int shards, Duration timeout) throws IOException {
     String route = "/cluster/keyspaces/default/resharding?shards=" + shards;
-    var _ = open(http, List.of(Pipeline.ofRequest("PUT", route, ""))).call();
+    var _ = open(loopback(http), List.of(Pipeline.ofRequest("PUT", route, ""))).call();
     TrainingClient status =
-        open(http, List.of(Pipeline.ofRequest("GET", "/cluster/reshardings", "")));
+        open(loopback(http), List.of(Pipeline.ofRequest("GET", "/cluster/reshardings", "")));
     long begun = System.nanoTime();
     do {
-      groups.getFirst().send();
+      for (int i = 0; i < 8; i++) {
+        send(steps.getFirst());
+      }
     } while (!status.call().contains("\"idle\"") && System.nanoTime() - begun < timeout.toNanos());
   }
 
   /**
-   * Sends some requests of each kind.
+   * Continues the load for about that time, and returns the number of requests.
    *
    * @throws IOException if an answer was an error or did not come
    */
-  void round() throws IOException {
-    for (Group group : groups) {
-      group.send();
+  public long sendFor(Duration time) throws IOException {
+    long begun = System.nanoTime();
+    long sent = 0;
+    do {
+      sent += send(steps.get(next));
+      next = (next + 1) % steps.size();
+    } while (System.nanoTime() - begun < time.toNanos());
+    return sent;
+  }
+
+  /** Also completes the round, so that even a slow machine sends requests of each kind. */
+  void sendRoundsFor(Duration time) throws IOException {
+    sendFor(time);
+    while (next != 0) {
+      sendFor(Duration.ZERO);
     }
   }
 
-  private List<TrainingClient> overRedis(int port, int connections, List<Pipeline> pipelines)
-      throws IOException {
+  private static int send(List<TrainingClient> clients) throws IOException {
+    int sent = 0;
+    for (TrainingClient client : clients) {
+      sent += client.sendNext();
+    }
+    for (TrainingClient client : clients) {
+      client.awaitAnswers();
+    }
+    return sent;
+  }
+
+  private void addStep(List<TrainingClient> clients, int times) {
+    steps.addAll(Collections.nCopies(times, clients));
+  }
+
+  private static SocketAddress loopback(int port) {
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+  }
+
+  private static List<Pipeline> commands(String... commands) {
+    return List.of(Pipeline.ofCommands(List.of(commands)));
+  }
+
+  private List<TrainingClient> overRedis(
+      SocketAddress server, int connections, List<Pipeline> pipelines) throws IOException {
     List<TrainingClient> clients = new ArrayList<>();
     int share = pipelines.size() / connections;
     for (int i = 0; i < connections; i++) {
-      clients.add(open(port, pipelines.subList(i * share, (i + 1) * share)));
+      clients.add(open(server, pipelines.subList(i * share, (i + 1) * share)));
     }
     return clients;
   }
 
-  private TrainingClient open(int port, List<Pipeline> pipelines) throws IOException {
-    TrainingClient client = new TrainingClient(port, pipelines);
+  private TrainingClient open(SocketAddress server, List<Pipeline> pipelines) throws IOException {
+    TrainingClient client = new TrainingClient(server, pipelines);
     opened.add(client);
     return client;
   }
@@ -156,7 +233,7 @@ final class TrainingLoad implements Closeable {
 
   /** Scattered, since keys that come in order take other paths through a table. */
   private static String key(int number) {
-    return "key:" + number * 7919 % 100_003;
+    return "cache:pages:" + number * 7919 % 100_003;
   }
 
   private static List<Pipeline> overHttp() {

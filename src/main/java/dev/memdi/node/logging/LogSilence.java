@@ -8,20 +8,26 @@ import ch.qos.logback.core.spi.FilterReply;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
-/** Drops all log lines of this process for a while, if it uses Logback. */
+/** Drops log lines of this process for a while, if it uses Logback. */
 public final class LogSilence {
   private LogSilence() {}
 
-  /** Returns what ends the silence. */
-  public static Runnable begin() {
-    return LogLevels.isLogback() ? DenyAll.install() : () -> {};
+  /** Silences the threads whose names have that prefix. Returns what ends the silence. */
+  public static Runnable begin(String threadPrefix) {
+    return LogLevels.isLogback() ? Deny.install(threadPrefix) : () -> {};
   }
 
   /** A class of its own, because it can be loaded only if Logback is in the class path. */
-  private static final class DenyAll extends TurboFilter {
-    static Runnable install() {
+  private static final class Deny extends TurboFilter {
+    private final String threadPrefix;
+
+    Deny(String threadPrefix) {
+      this.threadPrefix = threadPrefix;
+    }
+
+    static Runnable install(String threadPrefix) {
       LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-      DenyAll filter = new DenyAll();
+      Deny filter = new Deny(threadPrefix);
       context.addTurboFilter(filter);
       return () -> context.getTurboFilterList().remove(filter);
     }
@@ -29,7 +35,9 @@ public final class LogSilence {
     @Override
     public FilterReply decide(
         Marker marker, Logger logger, Level level, String text, Object[] parts, Throwable cause) {
-      return FilterReply.DENY;
+      return Thread.currentThread().getName().startsWith(threadPrefix)
+          ? FilterReply.DENY
+          : FilterReply.NEUTRAL;
     }
   }
 }

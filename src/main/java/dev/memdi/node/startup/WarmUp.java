@@ -22,28 +22,30 @@ public final class WarmUp {
 
   private WarmUp() {}
 
-  /** Warms up if the settings ask for it. A failure is logged: the node works without. */
-  public static void before(Settings node, Training training) {
-    Duration time = node.node().warmUp();
+  /** Returns whether it has warmed up. A failure is logged: the node works without. */
+  public static boolean before(Settings node, Training training) {
+    Duration time = node.node().warmUp().orElse(Duration.ZERO);
     if (time.isZero()) {
-      return;
+      return false;
     }
     LOG.info("warming up for {} ms before this node starts (memdi.node.warm-up)", time.toMillis());
     long begun = System.nanoTime();
     try {
       runUnlogged(training, node.cluster().keyspaces().byDefault().durability(), time);
       LOG.info("warmed up after {} ms", Duration.ofNanos(System.nanoTime() - begun).toMillis());
+      return true;
     } catch (IOException | RuntimeException e) {
       LOG.warn("the warm-up failed, so this node is slower at first: {}", e.toString());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    return false;
   }
 
   /** Operators would mistake the log lines of the training run for those of their node. */
   private static void runUnlogged(Training training, Durability durability, Duration time)
       throws IOException, InterruptedException {
-    Runnable resume = LogSilence.begin();
+    Runnable resume = LogSilence.begin(/* threadPrefix= */ "");
     try {
       training.run(durability, time);
     } finally {
