@@ -13,9 +13,15 @@ final class MarkingPacer {
   private static final int REST = 4;
 
   /** With less free memory, G1 would begin the next concurrent GC cycle at once. */
-  private static final int FREE_PERCENT = 30;
+  private static final int FREE_PERCENT = 17;
 
-  private static final long MIN_FREE = 160 << 20;
+  /** The young generation needs most of this. */
+  private static final long MIN_FREE = 64 << 20;
+
+  /** There is also room for the growth in that time, up to {@link #MAX_HEADROOM}. */
+  private static final double HEADROOM_NANOS = 2e9;
+
+  private static final long MAX_HEADROOM = 96 << 20;
 
   /** The old generation of this process. */
   interface Heap {
@@ -30,11 +36,13 @@ final class MarkingPacer {
 
   private final Heap heap;
   private long liveBytes; // the least that was used since the last concurrent GC cycle
+  private long markedAt;
   private long restsUntil;
 
   MarkingPacer(Heap heap, long nowNanos) {
     this.heap = heap;
     this.liveBytes = heap.oldBytes();
+    this.markedAt = nowNanos;
     this.restsUntil = nowNanos;
   }
 
@@ -43,12 +51,15 @@ final class MarkingPacer {
     long used = heap.oldBytes();
     liveBytes = Math.min(liveBytes, used);
     if (used - liveBytes > Math.max(MIN_GROWTH, liveBytes / 5) && nowNanos - restsUntil >= 0) {
-      restsUntil = nowNanos + (1 + REST) * heap.mark(maxFreePercent(used));
+      restsUntil = nowNanos + (1 + REST) * heap.mark(maxFreePercent(used, nowNanos));
+      markedAt = nowNanos;
       liveBytes = heap.oldBytes();
     }
   }
 
-  private static int maxFreePercent(long usedBytes) {
-    return (int) Math.max(FREE_PERCENT, 100 * MIN_FREE / (usedBytes + MIN_FREE));
+  private int maxFreePercent(long usedBytes, long nowNanos) {
+    double growth = (usedBytes - liveBytes) * HEADROOM_NANOS / Math.max(1, nowNanos - markedAt);
+    double free = MIN_FREE + Math.min(MAX_HEADROOM, growth);
+    return (int) Math.max(FREE_PERCENT, 100 * free / (usedBytes + free));
   }
 }

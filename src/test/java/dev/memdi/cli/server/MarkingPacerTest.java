@@ -2,6 +2,7 @@ package dev.memdi.cli.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,16 @@ final class MarkingPacerTest {
   void smallHeapKeepsALargerShareFree() {
     use(20, 160, 2000);
 
-    assertThat(freePercents).containsExactly(50, 30);
+    assertThat(freePercents).containsExactly(50, 17);
+  }
+
+  @Test
+  void heapThatGrowsSlowlyKeepsLessFree() {
+    use(20);
+    now += Duration.ofSeconds(70).toNanos();
+    use(160);
+
+    assertThat(freePercents).containsExactly(29);
   }
 
   @Test
