@@ -51,45 +51,58 @@ final class SnapshotFrame {
 
   private SnapshotFrame() {}
 
+  /** An array that is reused for each frame. New ones would cause a collection every few pieces. */
+  static final class Buffer {
+    private byte[] array = new byte[0];
+
+    private byte[] ofAtLeast(int bytes) {
+      if (array.length < bytes) {
+        array = new byte[bytes];
+      }
+      return array;
+    }
+  }
+
   /**
-   * Encodes a frame.
+   * Encodes a frame, which is valid until the buffer is used again.
    *
    * @param level of compression; 0 for none. Content that does not get smaller is stored
    *     uncompressed.
    */
-  static ByteBuffer encode(byte kind, int number, byte[] plain, int level) {
+  static ByteBuffer encode(byte kind, int number, byte[] plain, int level, Buffer buffer) {
     if (plain.length > LARGEST) {
       throw new IllegalArgumentException(
           "a snapshot of %d bytes in one piece is too large: above %d bytes it needs chunks"
               .formatted(plain.length, LARGEST));
     }
-    byte[] stored = plain;
-    byte packing = PLAIN;
-    if (level > 0 && Zstandard.isThere()) {
-      byte[] packed = Zstd.compress(plain, level);
-      if (packed.length < plain.length) {
-        stored = packed;
-        packing = ZSTD;
-      }
+    boolean compresses = level > 0 && Zstandard.isThere();
+    int capacity = compresses ? (int) Zstd.compressBound(plain.length) : plain.length;
+    byte[] array = buffer.ofAtLeast(HEADER + capacity);
+    int stored =
+        compresses
+            ? (int) Zstd.compressByteArray(array, HEADER, capacity, plain, 0, plain.length, level)
+            : plain.length;
+    byte packing = stored < plain.length ? ZSTD : PLAIN;
+    if (packing == PLAIN) {
+      stored = plain.length;
+      System.arraycopy(plain, 0, array, HEADER, stored);
     }
-    ByteBuffer frame = ByteBuffer.allocate(HEADER + stored.length);
-    frame.put(kind).put(packing).putInt(number).putInt(plain.length).putInt(stored.length);
-    frame.putInt(0).put(stored);
-    frame.putInt(CHECKSUM_AT, checksum(frame.array()));
-    return frame.flip();
+    ByteBuffer frame = ByteBuffer.wrap(array, 0, HEADER + stored);
+    frame.put(kind).put(packing).putInt(number).putInt(plain.length).putInt(stored);
+    return frame.putInt(checksum(array, stored)).rewind();
   }
 
   /** Covers everything except the checksum itself. */
-  private static int checksum(byte[] frame) {
+  private static int checksum(byte[] frame, int stored) {
     CRC32C crc = new CRC32C();
     crc.update(frame, 0, CHECKSUM_AT);
-    crc.update(frame, HEADER, frame.length - HEADER);
+    crc.update(frame, HEADER, stored);
     return (int) crc.getValue();
   }
 
   /** Describes what is wrong with a complete frame; empty if nothing is. */
   static String flaw(Header header, byte[] frame, int expectedNumber) {
-    if (checksum(frame) != header.checksum) {
+    if (checksum(frame, frame.length - HEADER) != header.checksum) {
       return "its checksum is wrong";
     }
     if (header.number != expectedNumber) {
@@ -100,15 +113,21 @@ final class SnapshotFrame {
 
   /** The content of a valid frame; null if it can't be decompressed. */
   static byte @Nullable [] content(Header header, byte[] frame) {
-    byte[] stored = Arrays.copyOfRange(frame, HEADER, frame.length);
     if (header.packing == PLAIN) {
-      return stored;
+      return Arrays.copyOfRange(frame, HEADER, frame.length);
     }
+    Buffer plain = new Buffer();
+    return decompress(header, frame, plain) ? plain.array : null;
+  }
+
+  /** Returns whether a valid, compressed frame can be decompressed. */
+  static boolean decompress(Header header, byte[] frame, Buffer into) {
     try {
-      byte[] plain = Zstd.decompress(stored, header.plain);
-      return plain.length == header.plain ? plain : null;
+      byte[] plain = into.ofAtLeast(header.plain);
+      return Zstd.decompressByteArray(plain, 0, header.plain, frame, HEADER, header.stored)
+          == header.plain;
     } catch (ZstdException e) {
-      return null;
+      return false;
     }
   }
 }

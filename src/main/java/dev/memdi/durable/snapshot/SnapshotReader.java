@@ -21,6 +21,7 @@ public final class SnapshotReader {
   private final boolean unpacking;
   private final long size;
   private final CRC32C all = new CRC32C();
+  private final SnapshotFrame.Buffer buffer = new SnapshotFrame.Buffer();
   private long position;
   private int frames;
   private @Nullable SnapshotHeader about;
@@ -125,7 +126,7 @@ public final class SnapshotReader {
         }
         case SnapshotFrame.KIND_CHUNK -> {
           expect(frames > 1, at, header);
-          chunkBytes += unpacking ? content(header, frame).length : header.plain();
+          chunkBytes += unpacking ? contentLength(header, frame) : header.plain();
           remember(at);
         }
         case SnapshotFrame.KIND_END -> {
@@ -181,6 +182,17 @@ public final class SnapshotReader {
       throw damaged(position, "it can't be decompressed");
     }
     return content;
+  }
+
+  private int contentLength(SnapshotFrame.Header header, byte[] frame) throws IOException {
+    if (!header.isCompressed()) {
+      return header.stored();
+    }
+    Zstandard.require(file.name());
+    if (!SnapshotFrame.decompress(header, frame, buffer)) {
+      throw damaged(position, "it can't be decompressed");
+    }
+    return header.plain();
   }
 
   private void expect(boolean inPlace, long at, SnapshotFrame.Header header) {

@@ -22,6 +22,7 @@ final class SnapshotWriter {
   private final DiskFile file;
   private final int level;
   private final CRC32C all = new CRC32C();
+  private final SnapshotFrame.Buffer buffer = new SnapshotFrame.Buffer();
   private long position;
   private int frames;
   private int chunks;
@@ -59,7 +60,7 @@ final class SnapshotWriter {
   }
 
   private void frame(byte kind, byte[] content, int packing) throws IOException {
-    append(SnapshotFrame.encode(kind, frames++, content, packing));
+    append(SnapshotFrame.encode(kind, frames++, content, packing, buffer));
   }
 
   private void append(ByteBuffer bytes) throws IOException {

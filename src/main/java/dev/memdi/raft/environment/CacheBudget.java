@@ -118,11 +118,12 @@ public final class CacheBudget {
     RaftSettings.Snapshot log = raft.within(limits, replicas).snapshot();
     long onDisk = raft.within(limits, logs).snapshot().logBytes();
     long inMemory = raft.snapshot().memoryLogBytes();
+    long scaledInMemory = times(inMemory, Math.max(1, scale / 2)); // heap costs more than disk
     long delta = Math.max(MIN_DELTA, limits.beside(onDisk, logs, 4));
     return new Share(
         new RaftSettings.Snapshot(
             times(onDisk, scale),
-            Math.max(log.memoryLogBytes(), limits.beside(times(inMemory, scale), replicas, 8)),
+            Math.max(log.memoryLogBytes(), limits.beside(scaledInMemory, replicas, 8)),
             times(log.logEntries(), scale),
             log.chunkBytes()),
         new RaftSettings.Snapshot(

@@ -14,7 +14,7 @@ import dev.memdi.api.Keyspaces;
  * </ul>
  */
 public final class ReplicaBudget {
-  private static final long TABLE_BYTES_PER_SCALE = 256 << 20;
+  private static final long TABLE_BYTES_PER_SCALE = 128 << 20;
   private static final int USUAL_SHARDS = 8;
 
   /** A follower queues at most 16 chunks, which are four windows. */

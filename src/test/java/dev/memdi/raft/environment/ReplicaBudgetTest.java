@@ -19,10 +19,10 @@ class ReplicaBudgetTest {
 
   @Test
   void logGrowsAndShrinksWithTheTable() {
-    var budget = new ReplicaBudget(caches("64GiB"), 0, 1, true);
+    var budget = new ReplicaBudget(caches("128GiB"), 0, 1, true);
     for (long table = 256 * MIB; table < 50_000 * MIB; table += table / 3) {
       RaftSettings.Snapshot log = budget.share(table).log();
-      assertThat(log.logBytes()).isBetween(table / 8, table / 4);
+      assertThat(log.logBytes()).isBetween(table / 4, table / 2);
       assertThat(log.logEntries()).isEqualTo(log.logBytes() / (64 * MIB) * 200_000);
     }
     assertThat(budget.share(0).log().logBytes()).isEqualTo(64 * MIB);
@@ -35,7 +35,7 @@ class ReplicaBudgetTest {
     var small = new ReplicaBudget(caches, 1, 8, true);
     IntStream.rangeClosed(2, 8).forEach(caches::started);
 
-    CacheBudget.Share one = large.share(2048 * MIB);
+    CacheBudget.Share one = large.share(1024 * MIB);
     CacheBudget.Share each = small.share(0);
 
     assertThat(one.log().logBytes()).isEqualTo(256 * MIB).isEqualTo(8 * each.log().logBytes());
