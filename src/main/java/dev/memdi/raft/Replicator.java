@@ -115,7 +115,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
   /** A command of the store itself, such as an expiry. Dropped if this replica does not lead. */
   record Propose(Burst burst) implements Command {}
 
-  /** Rechecks writes that wait for eviction. */
+  /** Rechecks writes that wait for eviction or for the store. */
   record Readmit() implements Command {}
 
   record Heartbeat() implements Command {}

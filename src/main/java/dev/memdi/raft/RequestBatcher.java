@@ -54,7 +54,8 @@ final class RequestBatcher {
   /** The disks get that long for a large entry, after it has arrived: 20 MB/s. */
   private static final long NANOS_PER_STORED_BYTE = 50;
 
-  private record Delayed(Replicator.Write write, long since) {}
+  /** A write that waits for eviction, or for the store to apply the index {@code awaited}. */
+  private record Delayed(Replicator.Write write, long since, long awaited) {}
 
   private final ActorContext<Replicator.Command> context;
   private final ReplicaEnvironment environment;
@@ -68,7 +69,7 @@ final class RequestBatcher {
   private final RequestCounter requests;
   private final BackPressure pressure;
   private final ShardPressure eviction;
-  private final Deque<Delayed> delayed = new ArrayDeque<>(); // until eviction has freed memory
+  private final Deque<Delayed> delayed = new ArrayDeque<>();
   private final AskedFollowers followers = new AskedFollowers();
   private final GroupCommit.Member group;
   private boolean lingers; // its writes wait for the next group
@@ -117,7 +118,8 @@ final class RequestBatcher {
 
   /** A coordinator's messages never wait, since its locks may keep keys from being evicted. */
   void write(Replicator.Write write) {
-    if (delayed.isEmpty() && !eviction.policy().evicts()) {
+    long awaited = core().isLeader() && isCapacityLimited() ? lastPossiblyCommitted() : 0;
+    if (delayed.isEmpty() && !eviction.policy().evicts() && table.appliedIndex() >= awaited) {
       admit(markIfNearlyFull(markIfFull(write)));
       return;
     }
@@ -130,10 +132,21 @@ final class RequestBatcher {
             || isTooLong(now - delayed.element().since))) {
       write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.Busy()));
     } else {
-      delayed.add(new Delayed(write, now));
+      delayed.add(new Delayed(write, now, awaited));
       delayedBytes += bytes;
       admitDelayed();
     }
+  }
+
+  /**
+   * A follower or an earlier leader may have acknowledged the writes up to this index. Until the
+   * store has applied them, its size could refuse a write for which a delete has freed memory.
+   */
+  private long lastPossiblyCommitted() {
+    RaftCore core = core();
+    return core.log().termAt(core.commit()) == core.term()
+        ? Math.max(core.commit(), core.offered())
+        : core.log().lastIndex();
   }
 
   void readmit() {
@@ -150,14 +163,26 @@ final class RequestBatcher {
       eviction.awaitLongRun(now);
     }
     Admission admission = eviction.admission(now - delayed.element().since, now);
-    if (admission != Admission.WAIT || !takesWrites()) {
-      delayed.forEach(waiting -> admit(marked(waiting.write, admission)));
-      delayed.clear();
-      delayedBytes = 0;
-    } else if (!readmitting) {
-      readmitting = true;
-      var _ = context.scheduleOnce(READMIT_AFTER, context.getSelf(), new Replicator.Readmit());
+    while (!delayed.isEmpty() && !mustWait(delayed.element(), admission)) {
+      Replicator.Write write = delayed.remove().write;
+      delayedBytes -= write.burst().bytes().length();
+      admit(marked(write, admission));
     }
+    if (!delayed.isEmpty() && !readmitting) {
+      readmitting = true;
+      ActorRef<Replicator.Command> self = context.getSelf();
+      if (admission != Admission.WAIT && delayed.element().awaited <= driver.passedToStore()) {
+        store.tell(new Store.Run(() -> self.tell(new Replicator.Readmit())));
+      } else {
+        var _ = context.scheduleOnce(READMIT_AFTER, self, new Replicator.Readmit());
+      }
+    }
+  }
+
+  private boolean mustWait(Delayed write, Admission admission) {
+    return takesWrites()
+        && (admission == Admission.WAIT
+            || (admission == Admission.CHECK_ROOM && table.appliedIndex() < write.awaited));
   }
 
   /** Eviction frees no disk soon enough, so a full one still refuses writes. */
@@ -229,8 +254,8 @@ final class RequestBatcher {
   }
 
   /**
-   * A leader measures free memory by its own table. So it must have applied a write before its
-   * client sends the next, and no follower may answer.
+   * Whether admission depends on the sizes of this node's tables. Followers then get no offers,
+   * since the next write would have to wait for the leader's store anyway.
    */
   private boolean isCapacityLimited() {
     return environment.use().limitsData()
@@ -414,6 +439,9 @@ final class RequestBatcher {
 
   /** Lets writes that were held back proceed, if there is free memory or no leadership any more. */
   void resume() {
+    if (!core().isLeader()) {
+      admitDelayed(); // rejects them: the log may lose the indices that they await
+    }
     if (writes.takeRelease(core().commit())) {
       driver.step(new Input.AnnounceCommit()); // the coordinator reads the replica on its node
     }

@@ -427,10 +427,10 @@ public final class Store extends AbstractBehavior<Store.Command> {
       nextEntry++;
     }
     state.budget().end();
+    listener.answering(state); // quotas must count the entries before their index is published
     if (rules.showsEveryChange()) {
       publishedTable.changed(state, bounds); // before any answer is sent
     }
-    listener.answering(state);
     answers.send();
     if (state.appliedIndex() > before) {
       listener.applied(before + 1, state.appliedIndex(), state);
