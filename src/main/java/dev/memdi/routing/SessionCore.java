@@ -169,6 +169,17 @@ final class SessionCore {
     return !held.isEmpty();
   }
 
+  /** Only forwarding copies a read, so pending reads are checked again when the leader moves. */
+  void sendsTo(boolean anotherNode) {
+    if (window.setForwards(anotherNode)) {
+      for (PendingOperation pending : requests.all()) {
+        if (!pending.isWrite()) {
+          window.refuseCopies(pending).ifPresent(refusal -> requests.refuse(pending, refusal));
+        }
+      }
+    }
+  }
+
   List<WriteBursts.WriteBurst> takeWrites(long now) {
     if (window.followSettings()) {
       encoder.within(window.bounds());

@@ -45,6 +45,7 @@ final class SessionWindow {
   private int level = ClusterLimits.UNKNOWN;
   private Limits own; // as last read from the configuration
   private Limits inForce; // in the whole cluster
+  private boolean forwards = true; // whether another node leads the shard
   private long bytes;
   private long coordinationBytes; // a part of bytes
   private long outsideBytes; // the part of bytes for which isOutside holds
@@ -71,6 +72,13 @@ final class SessionWindow {
     if (changed) {
       viewChanged(view);
     }
+    return changed;
+  }
+
+  /** Records whether another node leads the shard. Returns whether that has changed. */
+  boolean setForwards(boolean now) {
+    boolean changed = forwards != now;
+    forwards = now;
     return changed;
   }
 
@@ -156,10 +164,10 @@ final class SessionWindow {
   Optional<Refusal> refuseCopies(PendingOperation pending) {
     Submission.Purpose purpose = pending.submission().purpose();
     boolean oversized = pending.size() == Size.OVERSIZED;
+    boolean copiesReads = forwards && view.nodes().size() > 1;
     if (!pending.size().isLarge()
         || (purpose == Submission.Purpose.REDELIVERY && !oversized)
-        || (!pending.isWrite() && view.nodes().size() <= 1)) { // only forwarding copies a read
-
+        || (!pending.isWrite() && !copiesReads)) {
       return Optional.empty();
     }
     boolean restores = purpose == Submission.Purpose.RESTORE;

@@ -341,6 +341,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     if (search.leader().isEmpty()) {
       return;
     }
+    core.sendsTo(!search.leader().get().address().equals(self.address()));
     ActorRef<Replicator.Command> replicator = refs.replicator(search.leader().get());
     for (WriteBursts.WriteBurst burst : takeWrites(now)) {
       Supplier<Replicator.Command> write =

@@ -489,7 +489,29 @@ class SessionCoreTest {
     assertRefusalForCopies(nodes, pop().of(new Operation.Call(read.call())), refused);
   }
 
-  private void assertRefusalForCopies(int nodes, Request request, boolean refused) {
+  @Test
+  void largeReadAtTheLeaderIsRefusedOnlyWhenItMustBeForwarded() {
+    SessionCore session = withSmallHeap(3);
+    Step.Call read = RandomCalls.of("ZSCORE k " + "m".repeat(16 << 20));
+    List<Outcome> ended = new ArrayList<>();
+    session.sendsTo(false);
+    assertThat(
+            session.add(
+                new Submission(pop().of(new Operation.Call(read.call())), ended::add)
+                    .with(Pacing.WAIT),
+                0))
+        .isEmpty();
+    assertThat(ended).isEmpty();
+
+    session.sendsTo(true);
+
+    assertThat(ended)
+        .singleElement()
+        .matches(it -> it instanceof Outcome.Refused(Refusal.TooLarge _));
+    assertThat(session.window().bytes()).isZero();
+  }
+
+  private SessionCore withSmallHeap(int nodes) {
     Settings small =
         Settings.from(
             ConfigFactory.parseString("memdi.limits { command-memory = 110MiB, value = 24MiB }"));
@@ -497,8 +519,12 @@ class SessionCoreTest {
         new SessionCore(0, 1, small::limits, 1 << 20, new Latencies(), memory, granted::add);
     ClusterView.Node node = ClusterLimitsTest.node(ClusterView.Node.LATEST);
     var _ = session.viewChanged(new ClusterView(Collections.nCopies(nodes, node)));
+    return session;
+  }
 
-    Optional<Refusal> refusal = session.add(new Submission(request, _ -> {}).with(Pacing.WAIT), 0);
+  private void assertRefusalForCopies(int nodes, Request request, boolean refused) {
+    Optional<Refusal> refusal =
+        withSmallHeap(nodes).add(new Submission(request, _ -> {}).with(Pacing.WAIT), 0);
 
     assertThat(refusal.map(Refusal.TooLarge.class::cast).map(Refusal.TooLarge::what))
         .isEqualTo(Optional.of(Refusal.TooLarge.MEMORY).filter(_ -> refused));
