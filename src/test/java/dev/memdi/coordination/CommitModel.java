@@ -72,6 +72,7 @@ final class CommitModel implements TransactionClients.Nodes {
   private long now;
   private long numbers;
   private boolean faulty;
+  private long pipelinesFrom;
 
   CommitModel(long seed, StoreRules rules, Checked checked) {
     this(seed, rules, checked, SHARDS);
@@ -98,6 +99,12 @@ final class CommitModel implements TransactionClients.Nodes {
       shards.add(new PerfectShard(shard, rules, this::check));
       elect(shard);
     }
+  }
+
+  /** No batch is pipelined before that time, as while a node of an earlier release remains. */
+  CommitModel upgradedAt(long millis) {
+    pipelinesFrom = millis;
+    return this;
   }
 
   /** Throws any violation, and returns how many requests of each kind were done. */
@@ -406,7 +413,7 @@ final class CommitModel implements TransactionClients.Nodes {
 
     @Override
     public boolean mayPipeline() {
-      return true;
+      return now >= pipelinesFrom;
     }
 
     @Override

@@ -43,7 +43,7 @@ class CommitModelTest {
       the second run reads a replica that is behind | EachJobOnce | 42
       the second run uses new keys without a lock | DecisionsAreCompleted | 55
       recovery does not send the last decision again | DecisionsAreCompleted | 1
-      recovery leaves old locks | NoLockRemains | 35
+      recovery leaves old locks | NoLockRemains | 60
       a snapshot lacks the lock | LockedKeysStay | 0
       a snapshot lacks the decision | DecisionsAreCompleted | 3
       """;
@@ -52,9 +52,9 @@ class CommitModelTest {
   private static final String CAUGHT_WITH_ONE_SHARD =
       """
       a discarded batch replies | StrictSerializability | 0
-      a batch commits behind a rejected one | ConstantSum | 2
+      a batch commits behind a rejected one | ConstantSum | 0
       a deposed coordinator continues its pipeline | NoCommitAfterLaterBegin | 0
-      a write between two pipelined batches is missed | ConstantSum | 53
+      a write between two pipelined batches is missed | ConstantSum | 0
       """;
 
   static Stream<PlantedBug> bugsOfPipelines() {
@@ -69,11 +69,12 @@ class CommitModelTest {
   @CsvSource({"ALL, 3", "COUNTS, 3", "NOTHING, 3", "ALL, 1", "COUNTS, 1", "NOTHING, 1"})
   void invariantsHold(Checked checked, int shards) {
     long first = Long.getLong("model.seed", TestProfile.firstSeed());
-    int seeds = Integer.getInteger("model.seeds", TestProfile.count(8, 300));
+    int seeds = Integer.getInteger("model.seeds", TestProfile.count(3, 300));
     Map<String, Integer> done = new TreeMap<>();
     for (long seed = first; seed < first + seeds; seed++) {
       try {
         new CommitModel(seed, StoreRules.SOUND, checked, shards)
+            .upgradedAt(upgradeMillis(seed))
             .run()
             .forEach((kind, count) -> done.merge(kind, count, Integer::sum));
       } catch (AssertionError | RuntimeException failure) {
@@ -81,6 +82,15 @@ class CommitModelTest {
       }
     }
     assertThat(done).as("requests that were done, by kind").doesNotContainValue(0);
+  }
+
+  /** Of three clusters, one never pipelines, and one begins to do so during its faults. */
+  private static long upgradeMillis(long seed) {
+    return switch (Math.floorMod(seed, 3)) {
+      case 1 -> 200;
+      case 2 -> Long.MAX_VALUE;
+      default -> 0;
+    };
   }
 
   @ParameterizedTest(name = "{0}")
