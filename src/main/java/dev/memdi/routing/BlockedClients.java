@@ -134,7 +134,12 @@ public final class BlockedClients {
       case EndPoll end -> pollsOfFirstShard.remove(end.key());
       case KeysChanged(Changes changes) ->
           changes.events().forEach(it -> calls.changed(it.key(), it.revision().index()));
-      case Siblings all -> siblings = all;
+      case Siblings all -> {
+        siblings = all;
+        if (all.sessions().size() > 1 && all.sessions().getFirst().equals(self)) {
+          core.scripted().coordinatorSpansShards();
+        }
+      }
       case Reported reported -> reported(reported.pops(), reported.delivery());
       case Overdue(List<Popped> pops) ->
           reportToAll(pops.stream().filter(tickets::add).toList(), Delivery.FAILED);

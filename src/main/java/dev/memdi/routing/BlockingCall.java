@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -78,6 +79,7 @@ public final class BlockingCall {
   private Consumer<Outcome> whenDone;
   private Supplier<Optional<Refusal>> guard = Optional::empty;
   private @Nullable KeyShards shards;
+  private LongSupplier homeRevision = () -> -1;
   private @Nullable Wait earlierWait; // in a retired shard
   private @Nullable Consumer<ShardGeneration> whenRetired;
   private Runnable whenWaiting = () -> {};
@@ -245,6 +247,15 @@ public final class BlockingCall {
   /** Null if all its keys are in one shard. */
   @Nullable KeyShards shards() {
     return shards;
+  }
+
+  void setHomeRevision(LongSupplier applied) {
+    homeRevision = applied;
+  }
+
+  /** See {@link KeyShards#reached}. */
+  long reached(Key key) {
+    return shards == null ? homeRevision.getAsLong() : shards.reached(key);
   }
 
   Optional<Refusal> refusal() {

@@ -44,6 +44,7 @@ final class SessionCore {
   private final BurstEncoder encoder;
   private final PendingRequests requests;
   private final ShardProgress progress = new ShardProgress();
+  private final ScriptedKeys scripted = new ScriptedKeys();
   private final MemoryHolds reservations;
   private final PauseHolds pauses;
   private final TimedOutWrites timedOut;
@@ -91,6 +92,10 @@ final class SessionCore {
 
   ShardProgress progress() {
     return progress;
+  }
+
+  ScriptedKeys scripted() {
+    return scripted;
   }
 
   PauseHolds pauses() {
@@ -242,6 +247,11 @@ final class SessionCore {
 
   private void complete(PendingOperation pending, Outcome outcome, long now) {
     latencies.add(now - pending.arrivedAt());
+    if (pending.operation() instanceof Operation.Exec
+        && outcome instanceof Outcome.Done
+        && Feature.PIPELINED_COMMITS.isIn(window.level())) {
+      scripted.committed(pending.steps(), now);
+    }
     requests.complete(pending, outcome);
     if (pending.reservedBytes() > 0
         && pending.isWrite()

@@ -199,7 +199,9 @@ public final class ShardRouter extends NodeRouter {
       submit(request, call::complete); // which refuses it
       return;
     }
-    var session = sessions.get(spans ? 0 : shardOf(request.operation().keys().getFirst()));
+    int home = spans ? 0 : shardOf(request.operation().keys().getFirst());
+    var session = sessions.get(home);
+    call.setHomeRevision(() -> reads.get(home).appliedIndex());
     call.span(spans ? new KeyShards(sessions, reads) : null);
     if (spans && request.operation() instanceof Operation.Read) {
       call.observe(whenDone -> outcome -> whenDone.accept(ExecRouting.ofRead(outcome)));

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * in whatever order answers arrive.
  *
  * <p>Calls with keys in several shards wait in the session of shard 0, whose coordinator runs their
- * attempts. The revisions of a queue are always those of its key's shard.
+ * attempts. The revisions of a queue are always those of its key's shard. Attempts at {@link
+ * ScriptedKeys} go to a coordinator too.
  */
 final class WaitingCalls {
   /** The services of the session. */
@@ -66,12 +67,18 @@ final class WaitingCalls {
     ReplyValue.@Nullable Blocked blocked; // by the last attempt that found nothing
     @Nullable Assurance assurance; // of that attempt
     @Nullable PendingOperation attempt; // in flight
+    boolean diverted; // the attempt in flight
+    boolean isLarge; // too large to be diverted
     boolean busy; // an attempt is in flight, or the waiter backs off after one
     boolean stalled; // one of its shards does not answer, so others need not wait for it
 
     Waiter(BlockingCall call, long sinceNanos) {
       this.call = call;
       this.sinceNanos = sinceNanos;
+    }
+
+    boolean isAtCoordinator() {
+      return diverted || call.shards() != null;
     }
 
     BlockingCall.@Nullable Wait state() {
@@ -89,6 +96,7 @@ final class WaitingCalls {
     long empty = -1; // until an attempt has found nothing; a new replica is at revision 0
     long changed = -1;
     boolean tried; // an attempt has found nothing, if only at an unknown revision
+    int diverted; // attempts in flight
     int served; // calls served since it woke up, which bounds the attempts in flight
 
     Queue(Key key, Object kind) {
@@ -113,6 +121,7 @@ final class WaitingCalls {
   private final Map<BlockingCall, Waiter> waiters = new LinkedHashMap<>();
   private final Map<Key, Map<Object, Queue>> queues = new LinkedHashMap<>();
   private final SequencedSet<Queue> touched = new LinkedHashSet<>();
+  private final SequencedSet<Waiter> behindDiverted = new LinkedHashSet<>();
   private @Nullable KeyShards shards; // null until a call spans several shards
   private @Nullable Refusal retirement;
 
@@ -196,7 +205,7 @@ final class WaitingCalls {
     }
     if (waiter.blocked == null) {
       host.sendWaiting(); // a client that has half-closed still gets an available element
-      if (call.shards() != null && clock.nanos() - waiter.sinceNanos < PAUSE.toNanos()) {
+      if (waiter.isAtCoordinator() && clock.nanos() - waiter.sinceNanos < PAUSE.toNanos()) {
         host.schedule(call, PAUSE, () -> end(call)); // the withdrawal would overtake the attempt
         return;
       }
@@ -226,22 +235,23 @@ final class WaitingCalls {
    * usually share a log entry. That saves the consumer a round trip, and the writer's next command
    * can't overtake the attempt.
    */
-  void follow(Operation operation) {
+  void follow(Operation operation, boolean diverted) {
     if (queues.isEmpty()) {
       return;
     }
     List<BlockingCall> started = new ArrayList<>();
-    follow(operation, List.of(), started);
+    follow(operation, List.of(), diverted, started);
     // A move's destination may have waiters too. As in Redis, they come after those of the write.
     for (int moves = 0, next = 0; moves < MAX_MOVES; moves++) {
       for (int end = started.size(); next < end; next++) {
         BlockingCall call = started.get(next);
-        follow(call.request().operation(), call.keys(), started);
+        follow(call.request().operation(), call.keys(), diverted, started);
       }
     }
   }
 
-  private void follow(Operation operation, List<Key> except, List<BlockingCall> started) {
+  private void follow(
+      Operation operation, List<Key> except, boolean diverted, List<BlockingCall> started) {
     if (!(operation instanceof Operation.Steps write)) {
       return;
     }
@@ -250,7 +260,7 @@ final class WaitingCalls {
         for (Key key : step.keys()) {
           Map<Object, Queue> ofKey = queues.get(key);
           if (ofKey != null && !except.contains(key) && adds(step)) {
-            List.copyOf(ofKey.values()).forEach(queue -> followWith(queue, started));
+            List.copyOf(ofKey.values()).forEach(queue -> followWith(queue, diverted, started));
           }
         }
       }
@@ -266,12 +276,12 @@ final class WaitingCalls {
     }
   }
 
-  private void followWith(Queue queue, List<BlockingCall> started) {
+  private void followWith(Queue queue, boolean diverted, List<BlockingCall> started) {
     Waiter first = queue.waiters.isEmpty() ? null : queue.waiters.getFirst();
     if (first != null
         && !first.busy
         && first.call.request().operation() instanceof Operation.Write) {
-      attempt(first);
+      attempt(first, diverted);
       if (first.attempt != null) {
         started.add(first.call);
       }
@@ -303,6 +313,10 @@ final class WaitingCalls {
   }
 
   private void attempt(Waiter waiter) {
+    attempt(waiter, core.scripted().shouldDivert(waiter.call.request(), clock.nanos()));
+  }
+
+  private void attempt(Waiter waiter, boolean mayDivert) {
     BlockingCall call = waiter.call;
     ReplyValue.Blocked blocked = waiter.blocked;
     if (waiter.busy || !waiters.containsKey(call)) {
@@ -312,13 +326,18 @@ final class WaitingCalls {
       giveUp(waiter);
       return;
     }
+    boolean diverts = mayDivert && !waiter.isLarge && call.shards() == null;
+    if (!diverts && waiter.queues.keySet().stream().anyMatch(queue -> queue.diverted > 0)) {
+      behindDiverted.add(waiter); // it would overtake these attempts
+      return;
+    }
     Request request =
         blocked == null ? call.request() : call.retry(blocked.retry(), clock.epochMillis());
-    KeyShards spanned = call.shards();
-    request = spanned == null ? request : ExecRouting.ofAttempt(request);
+    request = diverts || call.shards() != null ? ExecRouting.ofAttempt(request) : request;
     Optional<Refusal> refusal = blocked == null ? Optional.empty() : call.refusal();
     if (refusal.isEmpty()) {
-      var attempt = new Submission(request.within(SessionCore.FOREVER), it -> answered(waiter, it));
+      var attempt =
+          new Submission(request.within(SessionCore.FOREVER), it -> attemptEnded(waiter, it));
       refusal = core.add(attempt.with(Pacing.WAIT), clock.nanos());
     }
     if (refusal.isPresent()) {
@@ -327,9 +346,24 @@ final class WaitingCalls {
     }
     waiter.busy = true;
     waiter.attempt = core.requests().last();
-    waiter.queues.replaceAll(
-        (queue, _) -> Math.max(queue.changed, spanned == null ? -1 : spanned.reached(queue.key)));
+    waiter.diverted = diverts;
+    waiter.queues.keySet().forEach(queue -> queue.diverted += diverts ? 1 : 0);
+    waiter.queues.replaceAll((queue, _) ->
+        Math.max(queue.changed, waiter.isAtCoordinator() ? call.reached(queue.key) : -1));
     host.flushSoon();
+  }
+
+  private void attemptEnded(Waiter waiter, Outcome outcome) {
+    answered(waiter, outcome);
+    if (waiter.diverted) {
+      waiter.diverted = false;
+      waiter.queues.keySet().forEach(queue -> queue.diverted--);
+      if (waiter.queues.keySet().stream().anyMatch(queue -> queue.diverted == 0)) {
+        List<Waiter> due = List.copyOf(behindDiverted);
+        behindDiverted.clear();
+        due.forEach(this::attempt);
+      }
+    }
   }
 
   private void answered(Waiter waiter, Outcome ofAttempt) {
@@ -348,6 +382,10 @@ final class WaitingCalls {
       }
       case Outcome.Done(Result.Many _, _) -> {} // it was withdrawn in time
       case Outcome.Refused _ when waiter.stalled -> pause(waiter);
+      case Outcome.Refused(Refusal.TooLarge _) when waiter.diverted -> {
+        waiter.isLarge = true;
+        pause(waiter);
+      }
       case Outcome.Refused(Refusal refusal) when waitsOn(waiter, refusal) -> {}
       default -> {
         waiter.queues.keySet().forEach(queue -> queue.served++);
@@ -374,7 +412,8 @@ final class WaitingCalls {
   private void foundNothing(Waiter waiter, ReplyValue.Blocked blocked) {
     boolean isFirst = waiter.blocked == null;
     waiter.blocked = blocked;
-    long seen = waiter.call.shards() == null ? blocked.seen().index() : -1;
+    long seen =
+        waiter.isAtCoordinator() ? -1 : blocked.seen().index(); // a batch has no revision yet
     waiter.queues.forEach((queue, before) -> {
       queue.empty = Math.max(queue.empty, Math.max(seen, before));
       queue.tried = true;
@@ -447,6 +486,7 @@ final class WaitingCalls {
 
   private void finish(Waiter waiter, Outcome outcome) {
     waiters.remove(waiter.call);
+    behindDiverted.remove(waiter);
     for (Queue queue : waiter.queues.keySet()) {
       queue.waiters.remove(waiter);
       if (!queue.waiters.isEmpty()) {

@@ -22,9 +22,11 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.cluster.transport.MessageSender;
+import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.raft.DirectReads;
@@ -57,6 +59,8 @@ class ShardSessionTest {
   private static final Peer SELF = HERE.peer;
   private static final Peer OTHER = THERE.peer;
   private static final Key KEY = Key.utf8("k");
+  private static final Operation SCRIPT =
+      CommandSteps.operation(new Step.Script(List.of(Bytes.utf8("eval")), List.of(KEY), 0, 1, 1));
   private static final Refusal RETIRED = Retirement.refusal(new ShardGeneration(1024, 1));
 
   private final AtomicLong nanos = new AtomicLong();
@@ -206,6 +210,74 @@ class ShardSessionTest {
 
   private static Outcome done(Result result) {
     return new Outcome.Done(result, new Assurance.Acknowledged(Ack.QUORUM));
+  }
+
+  @Test
+  void anAttemptDoesNotOvertakeADivertedOne() {
+    runScript();
+    block("BLPOP k 0", _ -> {});
+    Replicator.Write diverted = expectWrite(BurstContent.EXECS);
+    nanos.addAndGet(300_000_000);
+    block("BLPOP k 0", _ -> {});
+    submitCommand(SCRIPT, _ -> {});
+    expectWrite(BurstContent.EXECS);
+    answer(diverted, 2, done(new Result.Replied(ReplyValue.OK)));
+    expectWrite(BurstContent.PLAIN);
+  }
+
+  @Test
+  void aDivertedWriteGetsItsOwnResult() {
+    TestProbe<Outcome> outcomes = HERE.kit.createTestProbe();
+    Result deleted = new Result.Deleted(Revision.NONE, true);
+    runScript();
+    submitCommand(Operation.Delete.of(KEY), outcomes.ref()::tell);
+    answer(expectWrite(BurstContent.EXECS), 2, done(new Result.Many(List.of(deleted))));
+    outcomes.expectMessage(done(deleted));
+  }
+
+  @Test
+  void whatIsTooLargeForTheCoordinatorGoesToTheLog() {
+    Outcome tooLarge = new Outcome.Refused(new Refusal.TooLarge("the commit", 2, 1));
+    runScript();
+    submitCommand(Operation.Delete.of(KEY), _ -> {});
+    answer(expectWrite(BurstContent.EXECS), 2, tooLarge);
+    expectWrite(BurstContent.PLAIN);
+    block("BLPOP k 0", _ -> {});
+    answer(expectWrite(BurstContent.EXECS), 4, tooLarge);
+    expectWrite(BurstContent.PLAIN);
+  }
+
+  @Test
+  void nothingIsDivertedToTheCoordinatorOfSeveralShards() {
+    TestProbe<ShardSession.Command> other = HERE.kit.createTestProbe();
+    session.tell(new BlockedClients.Siblings(List.of(session, other.ref()), new LongAdder()));
+    runScript();
+    submitCommand(Operation.Delete.of(KEY), _ -> {});
+    expectWrite(BurstContent.PLAIN);
+  }
+
+  private void runScript() {
+    leads(1, SELF);
+    submitCommand(SCRIPT, _ -> {});
+    answerWrite(1, done(new Result.Many(List.of(new Result.Replied(ReplyValue.OK)))));
+  }
+
+  private void submitCommand(Operation operation, Consumer<Outcome> whenDone) {
+    var request =
+        new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMinutes(1));
+    session.tell(
+        new ShardSession.Submit(
+            new Submission(request.patiently(), whenDone).with(Submission.Purpose.COMMANDS)));
+  }
+
+  private static Replicator.Write expectWrite(BurstContent content) {
+    Replicator.Write write = HERE.asked.expectMessageClass(Replicator.Write.class);
+    assertThat(BurstContent.of(write.burst())).isEqualTo(content);
+    return write;
+  }
+
+  private static void answer(Replicator.Write write, long sequence, Outcome outcome) {
+    write.replyTo().tell(new Answers(0, List.of(new Answers.Answer(sequence, outcome))));
   }
 
   /** A coordinator refuses what has waited too long in its queue, as during a failover. */

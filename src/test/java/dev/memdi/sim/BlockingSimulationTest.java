@@ -295,7 +295,14 @@ class BlockingSimulationTest {
     private void push(String command, List<String> elements) {
       Consumer<Outcome> note =
           outcome -> acknowledged.addAll(outcome instanceof Outcome.Done ? elements : List.of());
-      clients.submit(anyLife(), command, note);
+      if (random.nextInt(3) > 0) {
+        clients.submit(anyLife(), command, note);
+        return;
+      }
+      // That node then diverts its attempts at this key to the coordinator.
+      String script = "return redis.call('" + command.replace(" ", "','") + "')";
+      Key key = Key.utf8(command.split(" ", -1)[1]);
+      clients.submit(anyLife(), TransactionClients.script(script, List.of(key), ""), note);
     }
 
     private Cluster.Life anyLife() {

@@ -35,7 +35,10 @@ record QueueClients(World world) {
   }
 
   void submit(Cluster.Life life, String command, Consumer<Outcome> whenDone) {
-    Operation operation = operation(command);
+    submit(life, operation(command), whenDone);
+  }
+
+  void submit(Cluster.Life life, Operation operation, Consumer<Outcome> whenDone) {
     life.routers()
         .byDefault()
         .submit(

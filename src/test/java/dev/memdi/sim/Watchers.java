@@ -8,6 +8,7 @@ import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.loss.RemovedWriteRules;
+import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.sim.engine.World;
 import dev.memdi.sim.invariant.AppliedPrefixesAgree;
@@ -37,6 +38,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -114,6 +116,11 @@ final class Watchers implements Invariant.Replicas {
       @Override
       public void settled(int shard, NodeId self, List<Effect> effects) {
         check(i -> i.settled(shard, self, effects));
+      }
+
+      @Override
+      public void coordinated(int shard, CoordinatorEvent event, int times) {
+        IntStream.range(0, times).forEach(_ -> coverage.count(event.name()));
       }
 
       @Override
