@@ -34,13 +34,14 @@ final class BatchPipeline {
   /** From this many requests and other writes in flight on, requests linger to share a commit. */
   static final int BUSY_REQUESTS = 8;
 
-  /** The longest such wait, counted from the previous batch. */
+  /** The length of that wait, counted from the previous batch. */
   static final Duration LINGER = Duration.ofMillis(5);
 
   /** After a pipelined run was wasted, this many batches commit alone. */
   private static final int BACK_OFF_BATCHES = 4;
 
-  private record InFlight(BatchId id, List<WaitingExec> requests, List<Key> keys, long bytes) {}
+  private record InFlight(
+      BatchId id, List<WaitingExec> requests, List<Key> keys, long bytes, long sentMillis) {}
 
   private final CoordinatorContext context;
   private final ExecQueue queue;
@@ -52,7 +53,8 @@ final class BatchPipeline {
   private long startMillis;
   private long lastAddedMillis;
   private boolean open; // all batches in flight were added
-  private boolean lingering;
+  private boolean lingering; // its timer runs
+  private boolean commitsAreQuick; // so the next commit or request ends a wait, without a timer
   private int backOff;
 
   BatchPipeline(CoordinatorContext context, ExecQueue queue, Runnable wakeUp) {
@@ -100,10 +102,15 @@ final class BatchPipeline {
     backOff = Math.max(0, backOff - 1);
     if (open) {
       batches.add(
-          new InFlight(id, executed, writes.add(id, own, run.table()), run.bytesInFlight()));
+          new InFlight(
+              id,
+              executed,
+              writes.add(id, own, run.table()),
+              run.bytesInFlight(),
+              lastAddedMillis));
       requests.addAll(executed);
       bytes += run.bytesInFlight();
-      if (queue.size() > requests.size()) {
+      if (isReady()) {
         context.messenger().later(Duration.ZERO, wakeUp);
       }
     }
@@ -115,6 +122,7 @@ final class BatchPipeline {
       first.requests.forEach(requests::remove);
       writes.remove(id, first.keys);
       bytes -= first.bytes;
+      commitsAreQuick = context.host().millis() - first.sentMillis <= 2 * LINGER.toMillis();
     }
   }
 
@@ -132,7 +140,7 @@ final class BatchPipeline {
         && !batches.isEmpty()
         && batches.size() < MAX_DEPTH
         && queue.size() > requests.size()
-        && !(lingering && shouldLinger());
+        && !((lingering || commitsAreQuick) && shouldLinger());
   }
 
   /** The requests of a batch that should start now. No other one starts until it is added. */

@@ -61,6 +61,7 @@ final class BatchRun implements MergedTable.Shards {
   private OptionalLong moment = OptionalLong.empty();
   private boolean mustDiscard;
   private boolean isBounded;
+  private long maxSteps = Long.MAX_VALUE;
   private @Nullable UncommittedWrites uncommitted;
 
   BatchRun(
@@ -99,8 +100,8 @@ final class BatchRun implements MergedTable.Shards {
   /** Restricts the run to the home and to a budget of work. It is discarded if it needs more. */
   void limit(boolean onLoop) {
     isBounded = true;
-    executor.limitTo(
-        onLoop ? CoordinatorLimits.LOOP_STEPS : CoordinatorLimits.PIPELINED_STEPS, onLoop);
+    maxSteps = onLoop ? CoordinatorLimits.LOOP_STEPS : CoordinatorLimits.PIPELINED_STEPS;
+    executor.limitTo(maxSteps, onLoop);
   }
 
   /** Makes the run continue from the writes of the batches in flight. */
@@ -138,7 +139,7 @@ final class BatchRun implements MergedTable.Shards {
   private boolean isFull(long waitedMillis) {
     return bytes() > context.limits().batchBytes()
         || !unlogged.isEmpty()
-        || (isBounded && executor.totalSteps() > CoordinatorLimits.PIPELINED_STEPS / 2)
+        || luaSteps() > maxSteps / 2
         || heapBytes() > context.limits().memoryBytes(bounds) / 4
         || context.host().millis() - startMillis > CoordinatorLimits.runMillis(waitedMillis);
   }
@@ -333,7 +334,11 @@ final class BatchRun implements MergedTable.Shards {
 
   /** Like {@link #bytes}, with an upper bound for the messages that wait for its commit. */
   long bytesInFlight() {
-    return bytes() + (afterCommit().isEmpty() ? 0 : executor.totalSteps());
+    return bytes() + (afterCommit().isEmpty() ? 0 : luaSteps());
+  }
+
+  long luaSteps() {
+    return executor.totalSteps();
   }
 
   WriteBounds.Room room() {

@@ -38,6 +38,7 @@ final class BatchScheduler {
   private boolean contended;
   private int maxRequests = CoordinatorLimits.MAX_REQUESTS;
   private int batchesOffLoop; // how many more batches skip the event loop
+  private long stepsPerCommand; // of Lua; a decaying maximum of the means of batches
   private int awaitedBlindRequests;
   private long lingerGeneration; // invalidates earlier timers
 
@@ -207,8 +208,24 @@ final class BatchScheduler {
     return contended;
   }
 
-  boolean triesEventLoop() {
-    return batchesOffLoop == 0;
+  /** Whether these requests will probably fit the budget of the event loop. */
+  boolean triesEventLoop(List<WaitingExec> requests) {
+    return batchesOffLoop == 0
+        && stepsPerCommand * commandsIn(requests) <= CoordinatorLimits.LOOP_STEPS / 2;
+  }
+
+  void recordRun(List<WaitingExec> requests, long luaSteps) {
+    long mean = luaSteps / Math.max(1, commandsIn(requests));
+    stepsPerCommand =
+        Math.max(Math.min(mean, CoordinatorLimits.LOOP_STEPS), stepsPerCommand * 15 / 16);
+  }
+
+  private static long commandsIn(List<WaitingExec> requests) {
+    long commands = 0;
+    for (WaitingExec request : requests) {
+      commands += request.exec.steps().steps().size();
+    }
+    return commands;
   }
 
   void recordPreparation(BatchPreparation ended) {

@@ -454,7 +454,8 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     @Override
     public void schedule(Duration delay, Runnable task) {
       // Only the actor's own thread may use its timers.
-      getContext().getSelf().tell(new Task(() -> timers.startSingleTimer(new Task(task), delay)));
+      Runnable start = delay.isZero() ? task : () -> timers.startSingleTimer(new Task(task), delay);
+      getContext().getSelf().tell(new Task(start));
     }
 
     @Override

@@ -54,10 +54,11 @@ final class ExecBatch implements Batch {
   @Override
   public void prepare(Listener listener) {
     Consumer<BatchPreparation.End> whenDone = end -> prepared(end, listener);
+    boolean triesLoop = scheduler.triesEventLoop(preparation.requests());
     if (predecessors == 0) {
-      preparation.start(scheduler.triesEventLoop(), whenDone);
+      preparation.start(triesLoop, whenDone);
     } else {
-      preparation.startPipelined(pipeline.writes(), scheduler.triesEventLoop(), whenDone);
+      preparation.startPipelined(pipeline.writes(), triesLoop, whenDone);
     }
   }
 
@@ -66,6 +67,7 @@ final class ExecBatch implements Batch {
     scheduler.recordPreparation(preparation);
     switch (end) {
       case BatchPreparation.Prepared(BatchRun run, Map<Key, Long> checks) -> {
+        scheduler.recordRun(preparation.requests(), run.luaSteps());
         Draft draft = amended -> propose(run, checks, predecessors == 0 ? amended : List.of());
         boolean isLarge = run.bytes() > CoordinatorLimits.LOOP_BYTES;
         context.host().offLoopIf(isLarge, () -> listener.prepared(draft));
@@ -191,7 +193,7 @@ final class ExecBatch implements Batch {
 
   @Override
   public void abort() {
-    if (predecessors > 0) {
+    if (predecessors > 0 && !preparation.leftLoop()) { // the next runs avoid the loop anyway
       pipeline.recordWastedRun();
     }
     context.host().count(predecessors > 0 ? CoordinatorEvent.RERUN : CoordinatorEvent.ABORT, 1);

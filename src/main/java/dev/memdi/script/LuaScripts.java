@@ -178,12 +178,9 @@ public final class LuaScripts {
     OptionalLong stepsLeft = keys.stepsLeft();
     Optional<WriteBounds> bounds = keys.bounds();
     LuaLimits own = bounds.isEmpty() ? limits : limits.withBytes(bounds.get().memory());
-    LuaState lua =
-        StandardLibrary.newState(
-            globals,
-            stepsLeft.isEmpty()
-                ? own
-                : own.withAtMostSteps(stepsLeft.getAsLong()).withStackBytes(STACK_OF_ANY_THREAD));
+    own = stepsLeft.isEmpty() ? own : own.withAtMostSteps(stepsLeft.getAsLong());
+    own = keys.isOnEventLoop() ? own.withStackBytes(STACK_OF_ANY_THREAD) : own;
+    LuaState lua = StandardLibrary.newState(globals, own);
     long maxBytes = bounds.isEmpty() ? replyBytes : bounds.get().operation();
     ScriptRun run = new ScriptRun(lua, request, keys, this, maxBytes);
     var id = new LongScripts.Request(keyspace, request.epochMillis(), request.seed());

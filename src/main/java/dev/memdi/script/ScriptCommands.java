@@ -342,9 +342,10 @@ final class ScriptCommands {
   private static ReplyValue publish(ScriptRun run, Arguments in, boolean sharded) {
     ReservedChannels.checkPublish(in.argument(1));
     ScriptHost host = run.scripts.host;
-    run.keys.countSteps((long) STEPS_PER_PUBLISHED_BYTE * in.argument(2).length());
+
     Bytes channel = in.argument(1);
     Bytes message = in.argument(2);
+    run.keys.countSteps(STEPS_PER_PUBLISHED_BYTE * ((long) channel.length() + message.length()));
     run.keys.hold(HEAP_OF_MESSAGE + channel.length() + message.length());
     run.keys.afterCommit(() -> host.publish(sharded, channel, message));
     return ReplyValue.integer(run.charged(() -> host.subscribers(sharded, channel)));

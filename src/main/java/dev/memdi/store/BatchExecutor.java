@@ -122,7 +122,8 @@ public final class BatchExecutor {
     Outcome outcome;
     try {
       outcome =
-          executor.execute(steps, bounds, true, allowance, PendingRevisions.FIRST + ++requests, 0);
+          executor.execute(
+              steps, bounds, true, allowance, PendingRevisions.ofRequest(++requests), 0);
     } catch (RuntimeException | StackOverflowError | LoopBudget.Exceeded e) {
       executor.transaction().undoDownTo(0);
       executor.transaction().publish();

@@ -243,7 +243,7 @@ final class Participant {
   }
 
   private boolean matches(long revision, long checked, CommitMessage.Commit commit) {
-    if (commit.predecessors() == 0 || checked < PendingRevisions.FIRST) {
+    if (commit.predecessors() == 0 || !PendingRevisions.isPlaceholder(checked)) {
       return revision == checked;
     }
     OptionalLong written = state.commitIndexOf(PendingRevisions.batchOf(checked, commit.id()));

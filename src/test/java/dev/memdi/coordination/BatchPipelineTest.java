@@ -168,6 +168,17 @@ class BatchPipelineTest implements CoordinatorHost {
   }
 
   @Test
+  void quickCommitsEndTheWaitWithoutATimer() {
+    add("incr a");
+    deliverAll();
+    IntStream.range(0, 30).forEach(_ -> add("incr a"));
+    assertThat(inFlight).hasSize(BatchPipeline.BUSY_REQUESTS - 1);
+    assertThat(timers).isEmpty();
+    deliverAll();
+    assertThat(numbers()).hasSize(31);
+  }
+
+  @Test
   void largeMessagesOfScriptsEndThePipeline() {
     var script = new Step.Script(List.of(Bytes.utf8("publish")), List.of(), 0, 0, 0);
 

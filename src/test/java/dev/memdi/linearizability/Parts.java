@@ -87,7 +87,7 @@ final class Parts {
   }
 
   long told(Revision revision) {
-    boolean pending = rules.transactions() && revision.index() >= PendingRevisions.FIRST;
+    boolean pending = rules.transactions() && PendingRevisions.isPlaceholder(revision.index());
     return rules.revisions() && !pending ? revision.index() : CallPart.UNTOLD;
   }
 

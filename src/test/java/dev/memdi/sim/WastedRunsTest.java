@@ -55,6 +55,12 @@ class WastedRunsTest {
     assertThat(wastedRuns()).isGreaterThan(5);
   }
 
+  @Test
+  void batchesThatAreTooLongForTheEventLoopDoNotStartThere() {
+    work = "for i = 1, 100000 do end ";
+    assertThat(wastedRuns()).isZero();
+  }
+
   private long wastedRuns() {
     cluster.remind();
     assertThat(world.runUntil(() -> cluster.isWhole(3), Duration.ofSeconds(30))).isTrue();

@@ -17,15 +17,27 @@ import java.util.stream.IntStream;
 /**
  * A batch's changes get their revisions only when each shard applies them. Until then, its results
  * have placeholders above all true revisions.
+ *
+ * <p>A placeholder names a {@linkplain #ofRequest request} within a run, a {@linkplain #ofBatch
+ * batch} in a commit's checks, and a {@linkplain #ofShard shard} in a provisional answer.
  */
 public final class PendingRevisions {
   /** The lowest placeholder. */
-  public static final long FIRST = 1L << 62;
+  private static final long FIRST = 1L << 62;
 
   /** In a run, the revision of a key that an earlier, uncommitted batch has written. */
   static final long UNCOMMITTED = FIRST;
 
   private PendingRevisions() {}
+
+  public static boolean isPlaceholder(long revision) {
+    return revision >= FIRST;
+  }
+
+  /** In a run, the revision of the changes of a request. The first request has the number 1. */
+  public static long ofRequest(long number) {
+    return UNCOMMITTED + number;
+  }
 
   /** In a check, the placeholder for the index at which an earlier batch of the epoch commits. */
   public static long ofBatch(BatchId writer) {
