@@ -133,13 +133,13 @@ public record DataCommand(
       var _ = action.run(new Arguments(name, arguments, context, List.of()), new NoKeys());
       throw CommandException.syntax();
     }
-    List<Integer> positions =
-        uses.size() == 1
-            ? List.of(uses.getFirst().position())
-            : uses.stream().map(KeySpec.Use::position).toList();
+    Integer[] positions = new Integer[uses.size()];
+    for (int i = 0; i < positions.length; i++) {
+      positions[i] = uses.get(i).position();
+    }
     int level = feature.and(action.featureOf(arguments)).level();
     return new Step.Call(
-        new CommandCall(arguments, positions, database, epochMillis, seed, level),
+        new CommandCall(arguments, List.of(positions), database, epochMillis, seed, level),
         has(Trait.WRITE));
   }
 

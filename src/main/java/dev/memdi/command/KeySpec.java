@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Finds the keys among the arguments of a command. It never fails: for invalid arguments it finds
@@ -91,8 +90,11 @@ public record KeySpec(
         next.isMovable ? last : next.last,
         step,
         isMovable || next.isMovable,
-        arguments ->
-            Stream.concat(find(arguments).stream(), next.find(arguments).stream()).toList());
+        arguments -> {
+          List<Use> uses = new ArrayList<>(find(arguments));
+          uses.addAll(next.find(arguments));
+          return uses;
+        });
   }
 
   /** Whether the command names one key, whatever its arguments are. */

@@ -40,11 +40,11 @@ final class BatchRun implements MergedTable.Shards {
   private final IntFunction<BatchShard> shards;
   private final BatchTime time;
   private final long startMillis;
-  private final MergedTable table = new MergedTable(this);
+  private final MergedTable table;
   private final BatchExecutor executor;
   private final Map<Integer, Table> snapshots = new HashMap<>();
   private final List<BatchShard> fetching = new ArrayList<>(); // shards not read from the heap
-  private final Map<Integer, Long> times = new HashMap<>();
+  private final @Nullable Long[] times; // by shard
   private final Set<Integer> wholeShards = new HashSet<>(); // locked before their snapshot
   private final Set<Integer> declared = new HashSet<>(); // shards of the declared keys
   private final List<BatchAnswer> answers = new ArrayList<>();
@@ -70,10 +70,12 @@ final class BatchRun implements MergedTable.Shards {
       BatchTime time,
       WriteBounds.Room room) {
     this.time = time;
+    this.times = new Long[context.shards()];
     this.context = context;
     this.shards = shards;
     this.room = room;
     this.startMillis = context.host().millis();
+    this.table = new MergedTable(this);
     this.executor = new BatchExecutor(table, context.scripts(), this::mustStop);
   }
 
@@ -122,6 +124,9 @@ final class BatchRun implements MergedTable.Shards {
   /** Whether declared keys must be fetched. Checking before {@link #execute} saves a rerun. */
   boolean lacksDeclaredKeys(List<WaitingExec> requests) {
     for (WaitingExec request : requests) {
+      if (declared.size() == context.shards() && isInHeap()) {
+        break; // further keys can add nothing
+      }
       for (Key key : request.refusal.isEmpty() ? request.exec.keys() : List.<Key>of()) {
         int shard = table.shardOf(key);
         declared.add(shard);
@@ -202,7 +207,7 @@ final class BatchRun implements MergedTable.Shards {
   }
 
   private boolean mustStop() {
-    stoppedBy = stoppedBy.or(() -> excess(0));
+    stoppedBy = stoppedBy.isEmpty() ? excess(0) : stoppedBy;
     // A run that lists keys is valid only with all shards locked whole, so stop early otherwise.
     boolean lacksLocks = table.wasListed() && wholeShards.size() < snapshots.size();
     return unusable.isPresent() || stoppedBy.isPresent() || lacksLocks;
@@ -276,11 +281,11 @@ final class BatchRun implements MergedTable.Shards {
 
   @Override
   public long shardTime(int shard) {
-    Long known = times.get(shard);
+    Long known = times[shard];
     if (known == null) {
       loadSkewOf(shard);
       known = moment() + context.clocks().skewOf(shard);
-      times.put(shard, known);
+      times[shard] = known;
     }
     return known;
   }

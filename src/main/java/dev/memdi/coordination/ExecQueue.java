@@ -109,13 +109,18 @@ final class ExecQueue {
    */
   List<WaitingExec> nextBehind(
       Set<WaitingExec> inFlight, Predicate<WaitingExec> canJoin, int maxRequests, long nowMillis) {
-    List<WaitingExec> batch =
-        waiting.values().stream()
-            .filter(request -> !inFlight.contains(request))
-            .takeWhile(request ->
-                nowMillis - request.arrivedMillis <= inTimeMillis() && canJoin.test(request))
-            .limit(Math.min(maxRequests, CoordinatorLimits.MAX_REQUESTS))
-            .toList();
+    List<WaitingExec> batch = new ArrayList<>();
+    int max = Math.min(maxRequests, CoordinatorLimits.MAX_REQUESTS);
+    long earliest = nowMillis - inTimeMillis();
+    for (WaitingExec request : waiting.values()) {
+      if (inFlight.contains(request)) {
+        continue;
+      }
+      if (batch.size() == max || request.arrivedMillis < earliest || !canJoin.test(request)) {
+        break;
+      }
+      batch.add(request);
+    }
     batchBegun = batch.isEmpty() ? batchBegun : OptionalLong.of(nowMillis);
     return batch;
   }

@@ -108,7 +108,12 @@ final class WaitingExec {
   }
 
   boolean hasScript() {
-    return exec.steps().steps().stream().anyMatch(Step.Script.class::isInstance);
+    for (Step step : exec.steps().steps()) {
+      if (step instanceof Step.Script) {
+        return true;
+      }
+    }
+    return false;
   }
 
   BatchAnswer answer(Outcome outcome, boolean provisional) {

@@ -138,7 +138,7 @@ public record ExecRouting(int shards, Sender sender) {
   /** Sends to the home shard. A script that accesses other shards is retried at shard 0. */
   private void send(Submission original, Operation.Exec exec) {
     Submission submission = original.with(exec);
-    List<Key> keys = exec.keys();
+    List<Key> keys = shards == 1 ? List.of() : exec.keys();
     int first = keys.isEmpty() ? 0 : shardOf(keys.getFirst());
     int home = keys.size() < 2 || keys.stream().allMatch(key -> shardOf(key) == first) ? first : 0;
     sender.send(

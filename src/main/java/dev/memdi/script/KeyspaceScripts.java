@@ -30,6 +30,11 @@ public final class KeyspaceScripts implements Scripts {
   private final ScriptTexts scripts;
   private final FunctionTexts functions;
 
+  private record Parsed(Step.Script.Allowed allowed, ScriptPermissions permissions) {}
+
+  /** Consecutive scripts mostly have the same user. */
+  private volatile Parsed last = new Parsed(Step.Script.Allowed.ALL, ScriptPermissions.ALL);
+
   public KeyspaceScripts(LuaScripts lua, int shards) {
     this.lua = lua;
     this.shards = shards;
@@ -179,7 +184,7 @@ public final class KeyspaceScripts implements Scripts {
 
   /** The shard to which the router sends a script with these keys. */
   private int homeOf(List<Key> keys) {
-    int home = keys.isEmpty() ? 0 : shardOf(keys.getFirst());
+    int home = shards == 1 || keys.isEmpty() ? 0 : shardOf(keys.getFirst());
     for (int i = 1; home != 0 && i < keys.size(); i++) {
       home = shardOf(keys.get(i)) == home ? home : 0;
     }
@@ -190,9 +195,15 @@ public final class KeyspaceScripts implements Scripts {
     return HashSlot.shardOf(HashSlot.of(key), shards);
   }
 
-  private static ScriptRequest request(Step.Script step) {
+  private ScriptRequest request(Step.Script step) {
+    Parsed parsed = last;
+    if (!parsed.allowed.equals(step.allowed())
+        || parsed.permissions.lacksReplicas() != step.lacksReplicas()) {
+      parsed = new Parsed(step.allowed(), ScriptPermissions.of(step));
+      last = parsed;
+    }
     return ScriptRequest.of(
-        step.words(), step.database(), step.epochMillis(), step.seed(), ScriptPermissions.of(step));
+        step.words(), step.database(), step.epochMillis(), step.seed(), parsed.permissions);
   }
 
   private static ScriptRequest plainRequest(Step.Script step) {

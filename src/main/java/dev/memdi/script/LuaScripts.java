@@ -37,6 +37,9 @@ public final class LuaScripts {
   private static final int BYTES_OF_ENTRY = 128;
   private static final int STACK_OF_ANY_THREAD = 1 << 20;
 
+  private static final ThreadLocal<MessageDigest> SHA_1 =
+      ThreadLocal.withInitial(LuaScripts::newDigest);
+
   final ScriptHost host;
   private final long replyBytes;
 
@@ -81,8 +84,12 @@ public final class LuaScripts {
 
   /** The name of a text: its SHA-1 in lower case. */
   public static String sha(Bytes text) {
+    return HexFormat.of().formatHex(SHA_1.get().digest(text.array()));
+  }
+
+  private static MessageDigest newDigest() {
     try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(text.array()));
+      return MessageDigest.getInstance("SHA-1");
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every JDK has SHA-1", e);
     }

@@ -119,12 +119,10 @@ final class ScriptRun {
    * Runs a step. Throws {@link CommandException} for errors that Redis has too, and else aborts.
    */
   StepAnswers step(Step step) {
-    Outcome outcome =
-        scripts
-            .host
-            .refuse(step)
-            .<Outcome>map(Outcome.Refused::new)
-            .orElseGet(() -> charged(() -> keys.run(step)));
+    Refusal early = scripts.host.refuse(step).orElse(null);
+    long before = keys.work();
+    Outcome outcome = early == null ? keys.run(step) : new Outcome.Refused(early);
+    charge(before);
     if (outcome instanceof Outcome.Refused(Refusal refusal)) {
       throw OwnRefusals.contains(refusal)
           ? new ScriptAbort(refusal)
@@ -140,12 +138,17 @@ final class ScriptRun {
   <T> T charged(Supplier<T> command) {
     long before = keys.work();
     T result = command.get();
-    lua.step(STEPS_PER_COMMAND + STEPS_PER_UNIT * (keys.work() - before));
-    if (keys.held() > held) {
-      lua.retain(keys.held() - held);
-      held = keys.held();
-    }
+    charge(before);
     return result;
+  }
+
+  private void charge(long workBefore) {
+    lua.step(STEPS_PER_COMMAND + STEPS_PER_UNIT * (keys.work() - workBefore));
+    long holds = keys.held();
+    if (holds > held) {
+      lua.retain(holds - held);
+      held = holds;
+    }
   }
 
   /**

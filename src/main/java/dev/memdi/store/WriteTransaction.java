@@ -130,8 +130,12 @@ final class WriteTransaction {
   }
 
   void useTimeOf(Step step) {
-    if (merged != null && !step.keys().isEmpty()) {
-      useTimeOf(step.keys().getFirst());
+    if (merged == null || (merged.hasOneShard() && stamp == merged.moment())) {
+      return;
+    }
+    List<Key> keys = step.keys();
+    if (!keys.isEmpty()) {
+      useTimeOf(keys.getFirst());
     }
   }
 

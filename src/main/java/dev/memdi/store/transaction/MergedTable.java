@@ -98,6 +98,7 @@ public final class MergedTable implements WritableTable {
   }
 
   final Shards shards;
+  private final int shardCount;
   private final MergedElements elements = new MergedElements();
   private final Map<Key, StoredValue> touched = new HashMap<>(); // with removals for absent keys
   private final SortedMap<Integer, Map<Key, Long>> revisions = new TreeMap<>();
@@ -114,10 +115,15 @@ public final class MergedTable implements WritableTable {
 
   public MergedTable(Shards shards) {
     this.shards = shards;
+    this.shardCount = shards.count();
   }
 
   public int shardOf(Key key) {
-    return HashSlot.shardOf(HashSlot.of(key), shards.count());
+    return hasOneShard() ? 0 : HashSlot.shardOf(HashSlot.of(key), shardCount);
+  }
+
+  public boolean hasOneShard() {
+    return shardCount == 1;
   }
 
   public long shardTime(Key key) {
