@@ -48,10 +48,13 @@ final class AccessTable {
     }
   }
 
-  /** Loads the cache line in which an entry most likely is. */
-  void prefetch(int hash) {
+  /**
+   * Loads the cache line in which an entry most likely is. The caller must store the result, or the
+   * JIT compiler removes the load.
+   */
+  long prefetch(int hash) {
     AtomicLongArray in = all;
-    var _ = in.getOpaque(home(in, hash));
+    return in.getPlain(home(in, hash));
   }
 
   synchronized void touch(int hash, long now) {

@@ -178,7 +178,9 @@ public final class KeyAccesses {
       case Operation.Get(Key key) when !(result instanceof Result.Missing) -> touch(key, now);
       case Operation.GetMany(List<Key> all) when result instanceof Result.Many(var parts) -> {
         for (int i = 0; i < parts.size(); i++) {
-          read(new Operation.Get(all.get(i)), parts.get(i), keys, now);
+          if (!(parts.get(i) instanceof Result.Missing)) {
+            touch(all.get(i), now);
+          }
         }
       }
       case Operation.ReadEach(var all) when result instanceof Result.Many(var parts) -> {

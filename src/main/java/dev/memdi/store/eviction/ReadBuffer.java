@@ -15,6 +15,9 @@ final class ReadBuffer {
   private final AtomicLong last = new AtomicLong(); // its hash and tick
   private int count;
 
+  @SuppressWarnings("UnusedVariable") // see AccessTable.prefetch
+  private long prefetched;
+
   ReadBuffer(AccessTable table) {
     this.table = table;
   }
@@ -36,7 +39,7 @@ final class ReadBuffer {
 
   synchronized void drain() {
     for (int i = 0; i < count; i++) {
-      table.prefetch(hashes[i]);
+      prefetched += table.prefetch(hashes[i]);
     }
     for (int i = 0; i < count; i++) {
       if (!table.update(hashes[i], times[i])) {
