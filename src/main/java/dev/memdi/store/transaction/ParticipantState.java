@@ -1,12 +1,12 @@
 package dev.memdi.store.transaction;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * What a shard knows of two-phase commit. It is part of the replicated state.
@@ -70,12 +70,10 @@ public record ParticipantState(
 
   /** Replaces the decision, and keeps the indices of that many batches before the new one. */
   public ParticipantState with(CommitDecision other, int kept) {
-    List<Long> indices =
-        kept == 0
-            ? List.of()
-            : Stream.concat(decision.stream().map(CommitDecision::index), predecessors.stream())
-                .limit(kept)
-                .toList();
+    List<Long> all = new ArrayList<>(predecessors.size() + 1);
+    decision.ifPresent(last -> all.add(last.index()));
+    all.addAll(predecessors);
+    List<Long> indices = List.copyOf(all.subList(0, Math.min(kept, all.size())));
     return new ParticipantState(epoch, lock, finished, Optional.of(other), released, indices);
   }
 
