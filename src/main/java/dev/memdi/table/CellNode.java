@@ -7,7 +7,7 @@ import java.util.Arrays;
  * common prefix of its keys as a number. So a search seldom has to read a key itself.
  */
 abstract sealed class CellNode extends TreeNode permits LeafNode, InnerNode {
-  static final int CAPACITY = 64;
+  static final int CAPACITY = 64; // headsBelow divides it by four, three times
 
   /** A node with fewer keys is merged with a neighbour if both fit in one. */
   private static final int SPARSE = CAPACITY / 4;
@@ -18,6 +18,10 @@ abstract sealed class CellNode extends TreeNode permits LeafNode, InnerNode {
   final byte[][] cells;
   final int[] heads;
   private int common; // length of the common prefix of all keys
+
+  // The first 16 bytes of that prefix. Reading them from a key would cost two cache misses.
+  private long prefixHigh;
+  private long prefixLow;
 
   CellNode(Object owner) {
     super(owner);
@@ -32,6 +36,8 @@ abstract sealed class CellNode extends TreeNode permits LeafNode, InnerNode {
     this.heads = original.heads.clone();
     this.size = original.size;
     this.common = original.common;
+    this.prefixHigh = original.prefixHigh;
+    this.prefixLow = original.prefixLow;
   }
 
   @Override
@@ -64,12 +70,22 @@ abstract sealed class CellNode extends TreeNode permits LeafNode, InnerNode {
   /** The position of a key; if it is not there, -1 minus the number of keys below it. */
   final int locate(byte[] key) {
     if (size > 0 && common > 0) {
-      int order = Cell.compareStart(key, cells[0], Math.min(common, key.length));
+      int order = compareWithPrefix(key, Math.min(common, key.length));
       if (order != 0 || key.length < common) {
         return order > 0 ? -1 - size : -1;
       }
     }
     return search(key);
+  }
+
+  private int compareWithPrefix(byte[] key, int length) {
+    if (common > 2 * Long.BYTES) {
+      return Cell.compareStart(key, cells[0], length);
+    }
+    long high = KeyOrder.word(key, 0, length);
+    return high != prefixHigh
+        ? Long.compareUnsigned(high, prefixHigh)
+        : Long.compareUnsigned(KeyOrder.word(key, Long.BYTES, length), prefixLow);
   }
 
   /** The number of keys of this node that are below {@code key}. */
@@ -145,24 +161,32 @@ abstract sealed class CellNode extends TreeNode permits LeafNode, InnerNode {
   }
 
   /**
-   * The number of cached heads below that one. The bisection has no branches, which the processor
-   * would mispredict.
+   * The number of cached heads below that one. Each step chooses a quarter. Its loads are
+   * independent, so their cache misses overlap, and it has no branch to mispredict.
    */
   private int headsBelow(int head) {
-    if (size == 0 || head <= heads[0]) { // queues are used at their ends
+    if (size == 0) {
       return 0;
     }
-    if (head > heads[size - 1]) {
-      return size;
-    }
-    int base = 0;
-    int length = size;
-    while (length > 1) {
-      int half = length >>> 1;
-      base = heads[base + half - 1] < head ? base + half : base;
-      length -= half;
-    }
-    return heads[base] < head ? base + 1 : base;
+    int base = quarter(0, CAPACITY / 4, head);
+    base = quarter(base, CAPACITY / 16, head);
+    base = quarter(base, 1, head);
+    return Math.min(base + oneIfBelow(base, head), size);
+  }
+
+  /** The start of the quarter that a head belongs to, among four of that length. */
+  private int quarter(int from, int length, int head) {
+    int last = from + length - 1;
+    return from
+        + length
+            * (oneIfBelow(last, head)
+                + oneIfBelow(last + length, head)
+                + oneIfBelow(last + 2 * length, head));
+  }
+
+  /** An unused position counts as the last used one. */
+  private int oneIfBelow(int at, int head) {
+    return (int) (((long) heads[Math.min(at, size - 1)] - head) >>> 63);
   }
 
   private void refreshHeads() {
@@ -171,6 +195,9 @@ abstract sealed class CellNode extends TreeNode permits LeafNode, InnerNode {
       return;
     }
     common = Cell.common(cells[0], cells[size - 1]);
+    int at = Cell.keyAt(cells[0]);
+    prefixHigh = KeyOrder.word(cells[0], at, at + common);
+    prefixLow = KeyOrder.word(cells[0], at + Long.BYTES, at + common);
     for (int i = 0; i < size; i++) {
       heads[i] = Cell.head(cells[i], common);
     }

@@ -24,6 +24,19 @@ final class KeyOrder {
         : Byte.compareUnsigned(bytes[from + same], key[same]);
   }
 
+  /** Up to eight bytes of a range, padded with zeros, as an unsigned number with their order. */
+  static long word(byte[] bytes, int from, int end) {
+    if (from < end && end >= Long.BYTES) {
+      int at = Math.min(from, end - Long.BYTES);
+      return Long.reverseBytes((long) LONG.get(bytes, at)) << (Byte.SIZE * (from - at));
+    }
+    long word = 0;
+    for (int i = from; i < end; i++) {
+      word |= (bytes[i] & 0xFFL) << (Byte.SIZE * (Long.BYTES - 1 - (i - from)));
+    }
+    return word;
+  }
+
   /** The number of equal bytes from two positions on, at most {@code length}. */
   static int common(byte[] one, int from, byte[] other, int otherFrom, int length) {
     int at = 0;

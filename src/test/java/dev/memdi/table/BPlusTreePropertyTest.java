@@ -32,6 +32,7 @@ class BPlusTreePropertyTest {
         List.of(
             random -> Bytes.utf8("key:%012d".formatted(random.nextInt(9000))),
             random -> Bytes.utf8(Integer.toString(random.nextInt(9000))),
+            random -> Bytes.utf8("é".repeat(random.nextInt(12)) + random.nextInt(900)),
             random -> Bytes.wrap(randomBytes(random, random.nextInt(12))),
             random -> Bytes.wrap(new byte[random.nextInt(600)]),
             random -> Bytes.wrap(smallBytes(random, random.nextInt(9))));
