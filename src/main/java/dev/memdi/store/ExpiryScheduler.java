@@ -15,7 +15,13 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * through the log.
  */
 final class ExpiryScheduler {
-  /** Time during which a timer collects removals. Reads don't return expired keys meanwhile. */
+  /**
+   * The time between two removals that no read waits for, as with Redis' default {@code hz}. Each
+   * removal is a log entry, which costs an fsync on every replica.
+   */
+  private static final long INTERVAL_MILLIS = 100;
+
+  /** Leaves time for other work while a backlog of expired keys is removed. */
   private static final long SHORTEST_WAIT_MILLIS = 10;
 
   /** The scheduler does not accept delays of years. */
@@ -39,6 +45,7 @@ final class ExpiryScheduler {
   private boolean leading;
   private long idleCheckAt; // for idle sessions, in shard time
   private long offset;
+  private long proposedUntil; // by the last proposal, in shard time
   private long alarmAt = StoredValue.NO_DEADLINE; // in shard time
 
   /** {@code proposer} appends a burst to the log if it can, and need not report when it can't. */
@@ -62,6 +69,7 @@ final class ExpiryScheduler {
   void lead(long offsetMillis) {
     leading = true;
     offset = offsetMillis;
+    proposedUntil = Long.MIN_VALUE;
     idleCheckAt = shardTime() + Sessions.IDLE_CHECK_MILLIS;
     review();
   }
@@ -81,7 +89,7 @@ final class ExpiryScheduler {
   /** The alarm went off. */
   void rang() {
     alarmAt = StoredValue.NO_DEADLINE;
-    if (leading && state.nextDeadline() <= shardTime()) {
+    if (leading && nextRemoval() <= shardTime()) {
       propose(state.nextDeadline(), shardTime());
     }
     if (leading && idleCheckAt <= shardTime()) {
@@ -105,11 +113,11 @@ final class ExpiryScheduler {
   }
 
   /**
-   * Sets the alarm for the next deadline or, with removals pending, for the time when they count as
+   * Sets the alarm for the next removal or, with removals pending, for the time when they count as
    * lost. And for the next look at the sessions, if there are any.
    */
   void review() {
-    long wake = inFlight.isEmpty() ? state.nextDeadline() : lostAt();
+    long wake = inFlight.isEmpty() ? nextRemoval() : lostAt();
     if (state.hasClients()) {
       wake = Math.min(wake, idleCheckAt);
     }
@@ -141,9 +149,18 @@ final class ExpiryScheduler {
     boolean isProposed = !inFlight.isEmpty() && inFlight.getLast().until >= needed;
     if (!isProposed && inFlight.size() < MAX_IN_FLIGHT) {
       long until = Math.max(needed, now);
+      proposedUntil = until;
       inFlight.addLast(new InFlight(until, now));
       proposer.accept(BurstEncoder.expire(until));
     }
+  }
+
+  /** Keys that the last removal has left do not wait, or the interval would limit their rate. */
+  private long nextRemoval() {
+    long deadline = state.nextDeadline();
+    return deadline <= proposedUntil
+        ? deadline
+        : Math.max(deadline, proposedUntil + INTERVAL_MILLIS);
   }
 
   /** When the oldest proposal counts as lost; there must be one. */

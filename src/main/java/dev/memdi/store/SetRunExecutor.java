@@ -27,7 +27,7 @@ final class SetRunExecutor {
   Outcome execute(SetRun run, WriteBounds bounds, long firstIndex, long stamp) {
     if (bounds.room() != WriteBounds.Room.FREE
         || run.sizeInBytes() > bounds.operation()
-        || table.nextDeadline() <= stamp
+        || (table.nextDeadline() <= stamp && hasDueKey(run, stamp))
         || (bounds.allowsLargeData() && hasLongValue(run))) {
       return writes // each set is published by itself, so the run can't be undone
           .transaction()
@@ -57,6 +57,16 @@ final class SetRunExecutor {
       transaction.publish();
     }
     return WriteTransaction.done(new Result.Counted(cells.length));
+  }
+
+  private boolean hasDueKey(SetRun run, long stamp) {
+    for (Key key : run.keys()) {
+      StoredValue stored = table.get(key);
+      if (stored != null && stored.nextDeadline() <= stamp) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean hasLongValue(SetRun run) {

@@ -358,17 +358,43 @@ class StoreTest {
   }
 
   @Test
-  void removalsAreGathered() {
+  void timerRemovesExpiredKeysTenTimesASecond() {
     store.lead(1000);
-    for (int i = 0; i < 50; i++) {
+    for (int i = 0; i < 150; i++) {
       store.apply(1000, set("key " + i, "1", 100 + i));
     }
-    for (int i = 0; i < 200; i++) {
+    for (int i = 1; i <= 300; i++) {
       store.pass(1);
       store.commitProposals(1000 + i);
     }
-    assertThat(store.proposed).hasSizeLessThan(8);
+    assertThat(store.proposed)
+        .containsExactly(new Expire(1100), new Expire(1200), new Expire(1300));
     assertThat(store.keys()).isZero();
+  }
+
+  @Test
+  void readOfAnExpiredKeyDoesNotWaitForTheInterval() {
+    store.lead(1000).apply(1000, set("b", "1", 50));
+    store.apply(1000, set("a", "1", 51));
+    store.pass(51);
+    store.commitProposals(1051);
+    store.answers();
+    store.read(8, GET_A, 1051);
+    assertThat(store.proposed).containsExactly(new Expire(1050), new Expire(1051));
+    store.commitProposals(1051);
+    assertThat(store.answers()).containsExactly("8 Missing");
+  }
+
+  @Test
+  void backlogOfExpiredKeysDoesNotWaitForTheInterval() {
+    store.lead(1000);
+    for (int i = 0; i <= WriteExecutor.MAX_EXPIRED_AT_ONCE; i++) {
+      store.apply(1000, set("key " + i, "1", 50));
+    }
+    store.pass(50);
+    store.commitProposals(1050);
+    store.pass(10);
+    assertThat(store.proposed).containsExactly(new Expire(1050), new Expire(1060));
   }
 
   @Test
