@@ -44,6 +44,11 @@ public final class BPlusTree implements RankedCells {
       return root.weightOf(rank);
     }
 
+    @Override
+    public long totalWeight(byte[] prefix) {
+      return root.weightBetween(prefix, OrderedCells.behind(prefix));
+    }
+
     public void scan(Visitor visitor) {
       root.scan(visitor);
     }
@@ -304,6 +309,11 @@ public final class BPlusTree implements RankedCells {
   @Override
   public long weightOf(long rank) {
     return root.weightOf(rank);
+  }
+
+  @Override
+  public long totalWeight(byte[] prefix) {
+    return root.weightBetween(prefix, OrderedCells.behind(prefix));
   }
 
   public View view() {

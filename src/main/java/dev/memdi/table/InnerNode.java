@@ -266,6 +266,17 @@ final class InnerNode extends CellNode {
   }
 
   @Override
+  long weightBetween(byte[] from, byte @Nullable [] to) {
+    int first = childOf(from);
+    int last = to == null ? size : childOf(to);
+    long sum = child(last).weightBetween(from, to);
+    for (int i = first; i < last; i++) {
+      sum += i == first ? child(i).weightBetween(from, null) : child(i).weight();
+    }
+    return sum;
+  }
+
+  @Override
   InnerNode split(int at) {
     // The key at the split moves up to the parent: it stays on neither side.
     InnerNode right = new InnerNode(owner, child(at + 1));

@@ -28,11 +28,6 @@ public interface RankedCells extends OrderedCells {
   }
 
   @Override
-  default long totalWeight(byte[] prefix) {
-    return weightOf(rankBehind(prefix)) - weightOf(rank(prefix));
-  }
-
-  @Override
   default void select(byte[] prefix, long[] ranks, BPlusTree.Visitor visitor) {
     long first = rank(prefix);
     long count = rankBehind(prefix) - first;

@@ -64,6 +64,11 @@ abstract sealed class TreeNode permits CellNode, PackedLeaf {
   /** The weight of the first {@code rank} entries. */
   abstract long weightOf(long rank);
 
+  /** The weight of the entries from {@code from} on and before {@code to}, if that is given. */
+  long weightBetween(byte[] from, byte @Nullable [] to) {
+    return (to == null ? weight() : weightOf(rank(to))) - weightOf(rank(from));
+  }
+
   abstract TreeNode copyFor(Object newOwner);
 
   @SuppressWarnings("ReferenceEquality") // owners are compared by identity

@@ -157,6 +157,11 @@ class BPlusTreePropertyTest {
     }
     assertThat(tree.count()).isEqualTo(model.size());
     assertThat(tree.bytes()).isEqualTo(bytes);
+    for (int length : new int[] {0, from.length() / 2, from.length() * 7 / 8}) {
+      Bytes prefix = Bytes.copyOf(from.array(), 0, length);
+      var within = model.entrySet().stream().filter(entry -> entry.getKey().startsWith(prefix));
+      assertThat(tree.totalWeight(prefix.array())).isEqualTo(weight(within.toList()));
+    }
     assertThat(tree.rank(from.array())).isEqualTo(model.headMap(from).size());
     for (boolean inclusive : new boolean[] {true, false}) {
       List<StoredValue> found = new ArrayList<>();
