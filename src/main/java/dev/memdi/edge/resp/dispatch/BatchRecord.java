@@ -22,12 +22,10 @@ import dev.memdi.statistics.RequestTally;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.IntUnaryOperator;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -274,16 +272,17 @@ public final class BatchRecord {
   private void noteSlow(long nanos) {
     SlowCommands slow = backend.slow();
     long second = backend.clock().epochMillis() / 1000;
-    int cause =
-        IntStream.range(0, count).boxed().max(Comparator.comparingLong(this::suspicion)).orElse(-1);
+    int cause = 0;
+    for (int i = 1; i < count; i++) {
+      cause = suspicion(i) > suspicion(cause) ? i : cause;
+    }
     long share = nanos / Math.max(1, count);
     for (int i = 0; i < count; i++) {
       Command command = command(i);
       if (command != null && !command.has(Command.Flag.SKIP_SLOWLOG)) {
         if (slow.isSlow(share) || (i == cause && slow.isSlow(nanos))) {
-          ShownCommand shown =
-              ShownCommand.of(command, request(i).words(), client, client.address());
-          slow.log(second, slow.isSlow(share) ? share : nanos, shown.shortened());
+          var shown = ShownCommand.forSlowLog(command, request(i), client);
+          slow.log(second, slow.isSlow(share) ? share : nanos, shown);
         }
         if (i == cause && slow.isSpike(nanos)) {
           slow.spike(command.has(Command.Flag.FAST) ? "fast-command" : "command", second, nanos);

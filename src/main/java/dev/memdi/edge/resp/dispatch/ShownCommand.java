@@ -8,9 +8,11 @@ import dev.memdi.api.Bytes;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.KeySpec;
 import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.protocol.WireRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -31,15 +33,39 @@ public record ShownCommand(
   private static final Pattern SECRET_PARAMETER = Pattern.compile("pass|auth|secret");
   private static final int MAX_ARGUMENTS = 32;
   private static final int MAX_BYTES = 128;
+  private static final int MAX_KEPT_BYTES = 2 << 10;
 
   static ShownCommand of(Command command, List<Bytes> words, Client client, String address) {
+    return of(command, words, client.router().keyspace().name(), address, client.name());
+  }
+
+  private static ShownCommand of(
+      Command command, List<Bytes> words, String keyspace, String address, String clientName) {
     return new ShownCommand(
         command,
         redacted(words, at -> isSecret(command, words, at)),
         command.keys().find(words).stream().map(KeySpec.Use::position).toList(),
-        client.router().keyspace().name(),
+        keyspace,
         address,
-        client.name());
+        clientName);
+  }
+
+  /**
+   * Under load, most entries leave the log unread. So a small one without secrets is built on
+   * demand.
+   */
+  static Supplier<ShownCommand> forSlowLog(Command command, WireRequest request, Client client) {
+    String keyspace = client.router().keyspace().name();
+    String address = client.address();
+    String name = client.name();
+    Supplier<ShownCommand> later =
+        () -> of(command, request.words(), keyspace, address, name).shortened();
+    boolean mayHaveSecret = command.has(Command.Flag.ADMIN) || command.has(Command.Flag.NO_AUTH);
+    if (!mayHaveSecret && request.weight() + name.length() <= MAX_KEPT_BYTES) {
+      return later;
+    }
+    ShownCommand now = later.get();
+    return () -> now;
   }
 
   /** A mistyped command may have its secret anywhere, so more is hidden than in Redis. */
@@ -61,7 +87,7 @@ public record ShownCommand(
   }
 
   /** The command within the bounds of Redis' slow log. */
-  ShownCommand shortened() {
+  private ShownCommand shortened() {
     int kept = words.size() > MAX_ARGUMENTS ? MAX_ARGUMENTS - 1 : words.size();
     List<Bytes> few = new ArrayList<>(words.stream().limit(kept).map(ShownCommand::cut).toList());
     if (kept < words.size()) {

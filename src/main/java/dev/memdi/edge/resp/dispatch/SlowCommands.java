@@ -7,12 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** The slow commands of this node, for {@code SLOWLOG} and {@code LATENCY}. Thread-safe. */
 public final class SlowCommands {
   private static final int SPIKES_OF_EVENT = 160;
 
-  public record Entry(long id, long second, long micros, ShownCommand command) {}
+  public record Entry(long id, long second, long micros, Supplier<ShownCommand> command) {}
 
   /** The slowest command of one second, and the slowest since the event's reset. */
   public record Spike(long second, long millis, long highest) {}
@@ -34,7 +35,7 @@ public final class SlowCommands {
     return spikeMillis > 0 && nanos / 1_000_000 >= spikeMillis;
   }
 
-  synchronized void log(long second, long nanos, ShownCommand command) {
+  synchronized void log(long second, long nanos, Supplier<ShownCommand> command) {
     entries.addFirst(new Entry(nextId++, second, nanos / 1000, command));
     while (entries.size() > length) {
       entries.removeLast();

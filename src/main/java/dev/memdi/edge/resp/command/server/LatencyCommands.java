@@ -11,6 +11,7 @@ import dev.memdi.command.Numbers;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.ShownCommand;
 import dev.memdi.edge.resp.dispatch.SlowCommands;
 import dev.memdi.edge.resp.dispatch.SlowCommands.Spike;
 import dev.memdi.edge.resp.plan.Plan;
@@ -76,17 +77,19 @@ public final class LatencyCommands {
     return Reply.array(
         slow(call).entries().stream()
             .limit(count < 0 ? Long.MAX_VALUE : count)
-            .map(entry ->
-                Reply.array(
-                    Reply.integer(entry.id()),
-                    Reply.integer(entry.second()),
-                    Reply.integer(entry.micros()),
-                    Reply.array(
-                        entry.command().argumentsFor(call.client().node().user()).stream()
-                            .map(Reply::bulk)
-                            .toList()),
-                    Reply.bulk(entry.command().address()),
-                    Reply.bulk(entry.command().clientName())))
+            .map(entry -> {
+              ShownCommand shown = entry.command().get();
+              return Reply.array(
+                  Reply.integer(entry.id()),
+                  Reply.integer(entry.second()),
+                  Reply.integer(entry.micros()),
+                  Reply.array(
+                      shown.argumentsFor(call.client().node().user()).stream()
+                          .map(Reply::bulk)
+                          .toList()),
+                  Reply.bulk(shown.address()),
+                  Reply.bulk(shown.clientName()));
+            })
             .toList());
   }
 
