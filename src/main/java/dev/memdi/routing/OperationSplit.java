@@ -17,7 +17,7 @@ import java.util.function.Function;
  */
 record OperationSplit(int shards) {
   private int shardOf(Key key) {
-    return HashSlot.shardOf(HashSlot.of(key), shards);
+    return shards == 1 ? 0 : HashSlot.shardOf(HashSlot.of(key), shards);
   }
 
   /** The parts of an operation, at least one. */

@@ -7,7 +7,6 @@ import dev.memdi.api.Changes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Copies;
-import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
@@ -330,7 +329,7 @@ public final class ShardRouter extends NodeRouter {
 
   @Override
   public int shardOf(Key key) {
-    return HashSlot.shardOf(HashSlot.of(key), shards());
+    return coordinators.shards() == 1 ? 0 : coordinators.shardOf(key);
   }
 
   @Override

@@ -21,7 +21,7 @@ public final class PlainSets {
   public void add(int nameAt, int nameLength, int valueAt, int valueLength) {
     int at = FIELDS * count++;
     if (at == places.length) {
-      places = Arrays.copyOf(places, 2 * at);
+      places = Arrays.copyOf(places, 4 * at);
     }
     places[at] = nameAt;
     places[at + 1] = nameLength;
@@ -60,7 +60,9 @@ public final class PlainSets {
 
   /** A name has the same slot in each database. */
   int shardOf(int set, int shards) {
-    return HashSlot.shardOf(HashSlot.of(array, nameAt(set), nameAt(set) + nameLength(set)), shards);
+    return shards == 1
+        ? 0
+        : HashSlot.shardOf(HashSlot.of(array, nameAt(set), nameAt(set) + nameLength(set)), shards);
   }
 
   public boolean areOfOneShard(int shards) {
