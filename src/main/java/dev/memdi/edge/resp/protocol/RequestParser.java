@@ -83,21 +83,26 @@ final class RequestParser {
   }
 
   /**
-   * Takes a request in one pass if it is complete, has few and short arguments, and is valid even
-   * before the client has authenticated. Otherwise it takes nothing and returns null.
+   * Takes a request in one pass if it is complete and valid, and has under 100 short arguments.
+   * Otherwise it takes nothing and returns null.
    */
   private @Nullable WireRequest takeWhole(InputBuffer in) {
     byte[] array = in.array;
     int at = in.from;
     int end = in.to;
-    if (end - at < 4 || array[at] != '*' || !isLineEnd(array, at + 2)) {
+    if (end - at < 5 || array[at++] != '*') {
       return null;
     }
-    int count = array[at + 1] - '0';
-    if (count < 1 || count > USUAL_ARGUMENTS) {
+    int count = 0;
+    for (int i = 0; i < 2 && array[at] >= '0' && array[at] <= '9'; i++) {
+      count = count * 10 + array[at++] - '0';
+    }
+    if (count == 0
+        || !isLineEnd(array, at)
+        || (count > UNAUTHENTICATED_ARGUMENTS && isUnauthenticated.getAsBoolean())) {
       return null;
     }
-    at += 4;
+    at += 2;
     int longest = Math.min(longestBulk.getAsInt(), UNAUTHENTICATED_BULK);
     Bytes[] taken = new Bytes[count];
     long bytes = 0;
