@@ -116,9 +116,9 @@ public final class StepAnswers {
    * error is {@code UNKNOWN}, since the command was executed in part.
    */
   public void checkAllDone() {
-    boolean changed = Arrays.stream(outcomes, from, to).anyMatch(StepAnswers::changes);
     for (int i = 0; i < size(); i++) {
-      if (changed && outcome(i) instanceof Outcome.Refused(Refusal refusal)) {
+      if (outcome(i) instanceof Outcome.Refused(Refusal refusal)
+          && Arrays.stream(outcomes, from, to).anyMatch(StepAnswers::changes)) {
         throw new CommandException("UNKNOWN executed in part: " + CommandException.line(refusal));
       }
       var _ = result(i);
@@ -173,9 +173,7 @@ public final class StepAnswers {
 
   /** Whether the step was refused because of the type of its key. */
   public boolean isOfWrongType(int step) {
-    return refusal(step)
-        .filter(refusal -> refusal instanceof Refusal.Invalid invalid && invalid.isWrongType())
-        .isPresent();
+    return outcome(step) instanceof Outcome.Refused(Refusal.Invalid why) && why.isWrongType();
   }
 
   public ReplyValue replied(int step) {

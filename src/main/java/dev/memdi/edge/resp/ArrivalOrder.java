@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp;
 
 import dev.memdi.access.Need;
+import dev.memdi.access.Prefixes;
 import dev.memdi.api.Bytes;
 import dev.memdi.command.KeySpec;
 import dev.memdi.edge.resp.client.Client;
@@ -21,7 +22,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +40,12 @@ final class ArrivalOrder implements RequestQueue.Listener {
   private static final Set<String> OTHER_READS = Set.of("getex", "watch");
 
   private static final int MAX_TRANSACTION_KEYS = 256;
+  private static final int MAX_WAITS = 1024;
+
+  /** The heap of a wait or of own writes, with their group. */
+  private static final int GROUP_BYTES = 96;
+
+  private static final int HASH_BYTES = 24;
 
   private static final class OwnWrites {
     final PendingWrites.Group group;
@@ -84,22 +90,33 @@ final class ArrivalOrder implements RequestQueue.Listener {
     } else if (!hasKeys) {
       followTransaction(number, command.name());
     } else if (command.has(Command.Flag.READONLY) || OTHER_READS.contains(command.name())) {
-      if (client.readsAtLeaders()) {
-        forEachKey(command.keys(), request.words(), key -> addRead(number, key));
+      if (!pending.isEmpty()) {
+        addKeys(number, command.keys(), request.words(), false);
       }
     } else if ((command.has(Command.Flag.WRITE) || command.isIn(Category.SCRIPTING))
-        && announcesWrites()) {
-      forEachKey(command.keys(), request.words(), key -> addWrite(number, key));
+        && announces(command.name(), command.needs())) {
+      addKeys(number, command.keys(), request.words(), true);
     }
   }
 
   @Override
   public void arrived(long lastNumber, PlainSets sets) {
-    if (announcesWrites()) {
+    if (announces("set", Need.WRITE)) {
+      int keyspace = hashOfKeyspace();
+      Prefixes writable = client.router().writable();
+      boolean writesAll = writable.isAll();
       for (int i = 0; i < sets.count(); i++) {
-        addWrite(lastNumber, hashOf(sets.array(), sets.nameAt(i), sets.nameLength(i)));
+        if (writesAll || writable.contains(sets.name(i))) {
+          addWrite(lastNumber, keyspace ^ hashOf(sets.array(), sets.nameAt(i), sets.nameLength(i)));
+        }
       }
     }
+  }
+
+  @Override
+  public long bytes() {
+    long hashes = transaction == null ? 0 : transaction.size();
+    return (long) GROUP_BYTES * (own.size() + waits.size()) + HASH_BYTES * hashes;
   }
 
   private void followTransaction(long number, String command) {
@@ -109,37 +126,51 @@ final class ArrivalOrder implements RequestQueue.Listener {
       case "exec", "discard", "reset" -> transaction = null;
       default -> {}
     }
-    if (keys != null && command.equals("exec") && announcesWrites()) {
+    if (keys != null && command.equals("exec") && announces(command, Need.USER)) {
       keys.forEach(key -> addWrite(number, key));
     }
   }
 
   /** Writes that will be refused, or can't start soon, must not delay other clients. */
-  private boolean announcesWrites() {
+  private boolean announces(String command, Need need) {
     return lastBlocking <= lastExecuted
         && admits(Long.MAX_VALUE)
         && context.channel().isWritable()
         && !backend.isReplicaPort()
-        && client.node().meets(Need.WRITE);
+        && client.node().allows(command, need);
   }
 
-  private void forEachKey(KeySpec keys, List<Bytes> arguments, IntConsumer hashes) {
-    if (keys.isOneKey() && keys.first() < arguments.size()) {
-      hashes.accept(hashOf(arguments.get(keys.first())));
-    } else {
-      keys.find(arguments).forEach(key -> hashes.accept(hashOf(arguments.get(key.position()))));
+  private void addKeys(long request, KeySpec keys, List<Bytes> words, boolean writes) {
+    int keyspace = hashOfKeyspace();
+    if (keys.isMovable()) {
+      keys.find(words).forEach(key -> addKey(request, keyspace, words.get(key.position()), writes));
+      return;
+    }
+    int last =
+        keys.last() < 0 ? words.size() + keys.last() : Math.min(keys.last(), words.size() - 1);
+    for (int at = keys.first(); at <= last; at += keys.step()) {
+      addKey(request, keyspace, words.get(at), writes);
     }
   }
 
-  private int hashOf(Bytes name) {
-    return hashOf(name.array(), 0, name.length());
+  private void addKey(long request, int keyspace, Bytes name, boolean writes) {
+    int keyHash = keyspace ^ hashOf(name.array(), 0, name.length());
+    if (!writes) {
+      addRead(request, keyHash);
+    } else if (client.router().writable().contains(name)) {
+      addWrite(request, keyHash);
+    }
   }
 
   /** Ignores the database, since a {@code SELECT} may still be queued. */
+  private int hashOfKeyspace() {
+    return client.router().keyspace().name().hashCode();
+  }
+
   private int hashOf(byte[] name, int from, int length) {
     hash.reset();
     hash.update(name, from, length);
-    return (int) hash.getValue() ^ client.router().keyspace().name().hashCode();
+    return (int) hash.getValue();
   }
 
   private void addWrite(long request, int keyHash) {
@@ -158,6 +189,8 @@ final class ArrivalOrder implements RequestQueue.Listener {
     PendingWrites.Group writes = pending.of(keyHash);
     if (writes != null
         && writes.client() != client.id()
+        && client.readsAtLeaders()
+        && waits.size() < MAX_WAITS
         && (waits.isEmpty() || waits.getLast().writes.number() != writes.number())) {
       waits.add(new Wait(request, writes));
       endGroup();
@@ -209,7 +242,7 @@ final class ArrivalOrder implements RequestQueue.Listener {
     lastExecuted = request;
     endGroup();
     while (!own.isEmpty() && own.element().lastRequest <= request) {
-      own.remove().group.done().complete(true);
+      pending.end(own.remove().group);
     }
   }
 }

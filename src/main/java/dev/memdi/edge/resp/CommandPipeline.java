@@ -1,6 +1,5 @@
 package dev.memdi.edge.resp;
 
-import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
@@ -33,12 +32,12 @@ import dev.memdi.routing.guard.PlainSets;
 import dev.memdi.routing.guard.SetRuns;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * Runs on the channel's thread.
  *
  * <pre>
- *   GET a, GET b, PING,   │  SET c, GET d, PING,    │  MULTI
+ *   GET a, GET b, PING,   │  SET c, GET d, PING,    │  SELECT 1
  *   answered at once      │  a {@link CommandBatch}: answered │  goes alone
  *                         │  when all of it is done │
  * </pre>
@@ -83,7 +82,6 @@ final class CommandPipeline {
   private int unanswered; // commands of that batch
   private boolean flushing; // a flush is scheduled
   private long batches; // completed ones
-  private int usualBytes; // size of the last replies
   private int usualCommands; // in the last batch
   private BatchRecord record; // of the latest batch
   private @Nullable Runnable paused; // continues the batch when the client has read its replies
@@ -131,8 +129,8 @@ final class CommandPipeline {
   }
 
   private void executed() {
-    inbox.executed();
     arrivals.executed(inbox.isClosed() ? Long.MAX_VALUE : inbox.removed());
+    inbox.executed();
   }
 
   boolean isBusy() {
@@ -167,10 +165,11 @@ final class CommandPipeline {
   /** Starts the next batch if it has only plain {@code SET}s, and these can stay bytes. */
   boolean startPlainSets() {
     PlainSets sets = inbox.plainSets(batchSize.limit());
+    if (sets == null || !CommandDispatcher.runsUnchanged(set, client, backend)) {
+      return false;
+    }
     GuardedRouter router = client.router().pinned();
-    if (sets == null
-        || !CommandDispatcher.runsUnchanged(set, client, backend)
-        || (!sets.areOfOneShard(router.shards()) && isOrdered())) {
+    if (!sets.areOfOneShard(router.shards()) && isOrdered()) {
       return false;
     }
     CommandBatch.Options options = client.options();
@@ -210,28 +209,30 @@ final class CommandPipeline {
   }
 
   private void finishPlainSets(List<Outcome> unlessAllDone) {
-    List<Supplier<Reply>> replies =
-        unlessAllDone.isEmpty()
-            ? Collections.nCopies(unanswered, () -> Reply.OK)
-            : unlessAllDone.stream()
-                .<Supplier<Reply>>map(outcome -> () -> Reply.of(new StepAnswers(outcome).ok()))
-                .toList();
-    finishBatch(newWriter(), replies, unanswered);
+    ReplyWriter out = newWriter();
+    for (int i = busy && unlessAllDone.isEmpty() ? unanswered : 0; i > 0; i--) {
+      if (client.wantsNextReply()) {
+        out.ok();
+      }
+    }
+    List<Supplier<Reply>> replies = new ArrayList<>();
+    unlessAllDone.forEach(outcome -> replies.add(() -> Reply.of(new StepAnswers(outcome).ok())));
+    finishBatch(out, replies, unanswered);
   }
 
   private ReplyWriter newWriter() {
-    return new ReplyWriter(client.version(), usualBytes).counting(backend.clients().errors());
+    return ReplyWriter.ofBatch(client.version()).counting(backend.clients().errors());
   }
 
   /** Whether {@code CLIENT PAUSE} holds the next request at this node. The queue must have one. */
   boolean nextIsPaused() {
     PublishPause pause = backend.clients().publishPause();
-    return pause.isOn()
-        && backend
-            .commands()
-            .find(inbox.first().words())
-            .filter(command -> pause.holds(command.name(), client))
-            .isPresent();
+    return pause.isOn() && isNext(name -> pause.holds(name, client));
+  }
+
+  private boolean isNext(Predicate<String> name) {
+    Optional<Command> next = backend.commands().find(inbox.first().words());
+    return next.isPresent() && name.test(next.get().name());
   }
 
   /**
@@ -364,9 +365,20 @@ final class CommandPipeline {
           return;
         }
       }
-      more = batched && !arrivals.followsWrites(inbox.removed() + 1);
+      more =
+          (batched || hasOpenedTransaction(found.orElseThrow()))
+              && !arrivals.followsWrites(inbox.removed() + 1);
     }
     submit(batch, out, waiting, taken);
+  }
+
+  /** The commands behind it are only queued, so they need no batch of their own. */
+  private boolean hasOpenedTransaction(Command command) {
+    return command.name().equals("multi") && client.transaction().isPresent();
+  }
+
+  boolean nextEndsTransaction() {
+    return client.transaction().isPresent() && inbox.hasRequest() && isNext("exec"::equals);
   }
 
   private void submit(
@@ -514,11 +526,10 @@ final class CommandPipeline {
     boolean coordinated =
         batch.extendsLastRead(keyed.steps())
             || (!command.keys().isOneKey() && needsCoordinator(keyed.steps(), batch.router()));
-    Outcome outcome =
+    StepAnswers direct =
         waiting.isEmpty() && !coordinated ? glance(keyed.steps(), batch, glances) : null;
-    if (outcome != null) {
-      record.read(keyed.steps().getFirst(), outcome);
-      writeReply(keyed.replyTo(new StepAnswers(outcome)), out);
+    if (direct != null) {
+      writeReply(record.replyTo(keyed, direct), out);
       return;
     }
     Optional<Refusal> refusal = client.router().refuse(keyed.steps());
@@ -565,27 +576,24 @@ final class CommandPipeline {
   }
 
   /**
-   * Answers a single read from this node's own state; null if it may not. Adjacent reads of a shard
-   * share one check of its lease, since their requests had arrived before it. In an ordered batch,
-   * a read must not use a view that is older than that of the read before it.
+   * Answers a read of one shard from this node's own state; null if it may not. Adjacent reads of a
+   * shard share one check of its lease, since their requests had arrived before it. In an ordered
+   * batch, a read must not use a view that is older than that of the read before it.
    */
-  private @Nullable Outcome glance(
+  private @Nullable StepAnswers glance(
       List<Step> steps, CommandBatch batch, Router.@Nullable Glance[] glances) {
-    Operation.Read read =
-        steps.size() == 1 && CommandBatch.isRead(steps.getFirst())
-            ? CommandBatch.readOf(steps.getFirst())
-            : null;
-    if (read == null) {
+    if (!batch.areOneRead(steps)) {
       return null;
     }
-    int shard = batch.router().shardOf(CommandBatch.firstKey(steps.getFirst()));
+    int shard =
+        glances.length == 1 ? 0 : batch.router().shardOf(CommandBatch.firstKey(steps.getFirst()));
     Router.Glance glance = shard == glancedShard || !batch.isOrdered() ? glances[shard] : null;
     glancedShard = shard;
     if (glance == null && !backend.memory().isTight()) {
       glance = batch.router().glance(shard, batch.options().consistencyOf(shard));
     }
     glances[shard] = glance;
-    return glance == null ? null : glance.read(read);
+    return glance == null ? null : batch.readDirectly(steps, glance);
   }
 
   /** Runs {@code work} on the channel's thread; drops it if the server has stopped. */
@@ -625,7 +633,6 @@ final class CommandPipeline {
     }
     batchSize.adapt(earlyBytes + out.length());
     earlyBytes = 0;
-    usualBytes = Math.min(out.length(), LARGE);
     out.moveTo(context);
     sendDeferred();
     if (client.transaction().isEmpty() || !inbox.hasRequest() || !context.channel().isWritable()) {

@@ -219,7 +219,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** Only anonymous clients are closed for the mere existence of their connections. */
   private long bytesBesideOutput() {
     long own = isUnauthenticated() ? IDLE_BYTES : 0;
-    return own + inbox.parsed() + inbox.unparsed() + client().memory().bytes();
+    return own + inbox.parsed() + inbox.unparsed() + inbox.ofListener() + client().memory().bytes();
   }
 
   private Client client() {
@@ -492,7 +492,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (inbox.shouldResumeReading()) {
       context.channel().config().setAutoRead(true);
     }
-    if (!inbox.isEmpty()
+    if (pipeline().nextEndsTransaction()) {
+      advance(context); // in a task, its write would miss the burst of this iteration
+    } else if (!inbox.isEmpty()
         || inbox.protocolError().isPresent()
         || client().stats().connection().isInputClosed()) {
       onThread(context, () -> advance(context)); // queued, so that other connections get their turn

@@ -126,16 +126,17 @@ public final class CommandBatch {
 
   private static final int COORDINATOR = PipelineRounds.COORDINATOR;
   private static final int USUAL_STEPS = 6;
-  private static final int USUAL_COMMANDS = 16;
+  private static final int[] NO_COMMANDS = {};
   private static final Outcome[] NO_OUTCOMES = {};
 
   private final Router router;
+  private final int shards;
   private final Options options;
   private @Nullable PipelineRounds rounds; // null if the order does not matter
   private PipelineRounds.@Nullable Round round; // the latest one
   private long unsentBytes; // of the outcomes since the last pause
-  private final ArrayList<Step> steps = new ArrayList<>(USUAL_COMMANDS);
-  private int[] begins = new int[USUAL_COMMANDS]; // first step of each command
+  private final ArrayList<Step> steps = new ArrayList<>();
+  private int[] begins = NO_COMMANDS; // first step of each command
   private int commands;
   private int readSteps; // steps that only read
   private Outcome[] outcomes = NO_OUTCOMES; // by step; safe to read once waiting is 0
@@ -158,6 +159,7 @@ public final class CommandBatch {
   CommandBatch(Router router, Options options, @Nullable PipelineRounds rounds) {
     this.rounds = rounds;
     this.router = router;
+    this.shards = router.shards();
     this.options = options;
   }
 
@@ -178,7 +180,7 @@ public final class CommandBatch {
   /** Adds the steps of one command; returns the number for {@link #answers}. */
   public int add(List<Step> ofCommand) {
     if (commands == begins.length) {
-      begins = Arrays.copyOf(begins, 2 * commands);
+      begins = Arrays.copyOf(begins, 2 * commands + 1);
     }
     begins[commands] = steps.size();
     for (int i = 0; i < ofCommand.size(); i++) {
@@ -218,6 +220,29 @@ public final class CommandBatch {
       }
     }
     return true;
+  }
+
+  /** Whether these steps are one read of one shard. */
+  public boolean areOneRead(List<Step> ofCommand) {
+    return ofCommand.size() > 1
+        ? arePlainReads(ofCommand) && (shards == 1 || !ExecRouting.isNeededFor(ofCommand, router))
+        : !ofCommand.isEmpty() && isRead(ofCommand.getFirst());
+  }
+
+  /** Answers steps that {@link #areOneRead}; null if they must be added instead. */
+  public @Nullable StepAnswers readDirectly(List<Step> ofCommand, Router.Glance glance) {
+    Outcome all = glance.read(read(ofCommand));
+    if (all == null) {
+      return null;
+    }
+    Outcome[] each = new Outcome[ofCommand.size()];
+    for (int i = 0; i < each.length; i++) {
+      each[i] =
+          all instanceof Outcome.Done(Result.Many(var results), Assurance assurance)
+              ? outcomeOf(results.get(i), assurance)
+              : all;
+    }
+    return new StepAnswers(each, 0, each.length);
   }
 
   /** The outcomes of a command's steps; valid when the batch is done. */
@@ -388,17 +413,15 @@ public final class CommandBatch {
   private void submitToShards(int from, int to) {
     Set<Key> changed =
         readSteps == 0 || readSteps == steps.size() ? Set.of() : changedKeys(from, to);
-    int shards = router.shards();
     @Nullable ShardSteps[] groups = new ShardSteps[2 * shards]; // the writes, then the reads
     for (int i = from; i < to; i++) {
       if (outcomes[i] != null) {
         continue;
       }
       Step step = steps.get(i);
-      Key key = firstKey(step);
       boolean read =
           readSteps > 0 && isRead(step) && (changed.isEmpty() || !mayRead(step, changed));
-      int shard = router.shardOf(key);
+      int shard = shards == 1 ? 0 : router.shardOf(firstKey(step));
       int place = read ? shards + shard : shard;
       ShardSteps group = groups[place];
       if (group == null) {
@@ -497,7 +520,7 @@ public final class CommandBatch {
         : options.exec(new Operation.Steps(List.of(), all), router);
   }
 
-  private Operation read(List<Step> reads) {
+  private Operation.Read read(List<Step> reads) {
     if (reads.size() == 1) {
       return Objects.requireNonNull(readOf(reads.getFirst()));
     }
@@ -512,7 +535,7 @@ public final class CommandBatch {
         : readEach(reads);
   }
 
-  static Operation readEach(List<Step> reads) {
+  static Operation.Read readEach(List<Step> reads) {
     Operation.Read[] each = new Operation.Read[reads.size()];
     Arrays.setAll(each, i -> Objects.requireNonNull(readOf(reads.get(i))));
     return new Operation.ReadEach(List.of(each));

@@ -275,6 +275,11 @@ public final class GuardedRouter extends NodeRouter {
         && permissions.read().within(Database.name(new Key(prefix))).isEmpty();
   }
 
+  /** The keys that the caller may write. */
+  public Prefixes writable() {
+    return permissions().write();
+  }
+
   /** The keys that the caller may both read and write. */
   public Prefixes changeable() {
     PermittedKeys permissions = permissions();

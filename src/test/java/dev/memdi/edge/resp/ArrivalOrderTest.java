@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("cluster")
+@Tag("long")
 class ArrivalOrderTest {
   private static final String SLOW = "EVAL \"for i = 1, 100000 do end\" 0\r\n";
   private static RespNode node;

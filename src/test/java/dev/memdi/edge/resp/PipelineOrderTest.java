@@ -140,6 +140,29 @@ class PipelineOrderTest {
   }
 
   @Test
+  void readOfSeveralKeysOfOneShardNeedsNoSubmission() {
+    var found = new Result.Found(Bytes.utf8("direct"), new Revision(1), Optional.empty());
+    Result both = new Result.Many(List.of(new Result.Missing(), found));
+    Router direct =
+        new PinnedRouter() {
+          @Override
+          protected Router delegate() {
+            return router;
+          }
+
+          @Override
+          public Glance glance(int shard, Consistency consistency) {
+            return _ -> new Outcome.Done(both, new Assurance.Linearizable());
+          }
+        };
+    try (RawRespClient client = connect(direct)) {
+      assertThat(client.call("MGET", "{t}a", "{t}b")).isEqualTo("[nil, direct]");
+      assertThat(client.call("READONLY")).isEqualTo("+OK");
+      assertThat(client.call("MGET", job, queue)).as("two shards").isEqualTo("[nil, nil]");
+    }
+  }
+
+  @Test
   void writeWaitsForTheMessageBeforeIt() {
     try (RawRespClient listener = RespNode.sharedOne().raw(0);
         RawRespClient client = RespNode.sharedOne().raw(0)) {

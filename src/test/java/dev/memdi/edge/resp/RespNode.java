@@ -134,7 +134,7 @@ public final class RespNode implements AutoCloseable {
         node.system(), node, settings, routers, FixedAccess.OPEN, leaders, node.administration());
   }
 
-  private static RespEdge edge(
+  static RespEdge edge(
       ActorSystem<?> system,
       Memdi node,
       String settings,

@@ -20,6 +20,7 @@ public final class PendingWrites {
       int number, long client, long arrivedNanos, CompletableFuture<Boolean> done) {}
 
   private final AtomicInteger numbers = new AtomicInteger();
+  private final AtomicInteger ended = new AtomicInteger();
   private final AtomicReferenceArray<@Nullable Group> groups = new AtomicReferenceArray<>(GROUPS);
 
   /** A key's hash, and the number of its last group. With G1, a reference would cost a fence. */
@@ -29,6 +30,16 @@ public final class PendingWrites {
     var group = new Group(numbers.incrementAndGet(), client, nowNanos, new CompletableFuture<>());
     groups.setRelease(group.number & (GROUPS - 1), group);
     return group;
+  }
+
+  /** Call it once for each group. */
+  public void end(Group group) {
+    group.done.complete(true);
+    ended.incrementAndGet();
+  }
+
+  public boolean isEmpty() {
+    return ended.get() == numbers.get();
   }
 
   public void add(int keyHash, Group group) {

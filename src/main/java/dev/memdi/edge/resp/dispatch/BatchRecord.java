@@ -117,7 +117,7 @@ public final class BatchRecord {
   }
 
   /** Counts the hits and misses of a read. An empty part of a string counts as a miss. */
-  public void read(Step step, Outcome outcome) {
+  private void read(Step step, Outcome outcome) {
     if (step instanceof Step.Call(CommandCall call, _)
         && outcome instanceof Outcome.Done(Result.Replied(ReplyValue reply), _)
         && DataCommands.of(call.words()).action() instanceof PartReader) {

@@ -28,6 +28,7 @@ import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Submission;
 import dev.memdi.routing.command.CommandBatch;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -77,7 +78,7 @@ public final class TransactionRun {
     List<Call> calls = new ArrayList<>();
     int database = client.database();
     for (Transaction.Queued queued : transaction.commands()) {
-      Command command = backend.commands().named(queued.name()).orElseThrow();
+      Command command = backend.commands().find(queued.words()).orElseThrow();
       calls.add(new Call(command, queued.words(), client, backend, database));
       database = databaseAfter(calls.getLast());
     }
@@ -93,8 +94,10 @@ public final class TransactionRun {
     if (transaction.isAborted()) {
       throw new CommandException("EXECABORT Transaction discarded because of previous errors.");
     }
-    List<Bytes> keys = calls.stream().flatMap(call -> call.keys().stream()).toList();
-    backend.redirection().check(keys, client, false);
+    if (backend.redirection().isOn()) {
+      List<Bytes> keys = calls.stream().flatMap(call -> call.keys().stream()).toList();
+      backend.redirection().check(keys, client, false);
+    }
     return new TransactionRun(calls, client, backend).readFirst(0);
   }
 
@@ -204,11 +207,11 @@ public final class TransactionRun {
         return finish(new ArrayList<>());
       }
       // a check, even one that always holds, makes the steps atomic
-      Key any =
-          steps.stream()
-              .flatMap(step -> step.keys().stream())
-              .findFirst()
-              .orElse(new Key(Bytes.EMPTY)); // scripts may have no key
+      List<Key> keys = List.of();
+      for (int i = 0; keys.isEmpty() && i < steps.size(); i++) {
+        keys = steps.get(i).keys();
+      }
+      Key any = keys.isEmpty() ? new Key(Bytes.EMPTY) : keys.getFirst(); // scripts may have no key
       checks = List.of(new Operation.Check(any, Condition.ALWAYS));
     }
     Operation.Steps all = new Operation.Steps(checks, steps);
@@ -248,11 +251,9 @@ public final class TransactionRun {
   }
 
   private void answerSteps(Outcome.Done done) {
-    Outcome[] outcomes =
-        ((Result.Many) done.result())
-            .results().stream()
-                .map(result -> CommandBatch.outcomeOf(result, done.assurance()))
-                .toArray(Outcome[]::new);
+    List<Result> results = ((Result.Many) done.result()).results();
+    Outcome[] outcomes = new Outcome[results.size()];
+    Arrays.setAll(outcomes, i -> CommandBatch.outcomeOf(results.get(i), done.assurance()));
     int next = 0;
     for (int i = 0; i < plans.size(); i++) {
       if (plans.get(i) instanceof Plan.Keyed keyed) {

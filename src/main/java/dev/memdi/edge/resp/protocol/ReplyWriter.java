@@ -9,12 +9,14 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
+import io.netty.util.concurrent.FastThreadLocal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +42,10 @@ public final class ReplyWriter {
   private static final int MAX_AT_ONCE = 4 << 20;
 
   private static final int FEW_ITEMS = 8;
+  private static final byte[] NONE = {};
+
+  /** The array of the thread's last batch, which is still in the processor's cache. */
+  private static final FastThreadLocal<byte[]> SPARE = new FastThreadLocal<>();
 
   /** An aggregate whose items from {@code next} on are not written yet. */
   private static final class OpenAggregate {
@@ -77,7 +83,8 @@ public final class ReplyWriter {
 
   private @Nullable Deque<OpenAggregate> open; // in the writer of a Rest
   private long copied; // into the pieces
-  private byte[] array;
+  private byte[] array = NONE;
+  private boolean borrows; // the spare array
   private int length;
   private @Nullable List<Object> pieces; // they come before the array
   private long inPieces;
@@ -86,13 +93,14 @@ public final class ReplyWriter {
   private @Nullable ErrorCounts errors;
 
   public ReplyWriter(int version) {
-    this(version, 0);
+    this.version = version;
   }
 
-  /** Creates a writer with space for {@code bytes}; it grows if necessary. */
-  public ReplyWriter(int version, int bytes) {
-    this.version = version;
-    this.array = new byte[Math.clamp(bytes, SMALL, PIECE)];
+  /** A writer that borrows its thread's array from its first byte until {@link #moveTo}. */
+  public static ReplyWriter ofBatch(int version) {
+    ReplyWriter out = new ReplyWriter(version);
+    out.borrows = true;
+    return out;
   }
 
   /** Counts the errors that are written from now on. */
@@ -148,6 +156,10 @@ public final class ReplyWriter {
     }
     var _ = context.write(toBuffer(context.alloc()), written);
     length = 0;
+    if (borrows && array.length > 0) {
+      SPARE.set(array);
+      array = NONE;
+    }
   }
 
   /** Changes the protocol version for all later replies. */
@@ -155,7 +167,7 @@ public final class ReplyWriter {
     version = other;
   }
 
-  void ok() {
+  public void ok() {
     put(OK);
   }
 
@@ -376,11 +388,15 @@ public final class ReplyWriter {
   }
 
   private void grow(int more) {
+    if (borrows && array.length == 0) {
+      array = Objects.requireNonNullElse(SPARE.get(), NONE);
+      SPARE.set(NONE);
+    }
     if (length + more > PIECE) {
       endPiece();
     }
     if (more > array.length - length) {
-      array = Arrays.copyOf(array, Math.min(2 * (length + more), PIECE));
+      array = Arrays.copyOf(array, Math.clamp(2L * (length + more), SMALL, PIECE));
     }
   }
 

@@ -35,6 +35,11 @@ public final class RequestQueue {
 
     /** These sets arrive again, one by one, if they are parsed after all. */
     default void arrived(long lastNumber, PlainSets sets) {}
+
+    /** The memory that it keeps for requests, which counts as input. */
+    default long bytes() {
+      return 0;
+    }
   }
 
   private final RequestParser parser;
@@ -58,6 +63,7 @@ public final class RequestQueue {
   private final AtomicLong waiting = new AtomicLong(); // parsed requests
   private final AtomicLong begun = new AtomicLong(); // arguments of an incomplete request
   private final AtomicLong unparsed = new AtomicLong();
+  private final AtomicLong ofListener = new AtomicLong();
 
   private final BooleanSupplier isUnauthenticated;
   private final long maxDeferred;
@@ -72,6 +78,7 @@ public final class RequestQueue {
   private long removed;
   private int announcedSets; // of the deferred input
   private int announcedBytes;
+  private @Nullable PlainSets scanned; // all announced sets, if one scan has found them
 
   /**
    * @param unparsedOfAll the unparsed bytes of all connections of the node
@@ -146,7 +153,8 @@ public final class RequestQueue {
 
   private void deferOrParse() {
     deferred =
-        SetScanner.beginsSet(unread.array, unread.from, unread.to)
+        (SetScanner.beginsSet(unread.array, unread.from, unread.to)
+                || (deferred && SetScanner.endsWithinName(unread)))
             && queue.isEmpty()
             && parser.isBetweenRequests()
             && unread.length() <= maxDeferred
@@ -165,6 +173,7 @@ public final class RequestQueue {
   /** Returns false if the new input has requests that need the parser. */
   private boolean announceSets() {
     PlainSets sets = SetScanner.scan(unread, announcedBytes, Integer.MAX_VALUE, 1);
+    scanned = announcedSets == 0 ? sets : null;
     if (sets != null && sets.count() > 0) {
       announcedSets += sets.count();
       announcedBytes = endOf(sets) - unread.from;
@@ -179,9 +188,12 @@ public final class RequestQueue {
 
   /** The next requests if they are all plain {@code SET}s, at most {@code limit}; else null. */
   public @Nullable PlainSets plainSets(int limit) {
-    return deferred && announcedSets > 0
-        ? SetScanner.scan(unread, 0, limit, Math.min(limit, announcedSets))
-        : null;
+    if (!deferred || announcedSets == 0) {
+      return null;
+    }
+    return scanned != null && announcedSets <= limit
+        ? scanned
+        : SetScanner.scan(unread, 0, limit, Math.min(limit, announcedSets));
   }
 
   /** Removes the requests that {@link #plainSets} has just returned. */
@@ -207,6 +219,7 @@ public final class RequestQueue {
   /** Parses requests until too many of them wait. */
   private void parse() {
     deferred = false;
+    scanned = null;
     announcedSets = 0;
     announcedBytes = 0;
     try {
@@ -243,12 +256,13 @@ public final class RequestQueue {
       unparsedOfAll.addAndGet(more);
       unparsed.setOpaque(bytes);
     }
+    ofListener.setOpaque(listener.bytes());
     countAll();
   }
 
   private void countAll() {
     long parsed = waiting.getPlain() + begun.getPlain();
-    long all = closed ? 0 : parsed + unparsed.getPlain();
+    long all = closed ? 0 : parsed + unparsed.getPlain() + ofListener.getPlain();
     // Input behind one of the first requests is not anonymous yet, since that may be AUTH.
     boolean anonymous = oneByOne && (!pausing || anonymousRequests > OPENING_REQUESTS);
     budget.holds(anonymous ? 0 : all, parsed);
@@ -267,6 +281,11 @@ public final class RequestQueue {
   /** The number of unparsed bytes. */
   public long unparsed() {
     return unparsed.getOpaque();
+  }
+
+  /** See {@link Listener#bytes}. */
+  public long ofListener() {
+    return ofListener.getOpaque();
   }
 
   public boolean isEmpty() {
@@ -305,6 +324,9 @@ public final class RequestQueue {
   /** The requests that were taken from the queue have ended, and no longer count. */
   public void executed() {
     setTaken(0);
+    if (ofListener.getPlain() > 0) {
+      countUnparsed();
+    }
   }
 
   /** Resumes parsing after the requests that were taken from the queue are executed. */

@@ -47,6 +47,13 @@ public final class SetScanner {
   }
 
   /**
+   * Whether it is too early to tell. If the parser began, it would get the rest of the pipeline.
+   */
+  static boolean endsWithinName(InputBuffer in) {
+    return !in.isEmpty() && in.length() < HEAD.length && in.array[in.from] == '*';
+  }
+
+  /**
    * The complete sets behind the skipped bytes of the input, at most {@code limit}. Null if another
    * command follows that could share a batch with them.
    */

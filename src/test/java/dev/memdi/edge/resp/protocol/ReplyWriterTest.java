@@ -56,6 +56,24 @@ class ReplyWriterTest {
   }
 
   @Test
+  void batchesOfOneThreadNeverShareAnArray() {
+    EmbeddedChannel channel = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
+    List<ReplyWriter> writers = List.of(ReplyWriter.ofBatch(2), ReplyWriter.ofBatch(2));
+    for (int i = 0; i < 6; i += 2) {
+      writers.get(0).integer(i);
+      writers.get(1).integer(i + 1L);
+      writers.forEach(out -> out.moveTo(channel.pipeline().firstContext()));
+    }
+    channel.flush();
+
+    for (int i = 0; i < 6; i++) {
+      ByteBuf sent = channel.readOutbound();
+      assertThat(sent.toString(StandardCharsets.US_ASCII)).isEqualTo(":" + i + "\r\n");
+      sent.release();
+    }
+  }
+
+  @Test
   void lineBreakFromAClientDoesNotEndAnError() {
     assertThat(written(2, Reply.error("ERR unknown 'a\r\n+OK\r\n'")))
         .isEqualTo("-ERR unknown 'a  +OK  '\r\n");

@@ -87,6 +87,25 @@ class RequestQueueTest {
   }
 
   @Test
+  void memoryOfTheListenerCountsUntilTheRequestsHaveEnded() {
+    AtomicLong kept = new AtomicLong(40_000);
+    inbox.listen(
+        new RequestQueue.Listener() {
+          @Override
+          public long bytes() {
+            return kept.get();
+          }
+        });
+    inbox.append(pings(1));
+    inbox.removeFirst();
+    assertThat(budget.held()).isGreaterThan(40_000);
+
+    kept.set(0);
+    inbox.executed();
+    assertThat(budget.held()).isZero();
+  }
+
+  @Test
   void emptyArgumentsCountWhileTheyArrive() {
     inbox.append(Unpooled.copiedBuffer("*2000\r\n" + "$0\r\n\r\n".repeat(1000), US_ASCII));
 

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -81,6 +82,19 @@ class SetScannerTest {
 
     inbox.append(Unpooled.copiedBuffer(request("DEL", "a", "b"), StandardCharsets.US_ASCII));
     assertThat(inbox.plainSets(10)).isNull();
+  }
+
+  @Example
+  void setsStayBytesWhereverTheInputEndsDuringABatch() {
+    String one = request("SET", "k", "v");
+    for (int cut = 0; cut < one.length(); cut++) {
+      RequestQueue inbox = queue();
+      inbox.append(Unpooled.copiedBuffer(one + one.substring(0, cut), StandardCharsets.US_ASCII));
+      inbox.remove(Objects.requireNonNull(inbox.plainSets(10)));
+      inbox.append(Unpooled.copiedBuffer(one.substring(cut), StandardCharsets.US_ASCII));
+
+      assertThat(inbox.plainSets(10)).as("cut at %d", cut).isNotNull();
+    }
   }
 
   private static void take(RequestQueue inbox, List<Supplier<WireRequest>> found) {
