@@ -99,6 +99,7 @@
     <packaging.skip>true</packaging.skip>
     <start-cache.skip>${packaging.skip}</start-cache.skip>
     <maven.test.skip>false</maven.test.skip>
+    <api-check.skip>${maven.test.skip}</api-check.skip>
 
     <test.processes.parallel>junit.jupiter.execution.parallel.enabled = false</test.processes.parallel>
 
@@ -119,7 +120,8 @@
     <test.jvm.options>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/java.util.concurrent=ALL-UNNAMED -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Xmx4g</test.jvm.options>
     <!-- Each collection stops all threads of tests, and a heap that grows needs many. Only Linux has
          huge pages. -->
-    <test.jvm.heap>-Xms3g -XX:MetaspaceSize=512m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.heap>
+    <test.jvm.heap>-Xms3g ${test.jvm.memory}</test.jvm.heap>
+    <test.jvm.memory>-XX:MetaspaceSize=512m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.memory>
     <test.jvm.c1>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.c1>
     <!-- In the quick tests, the optimising compiler would take a third of the CPU time. A third thread
          uses the time in which the others wait. The long tests set both back. -->
@@ -840,6 +842,8 @@
             <test.full>${test.full}</test.full>
             <test.build>${test.build}</test.build>
             <memdi.log.level>WARN</memdi.log.level>
+            <!-- Each TLS context encrypts its key for a store in memory, by default in 10,000 rounds. -->
+            <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
             <logback.configurationFile>dev/memdi/logback.xml</logback.configurationFile>
           </systemPropertyVariables>
         </configuration>
@@ -863,7 +867,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <argLine>${test.jvm.options} ${test.jvm.c1}</argLine>
+              <argLine>${test.jvm.options} ${test.jvm.memory} ${test.jvm.c1}</argLine>
               <groups>cluster</groups>
               <excludedGroups>${test.excluded}</excludedGroups>
             </configuration>
@@ -953,7 +957,7 @@
         <artifactId>japicmp-maven-plugin</artifactId>
         <version>${japicmp.version}</version>
         <configuration>
-          <skip>${maven.test.skip}</skip>
+          <skip>${api-check.skip}</skip>
           <newVersion>
             <file>
               <path>${project.build.directory}/${project.build.finalName}.jar</path>

@@ -25,6 +25,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -135,6 +136,7 @@ class RemovalStarterTest {
   /** It would come back as a node that nobody removes. */
   @ParameterizedTest
   @ValueSource(longs = {0, 3_600_000, -3_600_000})
+  @Tag("long")
   void aNodeThatRestartsIsAwaited(long ahead) {
     clockIsAheadBy = ahead;
     leave();

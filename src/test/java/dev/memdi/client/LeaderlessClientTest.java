@@ -130,6 +130,7 @@ class LeaderlessClientTest {
 
   /** Somebody else may have changed the key since the silent node did the write. */
   @Test
+  @Tag("long")
   void writeWithoutAnswerIsNotRetriedAtAnotherNode() {
     Key key = Key.utf8("late");
     try (MemdiClient client = cluster.client()) {

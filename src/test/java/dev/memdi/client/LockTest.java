@@ -71,6 +71,7 @@ class LockTest {
   }
 
   @Test
+  @Tag("long")
   void lockIsRenewedUntilItIsClosed() {
     Key key = Key.utf8("renewed");
     KeyValues node = cluster.nodes().keyValues(0);
@@ -87,6 +88,7 @@ class LockTest {
   }
 
   @Test
+  @Tag("long")
   void holderNoticesThatItsLockIsGone() {
     Lock next;
     try (Lock lock = store.lock("lost", Duration.ofSeconds(1))) {

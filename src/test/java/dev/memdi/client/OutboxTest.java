@@ -9,6 +9,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Request;
 import dev.memdi.client.protocol.ClientRequest;
 import dev.memdi.client.protocol.ClusterMap;
+import dev.memdi.testing.TestProfile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OutboxTest {
-  private static final int ROUNDS = 300;
+  private static final int ROUNDS = TestProfile.count(50, 300);
   private static final int CALLERS = 4;
   private static final int CALLS = 50;
 

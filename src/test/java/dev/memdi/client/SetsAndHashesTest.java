@@ -184,6 +184,7 @@ class SetsAndHashesTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void endlessDurationIsRefusedAndTheStoreContinues(Place place) {
     KeyValues store = place.store();
     Key key = place.key("endless");
@@ -231,6 +232,7 @@ class SetsAndHashesTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void viewsKeepTheOptionsOfTheirStore(Place place) {
     Key key = place.key("options");
     assertThat(refusal(place.store().with(Ack.DISK).sets().add(key, Bytes.EMPTY)))
@@ -243,6 +245,7 @@ class SetsAndHashesTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void largeCollectionsAreReadInPages(Place place) {
     KeyValues store = place.store();
     Key key = place.key("large");
@@ -274,6 +277,7 @@ class SetsAndHashesTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void pagesReachEveryName(Place place) {
     Key key = place.key("odd");
     List<Bytes> names = bytes("", "\0", "\0\0", "\0a", "a");
@@ -305,6 +309,7 @@ class SetsAndHashesTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void textsHaveThemToo(Place place) {
     Texts texts = place.store().texts();
     TextSets sets = texts.sets();

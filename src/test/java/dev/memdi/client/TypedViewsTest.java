@@ -255,6 +255,7 @@ class TypedViewsTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void aCallWaitsForKeysOfSeveralShards(Place place) {
     KeyValues store = place.store();
     String a = "{a}views" + place;
@@ -276,6 +277,7 @@ class TypedViewsTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void cancelledWaitLosesNothing(Place place) {
     Lists lists = place.store().lists();
     Key key = place.key("race");

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Pages and package pages name only classes, files and headings that exist. */
@@ -59,14 +60,16 @@ class DocumentationTest {
 
   private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");
 
-  private static Set<String> classes() throws IOException {
-    Set<String> classes = new TreeSet<>(FOREIGN_CLASSES);
+  private static Set<String> classes;
+
+  @BeforeAll
+  static void findClasses() throws IOException {
+    classes = new TreeSet<>(FOREIGN_CLASSES);
     for (Path source : SOURCES) {
       for (Path file : files(source, ".java")) {
         all(DECLARED, Files.readString(file)).forEach(found -> classes.add(found.group(1)));
       }
     }
-    return classes;
   }
 
   private static List<MatchResult> all(Pattern pattern, String text) {
@@ -75,7 +78,6 @@ class DocumentationTest {
 
   @Test
   void everyClassThatAPageNamesExists() throws IOException {
-    Set<String> classes = classes();
     Set<String> ghosts = new TreeSet<>();
     for (Path page : pages()) {
       for (MatchResult named : all(NAMED, String.join("\n", prose(page)))) {
@@ -89,7 +91,6 @@ class DocumentationTest {
 
   @Test
   void everyClassThatAPackagePageNamesExists() throws IOException {
-    Set<String> classes = classes();
     Pattern word = Pattern.compile("(?<![\\w.`\"-])" + CLASS_NAME + "\\b(?!-)");
     Set<String> ghosts = new TreeSet<>();
     for (Path page : files(Path.of("src/main/java"), "package-info.java")) {

@@ -85,6 +85,7 @@ class MemdiCachesTest {
   }
 
   @Test
+  @Tag("long")
   void destroyedCacheIsEmptyAndOthersAreNot() {
     Cache<Integer, String> small = cache(0, "small", Integer.class, String.class);
     Cache<Integer, String> large = cache(0, "smaller", Integer.class, String.class);

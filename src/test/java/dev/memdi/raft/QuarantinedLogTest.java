@@ -35,6 +35,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -186,6 +187,7 @@ class QuarantinedLogTest {
   }
 
   @Test
+  @Tag("long")
   void quarantinedLogIsDeletedOnceTheShardIsCompleteWithoutTheReplica() throws IOException {
     turnABit();
     start();
@@ -220,6 +222,7 @@ class QuarantinedLogTest {
 
   /** Its snapshots are gone; the events before them are not, and are all that there was once. */
   @Test
+  @Tag("long")
   void partlyDiscardedLogOfAnEarlierRunIsNotRead() throws IOException {
     Files.createDirectory(aside);
     Files.createDirectory(note);

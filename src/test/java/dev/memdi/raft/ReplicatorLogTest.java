@@ -41,6 +41,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -367,6 +368,7 @@ class ReplicatorLogTest {
   }
 
   @Test
+  @Tag("long")
   void theHistoryShrinksWhenTheNodeGetsMoreReplicas() {
     replicator.tell(append(1));
     for (int shard = 1; shard < 10_000; shard++) {

@@ -26,6 +26,7 @@ import org.apache.pekko.persistence.testkit.javadsl.PersistenceTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -267,6 +268,7 @@ class ShardReplicaTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("long")
   void aBlankReplicaIsSilentWhileItsShardExistsElsewhere(boolean hasLog) {
     LoneReplica replica = hasLog ? onDisk() : inMemory();
     replica.tell(LoneReplica.view(Stage.SELF, Stage.OTHER, Stage.THIRD));

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -101,6 +102,7 @@ class DumpRestoreTest {
   }
 
   @Test
+  @Tag("long")
   void elementsThatAreNotStoredAreBoundedToo() {
     // A compressed listpack of 8 MB with four million elements, for a key that has expired
     int runs = 30_000;

@@ -214,7 +214,7 @@ class RdbReaderTest {
   @FieldSource("dev.memdi.rdb.RdbSamples#FILES")
   void changedFileIsNeverAccepted(String name) {
     byte[] file = file(name);
-    for (int i = 0; i < TestProfile.count(30, 400); i++) {
+    for (int i = 0; i < TestProfile.count(8, 400); i++) {
       long seed = TestProfile.firstSeed() + i;
       Random random = new Random(seed * 0x9E3779B97F4A7C15L);
       byte[] changed =

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ class RdbWriterTest {
   }
 
   @Test
+  @Tag("long")
   void keysThatExceedTheBufferAreWritten() throws IOException {
     Bytes large = Bytes.wrap(new byte[200_000]);
     List<Object> events = new ArrayList<>(List.of(new RdbKey(3, NAME, "hash", 5)));

@@ -23,6 +23,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.config.Limits;
 import dev.memdi.routing.guard.GuardedRouter;
+import dev.memdi.testing.FewerTries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -36,11 +37,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /**
  * Two keyspaces differ only in what the caller may not know. Whatever it does, it gets the same
  * answers from both.
  */
+@AddLifecycleHook(FewerTries.class)
 class GuardedRouterPropertyTest {
   private static final Limits LIMITS = new Limits(1024, 1024, 1000, 1000, 1 << 20, 1 << 30);
   private static final Bytes A = Bytes.utf8("a");

@@ -18,6 +18,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -96,6 +97,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
+  @Tag("long")
   void theNextNodeIsAskedIfOneIsSilent() {
     pull(HERE.peer, THERE.peer);
     asked(HERE);

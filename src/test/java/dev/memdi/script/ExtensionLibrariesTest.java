@@ -69,7 +69,7 @@ class ExtensionLibrariesTest {
   @Test
   void anyInputGivesValuesOrAnErrorOfLua() {
     EncodedInputs inputs = new EncodedInputs(TestProfile.firstSeed());
-    for (int i = 0; i < TestProfile.count(1000, 20_000); i++) {
+    for (int i = 0; i < TestProfile.count(200, 20_000); i++) {
       List<String> input = inputs.next();
       assertThat(shard.eval(input.get(0), input.get(1)))
           .as("%s", input)

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Where the texts of scripts and functions are kept, and for how long. */
@@ -166,6 +167,7 @@ class KeyspaceScriptsTest implements ScriptKeys {
   }
 
   @Test
+  @Tag("long")
   void shardKeepsABoundedNumberAndSizeOfTexts() {
     for (int count : new int[] {501, 5}) {
       String padding = count == 5 ? " ".repeat(1_000_000) : "";

@@ -68,6 +68,24 @@ class ArrangedReshardingsTest {
               bug(Rule.REMOVED_ROWS_ARE_SENT, ROWS),
               bug(Rule.CHANGES_DURING_A_ROUND_ARE_KEPT, ROWS)),
           new Schedule(
+              "coordinator dies after the commit",
+              ArrangedReshardingsTest::coordinatorDiesAfterTheCommit,
+              bug("recovery does not send the last decision again", SAME_DATA)),
+          new Schedule(
+              "answer is lost before the switch",
+              ArrangedReshardingsTest::answerIsLostBeforeTheSwitch,
+              bug(Rule.STORED_OUTCOME_PRECEDES_REFUSAL, ONCE),
+              bug(Rule.UNANSWERED_WRITES_STAY, ONCE)),
+          new Schedule(
+              "watch resumes at unequal shards",
+              ArrangedReshardingsTest::watchResumesAtUnequalShards,
+              bug(Rule.WATCHES_DRAIN_ALL_OLD_SHARDS, CounterWatch.CHECK),
+              bug(Rule.WATCHES_CONTINUE_AT_THE_OPENING, CounterWatch.CHECK)));
+
+  /** Rarer races, and schedules that wait for timeouts of the driver. */
+  private static final List<Schedule> LONG_SCHEDULES =
+      List.of(
+          new Schedule(
               "last load is slow",
               ArrangedReshardingsTest::lastLoadIsSlow,
               bug(Rule.LAST_ROUND_REACHES_THE_LOCK, ROWS)),
@@ -99,18 +117,9 @@ class ArrangedReshardingsTest {
               ArrangedReshardingsTest::deposedCoordinatorCommits,
               bug("a commit of an old epoch succeeds", ROWS)),
           new Schedule(
-              "coordinator dies after the commit",
-              ArrangedReshardingsTest::coordinatorDiesAfterTheCommit,
-              bug("recovery does not send the last decision again", SAME_DATA)),
-          new Schedule(
               "field expires just before the lock",
               ArrangedReshardingsTest::fieldExpiresJustBeforeTheLock,
               bug(Rule.SLOW_CLOCKS_ARE_AWAITED, SAME_DATA)),
-          new Schedule(
-              "answer is lost before the switch",
-              ArrangedReshardingsTest::answerIsLostBeforeTheSwitch,
-              bug(Rule.STORED_OUTCOME_PRECEDES_REFUSAL, ONCE),
-              bug(Rule.UNANSWERED_WRITES_STAY, ONCE)),
           new Schedule(
               "client retries after the switch",
               ArrangedReshardingsTest::clientRetriesAfterTheSwitch,
@@ -128,15 +137,6 @@ class ArrangedReshardingsTest {
               "new clocks start ahead",
               ArrangedReshardingsTest::newClocksStartAhead,
               bug(Rule.DEADLINES_ARE_SHIFTED, NOT_EARLY)),
-          new Schedule(
-              "watch resumes at unequal shards",
-              ArrangedReshardingsTest::watchResumesAtUnequalShards,
-              bug(Rule.WATCHES_DRAIN_ALL_OLD_SHARDS, CounterWatch.CHECK),
-              bug(Rule.WATCHES_CONTINUE_AT_THE_OPENING, CounterWatch.CHECK)));
-
-  /** These wait for timeouts of the driver. */
-  private static final List<Schedule> LONG_SCHEDULES =
-      List.of(
           new Schedule(
               "commit arrives after the cancel",
               ArrangedReshardingsTest::commitArrivesAfterTheCancel,

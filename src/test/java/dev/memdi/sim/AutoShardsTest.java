@@ -253,7 +253,7 @@ class AutoShardsTest {
   }
 
   static LongStream seeds() {
-    return LongStream.range(0, Integer.getInteger("sim.seeds", TestProfile.count(3, 100)))
+    return LongStream.range(0, Integer.getInteger("sim.seeds", TestProfile.count(1, 100)))
         .map(i -> TestProfile.firstSeed() + i);
   }
 

@@ -105,6 +105,7 @@ class BackPressureSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void followerWithSlowFlushesCatchesUpFromTheLog() {
     cluster.engines().slow(follower, "flushes", Duration.ofSeconds(2));
 
@@ -150,6 +151,7 @@ class BackPressureSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void receiverThatPausesHoldsNoWriteForLongInMemory() {
     write(MEMORY / 2);
     follower.kill();
@@ -198,6 +200,7 @@ class BackPressureSimulationTest {
 
   /** Each snapshot with an open view keeps its delta in the heap. */
   @Test
+  @Tag("long")
   void snapshotsDoNotPileUpBehindSlowTransfers() {
     cluster.engines().slow(leader, "transfers", FOR_EVER);
 
@@ -207,6 +210,7 @@ class BackPressureSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void followerThatIgnoresEntriesReportsTheAgeOfItsState() {
     cluster.engines().slow(follower, "flushes", FOR_EVER);
     var get = new Operation.Get(Key.utf8("k0"));
@@ -225,6 +229,7 @@ class BackPressureSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void followerCatchesUpOnSmallCommandsForLargeValues() {
     writeColdKeys();
     follower.pause();
@@ -239,6 +244,7 @@ class BackPressureSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void storeThatWaitsForAFlushStopsInOrderAndReplaysInSlices() {
     writeColdKeys();
     pauseStoreOfFollower();

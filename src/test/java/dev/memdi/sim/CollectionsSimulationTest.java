@@ -1,6 +1,7 @@
 package dev.memdi.sim;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -22,6 +23,7 @@ class CollectionsSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag("long")
   void onDisk(long seed) {
     run(seed, Scenario.threeNodes().onDisk());
   }

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A hash in a keyspace without leaders, which is deleted by one write, while everything fails. */
+@Tag("long")
 class DeletedHashesTest {
   private static class DeletedAtOnce extends LeaderlessRun.CompressedVectors {
     @Override
@@ -41,28 +42,24 @@ class DeletedHashesTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  @Tag("long")
   void nothingThatWasDeletedComesBack(long seed) {
     play(run(seed));
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  @Tag("long")
   void fieldsAreDeletedByAWriteEach(long seed) {
     play(run(seed).rules(LeaderlessRules.SOUND));
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  @Tag("long")
   void replicasMoveFromNodeToNode(long seed) {
     play(run(seed).nodes(5).copies(3));
   }
 
   @ParameterizedTest
   @EnumSource(names = {"SYNC", "ASYNC"})
-  @Tag("long")
   void disksHaveIt(Durability durability) {
     Seeds.fixed(1, 2).forEach(seed -> play(run(seed).on(new LeaderlessDisks(durability))));
   }

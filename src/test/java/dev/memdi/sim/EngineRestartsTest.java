@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -41,6 +42,7 @@ class EngineRestartsTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SYNC", "ASYNC"})
+  @Tag("long")
   void orderlyStopLeavesNothingToReplay(Durability durability) {
     try (Run run = new Run(durability)) {
       run.fill(DEFAULT);
@@ -61,6 +63,7 @@ class EngineRestartsTest {
   }
 
   @Test
+  @Tag("long")
   void orderlyStopEndsIfTheEngineFailsMeanwhile() {
     try (Run run = new Run(Durability.SYNC)) {
       run.fill(DEFAULT);
@@ -104,6 +107,7 @@ class EngineRestartsTest {
   }
 
   @Test
+  @Tag("long")
   void damagedStoreStaysUntilItsReplicaIsFilled() {
     try (Run run = new Run(Durability.SYNC)) {
       run.fill(DEFAULT);
@@ -130,6 +134,7 @@ class EngineRestartsTest {
   }
 
   @Test
+  @Tag("long")
   void nodeWithAnEmptyDiskGetsANewStore() {
     try (Run run = new Run(Durability.SYNC)) {
       run.fill(DEFAULT);
@@ -147,6 +152,7 @@ class EngineRestartsTest {
   }
 
   @Test
+  @Tag("long")
   void droppedKeyspaceLeavesNoStore() {
     try (Run run = new Run(Durability.SYNC)) {
       int first = Keyspaces.FIRST_CREATED;

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Execution(ExecutionMode.CONCURRENT)
 class EngineSimulationTest {
   private static final Coverage COVERAGE = new Coverage();
-  private static final int QUICK_SEEDS = 2;
+  private static final int QUICK_SEEDS = 1;
   private static final int ALL_SEEDS = 25;
 
   private static final List<String> RARE_PATHS =

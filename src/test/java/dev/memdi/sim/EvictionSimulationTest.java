@@ -39,6 +39,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,6 +79,7 @@ class EvictionSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void evictionOfALockedKeyIsCaught() {
     assertCaught(
         "under the lock of",
@@ -92,6 +94,7 @@ class EvictionSimulationTest {
   /** The cold keys share a hash tag, so the other shards have only hot ones. */
   @ParameterizedTest
   @CsvSource({"ALLKEYS_LRU, true", "ALLKEYS_LFU, false", "VOLATILE_TTL, false"})
+  @Tag("long")
   void hotKeysStayIfOneShardHasAllColdOnes(EvictionPolicy policy, boolean gathered) {
     try (World world = new World(2, RunTrace.ofHash())) {
       new HotAndCold(world, policy, gathered).run();

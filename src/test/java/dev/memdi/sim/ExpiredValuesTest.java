@@ -65,6 +65,7 @@ class ExpiredValuesTest {
   }
 
   @Test
+  @Tag("long")
   void missingTombstoneIsNoticed() {
     new PlantedBug("an expired value leaves nothing", "ExpiryUncoversNothing", 13)
         .assertCaught(20, seed -> run(seed, NO_TOMBSTONES));

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,6 +64,7 @@ class FirstElectionTest {
 
   /** Nodes answer that slowly while their JVMs start on a busy machine. */
   @Test
+  @Tag("long")
   void shardsBootstrapThoughAnswersTakeLongerThanThePauseBetweenProposals() {
     run(
         3,

@@ -11,6 +11,7 @@ import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -50,6 +51,7 @@ class IdleClusterTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
+  @Tag("long")
   void shardsRestAlthoughANodePausesForAMoment(long seed) {
     ScriptedRun.run(Scenario.threeNodes().withoutClients(), seed, IdleClusterTest::followerPauses);
   }
@@ -97,6 +99,7 @@ class IdleClusterTest {
   /** Nodes without replicas add nothing to what the leaders and the administrators send. */
   @ParameterizedTest
   @EnumSource(names = {"MEMORY", "SYNC"})
+  @Tag("long")
   void blankReplicasSendNothingWhileTheShardIsFullyReplicated(Durability durability) {
     Scenario scenario = Scenario.withSpares().with(durability);
     try (World world = new World(1, RunTrace.ofHash())) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -82,12 +83,14 @@ class InterruptedMoveTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
+  @Tag("long")
   void membersStayAsTheyAreWhileTheReceiverIsDown(long seed) {
     ScriptedRun.run(SCENARIO, seed, InterruptedMoveTest::receiverDies);
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
+  @Tag("long")
   void itIsNoticedIfOnePlanRemovesWhatTheOtherAdds(long seed) {
     assertThatThrownBy(() ->
             ScriptedRun.run(SCENARIO.with(HAS_TWO_PLANS), seed, InterruptedMoveTest::receiverDies))

@@ -3,6 +3,7 @@ package dev.memdi.sim;
 import dev.memdi.api.Durability;
 import dev.memdi.testing.TestProfile;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -32,16 +33,19 @@ class LeaderlessSoakTest {
   }
 
   @Test
+  @Tag("long")
   void replicasThatMoveComeToRest() {
     comesToRest(run().nodes(5).copies(3));
   }
 
   @Test
+  @Tag("long")
   void replicasOnDiskComeToRest() {
     comesToRest(run().on(new LeaderlessDisks(Durability.SYNC)));
   }
 
   @Test
+  @Tag("long")
   void replicasOnDiskThatMoveComeToRest() {
     comesToRest(run().nodes(5).copies(3).on(new LeaderlessDisks(Durability.SYNC)));
   }

@@ -13,9 +13,11 @@ import dev.memdi.leaderless.core.TestValues;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each restart adds a writer to the version vectors of all replicas, for good. */
+@Tag("long")
 class ManyRestartsTest {
   private static final Key KEY = Key.utf8("k");
   private static final int RESTARTS = 60;

@@ -8,6 +8,7 @@ import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.SimulationFailure;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -38,6 +39,7 @@ class OldDataTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
+  @Tag("long")
   void itNeverWins(long seed) {
     assertThat(ScriptedRun.run(SCENARIO, seed, OldDataTest::course)).isGreaterThan(WRITES);
   }

@@ -136,6 +136,7 @@ class PrimarySimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag("long")
   void operationsNameEachCrashAndNewPrimary(long seed) {
     try (Run run = new Run(seed, THREE, "auto", Cluster::keepViewsInOrder)) {
       SimNode killed = run.primary();
@@ -162,6 +163,7 @@ class PrimarySimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag("long")
   void aPausedFollowerMovesNeitherThePrimaryNorALeader(long seed) {
     try (Run run = new Run(seed, THREE, "auto")) {
       SimNode paused = run.cluster.leaderOf(Keyspaces.SYSTEM_SHARD).orElseThrow();

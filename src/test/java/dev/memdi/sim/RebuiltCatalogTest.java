@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -64,6 +65,7 @@ class RebuiltCatalogTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
+  @Tag("long")
   void aCatalogInMemoryIsRebuiltToo(long seed) {
     try (Run run = new Run(seed, SCENARIO.with(Durability.MEMORY))) {
       run.rebuildLost();
@@ -71,12 +73,14 @@ class RebuiltCatalogTest {
   }
 
   @Test
+  @Tag("long")
   void nodeThatAsksNobodyIsNoticed() {
     assertCaught(ASKS_NOBODY, "the earlier catalog has a leader again", 1);
   }
 
   /** The node drops its replica of the rebuilt catalog, and later returns to it blank. */
   @Test
+  @Tag("long")
   void nodeThatGoesBackIsNoticed() {
     assertCaught(FOLLOWS_ANY, "NoIdentityTwice", 7);
   }

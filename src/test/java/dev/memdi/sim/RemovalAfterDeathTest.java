@@ -6,10 +6,12 @@ import dev.memdi.api.NodeId;
 import dev.memdi.sim.engine.SimNode;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** In memory, one of three voters dies, and an operator removes another one at the same moment. */
+@Tag("long")
 class RemovalAfterDeathTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("dev.memdi.sim.ScriptedRun#seeds")

@@ -19,13 +19,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Nodes that restart after a resharding, while their configuration still names the old shards. */
+@Tag("long")
 class ReplacedShardsTest {
   private static final Scenario MEMORY = Scenario.threeNodes().ofOneShard().withoutClients();
   private static final Key KEY = Key.utf8("k");
   private static final Operation SET = Operation.Set.of(KEY, Bytes.utf8("v"));
 
   @Test
-  @Tag("long")
   void absentAndEmptyNodesFindTheServingGeneration() {
     try (var run =
         new ReshardingRun(1, Scenario.withSpares().ofOneShard().withoutClients().onDisk())) {
@@ -66,7 +66,6 @@ class ReplacedShardsTest {
   }
 
   @Test
-  @Tag("long")
   void survivorGivesTheGenerationsToACatalogThatRestartsEmpty() {
     try (var run = new ReshardingRun(3, Scenario.withSpares().ofOneShard().withoutClients())) {
       run.reshard(2);
@@ -97,7 +96,6 @@ class ReplacedShardsTest {
   }
 
   @Test
-  @Tag("long")
   void nodeOfAnEarlierReleaseGetsNoReplica() {
     try (var run = new ReshardingRun(4, MEMORY)) {
       run.reshard(2);

@@ -157,6 +157,7 @@ class ReshardedBackupTest {
 
   /** The logs of retired shards are complete and idle, so the archive would seem up to date. */
   @Test
+  @Tag("long")
   void archiverFindsTheNewShardsAtANodeThatHasMissedTheSwitch() throws IOException {
     archiveAtAStaleNode(ArchiveRules.SOUND);
   }

@@ -9,6 +9,7 @@ import dev.memdi.sim.engine.SimNode;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -28,6 +29,7 @@ class RestingShardTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
+  @Tag("long")
   void leadershipGoesToTheAssignedLeader(long seed) {
     ScriptedRun.run(
         SCENARIO,

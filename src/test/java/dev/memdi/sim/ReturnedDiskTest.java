@@ -10,6 +10,7 @@ import dev.memdi.sim.engine.SimNode;
 import dev.memdi.testing.PlantedBug;
 import java.time.Duration;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -65,6 +66,7 @@ class ReturnedDiskTest {
   /** A leader was paused since before a voter joined, and that voter's message reaches it first. */
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
+  @Tag("long")
   void deposedLeaderDismissesNobody(long seed) {
     ScriptedRun.run(FIVE, seed, ReturnedDiskTest::leaderSleeps);
   }

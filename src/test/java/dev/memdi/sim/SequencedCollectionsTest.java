@@ -35,6 +35,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -95,11 +96,13 @@ class SequencedCollectionsTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag("long")
   void whoWatchesASetNoticesThatAMemberIsGone(long seed) {
     assertThat(enterRooms(seed, LeaderlessRules.SOUND)).doesNotContain("late").contains("in time");
   }
 
   @Test
+  @Tag("long")
   void whoDoesNotWaitForAQuorumMissesThatAMemberIsGone() {
     assertThat(
             LongStream.range(0, 50)
@@ -171,6 +174,7 @@ class SequencedCollectionsTest {
   }
 
   @Test
+  @Tag("long")
   void whoDoesNotWaitForAQuorumFindsADeletedSet() {
     assertThat(
             LongStream.range(0, 50)
@@ -243,6 +247,7 @@ class SequencedCollectionsTest {
   }
 
   @Test
+  @Tag("long")
   void whoDoesNotWaitForAQuorumHandsOutAMemberTwice() {
     new PlantedBug("hands out members without a quorum", "TakenOnce", 38)
         .assertCaught(

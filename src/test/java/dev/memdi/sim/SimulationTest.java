@@ -67,18 +67,21 @@ class SimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("fewerSeeds")
+  @Tag("long")
   void threeVotersAndTwoSpareNodesWithDisks(long seed) {
     run(seed, Scenario.withSpares().onDisk());
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("fewerSeeds")
+  @Tag("long")
   void threeNodesWhoseDisksLagBehind(long seed) {
     run(seed, Scenario.threeNodes().lagging());
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("fewerSeeds")
+  @Tag("long")
   void aKeyspaceInMemoryBesideOneOnDisk(long seed) {
     run(seed, Scenario.threeNodes().onDisk().beside(Durability.MEMORY));
   }

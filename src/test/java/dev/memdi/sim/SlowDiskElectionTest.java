@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.sim.engine.SimNode;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Votes are slow because each is written to a slow disk first. Candidates and voters must wait for
  * the result, and not start another election meanwhile.
  */
+@Tag("long")
 class SlowDiskElectionTest {
   private static final Duration MIN = Duration.ofMillis(600);
   private static final Duration MAX = Duration.ofMillis(900);

@@ -11,6 +11,7 @@ import dev.memdi.sim.engine.SimulationFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A follower stops gracefully and restarts. Later it loses power, and with it entries that only it
  * had acknowledged to the leader. The leader is isolated, and the third node needs a vote.
  */
+@Tag("long")
 class StaleGracefulStopTest {
   private static final Scenario SCENARIO = Scenario.threeNodes().ofOneShard().lagging();
   private static final Duration CATCH_UP = Duration.ofMillis(500);

@@ -13,6 +13,7 @@ import dev.memdi.sim.engine.SimulationFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * are removed. Then their invitations arrive, and the third voter still treats them as members. If
  * they accepted that, the three would be a majority.
  */
+@Tag("long")
 class VoterThatWasAwayTest {
   private static final Scenario SCENARIO = Scenario.fiveVoters().ofOneShard().withoutClients();
   private static final Duration LONG_ENOUGH_TO_BE_INVITED = Duration.ofSeconds(8);

@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -163,6 +164,7 @@ class WithoutDataSimulationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"everywhere", "spread"})
+  @Tag("long")
   void leaderlessWriteIsAcknowledgedOnlyByNodesWithData(String keyspace) {
     try (Run run = new Run(1, SCENARIO.onDisk(), KEYSPACES, "a", true)) {
       run.world.run(Duration.ofSeconds(5));

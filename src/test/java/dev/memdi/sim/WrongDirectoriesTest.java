@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -97,6 +98,7 @@ class WrongDirectoriesTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seedsOfFaults")
+  @Tag("long")
   void historyIsLinearizableWhileDisksAreMixedUp(long seed) {
     Scenario scenario = Scenario.threeNodes().ofOneShard().onDisk();
     try (Simulation simulation =
@@ -120,6 +122,7 @@ class WrongDirectoriesTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("fixedSeeds")
+  @Tag("long")
   void bugsWithOlderCopiesAreNoticed(long seed) {
     isNoticed(seed, ACCEPTS_OLDER, it -> olderCopy(it, true), LOST);
     isNoticed(seed, COUNTS_ONLY_STARTS, it -> olderCopy(it, true), LOST);
@@ -197,6 +200,7 @@ class WrongDirectoriesTest {
   /** As in Kubernetes, when a machine is lost and its volume is attached to another one. */
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag("long")
   void nodeReturnsAtANewAddressAndItsSilentProcessEnds(long seed) {
     run(
         seed,
@@ -231,6 +235,7 @@ class WrongDirectoriesTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag("long")
   void swappedDirectoriesWorkOnlyWithTheirNames(long seed) {
     run(
         seed,
@@ -260,6 +265,7 @@ class WrongDirectoriesTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag("long")
   void foreignDirectoryIsRefusedAlsoIfItStartsFirst(long seed) {
     Directories.Image foreign = foreign(seed);
     run(
@@ -319,6 +325,7 @@ class WrongDirectoriesTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag("long")
   void snapshotsOfAllNodesStartIfTheOperatorSaysSo(long seed) {
     run(
         seed,

@@ -8,6 +8,7 @@ import dev.memdi.api.ClientSession;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.testing.TestProfile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -99,7 +100,7 @@ class ClientSessionsTest {
   /** Whatever is retried, forgotten or restored, and when. */
   @Test
   void noWriteIsEverDoneTwice() {
-    for (int seed = 0; seed < 300; seed++) {
+    for (int seed = 0; seed < TestProfile.count(60, 300); seed++) {
       assertThat(doneTwice(seed, StoreRules.SOUND)).as("seed %d", seed).isFalse();
     }
   }

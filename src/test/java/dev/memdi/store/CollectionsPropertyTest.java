@@ -14,6 +14,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.testing.FewerTries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +25,10 @@ import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /** Hashes and sets beside plain maps, on one replica and on others that were built from it. */
+@AddLifecycleHook(FewerTries.class)
 class CollectionsPropertyTest {
   private static final List<String> KEYS = List.of("a", "b", "c", "d");
 

@@ -20,6 +20,7 @@ import dev.memdi.table.LiveFields;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.layered.FlushRules;
 import dev.memdi.table.layered.LayeredTable;
+import dev.memdi.testing.TestProfile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,10 +29,11 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The TTLs of hash fields at chosen times, on both kinds of table. */
 class FieldExpiryTest {
@@ -59,8 +61,12 @@ class FieldExpiryTest {
     }
   }
 
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, TestProfile.count(1, 3));
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @MethodSource("seeds")
   void agreesWithAModel(long seed) {
     Random random = new Random(seed);
     Map<String, Hash> model = new TreeMap<>(Map.of("a", new Hash(), "b", new Hash()));

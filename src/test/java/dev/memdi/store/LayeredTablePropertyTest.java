@@ -49,7 +49,7 @@ class LayeredTablePropertyTest {
   private static final String CRASH = "the process dies";
 
   static LongStream seeds() {
-    return LongStream.range(0, Integer.getInteger("sim.seeds", TestProfile.count(12, 100)))
+    return LongStream.range(0, Integer.getInteger("sim.seeds", TestProfile.count(3, 100)))
         .map(seed -> seed + TestProfile.firstSeed());
   }
 

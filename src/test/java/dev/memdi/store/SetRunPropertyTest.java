@@ -20,6 +20,7 @@ import dev.memdi.command.registry.DataCommands;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.TransactionCodec;
+import dev.memdi.testing.FewerTries;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -30,8 +31,10 @@ import java.util.stream.Stream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /** A run has the effects and the answers of its writes on the general path. */
+@AddLifecycleHook(FewerTries.class)
 class SetRunPropertyTest {
   private static final long RUNS = 5;
 

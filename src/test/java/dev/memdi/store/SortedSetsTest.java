@@ -12,6 +12,7 @@ import dev.memdi.command.registry.DataCommands;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +24,7 @@ class SortedSetsTest {
   private final TestShard shard = new TestShard();
 
   @Test
+  @Tag("long")
   void hugeKeyIsReadInPartsAndRemovedAtOnceButLargeRangesAreRefused() {
     for (int batch = 0; batch < 30; batch++) {
       StringBuilder line = new StringBuilder("ZADD k");

@@ -21,6 +21,7 @@ import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.domains.Domain;
@@ -112,6 +113,7 @@ class StateMachinePropertyTest {
   }
 
   @Property
+  @Tag("long")
   void theChangesAddUpToTheState(
       @ForAll Logs.Log log, @ForAll @LongRange(min = 1, max = 500) long pieceBytes) {
     StateMachine state = newState();

@@ -70,7 +70,7 @@ class TableCopyTest {
   private static final long SHIFT = 50;
 
   static LongStream seeds() {
-    return LongStream.range(0, Integer.getInteger("sim.seeds", TestProfile.count(3, 100)))
+    return LongStream.range(0, Integer.getInteger("sim.seeds", TestProfile.count(1, 100)))
         .map(seed -> seed + TestProfile.firstSeed());
   }
 

@@ -16,9 +16,12 @@ public final class SliceFilter implements PostDiscoveryFilter {
           "dev.memdi.EarlierReleasesTest",
           "dev.memdi.architecture.ArchitectureTest",
           "dev.memdi.architecture.SourceSizeTest",
+          "dev.memdi.cli.backup.RandomStateTest",
           "dev.memdi.client.ClientArtifactTest",
           "dev.memdi.command.RecordedRepliesTest",
+          "dev.memdi.edge.resp.ConnectionMemoryTest",
           "dev.memdi.edge.resp.dispatch.CommandRulesTest",
+          "dev.memdi.edge.resp.dispatch.LongArgumentsTest",
           "dev.memdi.multijvm.SmokeIT",
           "dev.memdi.tls.LinkTrustTest");
 

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -95,6 +96,7 @@ class IssuedCertificatesTest {
   }
 
   @Test
+  @Tag("long")
   void expiredCaBesideItsRenewalDoesNotCount() throws Exception {
     Issued expired = again(root, root, -1);
     for (List<Issued> both : List.of(List.of(expired, root), List.of(root, expired))) {
@@ -109,6 +111,7 @@ class IssuedCertificatesTest {
   }
 
   @Test
+  @Tag("long")
   void pathThatLastsLongestCounts() throws Exception {
     write("ca-file", List.of(again(root, root, 5), again(root, root, 60), again(root, root, 30)));
 
@@ -116,6 +119,7 @@ class IssuedCertificatesTest {
   }
 
   @Test
+  @Tag("long")
   void expiredCertificatesInTheChainAreNotShownIfThereIsAValidPath() throws Exception {
     Issued former = CertificateWriter.selfSigned(template(Use.CA, "CN=former", -1));
     write("", node, again(middle, root, -1), middle, again(root, former, -1));
@@ -182,6 +186,7 @@ class IssuedCertificatesTest {
   }
 
   @Test
+  @Tag("long")
   void wrongFilesOfOneCertificateDoNotBlockTheOther() throws Exception {
     write("server-", CertificateWriter.signedBy(root, template(Use.SERVER, "CN=kv", 45)));
     Certificates certificates = read();

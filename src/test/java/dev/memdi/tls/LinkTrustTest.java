@@ -91,6 +91,7 @@ class LinkTrustTest {
   }
 
   @Test
+  @Tag("long")
   void nodeShowsTheCertificatesBetweenItsOwnAndTheCa() throws Exception {
     Issued between = CertificateWriter.signedBy(ca, template(Use.CA, "between"));
     Issued own = CertificateWriter.signedBy(between, template(Use.NODE, "node", NAME));

@@ -242,6 +242,7 @@ class KeyspaceCommandTest {
   }
 
   @Test
+  @Tag("long")
   void aBackupHasTheKeyspaceAndARestoreFillsAnother(@TempDir Path folder) throws Exception {
     String file = folder.resolve("file").toString();
     create("gone", "--shards", "1");

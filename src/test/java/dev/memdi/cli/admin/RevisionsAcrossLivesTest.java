@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What clients hold must not mislead them when the shards of a real node begin anew. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("cluster")
+@Tag("long")
 class RevisionsAcrossLivesTest {
   private static final Key KEY = Key.utf8("lock");
 

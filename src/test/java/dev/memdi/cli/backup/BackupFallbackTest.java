@@ -9,10 +9,12 @@ import dev.memdi.edge.http.InMemoryRouter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster that can't lock its shards, as with a full disk, still gives a backup. */
+@Tag("long")
 class BackupFallbackTest extends HttpEdgeFixture {
   private Ended backUp(Path file) {
     router.set("c", "of shard 0");

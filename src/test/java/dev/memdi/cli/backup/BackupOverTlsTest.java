@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 @Tag("cluster")
+@Tag("long")
 class BackupOverTlsTest {
   @TempDir Path directory;
 

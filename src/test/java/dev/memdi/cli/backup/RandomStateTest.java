@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /** The state that {@link RoundTripTest} copies has everything that a client can write. */
 @Tag("cluster")
 @SharesClusters
+@Tag("long")
 class RandomStateTest {
   @Test
   void stateHasEveryTypeAndUsesEveryWriteCommand() throws IOException {

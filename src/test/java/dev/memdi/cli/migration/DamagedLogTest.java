@@ -12,9 +12,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class DamagedLogTest {
   @Test
   void changedBytesOfAnAppendOnlyFileGiveAMessageOrAreRead(@TempDir Path directory)

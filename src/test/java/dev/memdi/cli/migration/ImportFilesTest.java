@@ -187,6 +187,7 @@ class ImportFilesTest {
   }
 
   @Test
+  @Tag("long")
   void failedImportIsRunAgainUnlessOthersHaveWritten() throws IOException {
     String start = "INCR n; SELECT 2; SETRANGE big 1000 x";
     Path file = aof(start + "; APPEND big " + "x".repeat(100));
@@ -224,6 +225,7 @@ class ImportFilesTest {
   }
 
   @Test
+  @Tag("long")
   void importFailsIfAnotherOneHasDeletedItsKeysAndThenFailed() throws IOException {
     ImportedKeyspace first = replacing();
     first.begin();
@@ -242,6 +244,7 @@ class ImportFilesTest {
   }
 
   @Test
+  @Tag("long")
   void ttlsOfAnUnfinishedImportAreStartedWithoutItsSource() throws IOException {
     String held = "SET old v PXAT 1000; SET new v PXAT %d; HSETEX h PXAT %<d FIELDS 1 f v";
     assertThat(refused(aof(held.formatted(LATER) + "; RENAME none other"))).contains("no such key");
@@ -269,6 +272,7 @@ class ImportFilesTest {
   }
 
   @Test
+  @Tag("long")
   void writeWhoseAnswerIsLostIsAppliedOnce() throws IOException {
     AtomicInteger posts = new AtomicInteger();
     HttpServer proxy = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
@@ -312,6 +316,7 @@ class ImportFilesTest {
   }
 
   @Test
+  @Tag("long")
   void exportIsAddedToExistingKeysOrToAnotherKeyspace() throws IOException {
     imported(aof("SET s v PXAT %d; ZADD z -1.5 m; SELECT 9; SADD t m".formatted(LATER)));
     Path file = directory.resolve("dump.rdb");

@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,7 @@ class CertsCommandTest {
   }
 
   @Test
+  @Tag("long")
   void laterRunsAddNodesAndReplaceOnlyWhatTheyAreTold() throws Exception {
     run("--node=a=10.0.0.1");
     String ca = Files.readString(file("ca.crt"));

@@ -37,8 +37,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 class UserCommandTest {
+  /** It is slow to build, and resets its options for each run. */
+  private static final CommandLine MEMDI = Main.commandLine(_ -> {});
+
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
 
@@ -54,7 +58,7 @@ class UserCommandTest {
     List<String> all = new ArrayList<>(List.of("user"));
     all.addAll(List.of(arguments));
     all.addAll(List.of("--file", file().toString()));
-    return Main.commandLine(_ -> {})
+    return MEMDI
         .setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(err, true))
         .execute(all.toArray(String[]::new));

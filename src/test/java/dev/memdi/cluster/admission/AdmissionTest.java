@@ -148,7 +148,7 @@ class AdmissionTest {
 
   @Test
   void nodesAgreeOnOneIdWhateverFailsAtWhicheverStep() {
-    for (long run = 0; run < TestProfile.count(40, 400); run++) {
+    for (long run = 0; run < TestProfile.count(10, 400); run++) {
       long seed = TestProfile.firstSeed() + run;
       SplittableRandom random = new SplittableRandom(seed);
       nodes.clear();

@@ -14,9 +14,11 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.remote.artery.compress.CompressionProtocol$Events$ReceivedActorRefCompressionTable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two actor systems, connected by TCP, whose remoting compresses references to actors. */
+@Tag("long")
 class ActorLocatorTest {
   private static final Duration LONG = Duration.ofSeconds(30);
   private static final String NAME = "late";

@@ -4,12 +4,14 @@ import static dev.memdi.command.PlainShard.TOO_MUCH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.command.PlainShard;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SetAlgebraTest {
   private final PlainShard shard = new PlainShard();
 
   @Test
+  @Tag("long")
   void aHugeSetIsLookedUpReplacedOrRefused() {
     shard.fill("SADD huge", 410_000);
     shard.run("SADD small 5 x");

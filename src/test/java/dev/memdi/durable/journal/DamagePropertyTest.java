@@ -2,6 +2,7 @@ package dev.memdi.durable.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.FewerTries;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -10,11 +11,13 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 import org.junit.jupiter.api.Test;
 
 /**
  * Bits that flip: each is reported for the logs that it concerns, or changes nothing that is read.
  */
+@AddLifecycleHook(FewerTries.class)
 class DamagePropertyTest {
   private static final long SEGMENT = 8 * 1024;
 

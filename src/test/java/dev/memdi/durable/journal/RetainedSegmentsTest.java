@@ -3,6 +3,7 @@ package dev.memdi.durable.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.durable.disk.SegmentName;
+import dev.memdi.testing.FewerTries;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -11,11 +12,13 @@ import java.util.SplittableRandom;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /**
  * Busy and quiet logs in one journal. A log whose share is too large deletes its events, as for a
  * snapshot: then the disk stays bounded, whatever is written, and through crashes.
  */
+@AddLifecycleHook(FewerTries.class)
 class RetainedSegmentsTest {
   private static final long SEGMENT = 16 * 1024;
   private static final long LOG_BYTES = 32 * 1024;

@@ -18,6 +18,7 @@ import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializers;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A snapshot for a store that knows nothing of chunks. */
@@ -89,6 +90,7 @@ class ChunkedSerializerTest {
 
   /** The lengths are consistent, so only the content can be wrong. */
   @Test
+  @Tag("long")
   void bytesOfAnyContentAreReadOrRefusedWithAReason() {
     SplittableRandom random = new SplittableRandom(1);
     byte[] whole = write(SAMPLE);

@@ -34,6 +34,7 @@ import org.apache.pekko.persistence.SnapshotProtocol;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The plugin with everything around it: on a simulated node, with that node's disk. */
@@ -252,6 +253,7 @@ class SnapshotPluginTest {
   }
 
   @Test
+  @Tag("long")
   void oneSeedGivesOneTrace() throws IOException {
     unfinishedFileIsDeletedAtTheNextStart();
     String first = world.trace().dump();

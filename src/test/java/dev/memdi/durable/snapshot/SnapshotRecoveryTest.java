@@ -26,6 +26,7 @@ import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -159,6 +160,7 @@ class SnapshotRecoveryTest {
   }
 
   @Test
+  @Tag("long")
   void oneSeedGivesTheSameTraceLineByLine() {
     RunTrace first = RunTrace.ofLines();
     RunTrace second = RunTrace.ofLines();

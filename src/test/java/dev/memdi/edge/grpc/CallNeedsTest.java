@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -141,6 +142,7 @@ class CallNeedsTest extends GrpcEdgeFixture {
   }
 
   @Test
+  @Tag("long")
   void slowPasswordCheckBlocksNoOtherCall() {
     access.with("user", "secret", "read");
     CompletableFuture<Void> checked = access.hold();
@@ -161,6 +163,7 @@ class CallNeedsTest extends GrpcEdgeFixture {
   }
 
   @Test
+  @Tag("long")
   void idleStreamEndsWhenItsUserIsRemoved() {
     access.with("user", "secret", "read");
     RawCall watch = new RawCall(channelAs("user", "secret"), "memdi.v1.KeyValue/Watch", EMPTY);

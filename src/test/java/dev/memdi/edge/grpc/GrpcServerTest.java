@@ -41,6 +41,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -235,6 +236,7 @@ class GrpcServerTest extends GrpcEdgeFixture {
   }
 
   @Test
+  @Tag("long")
   void streamWaitsForItsReaderAndEndsOnCancel() {
     RawCall watch = new RawCall(client, WATCH, EMPTY);
     Await.that("the stream has begun", () -> pieces.get() > 0);
@@ -328,6 +330,7 @@ class GrpcServerTest extends GrpcEdgeFixture {
   }
 
   @Test
+  @Tag("long")
   void stopEndsWhileTheEventLoopsHang() {
     CompletableFuture<Void> released = new CompletableFuture<>();
     threads.forEach(loop -> loop.execute(released::join));

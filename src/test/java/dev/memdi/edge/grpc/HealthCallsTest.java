@@ -7,6 +7,7 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HealthCallsTest extends GrpcEdgeFixture {
@@ -27,6 +28,7 @@ class HealthCallsTest extends GrpcEdgeFixture {
   }
 
   @Test
+  @Tag("long")
   void watchReportsTheStatusAndEachChange() {
     var statuses = health().watch(HealthCheckRequest.getDefaultInstance());
     assertThat(statuses.next().getStatus()).isEqualTo(ServingStatus.SERVING);

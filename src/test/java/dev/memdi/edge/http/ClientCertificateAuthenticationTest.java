@@ -11,11 +11,13 @@ import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Clients must show a certificate, and are authenticated by it. */
 @Timeout(120)
+@Tag("long")
 class ClientCertificateAuthenticationTest extends HttpEdgeFixture {
   private static final TestCertificates CERTIFICATES = withUser();
 

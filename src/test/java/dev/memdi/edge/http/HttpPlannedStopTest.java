@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 @Tag("cluster")
+@Tag("long")
 class HttpPlannedStopTest {
   private final HeldRouter router = new HeldRouter();
 

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -180,6 +181,7 @@ class RubbishTest extends HttpEdgeFixture {
   }
 
   @Test
+  @Tag("long")
   void aValueOfUnknownLengthIsRefusedOnceItIsTooLong() {
     Answer answer =
         send(

@@ -19,11 +19,13 @@ import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.config.LiveSettings;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bodies within the limit on bytes, which have too many items for the heap. */
+@Tag("long")
 class TinyItemsTest extends HttpEdgeFixture {
   private static final Key KEY = Key.utf8("a");
 

@@ -243,6 +243,7 @@ class AclSetUserTest {
         "(+get)",
         "+"
       })
+  @Tag("long")
   void invalidRuleChangesNothingAndIsNotQuoted(String rule) {
     authenticateWith("+ping");
     assertThat(admin.call("ACL", "SETUSER", "shop", "reset", rule))

@@ -41,6 +41,7 @@ class ClientsOfAllNodesTest {
   }
 
   @Test
+  @Tag("long")
   void aListOverTheLimitIsRefusedAndNotCutShort() {
     List<RawRespClient> named =
         Stream.generate(() -> RespNode.sharedThree().raw(0)).limit(100).toList();
@@ -83,6 +84,7 @@ class ClientsOfAllNodesTest {
   }
 
   @Test
+  @Tag("long")
   void killByAgeSparesYoungerClients() {
     String id = idOf(b);
     assertThat(a.call("CLIENT", "KILL", "ID", id, "MAXAGE", "100000")).isEqualTo(":0");

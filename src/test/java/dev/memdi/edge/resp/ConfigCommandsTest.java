@@ -47,6 +47,7 @@ class ConfigCommandsTest {
     "appendonly, no, NO, no",
     "tcp-keepalive, 300, 300, 300"
   })
+  @Tag("long")
   void parameterIsReadBackInRedisForm(String name, String initial, String given, String shown) {
     assertThat(client.call("CONFIG", "GET", name)).isEqualTo("[%s, %s]", name, initial);
     assertThat(client.call("CONFIG", "SET", name, given)).isEqualTo("+OK");
@@ -70,12 +71,14 @@ class ConfigCommandsTest {
           databases | 16 | can't set immutable config
           proto-max-bulk-len | 5x | argument must be a memory value
           """)
+  @Tag("long")
   void wrongValueIsRefusedInRedisWords(String name, String given, String reason) {
     assertThat(client.call("CONFIG", "SET", name, given))
         .isEqualTo("-ERR CONFIG SET failed (possibly related to argument '%s') - %s", name, reason);
   }
 
   @Test
+  @Tag("long")
   void zoneIsShownAsInValkeyIfItIsSet() {
     assertThat(client.call("CONFIG", "GET", "avail*")).isEqualTo("[availability-zone, ]");
     assertThat(client.call("INFO")).doesNotContain("availability_zone");
@@ -136,6 +139,7 @@ class ConfigCommandsTest {
   }
 
   @Test
+  @Tag("long")
   void parameterWithoutEffectIsLoggedOnce() {
     Logger logger = (Logger) LoggerFactory.getLogger("dev.memdi.edge.resp.dispatch.NodeParameters");
     ListAppender<ILoggingEvent> log = new ListAppender<>();

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a connection retains is charged to it, whatever its commands were. */
 @Tag("cluster")
+@Tag("long")
 class ConnectionMemoryTest {
   /** The objects that a connection shares with the others. */
   private static final Set<String> SHARED =

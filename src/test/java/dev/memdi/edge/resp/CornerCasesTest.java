@@ -200,6 +200,7 @@ class CornerCasesTest {
   }
 
   @Test
+  @Tag("long")
   void listsOfKeysInOneTransactionShareTheLimitOfAnswers() {
     IntStream.range(0, 100).forEach(i -> client.call("SET", i + "k".repeat(1000), "v"));
     String[] lists = Collections.nCopies(45, "KEYS *").toArray(String[]::new); // 4 MiB are allowed
@@ -218,6 +219,7 @@ class CornerCasesTest {
   }
 
   @Test
+  @Tag("long")
   void scanContinuesAfterManyScansOfSet() {
     IntStream.range(0, 3).forEach(i -> client.call("SET", "k" + i, "v"));
     // a set of only integers would come in one page

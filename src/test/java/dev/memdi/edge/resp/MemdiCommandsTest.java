@@ -214,6 +214,7 @@ class MemdiCommandsTest {
   }
 
   @Test
+  @Tag("long")
   void nodeJudgesASessionOnlyWhenItKnowsItsCluster() {
     beforeJoining(
         Memdi::get,
@@ -230,6 +231,7 @@ class MemdiCommandsTest {
 
   /** A client waits only a second for the map of a named keyspace. */
   @Test
+  @Tag("long")
   void onlyTheHelloOfANewConnectionWaitsForASession() {
     beforeJoining(
         Memdi::get,
@@ -251,6 +253,7 @@ class MemdiCommandsTest {
 
   /** Released clients ask for a map as long as they know no leader, and take its session. */
   @Test
+  @Tag("long")
   void startingNodeNamesNoLeaderBeforeItOffersASession() {
     beforeJoining(
         _ -> SharedClusters.oneNode().node(0), // it knows its leaders

@@ -51,6 +51,7 @@ class OwnLimitsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"DEL buffer", "DEL buffer a b c d"})
+  @Tag("long")
   void listThatIsTooLargeToReadIsNotDeleted(String delete) {
     fillList();
 
@@ -185,6 +186,7 @@ class OwnLimitsTest {
   }
 
   @Test
+  @Tag("long")
   void pipelineDeletesNoValueThatItCouldNotReturn() {
     IntStream.range(0, 10).forEach(i -> client.call("SET", "{t}" + i, LARGE + i));
 

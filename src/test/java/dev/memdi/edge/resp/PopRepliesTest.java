@@ -129,6 +129,7 @@ class PopRepliesTest {
         "LMPOP 4 pops:1 pops:2 pops:3 pops:q LEFT COUNT 3",
         "LPOP pops:q\r\nRPOP pops:q\r\nLPOP pops:q 2"
       })
+  @Tag("long")
   void elementsOfAClosedClientGoBackInOrder(String pops) throws InterruptedException {
     String before = contents();
     Runnable outcome;
@@ -196,6 +197,7 @@ class PopRepliesTest {
   }
 
   @Test
+  @Tag("long")
   void ticketStaysOpenWhileTheReplyIsStuckInTheSocket() throws Exception {
     assumeTrue(Epoll.isAvailable(), "only epoll tells what is acknowledged");
     other.call("LPUSH", KEY, "x".repeat(20_000));

@@ -182,6 +182,7 @@ class PubSubTest {
   }
 
   @Test
+  @Tag("long")
   void lateSubscriberGetsNoEarlierMessage() {
     int times = 500;
     try (RawRespClient client = nodes.raw(0)) {

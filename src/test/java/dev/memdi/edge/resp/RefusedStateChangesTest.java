@@ -181,6 +181,7 @@ class RefusedStateChangesTest {
         "CLIENT ACK disk",
         "MULTI; SELECT 1; GET; EXEC"
       })
+  @Tag("long")
   void errorThatWouldComeEveryTimeLeavesTheConnectionUsable(String commands) {
     assertThat(replies(commands)).contains("-");
     assertThat(replies("MULTI; INCR stock; EXEC")).endsWith("[:11]");
@@ -316,6 +317,7 @@ class RefusedStateChangesTest {
         "CLIENT ACK quorum",
         "CLIENT READ linearizable"
       })
+  @Tag("long")
   void connectionClosesIfAnotherChangeFailsInsideTheNode(String command) {
     access.failNextCheck();
     assertThat(replies(command + "; DEL stock")).endsWith("for details; closed");

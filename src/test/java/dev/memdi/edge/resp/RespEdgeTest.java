@@ -175,6 +175,7 @@ class RespEdgeTest {
   }
 
   @Test
+  @Tag("long")
   void largeValuesArePipelinedInPieces() {
     String large = "x".repeat(500_000);
     try (RawRespClient client = nodes.raw(1)) {
@@ -235,6 +236,7 @@ class RespEdgeTest {
   }
 
   @Test
+  @Tag("long")
   void pipelineWithLargeRepliesKeepsItsOrder() {
     Random random = new Random(1);
     String[] values = new String[12];
@@ -352,6 +354,7 @@ class RespEdgeTest {
   }
 
   @Test
+  @Tag("long")
   void scanFindsEveryKeyThatExistsThroughout() {
     try (Jedis jedis = nodes.jedis(0)) {
       Set<String> all = new HashSet<>();

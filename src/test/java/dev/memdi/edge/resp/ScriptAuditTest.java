@@ -73,6 +73,7 @@ class ScriptAuditTest {
   }
 
   @Test
+  @Tag("long")
   void reportOfManyKeysLeavesMemoryForTheReply() {
     String settings =
         """

@@ -134,6 +134,7 @@ class StatisticsCommandsTest {
   }
 
   @Test
+  @Tag("long")
   void leaderlessKeyspaceCountsThemToo() {
     assertThat(admin.call("CLIENT", "KEYSPACE", "carts")).isEqualTo("+OK");
     run(admin, "SET a 1 EX 999", "SET b 1 EX 999", "SET b 2", "SET gone 1 PX 1");
@@ -226,6 +227,7 @@ class StatisticsCommandsTest {
   }
 
   @Test
+  @Tag("long")
   void slowScriptIsLoggedAndIsALatencySpike() {
     run(admin, "CONFIG SET slowlog-log-slower-than 1000 latency-monitor-threshold 1");
     assertThat(admin.call("EVAL", BUSY, "0")).isEqualTo(":1");
@@ -334,6 +336,7 @@ class StatisticsCommandsTest {
   }
 
   @Test
+  @Tag("long")
   void monitorThatDoesNotReadIsDisconnected() {
     int port =
         RespNode.serve(

@@ -114,6 +114,7 @@ class TrackingTest {
   }
 
   @Test
+  @Tag("long")
   void scriptWithTooManyChangesToReportInvalidatesAllKeysOfItsClient() {
     track("");
     call(reader, "GET untouched");

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,6 +85,7 @@ class RocksEngineTest {
   }
 
   @Test
+  @Tag("long")
   void aFlippedBitIsDamageAndNeverAMissingKeyOrAShortScan() throws IOException {
     List<Change> rows = save(rows(0, 300, 300));
     Path file = files("a", ".sst").getFirst();
@@ -164,6 +166,7 @@ class RocksEngineTest {
   }
 
   @Test
+  @Tag("long")
   void failedCompactionIsLoggedAndCounted() throws IOException {
     save(rows(0, 300, 300));
     Path file = files("a", ".sst").getFirst();
@@ -321,6 +324,7 @@ class RocksEngineTest {
   }
 
   @Test
+  @Tag("long")
   void manyStoresThatAreFilledWithoutASyncShareTheMemory() {
     List<EngineStore> stores = IntStream.range(0, 16).mapToObj(i -> engine.open("s" + i)).toList();
     for (int i = 0; i < 1500; i += 50) {
@@ -335,6 +339,7 @@ class RocksEngineTest {
   }
 
   @Test
+  @Tag("long")
   void aLongScanLeavesTheCacheAloneAndGetsFillItToItsLimit() {
     List<Change> rows = save(rows(0, 5000, 4000));
     EngineStore store = engine.open("a");

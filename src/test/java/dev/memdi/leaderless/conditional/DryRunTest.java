@@ -30,6 +30,7 @@ import dev.memdi.leaderless.data.ElementCells;
 import dev.memdi.leaderless.data.PublishedKeys;
 import dev.memdi.leaderless.data.VersionTable;
 import dev.memdi.store.DetachedKeys;
+import dev.memdi.testing.TestProfile;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.Test;
 /** Conditional writes and transactions have the same effect as in a shard. */
 class DryRunTest {
   private static final long NOW = 1_000_000;
-  private static final int SEEDS = 500;
+  private static final int SEEDS = TestProfile.count(50, 500);
   private static final List<Key> KEYS = List.of(Key.utf8("a"), Key.utf8("b"), Key.utf8("c"));
   private static final WriteBounds BOUNDS =
       new WriteBounds(32 << 20, 32 << 20, WriteBounds.Room.FREE);

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class PartitionStateTest {
   private static final int SEEDS =
-      Integer.getInteger("leaderless.seeds", TestProfile.count(40, 400));
+      Integer.getInteger("leaderless.seeds", TestProfile.count(10, 400));
   private static final int MAX_SEEDS_FOR_A_BUG = 400;
 
   static LongStream seeds() {

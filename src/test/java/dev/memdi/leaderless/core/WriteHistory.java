@@ -20,13 +20,21 @@ public final class WriteHistory {
    */
   private record Write(Dot dot, boolean deletes, List<Dot> replacedBy, List<Dot> nextOfWriter) {
     private boolean isCounted(DotSet seen) {
-      return !deletes
-          && seen.contains(dot)
-          && replacedBy.reversed().stream().noneMatch(seen::contains);
+      return !deletes && seen.contains(dot) && noneIsSeen(replacedBy, seen);
     }
 
     private boolean isVisible(DotSet seen) {
-      return isCounted(seen) && nextOfWriter.reversed().stream().noneMatch(seen::contains);
+      return isCounted(seen) && noneIsSeen(nextOfWriter, seen);
+    }
+
+    /** Simulations call this for each write after each step, which is too often for a stream. */
+    private static boolean noneIsSeen(List<Dot> dots, DotSet seen) {
+      for (int i = dots.size() - 1; i >= 0; i--) {
+        if (seen.contains(dots.get(i))) {
+          return false;
+        }
+      }
+      return true;
     }
   }
 

@@ -33,6 +33,7 @@ import dev.memdi.table.layered.DeltaDecoder;
 import dev.memdi.table.layered.DeltaEncoder;
 import dev.memdi.table.layered.FlushRules;
 import dev.memdi.table.layered.ReplicaStores;
+import dev.memdi.testing.TestProfile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -169,7 +170,7 @@ class EngineTableTest implements Clock {
   @Test
   void bothTablesAgreeWithFlushesAndFailedReadsAtRandom() {
     int failed = 0;
-    for (int i = 0; i < 2_000; i++) {
+    for (int i = 0; i < TestProfile.count(700, 2_000); i++) {
       Consumer<KeyTable> change = change();
       engine.setFaults((_, _) -> {
         if (random.nextInt(10) == 0) {

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Collections that several replicas change concurrently. */
 class ReplicatedCollectionsTest {
-  private static final int SEEDS = TestProfile.count(20, 200);
+  private static final int SEEDS = TestProfile.count(5, 200);
   private static final int COUNT = 3;
   private static final Key KEY = Key.utf8("k");
   private static final List<String> MEMBERS = List.of("a", "b", "c", "d");

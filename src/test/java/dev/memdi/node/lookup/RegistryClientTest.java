@@ -112,6 +112,7 @@ class RegistryClientTest {
   }
 
   @Test
+  @Tag("long")
   void trustsTheRegistryOfANewCaWhenCertificatesWereReplaced() throws Exception {
     TestCertificates certificates = TestCertificates.create();
     AtomicReference<SSLContext> current = new AtomicReference<>(TestCertificates.create().client());

@@ -20,21 +20,27 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** {@code memdi log inspect}, on a directory in which a node wrote this and that. */
 class LogInspectionTest {
+  /** It is slow to build, and resets its options for each run. */
+  private static final CommandLine MEMDI = Main.commandLine(_ -> {});
+
   private static final String SEGMENT = "journal-0000000000000001.seg";
   private static final String SNAPSHOT = "snapshot-memdi%2fa%2fdefault%2f0-4-4";
 
+  @TempDir private static Path original;
   @TempDir private Path directory;
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
 
   @Test
-  void eachFileAndEachLogIsALine() {
-    write();
+  void eachFileAndEachLogIsALine() throws IOException {
+    copyLog();
 
     assertThat(inspect()).isZero();
     assertThat(
@@ -51,8 +57,8 @@ class LogInspectionTest {
   }
 
   @Test
-  void eachRecordSaysWhatItSays() {
-    write();
+  void eachRecordSaysWhatItSays() throws IOException {
+    copyLog();
 
     assertThat(inspect("--records")).isZero();
     assertThat(out.toString().lines().map(String::strip))
@@ -70,7 +76,7 @@ class LogInspectionTest {
 
   @Test
   void aDamagedByteOfTheJournalIsFound() throws IOException {
-    write();
+    copyLog();
     Path file = directory.resolve(SEGMENT);
     byte[] bytes = Files.readAllBytes(file);
     bytes[text(bytes).indexOf("burst")]++;
@@ -86,7 +92,7 @@ class LogInspectionTest {
 
   @Test
   void aDamagedByteOfASnapshotIsFound() throws IOException {
-    write();
+    copyLog();
     Path file;
     try (Stream<Path> files = Files.list(directory)) {
       file = files.filter(each -> each.toString().contains("snapshot-")).findFirst().orElseThrow();
@@ -103,7 +109,7 @@ class LogInspectionTest {
   /** As a crash leaves it, or a reader sees it who comes while a record is being written. */
   @Test
   void whatIsTornAtTheEndIsNoDamage() throws IOException {
-    write();
+    copyLog();
     Path file = directory.resolve(SEGMENT);
     byte[] bytes = Files.readAllBytes(file);
     int half = text(bytes).indexOf("burst");
@@ -169,8 +175,9 @@ class LogInspectionTest {
   }
 
   /** Three events, then one and a snapshot in place of the first four, then a fifth. */
-  private void write() {
-    LogOnDisk life = new LogOnDisk(directory);
+  @BeforeAll
+  static void writeLog() {
+    LogOnDisk life = new LogOnDisk(original);
     Burst burst = new Burst(3, Bytes.utf8("a burst of text"));
     life.append(
         1,
@@ -181,6 +188,14 @@ class LogInspectionTest {
     life.keep(2, new DurableChange.EntriesAppended(List.of(new Entry(6, 103, 0, Payload.NO_OP))));
     life.append(3, new DurableChange.TermAdvanced(7, Optional.empty()));
     life.end();
+  }
+
+  private void copyLog() throws IOException {
+    try (Stream<Path> files = Files.list(original)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, directory.resolve(file.getFileName()));
+      }
+    }
   }
 
   private static DurableChange term(long term) {
@@ -201,7 +216,7 @@ class LogInspectionTest {
   }
 
   private int run(String... arguments) {
-    return Main.commandLine(config -> {})
+    return MEMDI
         .setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(err, true))
         .execute(arguments);

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.testing.TestProfile;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leaders spread by their load, and come to rest. */
+@Tag("long")
 class ChangingLoadTest {
   private static final long SEEDS = Long.getLong("placement.seeds", TestProfile.count(6, 60));
 

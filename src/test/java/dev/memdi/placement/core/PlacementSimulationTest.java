@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class PlacementSimulationTest {
   private static final long FIRST = Long.getLong("placement.seed", 0);
-  private static final long SEEDS = Long.getLong("placement.seeds", TestProfile.count(3, 30));
+  private static final long SEEDS = Long.getLong("placement.seeds", TestProfile.count(1, 30));
 
   /** The least that can be copied is what the new nodes hold in the end. */
   @ParameterizedTest(name = "{0} to {1} nodes with {2} shards")
@@ -67,6 +67,7 @@ class PlacementSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void oneSeedRunTwiceIsTheSameRun() {
     assertThat(run(FIRST, PlacementBug.NONE).decisions)
         .isNotEmpty()

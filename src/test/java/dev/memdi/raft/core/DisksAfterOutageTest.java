@@ -49,7 +49,7 @@ class DisksAfterOutageTest {
 
   @Test
   void twoGroupsNeverBothStartACluster() {
-    assertThat(firstFailure(TestProfile.count(40, 400), log -> log)).isEmpty();
+    assertThat(firstFailure(TestProfile.count(10, 400), log -> log)).isEmpty();
   }
 
   @ParameterizedTest

@@ -48,6 +48,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -149,6 +150,7 @@ class CopyServiceTest {
 
   @ParameterizedTest
   @CsvSource({"150, 2", "1500, 4", "-4000, 5"})
+  @Tag("long")
   void laterAttemptAllowsForTheDriftOfEarlierOnes(long drift, int attempts) {
     set(KEY, 1, ttl(1));
     assertThat(copyWithDrift(drift)).contains("the clock of");
@@ -167,6 +169,7 @@ class CopyServiceTest {
   }
 
   @Test
+  @Tag("long")
   void switchSucceedsUnderWritesWhenRoundTripsAreSlow() {
     latency = 250;
     Runnable write =

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DeterminismTest {
@@ -27,6 +28,7 @@ class DeterminismTest {
   }
 
   @Test
+  @Tag("long")
   void otherSeedsGiveOtherTraces() {
     List<String> hashes = LongStream.range(0, 20).mapToObj(DeterminismTest::hash).toList();
 

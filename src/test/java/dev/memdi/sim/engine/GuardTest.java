@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -105,6 +106,7 @@ class GuardTest {
   }
 
   @Test
+  @Tag("long")
   void timeThatStandsStill() {
     try (var world = new World(1)) {
       var node = world.addNode("a");

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NodeDisksTest {
@@ -141,6 +142,7 @@ class NodeDisksTest {
   }
 
   @Test
+  @Tag("long")
   void everyKindOccursAndIsHealedButRotOnlyIfAskedFor() throws IOException {
     nemesis.target(() -> Optional.of(world.node("b")));
     DiskFaultPlan plan = DiskFaultPlan.of(LENGTH);

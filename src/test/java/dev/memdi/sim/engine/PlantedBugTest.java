@@ -2,6 +2,7 @@ package dev.memdi.sim.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.TestProfile;
 import java.time.Duration;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,7 @@ class PlantedBugTest {
   void aMajorityNeverReadsStale() {
     var scenario =
         new QuorumScenario(QuorumScenario.MAJORITY, 100).with(FaultPlan.of(Duration.ofSeconds(5)));
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed = 0; seed < TestProfile.count(5, SEEDS); seed++) {
       QuorumScenario.Result result = scenario.run(seed, RunTrace.ofHash());
       assertThat(result.staleReads()).as("seed %d", seed).isEmpty();
       assertThat(result.done()).as("seed %d", seed).isTrue();

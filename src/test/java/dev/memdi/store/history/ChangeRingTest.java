@@ -6,21 +6,27 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.table.StoredValue;
+import dev.memdi.testing.TestProfile;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class ChangeRingTest {
   private record Added(StoredValue change, List<Cause> causes) {}
 
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, TestProfile.count(1, 3));
+  }
+
   /** The ring grows, shrinks and runs empty, so it reuses chunks of many sizes. */
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @MethodSource("seeds")
   void holdsWhatAListHolds(long seed) {
     Random random = new Random(seed);
     ChangeRing ring = new ChangeRing();

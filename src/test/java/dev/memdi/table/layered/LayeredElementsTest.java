@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -103,6 +104,7 @@ class LayeredElementsTest {
   }
 
   @Test
+  @Tag("long")
   void drainingAtRandomTouchesFewRowsForEachElement() {
     int size = MANY / 2;
     fill(0, size);

@@ -166,6 +166,7 @@ class AdminClusterTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"cache", "carts"})
+  @Tag("long")
   void snapshotHasValuesHashesAndSets(String keyspace) {
     Router router = nodes.node(0).routers().home(keyspace);
     KeyValues store =

@@ -56,6 +56,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Membership and Replication on a real port, with a fake cluster. */
@@ -275,6 +276,7 @@ class AdminServicesTest extends GrpcEdgeFixture {
   }
 
   @Test
+  @Tag("long")
   void largeValuesAndPagesFitAClientWithDefaultSettings() {
     String large = "0123456789".repeat(500_000);
     List<Element> members =
@@ -330,6 +332,7 @@ class AdminServicesTest extends GrpcEdgeFixture {
   }
 
   @Test
+  @Tag("long")
   void readerThatNeverReadsGetsFewPagesAndItsCancelReleasesTheSnapshot() {
     var call = snapshotThatIsNeverRead();
     Await.that("a page is read", () -> snapshots.pagesOfFirst() > 0);

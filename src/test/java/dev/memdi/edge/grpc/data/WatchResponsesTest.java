@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -133,6 +134,7 @@ class WatchResponsesTest extends GrpcEdgeFixture {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 5000})
+  @Tag("long")
   void aReaderThatNeverReadsTakesBoundedMemory(long oldestAfterwards) throws Exception {
     try (WatchReader watch = new WatchReader(channel(), "cache", "", "start")) {
       watch.token();

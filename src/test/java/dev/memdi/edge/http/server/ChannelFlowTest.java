@@ -176,6 +176,7 @@ class ChannelFlowTest {
   }
 
   @Test
+  @Tag("long")
   void noMoreIsWrittenThanTheClientReads() throws Exception {
     AtomicLong said = new AtomicLong();
     ByteString piece = ByteString.fromArray(new byte[64 * 1024]);

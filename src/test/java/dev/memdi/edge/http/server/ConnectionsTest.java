@@ -259,6 +259,7 @@ public class ConnectionsTest extends HttpEdgeFixture {
 
   /** Many more than may be open at a time: each waits its turn, and closes. */
   @Test
+  @Tag("long")
   void moreConnectionsThanThereMayBeWaitAndNoneIsLost() throws Exception {
     List<CompletableFuture<String>> all = new ArrayList<>();
     for (int i = 0; i < 20 * MAX; i++) {

@@ -6,6 +6,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.client.protocol.ClientAnswer;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads that another node answers: what they will take is not known when they start. */
@@ -67,6 +68,7 @@ class PacedRequestsTest {
   }
 
   @Test
+  @Tag("long")
   void allAreAnsweredInTheEnd() {
     boolean[] done = {false};
     add(100);

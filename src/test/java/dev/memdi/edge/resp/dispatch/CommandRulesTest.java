@@ -95,6 +95,7 @@ class CommandRulesTest {
   }
 
   @Test
+  @Tag("long")
   void userWithoutOneCommandRunsItNowhere() {
     for (List<String> request : CommandNeedsTest.ofAllCommands()) {
       Command command = commandOf(request);

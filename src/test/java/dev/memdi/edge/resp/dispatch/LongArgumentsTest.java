@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("cluster")
 @SharesClusters
+@Tag("long")
 class LongArgumentsTest {
   private static final String LONG = "?".repeat(5000);
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.leaderless.core.TestValues;
+import dev.memdi.testing.TestProfile;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -32,7 +33,7 @@ class DotSetTest {
   @Test
   void setsBehaveLikePlainOnes() {
     SplittableRandom random = new SplittableRandom(1);
-    for (int i = 0; i < 20_000; i++) {
+    for (int i = 0; i < TestProfile.count(2_000, 20_000); i++) {
       Both a = random(random);
       Both b = random(random);
       assertSame(a.dots(), a.plain());

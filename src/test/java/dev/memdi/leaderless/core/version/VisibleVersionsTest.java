@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Bytes;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.Merge;
+import dev.memdi.testing.TestProfile;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Replicas that have the same versions, in any order, show the same at the same time. */
 class VisibleVersionsTest {
-  private static final int SEEDS = 5_000;
+  private static final int SEEDS = TestProfile.count(500, 5_000);
 
   /** Many stamps and deadlines are equal. */
   private static List<Version> versions(Random random) {
