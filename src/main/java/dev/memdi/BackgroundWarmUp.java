@@ -6,6 +6,7 @@ import dev.memdi.cli.server.NodeOptions;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.node.NodeStart;
 import dev.memdi.node.ScratchNode;
+import dev.memdi.node.startup.HostLoad;
 import dev.memdi.node.startup.WarmUpPace;
 import dev.memdi.replay.ScratchDirectory;
 import dev.memdi.routing.Latencies;
@@ -32,6 +33,7 @@ final class BackgroundWarmUp {
 
   private final Memdi node;
   private final WarmUpPace pace = new WarmUpPace();
+  private final HostLoad host = new HostLoad(Path.of("/proc/stat"));
   private long readyAt;
 
   private BackgroundWarmUp(Memdi node) {
@@ -55,7 +57,7 @@ final class BackgroundWarmUp {
         LockSupport.parkNanos(LONG_PAUSE.toNanos());
       }
       readyAt = System.nanoTime();
-      var _ = NodeStart.cpuLoad(); // begins the first interval
+      var _ = cpuLoad(); // begins the first interval
       if (awaitTurn()) {
         LOG.info("warming up while CPU time is spare (memdi.node.warm-up)");
         train(pace, this::awaitTurn);
@@ -98,11 +100,15 @@ final class BackgroundWarmUp {
       boolean isPrimary = node.catalog().primary().name().orElse("").equals(node.id().name());
       var latencies = NodeStatistics.of(node.system()).snapshot().latencies();
       long served = latencies.values().stream().mapToLong(Latencies.Counts::total).sum();
-      if (pace.allows(since(readyAt), NodeStart.cpuLoad(), isPrimary, served)) {
+      if (pace.allows(since(readyAt), cpuLoad(), isPrimary, served)) {
         return true;
       }
     }
     return false;
+  }
+
+  private double cpuLoad() {
+    return Math.max(NodeStart.cpuLoad(), host.sample());
   }
 
   private boolean isStopping() {
