@@ -116,6 +116,8 @@ class BlockingSimulationTest {
       cluster.remind();
       awaitWhole(world, cluster);
       Queues queues = new Queues(world, cluster, gateway, impatient);
+      // With locks, an invariant would find a planted bug before the checks of this test do.
+      queues.usesScripts = scenario.bug().equals(SCENARIO.bug());
       Nemesis nemesis =
           new Nemesis(world, cluster::start)
               .target(() -> cluster.leaderOf(world.random().nextInt(scenario.shards())))
@@ -183,6 +185,7 @@ class BlockingSimulationTest {
     private final Map<String, Cluster.Life> sleepers = new TreeMap<>(); // each at its own key
     private int count;
     private boolean producing = true;
+    private boolean usesScripts;
 
     Queues(World world, Cluster cluster, SimNode gateway, boolean impatient) {
       this.world = world;
@@ -295,7 +298,7 @@ class BlockingSimulationTest {
     private void push(String command, List<String> elements) {
       Consumer<Outcome> note =
           outcome -> acknowledged.addAll(outcome instanceof Outcome.Done ? elements : List.of());
-      if (random.nextInt(3) > 0) {
+      if (!usesScripts || random.nextInt(3) > 0) {
         clients.submit(anyLife(), command, note);
         return;
       }
