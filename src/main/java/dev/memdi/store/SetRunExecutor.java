@@ -27,7 +27,8 @@ final class SetRunExecutor {
   Outcome execute(SetRun run, WriteBounds bounds, long firstIndex, long stamp) {
     if (bounds.room() != WriteBounds.Room.FREE
         || run.sizeInBytes() > bounds.operation()
-        || (table.nextDeadline() <= stamp && hasDueKey(run, stamp))
+        || (table.nextDeadline() <= stamp
+            && (mayExceedMemory(run, bounds) || hasDueKey(run, stamp)))
         || (bounds.allowsLargeData() && hasLongValue(run))) {
       return writes // each set is published by itself, so the run can't be undone
           .transaction()
@@ -57,6 +58,13 @@ final class SetRunExecutor {
       transaction.publish();
     }
     return WriteTransaction.done(new Result.Counted(cells.length));
+  }
+
+  /** Beside any expired key, earlier releases refuse such sets. All replicas must agree. */
+  private static boolean mayExceedMemory(SetRun run, WriteBounds bounds) {
+    return bounds.allowsLargeData()
+        && run.sizeInBytes() + (long) CommandMemory.CHANGED_KEY * run.keys().size()
+            > bounds.memory();
   }
 
   private boolean hasDueKey(SetRun run, long stamp) {

@@ -107,6 +107,22 @@ class SetRunPropertyTest {
   }
 
   @Example
+  void besideAnExpiredKeyTheBoundOnMemoryAppliesAsInEarlierReleases() {
+    TestShard shard = new TestShard();
+    shard.at(1).entry(TestShard.burst(9, 1, 1, TestShard.set("other", "timed", 1)));
+    SetRun.Builder builder = new SetRun.Builder();
+    builder.beginWrite();
+    for (byte name = 'a'; name <= 'z'; name++) {
+      builder.add(Bytes.EMPTY, new byte[] {name, 'v'}, 0, 1, 1, 1);
+    }
+    var burst = new BurstEncoder(RUNS, new WriteBounds(30, 1 << 20, 2000, WriteBounds.Room.FREE));
+    burst.add(1, builder.build());
+
+    assertThat(refusals(shard.at(10).entry(burst.build(0))).getLast())
+        .containsInstanceOf(Refusal.TooLarge.class);
+  }
+
+  @Example
   void storedFormatStaysTheSame() {
     assertThat(HexFormat.of().formatHex(twoWrites().bytes().array()))
         .endsWith("0a14" + "80000001000000016b76".repeat(2));
