@@ -115,10 +115,7 @@ public final class Main implements Runnable {
     }
     Memdi node = Memdi.start(whole);
     process.limitStopOf(node.system());
-    if (isWarm) {
-      node.catalog().warmedUp();
-    }
-    BackgroundWarmUp.start(node, settings.node());
+    BackgroundWarmUp.start(node, settings.node(), isWarm);
   }
 
   private static void startRegistry(Config config) {

@@ -131,8 +131,7 @@ public record NodeStart(
     return new Space(settings.limits().memory(), disk);
   }
 
-  /** The value for {@link NodeParts#cpuLoad}. In a container, it is a share of the CPU limit. */
-  public static double cpuLoad() {
+  private static double cpuLoad() {
     return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean machine
         ? machine.getCpuLoad()
         : -1;

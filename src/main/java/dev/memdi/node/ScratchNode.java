@@ -146,7 +146,7 @@ public final class ScratchNode implements AutoCloseable {
         board::losses,
         memory,
         board.limits(),
-        NodeStart::cpuLoad,
+        /* cpuLoad= */ () -> -1,
         new NoMembership(),
         DirectTransport.NONE,
         records,

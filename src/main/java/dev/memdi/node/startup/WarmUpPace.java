@@ -13,7 +13,7 @@ public final class WarmUpPace {
   /** Nodes may share a machine, and the primary needs its compiled code first. */
   static final Duration HEAD_START = Duration.ofSeconds(10);
 
-  private static final double MAX_CPU_LOAD = 0.8;
+  private static final double MAX_CPU_LOAD = 0.7;
 
   /** From this rate on, a primary's clients train it, and with the right requests. */
   private static final long BUSY_COMMANDS_PER_SECOND = 500;
@@ -27,7 +27,7 @@ public final class WarmUpPace {
    * Whether the next slice of training may run.
    *
    * @param age the time since the node became ready
-   * @param cpuLoad the used share of all CPU time since the last call; negative if it is unknown
+   * @param cpuLoad the used share of all CPU time since the last call
    * @param served the commands of real clients since the node started
    */
   public boolean allows(Duration age, double cpuLoad, boolean isPrimary, long served) {
@@ -36,10 +36,7 @@ public final class WarmUpPace {
     commands += recent;
     lastServed = served;
     lastAge = age;
-    return !isBusy
-        && cpuLoad >= 0
-        && cpuLoad < MAX_CPU_LOAD
-        && (isPrimary || age.compareTo(HEAD_START) >= 0);
+    return !isBusy && cpuLoad < MAX_CPU_LOAD && (isPrimary || age.compareTo(HEAD_START) >= 0);
   }
 
   public void trained(long sent, Duration time) {
