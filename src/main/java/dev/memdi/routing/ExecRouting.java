@@ -92,28 +92,6 @@ public record ExecRouting(int shards, Sender sender) {
         });
   }
 
-  /**
-   * Converts a write of {@link ScriptedKeys} to a request for its shard's coordinator.
-   *
-   * @param whenTooLarge must submit the write itself, since only a coordinator must fit the effects
-   *     into a message
-   */
-  static Submission divert(Submission write, Runnable whenTooLarge) {
-    Submission diverted =
-        write.operation() instanceof Operation.Change change
-            ? write
-                .with(exec(List.of(new Step.Make(change)), false))
-                .mapOutcome(BlockingCall::ofStep)
-            : write.with(new Operation.Exec((Operation.Steps) write.operation(), false));
-    return diverted.onOutcome(outcome -> {
-      if (outcome instanceof Outcome.Refused(Refusal.TooLarge _)) {
-        whenTooLarge.run();
-      } else {
-        diverted.complete(outcome);
-      }
-    });
-  }
-
   /** Converts an attempt of a blocking command to a request for a coordinator. */
   static Request ofAttempt(Request attempt) {
     return attempt.of(

@@ -3,7 +3,6 @@ package dev.memdi.routing;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
-import dev.memdi.api.OperationSize;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
 import java.util.Arrays;
@@ -12,25 +11,24 @@ import java.util.List;
 /**
  * The keys that the recent scripts of a {@link ShardSession} have declared. A write that goes
  * straight to the log invalidates the batches in flight that have read its key, and all batches
- * behind them. So the session <i>diverts</i> writes of these keys to the coordinator, which orders
- * them among the scripts.
+ * behind them. So the session <i>diverts</i> blocking pops at these keys to the coordinator, which
+ * orders them among the scripts.
  *
  * <p>Both paths are always correct, so a lossy table of hashes is enough.
  */
 final class ScriptedKeys {
-  /** Counted from a script's answer, so a coordinator that is stuck soon gets no further writes. */
+  /** Counted from a script's answer, so a coordinator that is stuck soon gets no further pops. */
   private static final long RECENT_NANOS = 250_000_000;
 
   private static final int SLOTS = 1024;
   private static final int MAX_KEYS_OF_SCRIPT = 64;
-  private static final int MAX_WRITE_BYTES = 64 << 10;
 
   private int[] hashes = {}; // most sessions never see a script
   private long[] usedAt = {};
   private long lastUsedAt;
   private boolean disabled;
 
-  /** Diverts nothing. Otherwise an unresponsive shard could block the writes of this one. */
+  /** Diverts nothing. Otherwise an unresponsive shard could block the pops of this one. */
   void coordinatorSpansShards() {
     disabled = true;
   }
@@ -75,13 +73,13 @@ final class ScriptedKeys {
         || hashes.length == 0
         || now - lastUsedAt > RECENT_NANOS
         || request.ack() == Ack.LEADER
-        || !(operation instanceof Operation.Steps || operation instanceof Operation.Change)) {
+        || !(operation instanceof Operation.Steps)) {
       return false;
     }
     for (Key key : operation.keys()) {
       int hash = key.bytes().hashCode();
       if (has(slot(hash, 0), hash, now) || has(slot(hash, 1), hash, now)) {
-        return OperationSize.of(operation) <= MAX_WRITE_BYTES;
+        return true;
       }
     }
     return false;

@@ -292,15 +292,6 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   }
 
   void submit(Submission submission) {
-    submit(
-        submission,
-        submission.purpose() == Submission.Purpose.COMMANDS
-            && core.scripted().shouldDivert(submission.request(), clock.nanos()));
-  }
-
-  private void submit(Submission original, boolean diverts) {
-    Submission submission =
-        diverts ? ExecRouting.divert(original, () -> submit(original, false)) : original;
     if (submission.request().patient()) {
       backlog.add(submission);
     } else {
@@ -311,7 +302,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       }
     }
     flushSoon();
-    blocked.calls().follow(original.operation(), diverts);
+    blocked.calls().follow(submission.operation());
   }
 
   void flushSoon() {

@@ -28,13 +28,9 @@ public record Submission(
     Consumer<Outcome> whenDone) {
   public static final int ANY_SHARD = -1;
 
-  /** Decides which path a write may take, and how strictly it is checked against the free heap. */
+  /** Decides how strictly a large write is checked against the free heap. */
   public enum Purpose {
     CLIENT,
-    /**
-     * Redis commands that need neither revisions nor the session's order: see {@link ScriptedKeys}.
-     */
-    COMMANDS,
     /** A restore or an import. Stored data must be restorable, so only its size is checked. */
     RESTORE,
     /** Confirms or returns popped elements, which a refusal would lose. */

@@ -121,7 +121,6 @@ final class WaitingCalls {
   private final Map<BlockingCall, Waiter> waiters = new LinkedHashMap<>();
   private final Map<Key, Map<Object, Queue>> queues = new LinkedHashMap<>();
   private final SequencedSet<Queue> touched = new LinkedHashSet<>();
-  private final SequencedSet<Waiter> behindDiverted = new LinkedHashSet<>();
   private @Nullable KeyShards shards; // null until a call spans several shards
   private @Nullable Refusal retirement;
 
@@ -235,23 +234,22 @@ final class WaitingCalls {
    * usually share a log entry. That saves the consumer a round trip, and the writer's next command
    * can't overtake the attempt.
    */
-  void follow(Operation operation, boolean diverted) {
+  void follow(Operation operation) {
     if (queues.isEmpty()) {
       return;
     }
     List<BlockingCall> started = new ArrayList<>();
-    follow(operation, List.of(), diverted, started);
+    follow(operation, List.of(), started);
     // A move's destination may have waiters too. As in Redis, they come after those of the write.
     for (int moves = 0, next = 0; moves < MAX_MOVES; moves++) {
       for (int end = started.size(); next < end; next++) {
         BlockingCall call = started.get(next);
-        follow(call.request().operation(), call.keys(), diverted, started);
+        follow(call.request().operation(), call.keys(), started);
       }
     }
   }
 
-  private void follow(
-      Operation operation, List<Key> except, boolean diverted, List<BlockingCall> started) {
+  private void follow(Operation operation, List<Key> except, List<BlockingCall> started) {
     if (!(operation instanceof Operation.Steps write)) {
       return;
     }
@@ -260,7 +258,7 @@ final class WaitingCalls {
         for (Key key : step.keys()) {
           Map<Object, Queue> ofKey = queues.get(key);
           if (ofKey != null && !except.contains(key) && adds(step)) {
-            List.copyOf(ofKey.values()).forEach(queue -> followWith(queue, diverted, started));
+            List.copyOf(ofKey.values()).forEach(queue -> followWith(queue, started));
           }
         }
       }
@@ -276,12 +274,12 @@ final class WaitingCalls {
     }
   }
 
-  private void followWith(Queue queue, boolean diverted, List<BlockingCall> started) {
+  private void followWith(Queue queue, List<BlockingCall> started) {
     Waiter first = queue.waiters.isEmpty() ? null : queue.waiters.getFirst();
     if (first != null
         && !first.busy
         && first.call.request().operation() instanceof Operation.Write) {
-      attempt(first, diverted);
+      attempt(first, /* diverts= */ false);
       if (first.attempt != null) {
         started.add(first.call);
       }
@@ -313,10 +311,14 @@ final class WaitingCalls {
   }
 
   private void attempt(Waiter waiter) {
-    attempt(waiter, core.scripted().shouldDivert(waiter.call.request(), clock.nanos()));
+    // through the log, it would overtake the diverted attempts of its queues
+    boolean diverts =
+        waiter.queues.keySet().stream().anyMatch(queue -> queue.diverted > 0)
+            || core.scripted().shouldDivert(waiter.call.request(), clock.nanos());
+    attempt(waiter, diverts && !waiter.isLarge && waiter.call.shards() == null);
   }
 
-  private void attempt(Waiter waiter, boolean mayDivert) {
+  private void attempt(Waiter waiter, boolean diverts) {
     BlockingCall call = waiter.call;
     ReplyValue.Blocked blocked = waiter.blocked;
     if (waiter.busy || !waiters.containsKey(call)) {
@@ -324,11 +326,6 @@ final class WaitingCalls {
     }
     if (blocked != null && call.ending() != null) {
       giveUp(waiter);
-      return;
-    }
-    boolean diverts = mayDivert && !waiter.isLarge && call.shards() == null;
-    if (!diverts && waiter.queues.keySet().stream().anyMatch(queue -> queue.diverted > 0)) {
-      behindDiverted.add(waiter); // it would overtake these attempts
       return;
     }
     Request request =
@@ -358,11 +355,6 @@ final class WaitingCalls {
     if (waiter.diverted) {
       waiter.diverted = false;
       waiter.queues.keySet().forEach(queue -> queue.diverted--);
-      if (waiter.queues.keySet().stream().anyMatch(queue -> queue.diverted == 0)) {
-        List<Waiter> due = List.copyOf(behindDiverted);
-        behindDiverted.clear();
-        due.forEach(this::attempt);
-      }
     }
   }
 
@@ -486,7 +478,7 @@ final class WaitingCalls {
 
   private void finish(Waiter waiter, Outcome outcome) {
     waiters.remove(waiter.call);
-    behindDiverted.remove(waiter);
+
     for (Queue queue : waiter.queues.keySet()) {
       queue.waiters.remove(waiter);
       if (!queue.waiters.isEmpty()) {

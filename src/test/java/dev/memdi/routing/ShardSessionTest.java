@@ -216,34 +216,27 @@ class ShardSessionTest {
   void anAttemptDoesNotOvertakeADivertedOne() {
     runScript();
     block("BLPOP k 0", _ -> {});
-    Replicator.Write diverted = expectWrite(BurstContent.EXECS);
+    expectWrite(BurstContent.EXECS);
     nanos.addAndGet(300_000_000);
     block("BLPOP k 0", _ -> {});
-    submitCommand(SCRIPT, _ -> {});
     expectWrite(BurstContent.EXECS);
-    answer(diverted, 2, done(new Result.Replied(ReplyValue.OK)));
-    expectWrite(BurstContent.PLAIN);
   }
 
   @Test
-  void aDivertedWriteGetsItsOwnResult() {
-    TestProbe<Outcome> outcomes = HERE.kit.createTestProbe();
-    Result deleted = new Result.Deleted(Revision.NONE, true);
+  void popsGoToTheLogWhenScriptsNoLongerUseTheirKey() {
     runScript();
-    submitCommand(Operation.Delete.of(KEY), outcomes.ref()::tell);
-    answer(expectWrite(BurstContent.EXECS), 2, done(new Result.Many(List.of(deleted))));
-    outcomes.expectMessage(done(deleted));
+    nanos.addAndGet(300_000_000);
+    block("BLPOP k 0", _ -> {});
+    expectWrite(BurstContent.PLAIN);
   }
 
   @Test
   void whatIsTooLargeForTheCoordinatorGoesToTheLog() {
     Outcome tooLarge = new Outcome.Refused(new Refusal.TooLarge("the commit", 2, 1));
     runScript();
-    submitCommand(Operation.Delete.of(KEY), _ -> {});
-    answer(expectWrite(BurstContent.EXECS), 2, tooLarge);
-    expectWrite(BurstContent.PLAIN);
+
     block("BLPOP k 0", _ -> {});
-    answer(expectWrite(BurstContent.EXECS), 4, tooLarge);
+    answer(expectWrite(BurstContent.EXECS), 2, tooLarge);
     expectWrite(BurstContent.PLAIN);
   }
 
@@ -252,7 +245,7 @@ class ShardSessionTest {
     TestProbe<ShardSession.Command> other = HERE.kit.createTestProbe();
     session.tell(new BlockedClients.Siblings(List.of(session, other.ref()), new LongAdder()));
     runScript();
-    submitCommand(Operation.Delete.of(KEY), _ -> {});
+    block("BLPOP k 0", _ -> {});
     expectWrite(BurstContent.PLAIN);
   }
 
@@ -265,9 +258,7 @@ class ShardSessionTest {
   private void submitCommand(Operation operation, Consumer<Outcome> whenDone) {
     var request =
         new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMinutes(1));
-    session.tell(
-        new ShardSession.Submit(
-            new Submission(request.patiently(), whenDone).with(Submission.Purpose.COMMANDS)));
+    session.tell(new ShardSession.Submit(new Submission(request.patiently(), whenDone)));
   }
 
   private static Replicator.Write expectWrite(BurstContent content) {

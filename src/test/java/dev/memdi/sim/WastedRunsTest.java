@@ -2,12 +2,8 @@ package dev.memdi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.api.Ack;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
-import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
-import dev.memdi.routing.command.CommandBatch;
 import dev.memdi.sim.engine.RunTrace;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;
@@ -45,12 +41,12 @@ class WastedRunsTest {
   }
 
   @Test
-  void writesAndBlockingPopsAtDeclaredKeysWasteNoRun() {
+  void blockingPopsAtDeclaredKeysWasteNoRun() {
     assertThat(wastedRuns()).isZero();
   }
 
   @Test
-  void writesAtUndeclaredKeysConflictWithScripts() {
+  void popsAtUndeclaredKeysConflictWithScripts() {
     declared = List.of();
     assertThat(wastedRuns()).isGreaterThan(5);
   }
@@ -75,23 +71,14 @@ class WastedRunsTest {
     add();
     assertThat(world.runUntil(() -> taken == JOBS, Duration.ofSeconds(20))).isTrue();
     world.run(Duration.ofMillis(100));
-    assertThat(clients.call(node, "INCRBY count 0")).isEqualTo(ReplyValue.integer(2 * JOBS));
+    assertThat(clients.call(node, "INCRBY count 0")).isEqualTo(ReplyValue.integer(JOBS));
     return coverage.of("RERUN") + coverage.of("ABORT") - before;
   }
 
   private void add() {
     if (added++ < JOBS) {
-      eval(ADD, _ -> increment(this::add));
+      eval(ADD, _ -> add());
     }
-  }
-
-  private void increment(Runnable then) {
-    var options =
-        new CommandBatch.Options(
-            Ack.QUORUM, Consistency.LINEARIZABLE, _ -> false, QueueClients.REQUEST_TIMEOUT);
-    var batch = new CommandBatch(node.routers().byDefault(), options);
-    batch.add(((Operation.Steps) QueueClients.operation("INCR count")).steps());
-    batch.submit(then);
   }
 
   private void take() {

@@ -81,10 +81,6 @@ public final class CommandBatch {
       return new Operation.Exec(steps, needsRevisions && router.has(Feature.SCRIPT_TRACES));
     }
 
-    public Submission.Purpose purpose() {
-      return needsRevisions ? Submission.Purpose.CLIENT : Submission.Purpose.COMMANDS;
-    }
-
     /** Builds a request of the client. As in Redis, it queues under overload instead of failing. */
     public Request request(Operation operation, Consistency read) {
       return new Request(operation, ack, read, timeout).patiently();
@@ -502,7 +498,6 @@ public final class CommandBatch {
     new Submission(request, outcome -> onOutcome(group, outcome))
         .inShard(coordinated ? Submission.ANY_SHARD : group.shard)
         .with(divisible ? Pacing.SPLIT : Pacing.WAIT)
-        .with(options.purpose())
         .abandonedIf(options.givesUp())
         .sendTo(router);
   }

@@ -223,7 +223,6 @@ public final class TransactionRun {
         whenDone ->
             new Submission(request, whenDone)
                 .with(Pacing.WAIT)
-                .with(client.options().purpose())
                 .abandonedIf(client.options().givesUp())
                 .sendTo(client.router()),
         this::written);
