@@ -35,6 +35,7 @@ final class LoneReplicator {
   final ActorRef<Replicator.Command> ref;
   final DataMemory memory;
   final CacheBudget caches;
+  final PublishedTable table = new PublishedTable();
   final DirectReads reads = new DirectReads(new Stage.HandClock());
   private final ActorTestKit kit;
   private final TestProbe<Object> all;
@@ -85,7 +86,7 @@ final class LoneReplicator {
             new ReplicaActors(
                 log,
                 all.getRef().narrow(),
-                new PublishedTable(),
+                table,
                 reads,
                 all.getRef().narrow(),
                 all.getRef().narrow(),

@@ -343,7 +343,7 @@ class ReplicatorLogTest {
   @Test
   void logIsNotOldWhileALargeTableMayFillTheJournal() {
     done(appends(replicator.tell(append(1))).getFirst());
-    var _ = new ReplicaBudget(replicator.caches, 99, 1, true).share(1L << 30);
+    var _ = new ReplicaBudget(replicator.caches, 99, 1, true).share(512L << 20);
     long limit = replicator.caches.share().log().logBytes();
 
     // The two logs count as five.

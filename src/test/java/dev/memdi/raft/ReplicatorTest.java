@@ -28,6 +28,7 @@ import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.store.CommittedEntry;
+import dev.memdi.store.StateMachines;
 import dev.memdi.store.Store;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
@@ -251,6 +252,7 @@ class ReplicatorTest {
   void lackOfMemoryIsLoggedAndAckLeaderDoesNotApply() {
     LoneReplicator replicator = replicator(ALONE);
     replicator.lead();
+    StateMachines.publishApplied(replicator.table, 1);
     replicator.memory.share(0).heldBy(true, _ -> false);
     replicator.memory.share(0).changed(replicator.memory.limit());
     BurstEncoder writes = new BurstEncoder(1, new WriteBounds(5, 6));

@@ -251,8 +251,10 @@ class ShardSessionTest {
 
   private void runScript() {
     leads(1, SELF);
-    submitCommand(SCRIPT, _ -> {});
+    TestProbe<Outcome> outcomes = HERE.kit.createTestProbe();
+    submitCommand(SCRIPT, outcomes.ref()::tell);
     answerWrite(1, done(new Result.Many(List.of(new Result.Replied(ReplyValue.OK)))));
+    outcomes.expectMessageClass(Outcome.Done.class);
   }
 
   private void submitCommand(Operation operation, Consumer<Outcome> whenDone) {

@@ -66,6 +66,11 @@ public final class StateMachines {
     return table;
   }
 
+  /** Does what a store does after it has applied empty entries up to that index. */
+  public static void publishApplied(PublishedTable table, long index) {
+    table.changed(emptyAt(index), StoreBounds.DEFAULT);
+  }
+
   /** A published table that runs its tasks at once. */
   public static PublishedTable withTasks(StateMachine state, Table table) {
     PublishedTable published = new PublishedTable();
