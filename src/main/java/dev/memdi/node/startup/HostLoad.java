@@ -7,8 +7,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The share of time in which a Linux machine was not idle. The JVM's own figure misses the time
- * that a hypervisor steals, and within a container that of the other containers.
+ * The share of time in which a Linux machine was busy, except with work of low priority. The JVM's
+ * own figure misses the time that a hypervisor steals, and within a container that of the other
+ * containers.
  */
 public final class HostLoad {
   private final Path procStat;
@@ -30,7 +31,7 @@ public final class HostLoad {
               .mapToLong(Long::parseLong)
               .toArray();
       long total = LongStream.of(ticks).sum();
-      long busy = total - LongStream.of(ticks).skip(3).limit(2).sum();
+      long busy = ticks.length < 8 ? total : total - ticks[1] - ticks[3] - ticks[4];
       double load = total > lastTotal ? (double) (busy - lastBusy) / (total - lastTotal) : -1;
       lastBusy = busy;
       lastTotal = total;
