@@ -478,7 +478,6 @@ final class WaitingCalls {
 
   private void finish(Waiter waiter, Outcome outcome) {
     waiters.remove(waiter.call);
-
     for (Queue queue : waiter.queues.keySet()) {
       queue.waiters.remove(waiter);
       if (!queue.waiters.isEmpty()) {

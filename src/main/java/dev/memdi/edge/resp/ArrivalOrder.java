@@ -58,6 +58,8 @@ final class ArrivalOrder implements RequestQueue.Listener {
 
   private record Wait(long request, PendingWrites.Group writes) {}
 
+  private record Read(long request, KeySpec keys, List<Bytes> words) {}
+
   private final RespBackend backend;
   private final PendingWrites pending;
   private final Client client;
@@ -66,6 +68,7 @@ final class ArrivalOrder implements RequestQueue.Listener {
   private final Queue<OwnWrites> own = new ArrayDeque<>(1);
   private final Deque<Wait> waits = new ArrayDeque<>(1);
   private @Nullable OwnWrites open;
+  private @Nullable Read unchecked; // the only request of the connection
   private @Nullable List<Integer> transaction; // the hashes of the keys that EXEC will write
   private long lastBlocking; // the requests behind it have not reached the store, as in Redis
   private long lastExecuted;
@@ -80,6 +83,7 @@ final class ArrivalOrder implements RequestQueue.Listener {
 
   @Override
   public void arrived(long number, WireRequest request) {
+    checkRead();
     Command command = backend.commands().find(request.words()).orElse(null);
     if (command == null || lastBlocking > lastExecuted) {
       return;
@@ -90,7 +94,9 @@ final class ArrivalOrder implements RequestQueue.Listener {
     } else if (!hasKeys) {
       followTransaction(number, command.name());
     } else if (command.has(Command.Flag.READONLY) || OTHER_READS.contains(command.name())) {
-      if (!pending.isEmpty()) {
+      if (number == lastExecuted + 1) {
+        unchecked = new Read(number, command.keys(), request.words());
+      } else if (!pending.isEmpty()) {
         addKeys(number, command.keys(), request.words(), false);
       }
     } else if ((command.has(Command.Flag.WRITE) || command.isIn(Category.SCRIPTING))
@@ -101,6 +107,7 @@ final class ArrivalOrder implements RequestQueue.Listener {
 
   @Override
   public void arrived(long lastNumber, PlainSets sets) {
+    checkRead();
     if (announces("set", Need.WRITE)) {
       int keyspace = hashOfKeyspace();
       Prefixes writable = client.router().writable();
@@ -117,6 +124,22 @@ final class ArrivalOrder implements RequestQueue.Listener {
   public long bytes() {
     long hashes = transaction == null ? 0 : transaction.size();
     return (long) GROUP_BYTES * (own.size() + waits.size()) + HASH_BYTES * hashes;
+  }
+
+  /**
+   * Whether a single read should start after the event loop has read its other sockets. The kernel
+   * may report a socket that was just served before one whose write has arrived earlier.
+   */
+  boolean hasUncheckedRead() {
+    return unchecked != null;
+  }
+
+  private void checkRead() {
+    Read read = unchecked;
+    unchecked = null;
+    if (read != null && !pending.isEmpty()) {
+      addKeys(read.request, read.keys, read.words, false);
+    }
   }
 
   private void followTransaction(long number, String command) {
@@ -204,6 +227,7 @@ final class ArrivalOrder implements RequestQueue.Listener {
 
   /** Whether the request with that number may start. */
   boolean admits(long request) {
+    checkRead();
     while (!waits.isEmpty() && waits.getFirst().writes.done().isDone()) {
       waits.removeFirst();
     }

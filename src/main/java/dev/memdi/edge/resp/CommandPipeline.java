@@ -133,6 +133,10 @@ final class CommandPipeline {
     inbox.executed();
   }
 
+  boolean startsAfterOtherInput() {
+    return arrivals.hasUncheckedRead();
+  }
+
   boolean isBusy() {
     return busy;
   }

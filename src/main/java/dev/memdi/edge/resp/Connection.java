@@ -273,7 +273,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelReadComplete(ChannelHandlerContext context) throws Exception {
-    advance(context);
+    if (pipeline().startsAfterOtherInput()) {
+      onThread(context, () -> advance(context));
+    } else {
+      advance(context);
+    }
     super.channelReadComplete(context);
   }
 

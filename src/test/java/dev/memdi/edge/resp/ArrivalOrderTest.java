@@ -2,6 +2,8 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.Executor;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -58,6 +60,39 @@ class ArrivalOrderTest {
         timely++;
       }
       (SLOW + removal).lines().forEach(_ -> writer.read());
+    }
+  }
+
+  @Test
+  void readSeesAWriteWhoseSocketIsReportedAfterItsOwn() {
+    try (RespNode oneLoop = RespNode.start(1, "memdi-dispatcher.threads = 1");
+        RawRespClient first = oneLoop.raw(0);
+        RawRespClient second = oneLoop.raw(0)) {
+      Executor loop =
+          oneLoop
+              .cluster()
+              .node(0)
+              .system()
+              .dispatchers()
+              .lookup(DispatcherSelector.fromConfig("memdi-dispatcher"));
+      for (int timely = 0, round = 0; timely < 5; round++) {
+        assertThat(round).as("rounds, of which %d were timely", timely).isLessThan(200);
+        assertThat(second.call("SET", "k", "old")).isEqualTo("+OK");
+        assertThat(first.call("EXISTS", "k")).isEqualTo(":1");
+        long begun = System.nanoTime();
+        loop.execute(() -> { // so both are ready at its next poll
+          first.write("EXISTS k\r\n");
+          second.write("DEL k\r\n");
+        });
+
+        String found = first.read();
+
+        if (System.nanoTime() - begun < ArrivalOrder.MAX_WAIT.toNanos()) {
+          assertThat(found).isEqualTo(":0");
+          timely++;
+        }
+        assertThat(second.read()).isEqualTo(":1");
+      }
     }
   }
 
