@@ -76,7 +76,22 @@ public enum Cause {
   /** The keyspace's {@link EvictionPolicy} removed the key. */
   EVICTED(64, "evicted", 'e'),
   /** The next cause has created the key. Only keyspace notifications have it, and no watch. */
-  NEW(65, "new", 'n');
+  NEW(65, "new", 'n'),
+  JSON_SET(66, "json.set", 'd'),
+  JSON_MSET(67, "json.mset", 'd'),
+  JSON_MERGE(68, "json.merge", 'd'),
+  JSON_DEL(69, "json.del", 'd'),
+  JSON_CLEAR(70, "json.clear", 'd'),
+  JSON_TOGGLE(71, "json.toggle", 'd'),
+  JSON_NUMINCRBY(72, "json.numincrby", 'd'),
+  JSON_NUMMULTBY(73, "json.nummultby", 'd'),
+  JSON_STRAPPEND(74, "json.strappend", 'd'),
+  JSON_ARRAPPEND(75, "json.arrappend", 'd'),
+  JSON_ARRINSERT(76, "json.arrinsert", 'd'),
+  JSON_ARRPOP(77, "json.arrpop", 'd'),
+  JSON_ARRTRIM(78, "json.arrtrim", 'd'),
+  BF_RESERVE(79, "bf.reserve", 'd'),
+  BF_ADD(80, "bf.add", 'd');
 
   private static final Cause[] ALL = values();
 
@@ -92,7 +107,7 @@ public enum Cause {
 
   /** Whether only collections can go through it. */
   public boolean isOfCollection() {
-    return "hslzt".indexOf(eventClass) >= 0;
+    return "hslztd".indexOf(eventClass) >= 0;
   }
 
   /** Whether the key does not exist afterwards. */

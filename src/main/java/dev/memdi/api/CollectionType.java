@@ -16,7 +16,11 @@ public enum CollectionType {
   /** Members in the order of their scores. */
   SORTED_SET(4, "zset", "ZRANGE"),
   /** Entries in the order of their IDs, and consumer groups. */
-  STREAM(5, "stream", "XRANGE");
+  STREAM(5, "stream", "XRANGE"),
+  /** A JSON document. */
+  JSON(6, "ReJSON-RL", "JSON.GET"),
+  /** A Bloom filter. */
+  BLOOM(7, "MBbloom--", "BF.EXISTS");
 
   private static final CollectionType[] ALL = values();
 

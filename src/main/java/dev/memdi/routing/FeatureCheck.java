@@ -73,7 +73,7 @@ public final class FeatureCheck {
     return switch (operation) {
       case Operation.Names _ -> Feature.COLLECTIONS;
       case Operation.Steps steps when steps.isAllOrNothing() -> Feature.TRANSACTIONS;
-      case Operation.Elements read -> needed(read.type());
+      case Operation.Elements read -> Feature.of(read.type());
       case Operation.Call call -> Feature.ofCommand(call.call().level());
       case Operation.Exec exec when ControlCodec.isBlind(exec) -> Feature.ORDERED_PIPELINES;
       case Operation.Exec exec
@@ -98,8 +98,9 @@ public final class FeatureCheck {
   private static Feature needed(Step step) {
     return switch (step) {
       case Step.Inspect inspect -> needed(inspect.read());
-      case Step.Alter(_, _, ElementEdit.Restore _) -> Feature.COMMANDS;
-      case Step.Alter alter -> needed(alter.type());
+      case Step.Alter(_, CollectionType type, ElementEdit.Restore _) ->
+          Feature.COMMANDS.and(Feature.of(type));
+      case Step.Alter alter -> Feature.of(alter.type());
       case Step.OnStrings(Step inner) -> Feature.COLLECTIONS.and(needed(inner));
       case Step.Call call -> Feature.ofCommand(call.call().level());
       case Step.Script script ->
@@ -107,11 +108,6 @@ public final class FeatureCheck {
       case Step.AsOf timed -> Feature.EXACT_EXPIRY.and(needed(timed.step()));
       default -> Feature.STRINGS;
     };
-  }
-
-  /** The feature that collections of this type need. */
-  public static Feature needed(CollectionType type) {
-    return type.needsCommands() ? Feature.COMMANDS : Feature.COLLECTIONS;
   }
 
   /** Refuses an ack, a consistency or a causal context that the keyspace does not support. */

@@ -89,6 +89,8 @@ public record KeyspaceState(
               case LIST -> List.of("LRANGE", key, "0", "-1");
               case SORTED_SET -> List.of("ZRANGE", key, "0", "-1", "WITHSCORES");
               case STREAM -> List.of("XINFO", "STREAM", key, "FULL", "COUNT", "0");
+              case JSON -> List.of("JSON.GET", key);
+              case BLOOM -> List.of("DUMP", key);
             })
         .findFirst()
         .orElse(List.of("GET", key));

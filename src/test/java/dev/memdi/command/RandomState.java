@@ -125,7 +125,7 @@ public final class RandomState {
     }
   }
 
-  /** Each odd name gets another type in each of six databases, and in database 0 for each seed. */
+  /** Each odd name gets another type in each of several databases, and in database 0 for each seed. */
   private void addEachType(long seed) {
     List<String> all = Stream.concat(Stream.of(""), names.stream()).toList();
     int types = CollectionType.values().length + 1;
@@ -165,6 +165,14 @@ public final class RandomState {
               List.of("XADD", key, "*", "", odd()),
               List.of("XGROUP", "CREATE", key, "", "0"),
               List.of("XREADGROUP", "GROUP", "", odd(), "STREAMS", key, ">"));
+      case JSON ->
+          List.of(
+              List.of("JSON.SET", key, "$", "{\"\":[1.50,null],\"a\":{}}"),
+              List.of("JSON.SET", key, "$.a.b", '"' + "x\\n".repeat(random.nextInt(1000)) + '"'));
+      case BLOOM ->
+          List.of(
+              List.of("BF.RESERVE", key, "0.01", "2"),
+              List.of("BF.MADD", key, "", odd(), odd(), odd()));
     };
   }
 

@@ -1,6 +1,7 @@
 package dev.memdi.api.feature;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
 import java.util.List;
@@ -52,6 +53,7 @@ public enum Feature {
   REDIS_8(8, "the commands of Redis 8", Mode.COMMANDS),
   OPERATOR_PARAMETERS(9, "client-output-buffer-limit and stop-writes-on-bgsave-error"),
   CLUSTER_COMMANDS_SETTING(9, "the setting that turns CLUSTER off"),
+  DOCUMENTS(9, "JSON documents and Bloom filters", Mode.COMMANDS),
   LAST_ENTRY_READS(9, "XREAD with the ID +", Mode.COMMANDS),
   SCRIPT_TRACES(9, "reports of the commands and changes of scripts", Mode.LEADER),
   NEW_KEY_EVENTS(9, "notifications of new keys", Mode.LEADER),
@@ -114,6 +116,15 @@ public enum Feature {
   /** The one of the two that has the higher feature level. */
   public Feature and(Feature other) {
     return other.level > level ? other : this;
+  }
+
+  /** The feature that collections of this type need. */
+  public static Feature of(CollectionType type) {
+    return switch (type) {
+      case HASH, SET -> COLLECTIONS;
+      case LIST, SORTED_SET, STREAM -> COMMANDS;
+      case JSON, BLOOM -> DOCUMENTS;
+    };
   }
 
   /** The feature of a command that names this feature level. */

@@ -71,6 +71,7 @@ public final class DumpCommands {
       case SORTED_SET -> SortedSetView::pieces;
       case HASH -> new HashConverter(now);
       case STREAM -> new StreamConverter();
+      case JSON, BLOOM -> throw new CommandException("ERR this type has no RDB format");
     };
   }
 

@@ -22,6 +22,7 @@ import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.StringView;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,10 @@ public final class MemoryCommands {
           "lua.caches",
           "overhead.total");
 
+  /** The types that a plan asks for one by one. Each costs work, on which replay depends. */
+  private static final List<CollectionType> PROBED =
+      List.copyOf(EnumSet.range(CollectionType.HASH, CollectionType.STREAM));
+
   private MemoryCommands() {}
 
   public static List<DataCommand> rows() {
@@ -54,7 +59,11 @@ public final class MemoryCommands {
   private static ReplyValue usageInShard(Arguments in, Keys keys) {
     StepPlan plan = usage(in);
     Key key = in.key(2);
-    StringView string = keys.collectionType(key) == null ? keys.stringView(key) : null;
+    CollectionType type = keys.collectionType(key);
+    if (type != null && !PROBED.contains(type)) {
+      return usage(in, List.of(type)).runOn(keys);
+    }
+    StringView string = type == null ? keys.stringView(key) : null;
     return string == null ? plan.runOn(keys) : ReplyValue.integer(string.footprint());
   }
 
@@ -93,6 +102,10 @@ public final class MemoryCommands {
   }
 
   private static StepPlan usage(Arguments in) {
+    return usage(in, PROBED);
+  }
+
+  private static StepPlan usage(Arguments in, List<CollectionType> types) {
     for (int at = 3; at < in.size(); at += 2) {
       boolean samples = in.option(at).equals("SAMPLES") && at + 1 < in.size();
       if (!samples || in.integer(at + 1) < 0) {
@@ -102,11 +115,9 @@ public final class MemoryCommands {
     Key key = in.key(2);
     List<Step> steps = new ArrayList<>();
     steps.add(new Step.Look(key));
-    if (in.context().has(Feature.COLLECTIONS)) {
-      for (CollectionType type : CollectionType.values()) {
-        if (!type.needsCommands() || in.context().has(Feature.COMMANDS)) {
-          steps.add(new Step.Inspect(new Operation.Elements(key, type, new ElementQuery.Memory())));
-        }
+    for (CollectionType type : types) {
+      if (in.context().has(Feature.of(type))) {
+        steps.add(new Step.Inspect(new Operation.Elements(key, type, new ElementQuery.Memory())));
       }
     }
     return new StepPlan(steps, answers -> usage(key, answers));

@@ -65,11 +65,11 @@ public final class ObjectCommands {
   private static ReplyValue encodingOfLarge(String type) {
     return ReplyValue.text(
         switch (type) {
-          case "string" -> "raw";
+          case "hash", "set" -> "hashtable";
           case "list" -> "quicklist";
           case "zset" -> "skiplist";
           case "stream" -> "stream";
-          default -> "hashtable";
+          default -> "raw";
         });
   }
 

@@ -104,7 +104,7 @@ public final class ScanCommands {
   private static List<DataCommand> row(String name, CollectionType type, String what) {
     return List.of(
         DataCommand.read(name, -3, new OfElements(type), "Iterates over the " + what)
-            .since(type.needsCommands() ? Feature.COMMANDS : Feature.COLLECTIONS));
+            .since(Feature.of(type)));
   }
 
   private static DataCommand read(

@@ -13,8 +13,10 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.config.Limits;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * of an element that a write stores. The shard checks the size of a value that grows by an append.
  */
 public final class SizeCheck {
+  private static final Set<CollectionType> STORE_ARGUMENTS =
+      EnumSet.range(CollectionType.HASH, CollectionType.SORTED_SET);
+
   private SizeCheck() {}
 
   /** Returns the refusal for the first key or value of an operation that is too long. */
@@ -130,9 +135,9 @@ public final class SizeCheck {
     CollectionType type = alter.type();
     return switch (alter.edit()) {
       case ElementEdit.Put put -> elements(type, put.elements(), limits);
-      // Other parts, and the entries of a stream, join arguments that were limited separately.
+      // Other elements are not single arguments of commands, so the limit never applied to them.
       case ElementEdit.Restore restore ->
-          restore.part() == 0 && type != CollectionType.STREAM
+          restore.part() == 0 && STORE_ARGUMENTS.contains(type)
               ? elements(type, restore.elements(), limits)
               : null;
       case ElementEdit.Increase increase -> name(type, increase.name(), limits);
@@ -164,12 +169,7 @@ public final class SizeCheck {
   }
 
   private static @Nullable Refusal name(CollectionType type, Bytes name, Limits limits) {
-    String what =
-        switch (type) {
-          case HASH -> "the field";
-          case SET, SORTED_SET, LIST, STREAM -> "the member";
-        };
-    return over(what, name, limits.value());
+    return over(type == CollectionType.HASH ? "the field" : "the member", name, limits.value());
   }
 
   private static @Nullable Refusal over(String what, Bytes bytes, int limit) {

@@ -49,15 +49,7 @@ final class SnapshotMessages {
   private void addCollection(Result.Entry entry) {
     CollectionPart part = CollectionPart.of(entry.value());
     if (part.first()) {
-      begin(
-          entry,
-          switch (part.type()) {
-            case HASH -> SnapshotResponse.Type.TYPE_HASH;
-            case SET -> SnapshotResponse.Type.TYPE_SET;
-            case LIST -> SnapshotResponse.Type.TYPE_LIST;
-            case SORTED_SET -> SnapshotResponse.Type.TYPE_SORTED_SET;
-            case STREAM -> SnapshotResponse.Type.TYPE_STREAM;
-          });
+      begin(entry, SnapshotResponse.Type.valueOf("TYPE_" + part.type().name()));
     }
     part.elements().forEach(element -> add(part.part(), element));
   }

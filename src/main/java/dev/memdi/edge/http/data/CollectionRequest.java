@@ -46,11 +46,7 @@ record CollectionRequest(
   static CollectionRequest of(RequestContext context, CollectionType type) {
     Key key = context.key();
     context.refuseHeaders("If-Match", "If-None-Match", VersionResponses.CONTEXT);
-    String element =
-        switch (type) {
-          case HASH -> "field";
-          case SET, LIST, SORTED_SET, STREAM -> "member";
-        };
+    String element = type == CollectionType.HASH ? "field" : "member";
     return new CollectionRequest(context, context.sending(), key, type, element);
   }
 

@@ -50,7 +50,7 @@ public record EventClasses(String letters) {
 
   /** Whether these classes publish anything. */
   boolean any() {
-    return (byKey() || byEvent()) && "g$lshzxetn".chars().anyMatch(letter -> has((char) letter));
+    return (byKey() || byEvent()) && (ALL + "n").chars().anyMatch(letter -> has((char) letter));
   }
 
   boolean includes(Cause cause) {
