@@ -53,6 +53,11 @@ public record DataCommand(
   /** An action that reads what only the leader knows. It does not count as an access of its key. */
   public interface AsksLeader extends Action {}
 
+  /** An action whose reply has another structure in RESP3. It returns that of RESP2. */
+  public interface DiffersInResp3 extends Action {
+    ReplyValue inResp3(List<Bytes> arguments, ReplyValue reply);
+  }
+
   /** The flags of Redis' command table that a command on keys may have. */
   public enum Trait {
     WRITE,

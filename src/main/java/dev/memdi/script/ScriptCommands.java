@@ -177,7 +177,9 @@ final class ScriptCommands {
           });
     }
     calls.done++;
-    return reply;
+    return run.isResp3 && command.action() instanceof DataCommand.DiffersInResp3 action
+        ? action.inResp3(arguments, reply)
+        : reply;
   }
 
   /** A script expects no error from a command that Redis runs, so it is undone. */

@@ -117,7 +117,7 @@ final class DeterminismRules {
   static final ArchRule COMMANDS_AGREE_ON_ALL_REPLICAS =
       noClasses()
           .that()
-          .resideInAPackage("dev.memdi.command..")
+          .resideInAnyPackage("dev.memdi.command..", "dev.memdi.document..")
           .should()
           .accessTargetWhere(
               or(
@@ -142,6 +142,7 @@ final class DeterminismRules {
               "dev.memdi.resharding..",
               "dev.memdi.store..",
               "dev.memdi.command..",
+              "dev.memdi.document..",
               "dev.memdi.table..",
               "dev.memdi.admin..",
               "dev.memdi.pubsub..",
@@ -170,6 +171,7 @@ final class DeterminismRules {
             "dev.memdi.resharding..",
             "dev.memdi.store..",
             "dev.memdi.command..",
+            "dev.memdi.document..",
             "dev.memdi.table..",
             "dev.memdi.cluster..",
             "dev.memdi.admin..",

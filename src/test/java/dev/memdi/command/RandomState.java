@@ -125,7 +125,9 @@ public final class RandomState {
     }
   }
 
-  /** Each odd name gets another type in each of several databases, and in database 0 for each seed. */
+  /**
+   * Each odd name gets another type in each of several databases, and in database 0 for each seed.
+   */
   private void addEachType(long seed) {
     List<String> all = Stream.concat(Stream.of(""), names.stream()).toList();
     int types = CollectionType.values().length + 1;

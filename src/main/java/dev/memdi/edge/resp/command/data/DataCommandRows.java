@@ -64,6 +64,7 @@ public final class DataCommandRows {
               };
           case DataCommand.AsksLeader _ ->
               call -> atLeader(call.plan(command, call.words()).steps().getFirst(), call);
+          case DataCommand.DiffersInResp3 differs -> call -> byProtocol(command, differs, call);
           case DataCommand.Action _ when IntegerOrder.concerns(command) ->
               call -> inRedisOrder(command, call);
           default -> call -> keyed(call.plan(command, call.words()));
@@ -88,6 +89,15 @@ public final class DataCommandRows {
 
   private static Plan keyed(StepPlan plan) {
     return new Plan.Keyed(plan.steps(), plan.reply());
+  }
+
+  private static Plan byProtocol(
+      DataCommand command, DataCommand.DiffersInResp3 action, Call call) {
+    StepPlan plan = call.plan(command, call.words());
+    return call.client().version() == 2
+        ? keyed(plan)
+        : new Plan.Keyed(
+            plan.steps(), plan.reply().andThen(reply -> action.inResp3(call.words(), reply)));
   }
 
   private static Plan inRedisOrder(DataCommand command, Call call) {

@@ -1,0 +1,37 @@
+package dev.memdi.command.document;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Element;
+import dev.memdi.api.Key;
+import dev.memdi.command.CollectionView;
+import dev.memdi.command.Keys;
+import dev.memdi.command.PieceConverter;
+import dev.memdi.rdb.Piece;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Converts a document to its text. It holds all nodes, since only the index tells their order. */
+public final class DocumentConverter implements PieceConverter {
+  private final List<Element> nodes = new ArrayList<>();
+
+  @Override
+  public List<Piece> add(int part, List<Element> elements) {
+    nodes.addAll(elements);
+    return List.of();
+  }
+
+  @Override
+  public List<Piece> end() {
+    return List.of(pieceOf(StoredDocument.text(nodes)));
+  }
+
+  @Override
+  public void read(Keys keys, Key key, CollectionView collection, Consumer<Piece> visitor) {
+    visitor.accept(pieceOf(StoredDocument.text(collection)));
+  }
+
+  private static Piece pieceOf(Bytes text) {
+    return new Piece.Text(text, true, true);
+  }
+}

@@ -1,0 +1,142 @@
+package dev.memdi.command.document;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
+import dev.memdi.api.Element;
+import dev.memdi.api.Key;
+import dev.memdi.command.CollectionView;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.Keys;
+import dev.memdi.document.DocumentBudget;
+import dev.memdi.document.DocumentException;
+import dev.memdi.document.JsonValue;
+import dev.memdi.document.ParsedJson;
+import dev.memdi.document.TextEdits;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The JSON document of a key, for one read or one change. */
+public final class StoredDocument {
+  private final Keys keys;
+  private final Key key;
+  private final CollectionView collection;
+  private final PieceLayout layout;
+  private final CommandBudget budget;
+  private final TextEdits edits;
+  private @Nullable PieceTree tree;
+
+  StoredDocument(
+      Keys keys, Key key, CollectionView collection, PieceLayout layout, CommandBudget budget) {
+    this.keys = keys;
+    this.key = key;
+    this.collection = collection;
+    this.layout = layout;
+    this.budget = budget;
+    this.edits = new TextEdits(budget);
+  }
+
+  /** The compact text of a document that exists. */
+  public static Bytes text(CollectionView collection) {
+    return new PieceTree(collection.part(0)::get, DocumentBudget.UNLIMITED).root().text();
+  }
+
+  /** The compact text of a document, from all its elements in any order. */
+  public static Bytes text(List<Element> elements) {
+    Map<Bytes, Bytes> named = new LinkedHashMap<>();
+    elements.forEach(element -> named.put(element.name(), element.value()));
+    return new PieceTree(named::get, DocumentBudget.UNLIMITED).root().text();
+  }
+
+  /**
+   * Checks any JSON text, and makes it the content of a collection. The caller reports the change.
+   * Throws {@link CommandException}.
+   */
+  public static void store(Keys keys, Key key, CollectionView collection, Bytes json) {
+    CommandBudget budget = new CommandBudget(keys);
+    budget.allowFor(json.length());
+    try {
+      new StoredDocument(keys, key, collection, PieceLayout.STANDARD, budget)
+          .write(ParsedJson.of(json, budget));
+    } catch (DocumentException invalid) {
+      throw DocumentCall.errorOf(invalid);
+    }
+  }
+
+  boolean exists() {
+    return collection.exists();
+  }
+
+  /** Throws Redis' error if the key does not exist. */
+  JsonValue root() {
+    return tree().root();
+  }
+
+  /** The changes that {@link #commit} will apply. */
+  TextEdits edits() {
+    return edits;
+  }
+
+  /** Sets the whole document. The key keeps its TTL. */
+  void replace(ParsedJson json, Cause cause) {
+    write(json);
+    collection.changed(cause);
+  }
+
+  void delete(Cause cause) {
+    collection.part(0).removeRange(null, null);
+    collection.changed(cause);
+  }
+
+  /** Applies the edits, and reports the event if there are any. */
+  void commit(Cause cause) {
+    List<TextEdits.Edit> ordered = edits.inOrder();
+    if (ordered.isEmpty()) {
+      return;
+    }
+    long growth = 0;
+    long added = 0;
+    for (TextEdits.Edit edit : ordered) {
+      growth += edit.growth();
+      added += edit.text().length();
+    }
+    if (growth > 0) {
+      keys.checkLength(key, tree().length() + growth);
+    }
+    budget.hold(added);
+    budget.allowCopyOf(added);
+    withWriter(writer -> writer.apply(tree(), ordered));
+    collection.changed(cause);
+  }
+
+  private void write(ParsedJson json) {
+    Bytes compact = json.textAt(0);
+    keys.checkLength(key, compact.length());
+    withWriter(writer -> writer.store(compact));
+  }
+
+  /** The writer keeps no node. The transaction counts those that it stores and replaces. */
+  private void withWriter(Consumer<PieceTreeWriter> task) {
+    keys.skim(() -> task.accept(new PieceTreeWriter(collection.part(0), layout, budget)));
+  }
+
+  private PieceTree tree() {
+    if (tree == null) {
+      if (!exists()) {
+        throw new CommandException(
+            "ERR could not perform this operation on a key that doesn't exist");
+      }
+      tree = new PieceTree(this::skim, budget);
+      budget.allowFor(key, tree.length());
+    }
+    return tree;
+  }
+
+  private @Nullable Bytes skim(Bytes name) {
+    @Nullable Bytes[] found = new Bytes[1];
+    keys.skim(() -> found[0] = collection.part(0).get(name));
+    return found[0];
+  }
+}

@@ -1,0 +1,22 @@
+package dev.memdi.document;
+
+/** Counts the cost of work on documents. Its methods throw to stop that work. */
+public interface DocumentBudget {
+  DocumentBudget UNLIMITED = new DocumentBudget() {};
+
+  /** The heap for a match, an edit or an entry of a map, without its text. */
+  int ITEM_BYTES = 64;
+
+  /** Counts work. A step is about as much as scanning one byte. */
+  default void work(long steps) {}
+
+  /** Counts memory before it is allocated. */
+  default void hold(long bytes) {}
+
+  /** Counts an array and the work to fill it, and allocates it. */
+  default byte[] allocate(long length) {
+    hold(length);
+    work(length / 4);
+    return new byte[Math.toIntExact(length)];
+  }
+}
