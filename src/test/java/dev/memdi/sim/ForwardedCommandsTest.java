@@ -45,6 +45,8 @@ class ForwardedCommandsTest {
           "sorted-set", "ZADD %s 1 1 2 2",
           "geo", "ZADD %s 1 1 2 2",
           "stream", "XADD %s 1 1 2",
+          "json", "JSON.SET %s $ {\"1\":[1,2]}",
+          "bf", "BF.ADD %s 1",
           "hyperloglog", "PFADD %s 1");
   private static final CommandBatch.Options OPTIONS =
       new CommandBatch.Options(

@@ -115,7 +115,8 @@ class CallLogTest {
 
   private int apply(String arguments) {
     CommandCall now = DataCommands.step(parse(arguments), 0, 1_700_000_000_000L, 1).call();
-    int level = LATER_LEVELS.getOrDefault(DataCommands.of(now.words()).name(), LEVEL);
+    String name = DataCommands.of(now.words()).name();
+    int level = name.matches("(json|bf)\\..*") ? 9 : LATER_LEVELS.getOrDefault(name, LEVEL);
     CommandCall call =
         new CommandCall(now.words(), now.keyPositions(), 0, now.epochMillis(), now.seed(), level);
     Operation.Write write = new Operation.Steps(List.of(), List.of(new Step.Call(call, true)));

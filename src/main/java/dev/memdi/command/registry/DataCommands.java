@@ -14,6 +14,8 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.bitmap.BitmapCommands;
+import dev.memdi.command.bloom.BloomCommands;
+import dev.memdi.command.document.DocumentCommands;
 import dev.memdi.command.dump.DumpCommands;
 import dev.memdi.command.geo.GeoCommands;
 import dev.memdi.command.hash.FieldTtlCommands;
@@ -81,6 +83,8 @@ public final class DataCommands {
     add("memdi", "stream", List.of(StreamPieces.row()));
     add("sorted-set", "sortedset", SortedSetCommands.rows());
     add("geo", "geo", GeoCommands.rows());
+    add("json", "json", DocumentCommands.rows());
+    add("bf", "bloom", BloomCommands.rows());
     add("generic", "keyspace", ScanCommands.keyRows());
     add("server", "keyspace", ScanCommands.serverRows());
     add("hash", "hash", ScanCommands.hashRows());

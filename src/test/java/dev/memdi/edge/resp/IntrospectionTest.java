@@ -187,7 +187,8 @@ class IntrospectionTest {
           .containsPattern("\nused_memory_peak_human:[0-9.]+[BKM]\r")
           .containsPattern("\nmaxclients:[1-9]");
       assertThat(client.call("ROLE")).isEqualTo("[master, :0, []]");
-      assertThat(client.call("MODULE", "LIST")).isEqualTo("[]");
+      assertThat(client.call("MODULE", "LIST"))
+          .contains("[name, ReJSON, ver, ", "[name, bf, ver, ");
       assertThat(client.call("BGSAVE")).startsWith("-ERR BGSAVE needs a keyspace with durability");
     }
   }

@@ -27,7 +27,9 @@ public enum Category {
   DANGEROUS,
   CONNECTION,
   TRANSACTION,
-  SCRIPTING;
+  SCRIPTING,
+  JSON,
+  BLOOM;
 
   /** The categories of a command: {@code named}, and those that follow from its flags. */
   public static Set<Category> of(Set<Command.Flag> flags, Set<Category> named) {

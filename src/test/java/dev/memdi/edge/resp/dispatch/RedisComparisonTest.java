@@ -16,9 +16,10 @@ import dev.memdi.engine.ObservedEngine;
 import dev.memdi.testing.SharesClusters;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -65,6 +66,7 @@ class RedisComparisonTest {
       SampleRequests.groups().stream()
           .filter(group -> !group.name().equals("memdi"))
           .flatMap(group -> group.commands().stream())
+          .filter(row -> row.feature() != Feature.DOCUMENTS) // these servers have no modules
           .flatMap(row -> SampleRequests.of(row).stream())
           .forEach(request -> {
             String[] arguments =
@@ -102,18 +104,18 @@ class RedisComparisonTest {
   void sharedCommandsHaveTheSameCategories() throws Exception {
     assumeTrue(RedisTools.isInstalled("redis-server"), "there is no redis-server here");
     CommandTable table = StandardCommands.table();
+    Set<Category> withoutModules = EnumSet.range(Category.KEYSPACE, Category.SCRIPTING);
     boolean isRecent = RedisServer.isRecent();
     try (RedisServer redis = RedisServer.start(directory);
         RawRespClient theirs = redis.raw()) {
       assertThat(elements(theirs.call("ACL", "CAT")))
-          .containsExactly(
-              Arrays.stream(Category.values()).map(Category::text).toArray(String[]::new));
+          .containsExactly(withoutModules.stream().map(Category::text).toArray(String[]::new));
       List<Command> shared =
           elements(theirs.call("COMMAND", "LIST")).stream()
               .flatMap(name -> table.named(name).stream())
               .toList();
       assertThat(shared).hasSizeGreaterThan(90);
-      for (Category category : Category.values()) {
+      for (Category category : withoutModules) {
         List<String> there = elements(theirs.call("ACL", "CAT", category.text()));
         assertThat(shared)
             .filteredOn(

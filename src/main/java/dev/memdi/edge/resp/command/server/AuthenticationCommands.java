@@ -186,9 +186,9 @@ public final class AuthenticationCommands {
     boolean isSentinel = call.backend().sentinels().isOwnPort();
     about.put("mode", Reply.bulk(isSentinel ? "sentinel" : call.backend().redirection().mode()));
     about.put("role", Reply.bulk(ReplicationRole.inHello(call.backend())));
-    // memdi import reads a flattened reply, in which the empty list of modules ends the pairs
+    // memdi import reads a flattened reply, in which the list of modules ends the pairs
     about.put("memdi_version", Reply.bulk(call.backend().version()));
-    about.put("modules", Reply.array());
+    about.put("modules", isSentinel ? Reply.array() : BuiltInModule.list());
     String zone = call.backend().settings().node().zone();
     if (!zone.isEmpty()) {
       about.put("availability_zone", Reply.bulk(zone));

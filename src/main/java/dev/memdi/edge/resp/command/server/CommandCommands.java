@@ -136,7 +136,10 @@ public final class CommandCommands {
               Optional<Category> category = Category.named(Arguments.latin1(call.argument(4)));
               yield command -> category.filter(command::isIn).isPresent();
             }
-            case "MODULE" -> command -> false; // there are no modules
+            case "MODULE" -> {
+              String module = call.text(4);
+              yield command -> BuiltInModule.provides(module, command);
+            }
             default -> throw CommandException.syntax();
           };
     }

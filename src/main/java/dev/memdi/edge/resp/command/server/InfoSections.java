@@ -65,7 +65,11 @@ public final class InfoSections {
     StringBuilder text = new StringBuilder();
     sections.forEach((name, lines) -> {
       text.append(text.isEmpty() ? "" : "\r\n").append("# ").append(name).append("\r\n");
-      lines.forEach((key, value) -> text.append(key).append(':').append(value).append("\r\n"));
+      lines.forEach((key, value) -> {
+        for (Object each : value instanceof List<?> repeated ? repeated : List.of(value)) {
+          text.append(key).append(':').append(each).append("\r\n");
+        }
+      });
     });
     return text.toString();
   }
@@ -86,7 +90,7 @@ public final class InfoSections {
     add("Stats", details, this::stats);
     add("Replication", wants, lines -> ReplicationRole.info(backend, lines));
     add("CPU", details, ProcessFigures::cpu);
-    add("Modules", wants, _ -> {});
+    add("Modules", wants, lines -> lines.put("module", BuiltInModule.info()));
     add("Commandstats", details, this::commands);
     add("Errorstats", details, lines -> lines.putAll(backend.clients().errors().lines()));
     add("Latencystats", details, this::latencies);

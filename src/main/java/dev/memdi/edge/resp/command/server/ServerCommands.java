@@ -40,7 +40,7 @@ public final class ServerCommands {
             .also(Category.ADMIN)
             .also(Category.DANGEROUS),
         CommandRow.parent("module"),
-        CommandRow.plain("module|list", 2, _ -> Plan.now(Reply.array())).admin(Need.USER),
+        CommandRow.plain("module|list", 2, _ -> Plan.now(BuiltInModule.list())).admin(Need.USER),
         CommandRow.help("module"),
         CommandRow.plain("memory|stats", 2, ServerCommands::memoryStats).needs(Need.STATUS).alone(),
         server("time", 1, ServerCommands::time).fast(),
