@@ -143,6 +143,7 @@
             <include>dev/memdi/jcache/**</include>
             <include>dev/memdi/Codec.java</include>
             <include>dev/memdi/CommandAccess.java</include>
+            <include>dev/memdi/Documents.java</include>
             <include>dev/memdi/Hashes.java</include>
             <include>dev/memdi/KeyValues.java</include>
             <include>dev/memdi/Lists.java</include>

@@ -77,6 +77,8 @@ paths:
             Memdi-Copies: {$ref: '#/components/headers/Memdi-Copies'}
           content:
             application/octet-stream: {}
+            application/json:
+              schema: {description: 'The document, if the key holds a JSON document'}
         '300':
           description: A leaderless keyspace has several values that were written at once
           headers:
@@ -685,10 +687,10 @@ paths:
         - name: type
           in: query
           description: Only keys of this type. `limit` then works as with match, and `show` is `names` by default.
-          schema: {enum: [string, hash, set, list, zset, stream]}
+          schema: {enum: [string, hash, set, list, zset, stream, ReJSON-RL, MBbloom--]}
         - name: sizes
           in: query
-          description: 'true: add `elements` to each collection. `show` is then `names` by default.'
+          description: 'true: add `elements` to each collection except JSON documents. `show` is then `names` by default.'
           schema: {type: boolean, default: false}
         - name: largest
           in: query
@@ -2699,7 +2701,7 @@ components:
             properties:
               key: {type: string}
               keyBase64: {type: string, contentEncoding: base64}
-              type: {enum: [string, hash, set, list, zset, stream]}
+              type: {enum: [string, hash, set, list, zset, stream, ReJSON-RL, MBbloom--]}
               value: {type: string}
               valueBase64: {type: string, contentEncoding: base64}
               elements: {type: integer, format: int64, description: 'With sizes: the length of a collection'}

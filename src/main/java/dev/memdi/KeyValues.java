@@ -141,6 +141,11 @@ public final class KeyValues {
     return new Streams(this);
   }
 
+  /** Returns a view of this store for keys that hold a JSON document. */
+  public Documents documents() {
+    return new Documents(this);
+  }
+
   /** Returns the channels of the cluster, to publish and subscribe. */
   public PubSub pubSub() {
     return new PubSub(this);

@@ -39,6 +39,7 @@ class DocumentedCommandsTest {
           docs("redis-cluster.md"),
           docs("redis-messages.md"),
           docs("redis-types.md"),
+          docs("json.md"),
           docs("transactions.md"),
           docs("scripts.md"),
           docs("keyspaces.md"),

@@ -2,6 +2,7 @@
 
 import { scopeLabel } from './api.js';
 import { confirmed } from './dialog.js';
+import { DOCUMENT } from './document.js';
 import { byId, element, list, say } from './dom.js';
 import {
   INPUTS,
@@ -12,6 +13,7 @@ import {
   readElements,
   readFieldTtls,
   removeElement,
+  typeLabel,
   writeElement,
 } from './elements.js';
 import { showHex } from './hex.js';
@@ -20,7 +22,7 @@ import { encode, label } from './names.js';
 import { showJson } from './pretty.js';
 import { mayWrite } from './rights.js';
 import { FORMS, contentOf, newsOf, showPreview, textOf } from './store.js';
-import { counted, remaining, whole } from './units.js';
+import { bytes, counted, remaining, whole } from './units.js';
 
 /** The types with an order: its name, and that of its reverse. */
 const ORDERS = {
@@ -40,7 +42,7 @@ const news = byId('collection-news');
 /** Unsaved drafts, by key. */
 const drafts = new Map();
 
-let open; // {keyspace, key, back, type, starts, next, search, isReversed, hasFieldTtls, isChanging}
+let open; // {keyspace, key, back, type, starts, next, search, isReversed, hasFieldTtls, isChanging, expanded, tree}
 let edited; // the field in the form, with its `form` of text; undefined for a new element
 let reads = 0;
 
@@ -54,7 +56,7 @@ const isTyped = () =>
 export async function showCollection({ keyspace, key, back }) {
   if (open?.keyspace !== keyspace || open.key !== key) {
     hideCollection();
-    open = { keyspace, key, back, starts: [undefined] };
+    open = { keyspace, key, back, starts: [undefined], expanded: new Set(['$']) };
     say(byId('collection-name'), label(key));
     say(byId('collection-facts'), 'Reading…');
     say(news, '');
@@ -72,6 +74,9 @@ export async function showCollection({ keyspace, key, back }) {
     await read();
   }
 }
+
+/** The ETag of the document that the card shows. */
+export const documentTag = () => open?.tree?.tag;
 
 export function hideCollection() {
   keepDraft();
@@ -112,6 +117,7 @@ function showInputs() {
   showHex(byId('element-hex'), hasBytes ? value.value : '', edited?.form === 'hex', () => contentOf(value.value, edited?.form));
   byId('element-ttl-field').hidden = open.type !== 'hash' || !open.hasFieldTtls;
   const inputs = INPUTS[open.type] ?? {};
+  name.placeholder = inputs.hint ?? '';
   const shown = edited && { list: 'Index', stream: 'ID' }[open.type];
   say(byId('element-label'), shown ?? inputs.name ?? '');
   say(byId('element-value-label'), isEntry() ? 'Fields' : (inputs.value ?? ''));
@@ -164,12 +170,13 @@ const matchesOf = ({ elements, examined, next }) =>
 function show({ type, ttlMillis, count, elements, next, groups = [] }) {
   Object.assign(open, { type, next });
   const lives = ttlMillis === undefined ? 'never expires' : `expires in ${remaining(ttlMillis)}`;
-  say(byId('collection-facts'), [type, counted(count, WORDS[type]).replace('entrys', 'entries'), lives].join(' · '));
+  const size = type === DOCUMENT ? bytes(count) : counted(count, WORDS[type]).replace('entrys', 'entries');
+  say(byId('collection-facts'), [typeLabel(type), size, lives].join(' · '));
   card.dataset.type = type;
   order.hidden = !ORDERS[type];
   ORDERS[type]?.forEach((text, i) => say(order.options[i], text));
   order.selectedIndex = open.isReversed ? 1 : 0;
-  showRows(elements, (each) => `${type} ${each.name}`);
+  showRows(elements, (each) => `${type} ${each.name} ${each.depth} ${each.isExpanded === undefined}`);
   showGroups(groups, (each) => each.name);
   showInputs();
   byId('element').hidden = !mayWrite(open.keyspace, open.key) && !edited;
@@ -195,15 +202,19 @@ const showRows = list(byId('elements'), (first) => {
     element('button', { type: 'button', 'aria-label': `${word} ${text}`, click }, word);
   const buttons = [
     ...(first.value ? [button(mine && open.type !== 'stream' ? 'Edit' : 'Show', () => edit(shown))] : []),
-    ...(mine ? [button('Remove', () => remove(shown))] : []),
+    ...(mine && !first.isPermanent ? [button('Remove', () => remove(shown))] : []),
   ];
   const note = element('small');
-  const heading = element('th', { scope: 'row', title: text }, text, note);
+  const caption = label(first.caption ?? first.name);
+  const branch = first.isExpanded === undefined ? undefined : element('button', { type: 'button', class: 'branch', click: () => toggle(shown) }, caption);
+  const heading = element('th', { scope: 'row', title: text }, branch ?? caption, note);
+  heading.style.setProperty('--depth', first.depth ?? 0);
   const cells = [heading, ...(first.value ? [preview] : []), element('td', { class: 'buttons' }, ...buttons)];
   return {
     root: element('tr', { 'data-element': first.name }, ...cells),
     update(now) {
       shown = now;
+      branch?.setAttribute('aria-expanded', now.isExpanded);
       say(note, now.note ?? '');
       if (now.value) {
         showPreview(preview, now.value);
@@ -211,6 +222,8 @@ const showRows = list(byId('elements'), (first) => {
     },
   };
 });
+
+const toggle = ({ path }) => turn(() => open.expanded.delete(path) || open.expanded.add(path));
 
 async function edit(field) {
   const asked = open;
@@ -243,7 +256,7 @@ byId('element').addEventListener('submit', (event) => {
     return;
   }
   if (edited?.type && edited.type !== asked.type) {
-    say(news, `This key is a ${asked.type} now. Yours is not saved.`);
+    say(news, `This key is a ${typeLabel(asked.type)} now. Yours is not saved.`);
     return;
   }
   if (!edited && !name.value && INPUTS[asked.type].name) {

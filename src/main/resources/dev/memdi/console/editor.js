@@ -1,7 +1,7 @@
 // The form beside the list: one key, with its value and its TTL.
 
 import { address, scopeLabel } from './api.js';
-import { hideCollection, showCollection } from './collection.js';
+import { documentTag, hideCollection, showCollection } from './collection.js';
 import { confirmed } from './dialog.js';
 import { byId, say } from './dom.js';
 import { INPUTS, createCollection } from './elements.js';
@@ -102,11 +102,16 @@ export async function checkKey() {
   const { revision, length } = newer ?? stored;
   try {
     const known = length === undefined ? undefined : revision; // a save does not tell the facts
-    const found = await readKey(asked.keyspace, asked.key, known);
+    const tag = documentTag(); // so that an unchanged document is not sent again
+    const found = await readKey(asked.keyspace, asked.key, tag ?? known);
     if (asked !== open || own < latest) {
       return;
     }
     latest = own;
+    if (tag && !found) {
+      await showCollection(asked);
+      return;
+    }
     hideCollection();
     form.hidden = false;
     if (found) {
@@ -198,11 +203,11 @@ function showButtons() {
 
 function showType() {
   const inputs = INPUTS[type.value];
-  const word = inputs?.name?.toLowerCase();
+  const word = !inputs?.first && inputs?.name?.toLowerCase();
   byId('first-field').hidden = !word;
   say(byId('first-label'), word ? `First ${word}` : '');
   value.placeholder = inputs?.value ?? '';
-  value.hidden = type.value === 'set' || isTooLong(stored);
+  value.hidden = Boolean(inputs && !inputs.value) || isTooLong(stored);
   byId('ttl-field').hidden = Boolean(inputs); // the card of a collection has its own
 }
 

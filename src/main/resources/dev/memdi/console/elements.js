@@ -1,19 +1,30 @@
-// Reads and changes the elements of collections: hashes and sets here, the others in ordered.js.
+// Reads and changes the elements of collections: hashes and sets here, the others in their modules.
 
 import { Problem, ask, json } from './api.js';
+import { BLOOM, addItem, readFilter } from './bloom.js';
+import { DOCUMENT, readDocument, removeValue, writeValue } from './document.js';
 import { base64Of, bytesOf, nameOf } from './names.js';
-import { READERS, REMOVERS, WRITERS, call } from './ordered.js';
+import * as ordered from './ordered.js';
 import { parseDuration, remaining } from './units.js';
 
-export const WORDS = { hash: 'field', set: 'member', list: 'element', zset: 'member', stream: 'entry' };
+const { call } = ordered;
+const READERS = { ...ordered.READERS, [DOCUMENT]: readDocument, [BLOOM]: readFilter };
+const WRITERS = { ...ordered.WRITERS, [DOCUMENT]: writeValue, [BLOOM]: addItem };
+const REMOVERS = { ...ordered.REMOVERS, [DOCUMENT]: removeValue };
 
-/** The two inputs for a new element; a type may lack one. */
+export const typeLabel = (type) => ({ [DOCUMENT]: 'JSON', [BLOOM]: 'Bloom filter' })[type] ?? type;
+
+export const WORDS = { hash: 'field', set: 'member', list: 'element', zset: 'member', stream: 'entry', [DOCUMENT]: 'value', [BLOOM]: 'item' };
+
+/** The two inputs for a new element; a type may lack one. `first` is the name in a new key. */
 export const INPUTS = {
   hash: { name: 'Field', value: 'Value' },
   set: { name: 'Member' },
   list: { value: 'Value' },
   zset: { name: 'Member', value: 'Score' },
   stream: { name: 'Field', value: 'Value' },
+  [DOCUMENT]: { name: 'Path', value: 'JSON', first: '$', hint: '$.member, or $.array[] to append' },
+  [BLOOM]: { name: 'Item' },
 };
 
 const ROWS = 50;
@@ -139,9 +150,10 @@ async function readField(place, name) {
 }
 
 /** Creates a collection with one element. Fails with 412 if it finds a key of this name. */
-export async function createCollection(place, type, name, value) {
+export async function createCollection(place, type, typed, value) {
+  const name = INPUTS[type].first ?? typed;
   if (!name && INPUTS[type].name) {
-    throw new Error(`Type the first ${INPUTS[type].name.toLowerCase()}: a new ${type} can't be empty.`);
+    throw new Error(`Type the first ${INPUTS[type].name.toLowerCase()}: a new ${typeLabel(type)} can't be empty.`);
   }
   if ((await readType(place)).type) {
     throw new Problem(412, {});

@@ -5,6 +5,7 @@ import { openBulkDeletion } from './bulk.js';
 import { byId, element, list, say } from './dom.js';
 import { countDatabases, showDatabases } from './databases.js';
 import { checkKey, openEditor } from './editor.js';
+import { typeLabel } from './elements.js';
 import { readPage } from './folders.js';
 import { SEPARATOR, bytesOf, encode, isText, label } from './names.js';
 import { mayWrite } from './rights.js';
@@ -15,7 +16,7 @@ import { bytes, counted, remaining } from './units.js';
 const PAUSE = 1000; // between two looks, however fast the keys change
 const REST = 15_000; // between two looks if no change is heard of
 const PATTERN = '='; // begins a pattern in place of a folder: in a name, it is %3D
-const ELEMENTS = { hash: 'field', set: 'member', zset: 'member', list: 'item', stream: 'item' };
+const ELEMENTS = { hash: 'field', set: 'member', zset: 'member' };
 
 let shown; // {keyspace, folder, key}
 let starts = [undefined]; // where each page up to this one begins
@@ -229,9 +230,9 @@ const showRows = list(byId('rows'), ({ name, folder }) => {
       const { type, value: text, valueBase64, ttlMillis, elements, memoryBytes } = entry;
       say(ttl, ttlMillis === undefined ? '' : remaining(ttlMillis));
       if (type !== 'string' || isSearch()) {
-        say(value, type);
+        say(value, typeLabel(type));
         value.classList.add('binary');
-        say(size, memoryBytes ? bytes(memoryBytes) : elements ? counted(elements, ELEMENTS[type]) : '');
+        say(size, memoryBytes ? bytes(memoryBytes) : elements ? counted(elements, ELEMENTS[type] ?? 'item') : '');
       } else {
         const content = text === undefined ? bytesOf(valueBase64) : new TextEncoder().encode(text);
         showPreview(value, content);

@@ -2,7 +2,7 @@
 
 import { element } from './dom.js';
 
-const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:]+/g;
+export const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:]+/g;
 const MOST = 20_000; // tokens
 const DEEPEST = 30; // levels that are indented
 

@@ -44,6 +44,10 @@ export async function readKey(keyspace, name, known) {
     }
     throw problem;
   }
+  if (response.headers.get('Content-Type') === 'application/json') {
+    await response.body.cancel();
+    throw new Problem(422, { type: 'urn:memdi:wrong-type', detail: 'this key holds a JSON document' });
+  }
   const ttl = response.headers.get('Memdi-Ttl-Millis');
   const length = Number(response.headers.get('Content-Length'));
   const found = {

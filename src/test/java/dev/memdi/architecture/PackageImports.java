@@ -177,6 +177,7 @@ record PackageImports(String name, List<String> mayImport) {
               "access", // the file of users, which nodes read and the command writes
               "command", // an import finds the keys of commands
               "edge.resp", // and checks the rules of users against its table
+              "document",
               "raft", // the archiver receives pages of logs
               "salvage",
               "replay",

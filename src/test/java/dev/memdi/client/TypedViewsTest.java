@@ -3,6 +3,7 @@ package dev.memdi.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.Documents;
 import dev.memdi.KeyValues;
 import dev.memdi.Lists;
 import dev.memdi.MemdiClient;
@@ -323,5 +324,31 @@ class TypedViewsTest {
       isRefused(own.keyValues().call("LPUSH", "k", "v"), "old is too old for this");
       isRefused(own.keyValues().get(Key.utf8("k")), "the node has answered");
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void documentIsReadAndChangedByPath(Place place) {
+    Documents documents = place.store().documents();
+    Key key = place.key("document");
+    List<String> values = List.of("\"ä\\\",]\\\\\"", "{\"a\":[1,\"}\"]}", "[]", "1.10", "null");
+    assertThat(await(documents.get(key))).isEmpty();
+    assertThat(await(documents.get(key, "$"))).isEmpty();
+
+    await(documents.set(key, "{\"n\": 1, \"list\": " + values + "}"));
+    assertThat(await(documents.get(key, "$.list[*]"))).isEqualTo(values);
+    assertThat(await(documents.get(key, "$.none"))).isEmpty();
+    assertThat(await(documents.set(key, "$.x", "0.5"))).isTrue();
+    assertThat(await(documents.set(key, "$.none.x", "1"))).isFalse();
+    assertThat(await(documents.setIfAbsent(key, "$.x", "7"))).isFalse();
+    assertThat(await(documents.increment(key, "$.*", 2)))
+        .map(Object::toString)
+        .containsExactly("3", "2.5");
+    assertThat(await(documents.append(key, "$.*", "true"))).containsExactly(6L);
+    assertThat(await(documents.remove(key, "$.list[:5]"))).isEqualTo(5);
+    await(documents.merge(key, "$", "{\"x\":null}"));
+    isRefused(documents.set(key, "{"), "JSON");
+    assertThatThrownBy(() -> documents.get(key, ".n")).hasMessageContaining("starts with $");
+    assertThat(await(documents.get(key))).contains("{\"n\":3,\"list\":[true]}");
   }
 }

@@ -863,4 +863,56 @@ class ConsoleKeysTest {
     browser.text("#news", "Saved."::equals);
     assertThat(stored("bytes")).containsExactly(0, -1, 13, 10, 66);
   }
+
+  private static void create(String key, String type, String input, String text) {
+    browser.openTab(keys("/+"));
+    browser.type("#name", key);
+    browser.click("#type option[value='" + type + "']");
+    browser.type(input, text);
+    browser.click("#save");
+  }
+
+  private static void saveValue(String json, String news) {
+    browser.type("#element-value", json);
+    browser.click("#element-save");
+    browser.text("#collection-news", text -> text.contains(news));
+  }
+
+  @Test
+  void documentIsATreeAndIsEditedByPath() {
+    create(
+        "tree",
+        "ReJSON-RL",
+        "#value",
+        "{\"id\": 12345678901234567890, \"list\": [1.10, {}], \"<b>\\\"ä\\n\": 1}");
+    browser.text("#elements tr:nth-child(2) .preview", "12345678901234567890"::equals);
+    browser.click("#elements tr:last-child [aria-label^='Edit']");
+    saveValue("{", "JSON");
+    saveValue("2", "Saved.");
+    browser.click(".branch[aria-expanded='false']");
+    browser.type("#element-name", "$.list[]");
+    saveValue("\"new\"", "Saved.");
+    browser.text("#elements tr:nth-child(6) .preview", "\"new\""::equals);
+    browser.click("[aria-label='Remove $.list[1]']");
+    browser.click("#dialog-yes");
+    browser.text("#elements tr:nth-child(5) .preview", "\"new\""::equals);
+
+    browser.click("[aria-label='Edit $.list[0]']");
+    call("JSON.ARRINSERT", "tree", "$.list", "0", "0");
+    saveValue("7", "Somebody else has changed $.list[0]");
+    assertThat(call("JSON.GET", "tree"))
+        .isEqualTo(
+            ReplyValue.text(
+                "{\"id\":12345678901234567890,\"list\":[0,1.10,\"new\"],\"<b>\\\"ä\\n\":2}"));
+    browser.type("#element-search", "new" + Keys.ENTER);
+    browser.text("#elements th", "$.list[2]"::equals);
+  }
+
+  @Test
+  void filterIsDescribedAndTakesItems() {
+    create("seen", "MBbloom--", "#first", "a");
+    browser.text("#elements th", "Capacity\n100"::equals);
+    browser.type("#element-name", "b" + Keys.ENTER);
+    browser.text("#collection-facts", "Bloom filter · 2 items · never expires"::equals);
+  }
 }

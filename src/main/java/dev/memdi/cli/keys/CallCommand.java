@@ -158,8 +158,16 @@ final class CallCommand extends KeyWriteCommand {
     } else if (reply.isArray() || reply.isNull()) {
       printNested(reply, "", "");
     } else {
-      printValue(KeyText.ofReply(reply), false);
+      String text = KeyText.ofReply(reply);
+      printValue(indentsReply() ? KeyText.indented(text) : text, false);
     }
+  }
+
+  /** A pipe gets the exact reply, and so does a user who has chosen a format. */
+  private boolean indentsReply() {
+    return words.getFirst().equalsIgnoreCase("JSON.GET")
+        && environment().streams().isTerminal().getAsBoolean()
+        && words.stream().skip(2).noneMatch(word -> word.matches("(?i)indent|newline|space"));
   }
 
   /**

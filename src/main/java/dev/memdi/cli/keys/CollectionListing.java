@@ -1,6 +1,7 @@
 package dev.memdi.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.api.CollectionType;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.TerminalText;
@@ -25,6 +26,13 @@ record CollectionListing(KeyCommand command, NodeClient node, String key, String
 
   /** Passes on at most {@code limit} elements. Returns whether the limit has left some out. */
   boolean list(String type, long limit, Printer printer) throws IOException {
+    if (type.equals(CollectionType.BLOOM.text())) { // a filter does not store its items
+      String answer = command.call(node, Map.of("read", read), List.of("BF.INFO", key));
+      Stream<JsonNode> fields = ClusterCommand.parse(answer).path("reply").valueStream();
+      printer.print(
+          answer, fields.map(it -> it.path(0).asText() + ": " + it.path(1).asText("none")));
+      return false;
+    }
     if (!type.equals("hash") && !type.equals("set")) {
       return listInOrder(type, limit, printer);
     }
@@ -63,7 +71,8 @@ record CollectionListing(KeyCommand command, NodeClient node, String key, String
           switch (type) {
             case "list" -> List.of("LRANGE", key, Long.toString(done), last);
             case "zset" -> List.of("ZRANGE", key, Long.toString(done), last, "WITHSCORES");
-            default -> List.of("XRANGE", key, from, "+", "COUNT", Long.toString(count));
+            case "stream" -> List.of("XRANGE", key, from, "+", "COUNT", Long.toString(count));
+            default -> throw new IOException("get can't list a key of the type " + type);
           };
       String answer = command.call(node, Map.of("read", read), arguments);
       JsonNode page = ClusterCommand.parse(answer).path("reply");

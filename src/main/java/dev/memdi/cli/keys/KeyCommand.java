@@ -50,7 +50,8 @@ abstract class KeyCommand extends ClusterCommand {
       Pattern.compile("; the Redis command ([A-Z]+) reads it(, and so does GET \\S+)?$");
 
   private static final Pattern NEEDS_COMMAND =
-      Pattern.compile("; the Redis command [LZX]RANGE reads it(: send it to POST /command)?$");
+      Pattern.compile(
+          "; the Redis command ([LZX]RANGE|JSON\\.GET) reads it(: send it to POST /command)?$");
 
   /** The environment variable with the keyspace. */
   static final String KEYSPACE = "MEMDI_KEYSPACE";

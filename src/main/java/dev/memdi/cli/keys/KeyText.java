@@ -2,7 +2,9 @@ package dev.memdi.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.memdi.api.Bytes;
 import dev.memdi.cli.terminal.TerminalText;
+import dev.memdi.document.JsonText;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Locale;
@@ -50,6 +52,11 @@ final class KeyText {
     return TerminalText.isText(text)
         ? json.put(field, text)
         : json.put(field + BASE64, toBase64(text));
+  }
+
+  /** Indents a compact JSON text. Numbers keep all their digits. */
+  static String indented(String json) {
+    return JsonText.indent(Bytes.utf8(json)).utf8();
   }
 
   /** The beginning of a value, or the type of a key that has none. */

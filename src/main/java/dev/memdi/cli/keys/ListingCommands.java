@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 /** The commands that list or count keys by their prefix or a pattern. */
 final class ListingCommands {
   private static final String TYPE =
-      "Only keys of this type: string, hash, set, list, zset or stream.";
+      "Only keys of this type: string, hash, set, list, zset, stream, ReJSON-RL or MBbloom--.";
 
   private ListingCommands() {}
 

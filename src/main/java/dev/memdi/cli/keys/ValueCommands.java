@@ -3,6 +3,7 @@ package dev.memdi.cli.keys;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.memdi.api.CollectionType;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.TerminalText;
@@ -61,11 +62,22 @@ final class ValueCommands {
           throw e;
         }
         String type = parse(AnyKeyCommands.facts(this, node, key, read)).path("type").asText();
-        printElements(node, type, read, limit);
+        if (type.equals(CollectionType.JSON.text())) {
+          printDocument(node);
+        } else {
+          printElements(node, type, read, limit);
+        }
         return;
       }
       if (!printedAsJson(found.toString())) {
         printValue(KeyText.value(found), raw);
+      }
+    }
+
+    private void printDocument(NodeClient node) throws IOException {
+      String text = TerminalText.decode(node.read(target(path(key), Map.of("read", read))).body());
+      if (!printedAsJson(text)) {
+        printValue(raw ? text : KeyText.indented(text), raw);
       }
     }
 

@@ -682,4 +682,21 @@ class KeyCommandsTest {
       }
     }
   }
+
+  @Test
+  void documentIsIndentedAndFilterIsDescribed() {
+    String compact = "{\"ä\":[1.10,{}]}";
+    String indented = "{\n  \"ä\": [\n    1.10,\n    {}\n  ]\n}";
+    assertThat(cli("json.set", "j:doc", "$", compact)).isEqualTo("OK");
+    assertThat(cli("get", "j:doc")).isEqualTo(indented);
+    assertThat(cli("get", "j:doc", "--json")).isEqualTo(compact);
+    assertThat(cli("json.get", "j:doc")).isEqualTo(compact);
+    assertThat(onTerminal("json.get", "j:doc")).isEqualTo(indented + "\n");
+    assertThat(onTerminal("json.get", "j:doc", "space", " ")).isEqualTo("{\"ä\": [1.10,{}]}\n");
+    assertThat(refused("hgetall", "j:doc")).endsWith("; get reads it");
+
+    assertThat(cli("bf.add", "j:filter", "a")).isEqualTo("true");
+    assertThat(cli("get", "j:filter")).startsWith("Capacity: 100\n").contains("inserted: 1\n");
+    assertThat(cli("keys", "j:*", "--type", "ReJSON-RL")).isEqualTo("j:doc");
+  }
 }

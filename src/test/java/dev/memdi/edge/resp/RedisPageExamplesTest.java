@@ -23,6 +23,7 @@ class RedisPageExamplesTest {
       strings = {
         "redis.md",
         "redis-types.md",
+        "json.md",
         "redis-messages.md",
         "redis-cluster.md",
         "scripts.md",

@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -62,10 +63,21 @@ public final class KeyRoutes {
             .sending()
             .submit(new Operation.GetVersions(key))
             .thenApply(done -> versions(key, conditions, done))
-        : context
-            .sending()
-            .submit(new Operation.Get(key))
-            .thenApply(done -> value(key, conditions, done, found(key, done)));
+        : stringOrDocument(context.sending(), key, conditions);
+  }
+
+  private static CompletionStage<HttpResponse> stringOrDocument(
+      Sending sending, Key key, Conditions conditions) {
+    CompletableFuture<Outcome> read = new CompletableFuture<>();
+    sending.router().submit(sending.request(new Operation.Get(key)), read::complete);
+    return read.thenCompose(outcome -> {
+      if (DocumentRead.isNeededAfter(outcome)) {
+        return new DocumentRead(sending, key, conditions).answer();
+      }
+      CompletableFuture<Outcome.Done> string = new CompletableFuture<>();
+      sending.completing(string).accept(outcome);
+      return string.thenApply(done -> value(key, conditions, done, found(key, done)));
+    });
   }
 
   private static HttpResponse versions(Key key, Conditions conditions, Outcome.Done done) {
@@ -83,8 +95,7 @@ public final class KeyRoutes {
     };
   }
 
-  private static HttpResponse value(
-      Key key, Conditions conditions, Outcome.Done done, Result.Found found) {
+  static HttpResponse value(Key key, Conditions conditions, Outcome.Done done, Result.Found found) {
     if (!conditions.accept(found.revision())) {
       throw new Rejection(Problem.of(new Refusal.ConditionFailed(key, found.revision())));
     }

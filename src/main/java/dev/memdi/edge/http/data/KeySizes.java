@@ -2,6 +2,7 @@ package dev.memdi.edge.http.data;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Outcome;
@@ -31,7 +32,19 @@ final class KeySizes {
   private static final int AT_ONCE = 100;
 
   private static final Map<String, String> COUNTERS =
-      Map.of("hash", "HLEN", "set", "SCARD", "list", "LLEN", "zset", "ZCARD", "stream", "XLEN");
+      Map.of(
+          "hash",
+          "HLEN",
+          "set",
+          "SCARD",
+          "list",
+          "LLEN",
+          "zset",
+          "ZCARD",
+          "stream",
+          "XLEN",
+          CollectionType.BLOOM.text(),
+          "BF.CARD");
 
   private final RequestContext context;
   private final boolean countsElements;
@@ -70,7 +83,9 @@ final class KeySizes {
     List<KeyPage.Row> wanted =
         selects()
             ? rows
-            : rows.stream().filter(row -> countsElements && !row.type().isEmpty()).toList();
+            : rows.stream()
+                .filter(row -> countsElements && COUNTERS.containsKey(row.type().utf8()))
+                .toList();
     CompletionStage<Void> done = CompletableFuture.completedFuture(null);
     for (int from = 0; from < wanted.size(); from += AT_ONCE) {
       List<KeyPage.Row> some = wanted.subList(from, Math.min(wanted.size(), from + AT_ONCE));
