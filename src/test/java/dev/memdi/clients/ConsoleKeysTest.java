@@ -898,6 +898,7 @@ class ConsoleKeysTest {
     browser.text("#elements tr:nth-child(5) .preview", "\"new\""::equals);
 
     browser.click("[aria-label='Edit $.list[0]']");
+    assertThat(browser.run(IS_ANY_CELL_CLIPPED)).isEqualTo(false);
     call("JSON.ARRINSERT", "tree", "$.list", "0", "0");
     saveValue("7", "Somebody else has changed $.list[0]");
     assertThat(call("JSON.GET", "tree"))
