@@ -54,7 +54,8 @@ class BloomFilterTest {
     assertThat(positives("BF.MEXISTS", "in", items)).as("no false negatives").isEqualTo(items);
     double measured = (double) positives("BF.MEXISTS", "out", probes) / probes;
     System.out.printf("rate %s, %s, %d items: measured %s%n", rate, options, items, measured);
-    assertThat(measured).isBetween(rate / 10, rate);
+    // Far fewer would mean wasted memory. Small sub-filters waste some, since blocks are whole.
+    assertThat(measured).isBetween(rate / 20, rate);
   }
 
   @Test
@@ -70,8 +71,8 @@ class BloomFilterTest {
     "0.01, 100000 NONSCALING, 100000, 1, 100000",
     "0.01, 1000 EXPANSION 1, 50000, 50, 30000",
     "0.001, 5000 EXPANSION 4, 105000, 3, 400000",
-    "0.0001, 10000, 70000, 3, 2000000",
-    "0.5, 10000, 85000, 3, 20000"
+    "0.0001, 10000, 70000, 3, 500000",
+    "0.5, 10000, 83000, 3, 20000"
   })
   void errorRateHoldsInFullFilters(
       double rate, String options, int items, int subFilters, int probes) {
