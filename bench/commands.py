@@ -365,6 +365,7 @@ def main():
             servers = [Server(system, args.cpu) for system in systems]
             ours, theirs = (server.commands_on_keys() for server in servers)
             names = set(map(name_of, every))
+            ours = {name for name in ours if not name.startswith(("JSON.", "BF."))}  # see documents.py
             missing = ours - names - set(" ".join(REASONS.values()).split())
             if missing:
                 sys.exit("these commands have neither a case nor a reason: " + " ".join(sorted(missing)))

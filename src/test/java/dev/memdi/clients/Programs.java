@@ -28,9 +28,13 @@ final class Programs {
 
   /** What the program writes, errors included. */
   static String run(Map<String, String> environment, List<String> command) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().putAll(environment);
-    Process process = builder.start();
+    return run(builder);
+  }
+
+  static String run(ProcessBuilder builder) throws IOException {
+    Process process = builder.redirectErrorStream(true).start();
     try {
       process.getOutputStream().close();
       return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();

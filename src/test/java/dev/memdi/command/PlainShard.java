@@ -29,6 +29,7 @@ public final class PlainShard {
   private final StateMachine state = new StateMachine(0, 1 << 16, StoreRules.SOUND);
   private WriteBounds bounds = BOUNDS;
   private long time;
+  private int loggedBytes;
 
   public PlainShard() {
     state.limitReads(MEMORY);
@@ -47,6 +48,11 @@ public final class PlainShard {
   /** Whether a linearizable read would wait for the removal of expired keys. */
   public boolean waitsForRemoval(String line) {
     return state.touchesDue((Operation.Read) operation(line), time);
+  }
+
+  /** The size of the last write in the log. */
+  public int loggedBytes() {
+    return loggedBytes;
   }
 
   /** Adds the numbers from 0 on to a list or set. */
@@ -75,11 +81,13 @@ public final class PlainShard {
     long index = state.appliedIndex() + 1;
     BurstEncoder encoder = new BurstEncoder(1, bounds);
     encoder.add(index, (Operation.Write) operation);
+    var burst = encoder.build(index);
+    loggedBytes = burst.bytes().length();
     List<Outcome> outcomes = new ArrayList<>();
     state.apply(
         index,
         time,
-        List.of(encoder.build(index)),
+        List.of(burst),
         new StateMachine.OutcomeListener() {
           @Override
           public void answered(int burst, long sequence, Outcome outcome) {
@@ -104,7 +112,7 @@ public final class PlainShard {
     };
   }
 
-  private static String text(ReplyValue value) {
+  public static String text(ReplyValue value) {
     return switch (value) {
       case ReplyValue.Bulk bulk -> bulk.bytes().utf8();
       case ReplyValue.Int number -> Long.toString(number.value());

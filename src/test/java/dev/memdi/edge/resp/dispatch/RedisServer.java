@@ -45,9 +45,20 @@ public final class RedisServer implements AutoCloseable {
 
   private static RedisServer start(String program, Path directory, String... options)
       throws IOException {
-    int port = Ports.free();
     List<String> command = new ArrayList<>(List.of(program, "--save", "", "--hz", "500"));
     command.addAll(List.of(options));
+    return launch(command, directory);
+  }
+
+  /** Starts Kvrocks, which has JSON and Bloom filters. Skips the test if it is not installed. */
+  public static RedisServer startKvrocks(Path directory) throws IOException, InterruptedException {
+    assumeTrue(RedisTools.isInstalled("kvrocks"), "there is no kvrocks here: see .ci/run");
+    return launch(List.of("kvrocks", "--dir", directory.toString(), "--workers", "1"), directory);
+  }
+
+  private static RedisServer launch(List<String> program, Path directory) throws IOException {
+    int port = Ports.free();
+    List<String> command = new ArrayList<>(program);
     command.addAll(List.of("--port", "" + port, "--bind", "127.0.0.1"));
     Process process =
         new ProcessBuilder(command)
