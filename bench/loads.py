@@ -1,5 +1,5 @@
 """The clients that the scripts beside this file measure with; each answers {per_second, p50_ms, p99_ms}."""
-import csv, json, os, re, subprocess
+import json, os, re, subprocess
 
 from cluster import ROOT
 from login import OPEN
@@ -40,7 +40,8 @@ def redis_benchmark(port, command, connections, pipeline, seconds, guess=50000, 
              "-P", str(pipeline), "-r", "10000",
              *login.redis, *command],
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=True).stdout
-        rows = [row for row in csv.reader(out.splitlines()) if len(row) == 8 and row[0] != "test"]
+        lines = (line.strip('"').rsplit('","', 7) for line in out.splitlines())  # quotes in the command are not escaped
+        rows = [row for row in lines if len(row) == 8 and row[0] != "test"]
         if len(rows) != 1:
             raise SystemExit("redis-benchmark said: " + out[:500])
         rate, _, _, p50, _, p99, _ = map(float, rows[0][1:])
