@@ -18,7 +18,7 @@ import java.nio.ByteOrder;
  * 1        its least depth, including the depth at its start
  * 1        the depth at its end
  * 1        whether it ends in a string, as a code of {@link CommaSearch}
- * 1        the number of words that follow; 0 unless the child is a piece
+ * 1        the number of words that follow; at most 1 unless the child is a piece
  * 8 each   a Bloom filter of the names that follow these commas
  * </pre>
  */
@@ -96,7 +96,16 @@ final class IndexEntries {
     out.putRaw(node, at, end - at);
   }
 
-  /** Whether a piece may have a name with that hash. Each half of the hash tests one word. */
+  /** The filter in one word. The union of such words serves an index node with few names. */
+  long foldedFilter() {
+    long folded = 0;
+    for (int word = at + FIXED_BYTES; word < end && folded != -1; word += Long.BYTES) {
+      folded |= (long) LONG.get(node, word);
+    }
+    return folded;
+  }
+
+  /** Whether the text may have a name with that hash. Each half of the hash tests one word. */
   boolean mayHave(long hash) {
     return words() > 0 && hasBits((int) hash) && hasBits((int) (hash >>> 32));
   }

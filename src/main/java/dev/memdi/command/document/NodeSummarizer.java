@@ -78,6 +78,7 @@ final class NodeSummarizer {
   void describeIndex(long number, byte[] node, ByteWriter out) {
     int length = 0;
     int escapes = 0;
+    long names = 0;
     int least = Integer.MAX_VALUE;
     int commas = 0;
     for (IndexEntries entry = new IndexEntries(node); entry.next(); ) {
@@ -86,11 +87,16 @@ final class NodeSummarizer {
       if (entry.leastDepth() < least) {
         least = entry.leastDepth();
         commas = 0;
+        names = 0;
       }
-      commas += entry.leastDepth() == least ? entry.commas() : 0;
+      if (entry.leastDepth() == least) {
+        commas += entry.commas();
+        names = names == -1 ? names : names | entry.foldedFilter();
+      }
       pass(entry);
     }
-    write(number, length, commas, escapes, least, new long[0], out);
+    write(
+        number, length, commas, escapes, least, names == 0 ? new long[0] : new long[] {names}, out);
   }
 
   private void write(

@@ -150,8 +150,7 @@ final class PieceTree extends JsonSource {
         continue;
       }
       boolean counts =
-          entry.leastDepth() == search.level()
-              && (search.name() == null || level > 1 || entry.mayHave(hash));
+          entry.leastDepth() == search.level() && (search.name() == null || entry.mayHave(hash));
       int commas = counts ? entry.commas() : 0;
       if (start == search.position()
           && entry.leastDepth() >= search.level()
