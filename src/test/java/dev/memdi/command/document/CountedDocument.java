@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /** One document in a map, with any layout of pieces. It counts the cost of the last command. */
@@ -49,6 +50,12 @@ final class CountedDocument {
     } catch (CommandException e) {
       return e.line();
     }
+  }
+
+  long checksum() {
+    CRC32 sum = new CRC32();
+    elements.forEach((name, node) -> sum.update(name.concat(node).array()));
+    return sum.getValue();
   }
 
   int elements() {

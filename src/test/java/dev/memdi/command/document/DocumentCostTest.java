@@ -81,6 +81,15 @@ class DocumentCostTest {
     assertThat(shard.loggedBytes()).isLessThan(128);
   }
 
+  /** Replicas of different releases must store the same nodes, and read those of each other. */
+  @Test
+  void nodesOfALargeDocumentKeepTheirBytes() {
+    run("JSON.SET k $ " + tree(true, 40, 2));
+    run("JSON.SET k $.m7.new [\"" + "line\\n".repeat(1000) + "\"]");
+    run("JSON.DEL k $['m20','m21'].*");
+    assertThat(document.checksum()).isEqualTo(4035971670L);
+  }
+
   private void run(String line) {
     assertThat(document.run(List.of(line.split(" ")))).doesNotContain("ERR", "nil", "[]");
   }
