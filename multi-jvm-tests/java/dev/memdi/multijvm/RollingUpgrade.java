@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
  * Three nodes of an earlier release are upgraded to this build, one after the other and under load.
@@ -72,6 +73,7 @@ final class RollingUpgrade {
         application.ask("features " + created);
         boolean allNodesHaveTypes = hasAllTypes || node == nodes.getLast();
         useSeveralShards(node, allNodesHaveTypes);
+        useDocuments(node, node == nodes.getLast());
         if (allNodesHaveTypes) {
           payments.awaitProgress();
         }
@@ -110,6 +112,22 @@ final class RollingUpgrade {
       assertThat(said.text().contains("from different moments"))
           .as(said.text())
           .isEqualTo(!upgraded);
+    }
+  }
+
+  /** A script logs only its effects, so no check of a command's log entry guards older nodes. */
+  private static void useDocuments(Node node, boolean upgraded) {
+    String script = "return redis.call('JSON.SET', KEYS[1], '$', '[]')";
+    try (Jedis redis = new Jedis("127.0.0.1", node.respPort())) {
+      for (String key : List.of("{a}document", "{b}document")) {
+        if (upgraded) {
+          Await.success("the level of documents", () -> redis.eval(script, 1, key));
+        } else {
+          assertThatThrownBy(() -> redis.eval(script, 1, key))
+              .isInstanceOf(JedisDataException.class);
+        }
+        assertThat(redis.type(key)).isEqualTo(upgraded ? "ReJSON-RL" : "none");
+      }
     }
   }
 

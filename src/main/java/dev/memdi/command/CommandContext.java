@@ -1,6 +1,7 @@
 package dev.memdi.command;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
@@ -20,6 +21,11 @@ public interface CommandContext {
 
   /** The seed of random choices. */
   long seed();
+
+  /** The feature level whose behaviour the command has. A log entry keeps it. */
+  default int level() {
+    return ClusterView.Node.LATEST;
+  }
 
   /** The stored key for a name. Throws if it would be one of another database. */
   default Key keyOf(int database, Bytes name) {
@@ -72,5 +78,9 @@ public interface CommandContext {
   }
 
   /** The context within a shard. */
-  record InShard(int database, long epochMillis, long seed) implements CommandContext {}
+  record InShard(int database, long epochMillis, long seed, int level) implements CommandContext {
+    public InShard(int database, long epochMillis, long seed) {
+      this(database, epochMillis, seed, ClusterView.Node.LATEST);
+    }
+  }
 }

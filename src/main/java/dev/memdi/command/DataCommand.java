@@ -150,7 +150,8 @@ public record DataCommand(
 
   public ReplyValue run(CommandCall call, Keys data) {
     checkArity(call.words());
-    var context = new CommandContext.InShard(call.database(), call.epochMillis(), call.seed());
+    var context =
+        new CommandContext.InShard(call.database(), call.epochMillis(), call.seed(), call.level());
     return action.run(new Arguments(name, call.words(), context, call.keyPositions()), data);
   }
 

@@ -10,6 +10,11 @@ public interface RdbListener {
     return true;
   }
 
+  /** If not, documents and filters are {@linkplain #unsupported unsupported}, as in memdi 0.3. */
+  default boolean wantsModules() {
+    return true;
+  }
+
   void key(RdbKey key) throws IOException;
 
   /** A part of the last key's value. A key without any is empty, and so does not exist. */
@@ -24,7 +29,7 @@ public interface RdbListener {
   default void library(Bytes code) throws IOException {}
 
   /** The reader has skipped a key of a type that memdi lacks. It continues if this returns. */
-  default void unsupported(RdbException why) throws IOException {
+  default void unsupported(RdbKey key, RdbException why) throws IOException {
     throw why;
   }
 }

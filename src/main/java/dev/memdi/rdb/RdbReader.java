@@ -28,10 +28,6 @@ public final class RdbReader {
 
   private static final int HIGHEST_PAYLOAD_VERSION = 99;
 
-  /** The ID of a module's type has nine of these, and then ten bits of a version. */
-  private static final String MODULE_LETTERS =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-
   private static final RdbListener SKIPPING =
       new RdbListener() {
         @Override
@@ -41,7 +37,7 @@ public final class RdbReader {
         public void piece(Piece piece) {}
 
         @Override
-        public void unsupported(RdbException why) {}
+        public void unsupported(RdbKey key, RdbException why) {}
       };
 
   private final Crc64 checksum = new Crc64();
@@ -93,6 +89,12 @@ public final class RdbReader {
     actual.update(payload.array(), 0, payload.length() - Long.BYTES);
     ByteBuffer footer = footer(payload);
     return footer.getChar() <= HIGHEST_PAYLOAD_VERSION && footer.getLong() == actual.getValue();
+  }
+
+  /** Whether a payload of {@code DUMP} may hold the value of a module, by its first byte. */
+  public static boolean mayBeOfModule(Bytes payload) {
+    int code = payload.isEmpty() ? Codes.END : payload.at(0) & 0xff;
+    return code == Codes.MODULE || code == Codes.KEY_METADATA_OR_SLOT_IMPORT;
   }
 
   /** Reads a payload of {@code DUMP}, as a key of that database with that deadline. */
@@ -222,13 +224,11 @@ public final class RdbReader {
       (isWanted ? values : new ValueReader(in, SKIPPING)).read(code);
       receiver.endOfKey();
     } else if (code == Codes.MODULE) {
-      RdbException why = lacks("the type '%s' of a module".formatted(moduleType(in.number())));
-      skipModuleData();
-      receiver.unsupported(why);
+      moduleValue(name, receiver);
     } else if (code == Codes.ARRAY && !isValkey()) {
       RdbException why = lacks("the type 'array'");
       skipArray();
-      receiver.unsupported(why);
+      receiver.unsupported(new RdbKey(database, name, "array", expiresAt), why);
     } else {
       throw new BadData(
           "type %d of RDB version %d is unknown: the data is damaged, or needs a newer memdi"
@@ -242,23 +242,30 @@ public final class RdbReader {
     return located("it has " + type + ", which memdi does not have");
   }
 
-  private static String moduleType(long id) {
-    StringBuilder name = new StringBuilder();
-    for (int shift = 58; shift >= 10; shift -= 6) {
-      name.append(MODULE_LETTERS.charAt((int) (id >>> shift) & 0x3f));
+  private void moduleValue(Bytes name, RdbListener receiver) throws IOException {
+    long id = in.number();
+    ModuleType known = receiver.wantsModules() ? ModuleType.of(id) : null;
+    if (known == null) {
+      String type = ModuleType.nameOf(id);
+      RdbException why = lacks("the type '%s' of a module".formatted(type));
+      skipModuleData();
+      receiver.unsupported(new RdbKey(database, name, type, expiresAt), why);
+    } else {
+      receiver.key(new RdbKey(database, name, known.type.text(), expiresAt));
+      receiver.piece(known.read(in));
+      receiver.endOfKey();
     }
-    return name.toString();
   }
 
   /** Each item that a module has saved has a tag in front. */
   private void skipModuleData() throws IOException {
-    for (int tag = in.next(); tag != 0; tag = in.next()) {
+    for (int tag = in.next(); tag != ModuleType.END_TAG; tag = in.next()) {
       switch (tag) {
         case 1, 2 -> in.skipNumbers(1);
         case 3, 4 -> {
           var _ = in.bytes(tag == 3 ? Float.BYTES : Double.BYTES);
         }
-        case 5 -> in.skipString();
+        case ModuleType.STRING_TAG -> in.skipString();
         default -> throw BadData.damaged("the data of a module has an unknown tag");
       }
     }

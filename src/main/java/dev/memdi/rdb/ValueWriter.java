@@ -22,6 +22,7 @@ public final class ValueWriter {
   private long count;
   private long earliestExpiry = Long.MAX_VALUE;
   private @Nullable StreamWriter stream;
+  private @Nullable ModuleType moduleType;
 
   ValueWriter(RdbOutput body, RdbOutput groups, boolean forValkey) {
     this.body = body;
@@ -38,6 +39,8 @@ public final class ValueWriter {
         count(Codes.STRING, text.bytes().length());
         body.put(text.bytes().array());
       }
+      case Piece.Json(var text) -> append(ModuleType.JSON, text);
+      case Piece.Filter(var bytes) -> append(ModuleType.BLOOM, bytes);
       case Piece.Items(var values) -> strings(Codes.LIST, values);
       case Piece.Members(var members) -> strings(Codes.SET, members);
       case Piece.Scores(var scores) -> {
@@ -140,6 +143,12 @@ public final class ValueWriter {
   void writeTo(RdbOutput out) throws IOException {
     if (stream != null) {
       stream.writeTo(out);
+    } else if (moduleType != null) {
+      out.number(moduleType.id);
+      out.put(ModuleType.STRING_TAG);
+      out.number(count);
+      out.put(body);
+      out.put(ModuleType.END_TAG);
     } else if (code == Codes.HASH) {
       writeFields(out, code());
     } else {
@@ -165,6 +174,12 @@ public final class ValueWriter {
         out.littleEndian(expiresAt, 8);
       }
     }
+  }
+
+  private void append(ModuleType type, Bytes bytes) throws IOException {
+    moduleType = type;
+    count(Codes.MODULE, bytes.length());
+    body.put(bytes.array());
   }
 
   private void strings(int encoding, Iterable<Bytes> strings) throws IOException {

@@ -45,6 +45,18 @@ public final class FeatureCheck {
     return needed.isIn(level) ? Optional.empty() : Optional.of(needed.refusal());
   }
 
+  /**
+   * Refuses a script's write whose effects an older node could not read. The log gets only these
+   * effects, and all releases with scripts know those of the commands before documents.
+   */
+  public static Optional<Refusal> inScript(int level, Step step) {
+    if (mayWriteDocument(step) && !needed(step).isIn(level)) {
+      return Optional.of(
+          level == ClusterLimits.UNKNOWN ? ClusterLimits.NOT_JOINED : needed(step).refusal());
+    }
+    return Optional.empty();
+  }
+
   /** Whether {@link #ofCluster} has given this refusal. */
   public static boolean isOfLevel(Refusal refusal) {
     return OF_LEVELS.contains(refusal);
@@ -75,6 +87,9 @@ public final class FeatureCheck {
       case Operation.Steps steps when steps.isAllOrNothing() -> Feature.TRANSACTIONS;
       case Operation.Elements read -> Feature.of(read.type());
       case Operation.Call call -> Feature.ofCommand(call.call().level());
+      case Operation.Exec exec
+          when exec.steps().steps().stream().anyMatch(FeatureCheck::mayWriteDocument) ->
+          Feature.DOCUMENTS;
       case Operation.Exec exec when ControlCodec.isBlind(exec) -> Feature.ORDERED_PIPELINES;
       case Operation.Exec exec
           when exec.steps().steps().stream().anyMatch(FeatureCheck::isTraced) ->
@@ -88,6 +103,12 @@ public final class FeatureCheck {
           steps.steps().stream().map(FeatureCheck::needed).reduce(Feature.STRINGS, Feature::and);
       default -> Feature.STRINGS;
     };
+  }
+
+  private static boolean mayWriteDocument(Step step) {
+    return step instanceof Step.Call(CommandCall call, boolean writes)
+        && writes
+        && Feature.DOCUMENTS.isIn(call.level());
   }
 
   private static boolean isTraced(Step step) {

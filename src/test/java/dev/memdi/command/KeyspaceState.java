@@ -116,6 +116,20 @@ public record KeyspaceState(
     }
   }
 
+  /** This state without the keys of a type that has no TTLs of fields. */
+  public KeyspaceState without(CollectionType type) {
+    var rest =
+        new KeyspaceState(
+            new LinkedHashMap<>(values), new LinkedHashMap<>(deadlines), libraries, readAt);
+    values.forEach((place, value) -> {
+      if (value.startsWith(type.text() + " ")) {
+        rest.values.remove(place);
+        rest.deadlines.remove(place);
+      }
+    });
+    return rest;
+  }
+
   /** The names that {@code TYPE} has returned. */
   public Set<String> types() {
     Set<String> types = new TreeSet<>();

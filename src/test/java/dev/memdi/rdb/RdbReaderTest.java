@@ -96,7 +96,7 @@ class RdbReaderTest {
           }
 
           @Override
-          public void unsupported(RdbException why) {
+          public void unsupported(RdbKey key, RdbException why) {
             messages.add(String.valueOf(why.getMessage()).replaceAll("offset \\d+", "offset N"));
           }
         });

@@ -1,6 +1,8 @@
 package dev.memdi.cli.backup;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Result;
+import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.compression.Zstandard;
 import dev.memdi.config.DurableFile;
 import java.io.Closeable;
@@ -90,8 +92,9 @@ public final class BackupWriter implements Closeable {
     write(page);
     shardKeys += page.keys();
     if (page.collections()) {
-      int needed = page.needsCommands() ? PartCodec.WITH_PARTS : PartCodec.WITH_COLLECTIONS;
-      version = Math.max(version, needed);
+      for (Result.Entry entry : page.entries()) {
+        version = Math.max(version, PartCodec.versionOf(CollectionPart.of(entry.value())));
+      }
     }
   }
 

@@ -84,8 +84,8 @@ public sealed interface Part {
       entries = List.copyOf(entries);
     }
 
-    /** Whether it has a list, a sorted set, a stream or TTLs of fields. */
-    boolean needsCommands() {
+    /** Whether it has TTLs of fields, or a collection that is no hash or set. */
+    private boolean needsCommands() {
       return collections
           && entries.stream().anyMatch(entry -> CollectionPart.of(entry.value()).needsCommands());
     }

@@ -7,8 +7,10 @@ import dev.memdi.api.Result;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.CheckedRecords;
+import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.CopyStream;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.compression.Zstandard;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,6 +34,9 @@ final class PartCodec {
   /** The format of a backup that has lists, sorted sets, streams or TTLs of fields. */
   static final int WITH_PARTS = 5;
 
+  /** The format of a backup that has JSON documents or Bloom filters. */
+  static final int WITH_DOCUMENTS = 6;
+
   /** The oldest format that can be read. Its backups have a single keyspace. */
   static final int OLDEST = 1;
 
@@ -50,6 +55,14 @@ final class PartCodec {
   private static final int LEVEL = 3;
 
   private PartCodec() {}
+
+  /** The oldest format that holds these elements. */
+  static int versionOf(CollectionPart part) {
+    if (Feature.of(part.type()) == Feature.DOCUMENTS) {
+      return WITH_DOCUMENTS;
+    }
+    return part.needsCommands() ? WITH_PARTS : WITH_COLLECTIONS;
+  }
 
   /** Encodes a part as a record with the given number. */
   static Bytes encode(long number, Part part) {

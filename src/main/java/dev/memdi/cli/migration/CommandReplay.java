@@ -14,16 +14,20 @@ import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.rdb.ActiveTimes;
 import dev.memdi.rdb.Piece;
 import dev.memdi.rdb.PieceCommands;
+import dev.memdi.rdb.RdbException;
 import dev.memdi.rdb.RdbKey;
 import dev.memdi.rdb.RdbListener;
 import dev.memdi.rdb.RdbReader;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +46,13 @@ final class CommandReplay implements RdbListener {
   /** These change only the caches of Redis. */
   private static final Set<String> CACHING = Set.of("PFCOUNT", "SCRIPT");
 
+  /** The writes of modules other than JSON, of vector sets and of arrays. */
+  private static final Pattern OF_OTHER_TYPES =
+      Pattern.compile("(?!JSON\\.)\\w+\\.[\\w.]+|V(ADD|REM|SETATTR)|AR[A-Z]+");
+
+  private static final int SKIPPED_BITS = 1 << 27;
+
+  private final BitSet skipped = new BitSet(); // by the hashes of keys, so its size is bounded
   private final ImportTarget target;
   private final ActiveTimes activeTimes = new ActiveTimes();
   private final KeyScope scope;
@@ -171,6 +182,42 @@ final class CommandReplay implements RdbListener {
     }
   }
 
+  @Override
+  public void unsupported(RdbKey other, RdbException why) {
+    target.skip(UnsupportedKeys.describe(other));
+    skipped.set(bit(other.database(), other.name()));
+    if (writes > 0) { // RESTORE may have replaced a key
+      delete(other.database(), other.name());
+    }
+  }
+
+  /** Also skips {@code BF.ADD}: a filter with only the later items would have false negatives. */
+  private void skip(List<Bytes> in) {
+    int bit = bit(selected, in.get(Math.min(1, in.size() - 1)));
+    if (!skipped.get(bit)) {
+      skipped.set(bit);
+      target.skip("the command %s in database %d".formatted(beginning(in), selected));
+    }
+  }
+
+  /** If the source was skipped, the destination only loses its old value. */
+  private void transfer(List<Bytes> in, long database, Bytes destination) {
+    if (skipped.get(bit(selected, in.get(1)))
+        && !target.finds(step(selected, arguments("EXISTS", in.get(1))))) {
+      skipped.set(bit(database, destination));
+      delete(database, destination);
+    } else {
+      add(selected, in);
+    }
+  }
+
+  private static int bit(long database, Bytes name) {
+    CRC32C hash = new CRC32C();
+    hash.update((int) database);
+    hash.update(name.array());
+    return (int) (hash.getValue() % SKIPPED_BITS);
+  }
+
   void command(List<Bytes> arguments) throws IOException {
     String name = upper(arguments.getFirst());
     List<List<Bytes>> queued = transaction;
@@ -201,7 +248,7 @@ final class CommandReplay implements RdbListener {
     long destination = destination(name, in);
     boolean crosses = scope.has(destination) != scope.has(selected);
     if (crosses && !isInside) {
-      throw unsupported(
+      throw cannotReplay(
           in, "its key comes from database %d, which is left out".formatted(selected));
     } else if (!isInside || (crosses && name.equals("COPY"))) {
       return;
@@ -215,7 +262,14 @@ final class CommandReplay implements RdbListener {
     switch (name) {
       case "FLUSHALL" -> target.clear(scope);
       case "FLUSHDB" -> target.clear(scope.in(selected));
-      case "MOVE" -> add(selected, crosses ? arguments("DEL", in.get(1)) : in);
+      case "RENAME", "RENAMENX", "COPY" -> transfer(in, destination, in.get(2));
+      case "MOVE" -> {
+        if (crosses) {
+          delete(selected, in.get(1));
+        } else {
+          transfer(in, destination, in.get(1));
+        }
+      }
       case "FUNCTION" -> changeFunctions(in);
       case "XGROUP" -> changeGroup(in);
       case "DEL", "UNLINK" -> in.stream().skip(1).forEach(it -> delete(selected, it));
@@ -236,11 +290,18 @@ final class CommandReplay implements RdbListener {
         boolean isAbsolute = indexOf("ABSTTL", in, 4) < in.size();
         long ttl = number(in.get(2));
         long at = ttl == 0 ? RdbKey.NEVER : ttl + (isAbsolute ? 0 : System.currentTimeMillis());
+        long before = keys;
         RdbReader.readDump(in.get(3), selected, in.get(1), at, this);
-        keys--; // it counts as a command
+        keys = before; // it counts as a command
       }
       case "XADD", "XTRIM" -> changeStream(in);
-      default -> add(selected, in);
+      default -> {
+        if (OF_OTHER_TYPES.matcher(name).matches()) {
+          skip(in);
+        } else {
+          add(selected, in);
+        }
+      }
     }
   }
 
@@ -315,7 +376,7 @@ final class CommandReplay implements RdbListener {
     int at = 2;
     for (boolean isOption = true; isOption && at < rest.size(); ) {
       switch (upper(rest.get(at))) {
-        case "DELREF", "ACKED" -> throw unsupported(in, "memdi has no option " + rest.get(at));
+        case "DELREF", "ACKED" -> throw cannotReplay(in, "memdi has no option " + rest.get(at));
         case "KEEPREF" -> rest.remove(at);
         case "NOMKSTREAM" -> at++;
         // Redis has made the trimming exact, and has found that the entry is no duplicate.
@@ -370,16 +431,18 @@ final class CommandReplay implements RdbListener {
         target.add(step);
       }
     } catch (CommandException e) {
-      throw unsupported(arguments, String.valueOf(e.getMessage()));
+      throw cannotReplay(arguments, String.valueOf(e.getMessage()));
     }
   }
 
-  private static ImportException unsupported(List<Bytes> arguments, String why) {
+  private static ImportException cannotReplay(List<Bytes> arguments, String why) {
     return new ImportException(
         "cannot replay the command %s: %s. Import a snapshot from after it (BGSAVE or BGREWRITEAOF)"
-            .formatted(
-                arguments.stream().limit(2).map(Bytes::toString).collect(Collectors.joining(" ")),
-                why));
+            .formatted(beginning(arguments), why));
+  }
+
+  private static String beginning(List<Bytes> arguments) {
+    return arguments.stream().limit(2).map(Bytes::toString).collect(Collectors.joining(" "));
   }
 
   private static Key stored(long database, Bytes name) {

@@ -1,7 +1,9 @@
 package dev.memdi.cli.migration;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Element;
+import dev.memdi.api.Key;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.command.PieceConverter;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class CopyTranslator {
   private final RdbListener out;
   private @Nullable PieceConverter collection;
+  private Key key = new Key(Bytes.EMPTY); // of that collection
 
   CopyTranslator(RdbListener out) {
     this.out = out;
@@ -50,6 +53,7 @@ final class CopyTranslator {
       out.piece(new Piece.Text(entry.value(), true, true));
       out.endOfKey();
     } else {
+      key = entry.key();
       collection = begins ? DumpCommands.converter(part.type(), millis) : collection;
       write(Objects.requireNonNull(collection).add(part.part(), part.elements()));
     }
@@ -58,7 +62,13 @@ final class CopyTranslator {
 
   void endKey() throws IOException {
     if (collection != null) {
-      write(collection.end());
+      try {
+        write(collection.end());
+      } catch (IllegalStateException incomplete) {
+        throw new ImportException(
+            "%s: %s. Finish its restore, or delete the key"
+                .formatted(ImportProblems.key(key), incomplete.getMessage()));
+      }
       out.endOfKey();
     }
     collection = null;

@@ -1,6 +1,7 @@
 package dev.memdi.cli.migration;
 
 import dev.memdi.api.ByteSize;
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.Keyspace;
 import dev.memdi.cli.backup.BackupWriter;
 import dev.memdi.cli.client.ClusterCa;
@@ -58,6 +59,11 @@ public final class ExportCommand implements Callable<Integer> {
   @Option(names = "--valkey", description = "Write TTLs of fields for Valkey 9, not for Redis 7.4.")
   private boolean valkey;
 
+  @Option(
+      names = UnsupportedKeys.OPTION,
+      description = "Leave out Bloom filters, which Redis cannot read.")
+  private boolean skipUnsupported;
+
   @Parameters(paramLabel = "FILE", description = "The RDB file. It appears when it is complete.")
   private Path file = Path.of("");
 
@@ -110,19 +116,25 @@ public final class ExportCommand implements Callable<Integer> {
   private void write(RemoteKeyspace source, Path partial, ProgressPrinter progress)
       throws IOException {
     keys = 0;
+    UnsupportedKeys filters = new UnsupportedKeys(skipUnsupported, progress);
     isReading = false;
     try (RdbWriter out = new RdbWriter(partial, valkey)) {
       CopyTranslator translator = new CopyTranslator(out);
       isReading = true;
       source.read((_, millis, entry, part) -> {
         isReading = false;
-        if (translator.add(millis, entry, part) && ++keys % 1024 == 0) {
+        if (part != null && part.type() == CollectionType.BLOOM) {
+          if (part.first()) {
+            filters.add(ImportProblems.key(entry.key()));
+          }
+        } else if (translator.add(millis, entry, part) && ++keys % 1024 == 0) {
           progress.update("exporting: " + ProgressPrinter.keys(keys));
         }
         isReading = true;
       });
       isReading = false;
       translator.endKey();
+      filters.report("Redis cannot read memdi's Bloom filters");
       version = out.finish();
     } catch (IOException e) {
       if (isReading) {

@@ -83,7 +83,7 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Option(
       names = "--check",
-      description = "Read the source, and list the keys above memdi's limits. Write nothing.")
+      description = "Read the source, and list the keys that memdi cannot take. Write nothing.")
   private boolean check;
 
   @Option(
@@ -97,6 +97,12 @@ public final class ImportCommand implements Callable<Integer> {
       description =
           "Add an RDB file to a keyspace that has keys. Those in the file are overwritten.")
   private boolean intoExisting;
+
+  @Option(
+      names = UnsupportedKeys.OPTION,
+      description =
+          "Leave out the keys of types that memdi cannot read, such as time series and Redis' Bloom filters.")
+  private boolean skipUnsupported;
 
   @Option(
       names = "--start-ttls",
@@ -203,6 +209,7 @@ public final class ImportCommand implements Callable<Integer> {
                 || replace
                 || intoExisting
                 || startTtls
+                || skipUnsupported
                 || allowEviction
                 || untilIdle.isPresent()),
         "--settings copies no keys: leave out the options for keys. Without --apply it only checks");
@@ -300,7 +307,7 @@ public final class ImportCommand implements Callable<Integer> {
     String name = server + (url.group(6) == null ? "" : "/" + url.group(6));
     RedisTopology topology = topology(server, scope);
     SettingsImport.pointToSettings(topology, keyspace, progress::print);
-    ServerImport servers = new ServerImport(topology, scope, allowEviction, progress);
+    ServerImport servers = new ServerImport(topology, allowEviction, progress);
     if (check) {
       print("%s: readable; %s".formatted(name, servers.check(limits(progress))));
       return;
@@ -327,6 +334,7 @@ public final class ImportCommand implements Callable<Integer> {
   private LimitCheck limits(ProgressPrinter progress) {
     NodesOption.Nodes nodes = at.nodes();
     List<LimitCheck.Room> rooms = List.of();
+    UnsupportedKeys unsupported = new UnsupportedKeys(skipUnsupported, progress);
     try {
       NodeClient node = nodes.client();
       try {
@@ -337,18 +345,19 @@ public final class ImportCommand implements Callable<Integer> {
         }
         progress.print("memdi: warning: " + missing.getMessage());
       }
-      return new LimitCheck(node.get("/import", ImportLimitsJson.class), rooms);
+      return new LimitCheck(node.get("/import", ImportLimitsJson.class), rooms, unsupported);
     } catch (IOException e) {
       String why = "%s: %s".formatted(nodes, NodeUrl.reason(e));
       if (!check && e instanceof NodeClient.RefusedException no && no.is("method-not-allowed")) {
         progress.print(
             "memdi: warning: sizes are not checked first, since the node has version 0.2");
-        return new LimitCheck(new ImportLimitsJson(Long.MAX_VALUE, Long.MAX_VALUE), rooms);
+        return new LimitCheck(
+            new ImportLimitsJson(Long.MAX_VALUE, Long.MAX_VALUE), rooms, unsupported);
       } else if (!check) {
         throw new ImportException(why);
       }
       progress.print("memdi: warning: checking against the default limits; " + why);
-      return new LimitCheck(LimitCheck.defaults(), rooms);
+      return new LimitCheck(LimitCheck.defaults(), rooms, unsupported);
     }
   }
 
@@ -360,7 +369,12 @@ public final class ImportCommand implements Callable<Integer> {
               ? ImportedKeyspace.Existing.DELETED
               : intoExisting ? ImportedKeyspace.Existing.KEPT : ImportedKeyspace.Existing.REFUSED;
       return new ImportedKeyspace(
-          RemoteKeyspace.find(nodes.client(), keyspace), name, scope, existing, progress);
+          RemoteKeyspace.find(nodes.client(), keyspace),
+          name,
+          scope,
+          existing,
+          skipUnsupported,
+          progress);
     } catch (IOException e) {
       throw new ImportException("%s: %s".formatted(nodes, NodeUrl.reason(e)));
     }

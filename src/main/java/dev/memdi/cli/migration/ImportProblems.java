@@ -3,8 +3,10 @@ package dev.memdi.cli.migration;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Collects the lines of one error message. Beyond the first hundred it only counts them. */
 final class ImportProblems {
@@ -29,11 +31,19 @@ final class ImportProblems {
     }
   }
 
+  boolean isEmpty() {
+    return lines.isEmpty();
+  }
+
+  /** The indented lines. */
+  List<String> lines() {
+    Stream<String> rest = more == 0 ? Stream.of() : Stream.of("and " + more + " more");
+    return Stream.concat(lines.stream(), rest).map(line -> "  " + line).toList();
+  }
+
   void requireNone(String headline, String advice) {
-    if (!lines.isEmpty()) {
-      String rest = more == 0 ? "" : "\n  and " + more + " more";
-      throw new ImportException(
-          headline + ":\n  " + String.join("\n  ", lines) + rest + "\n" + advice);
+    if (!isEmpty()) {
+      throw new ImportException(headline + ":\n" + String.join("\n", lines()) + "\n" + advice);
     }
   }
 }

@@ -6,6 +6,8 @@ import dev.memdi.rdb.RdbKey;
 
 /** Receives the steps of an import. The default methods do nothing, as {@code --check} needs it. */
 interface ImportTarget {
+  String UNREADABLE = "the source has types that memdi cannot read";
+
   /** Prepares for a source's first key. Deletes what an earlier attempt has written. */
   default void begin() {}
 
@@ -14,10 +16,13 @@ interface ImportTarget {
   /** Announces a piece of a snapshot, before its steps. */
   default void count(RdbKey key, Piece piece, boolean isFirst) {}
 
+  /** Notes a key or a command of a type that memdi can't read. Throws to stop the import. */
+  default void skip(String what) {}
+
   /** Returns when all steps are committed. */
   default void flush() {}
 
-  /** Whether a read returns any element, after all earlier steps. */
+  /** Whether a read returns any element or a positive count, after all earlier steps. */
   default boolean finds(Step read) {
     return false;
   }

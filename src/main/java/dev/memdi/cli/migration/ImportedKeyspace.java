@@ -36,6 +36,7 @@ final class ImportedKeyspace implements ImportTarget {
   private final String source;
   private final KeyScope scope;
   private final ProgressPrinter progress;
+  private final UnsupportedKeys unsupported;
   private Existing existing;
   private long keys;
 
@@ -44,7 +45,9 @@ final class ImportedKeyspace implements ImportTarget {
       String source,
       KeyScope scope,
       Existing existing,
+      boolean skipsUnsupported,
       ProgressPrinter progress) {
+    this.unsupported = new UnsupportedKeys(skipsUnsupported, progress);
     this.scope = scope;
     this.keyspace = keyspace;
     this.source = source + "\n";
@@ -134,8 +137,29 @@ final class ImportedKeyspace implements ImportTarget {
   @Override
   public boolean finds(Step read) {
     flush();
-    return writer.read(read) instanceof Result.Replied(ReplyValue.Aggregate all)
-        && !all.elements().isEmpty();
+    return switch (writer.read(read)) {
+      case Result.Replied(ReplyValue.Aggregate all) -> !all.elements().isEmpty();
+      case Result.Replied(ReplyValue.Int(long count)) -> count > 0;
+      default -> false;
+    };
+  }
+
+  @Override
+  public void skip(String what) {
+    unsupported.add(what);
+    if (!unsupported.areSkipped()) {
+      reportSkipped();
+    }
+  }
+
+  /** Lists all that was skipped. A server may have got more such keys since the check. */
+  void reportSkipped() {
+    unsupported.report(UNREADABLE);
+  }
+
+  /** A listener for the source's side of the comparison. */
+  KeyDigests digestsOfSource(DigestFiles digests) {
+    return new KeyDigests(scope, unsupported.areSkipped(), digests::add);
   }
 
   /**
@@ -145,7 +169,7 @@ final class ImportedKeyspace implements ImportTarget {
     flush();
     long[] latest = {0};
     keyspace.retry(() -> {
-      CopyTranslator translator = new CopyTranslator(new KeyDigests(scope, digests::add));
+      CopyTranslator translator = new CopyTranslator(new KeyDigests(scope, false, digests::add));
       read(
           "comparing: reading memdi",
           (_, millis, entry, part) -> {

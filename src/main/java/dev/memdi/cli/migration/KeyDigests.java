@@ -4,14 +4,21 @@ import static dev.memdi.rdb.PieceCommands.arguments;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.command.hyperloglog.HyperLogLog;
+import dev.memdi.document.DocumentBudget;
+import dev.memdi.document.DocumentException;
+import dev.memdi.document.JsonText;
+import dev.memdi.document.JsonValue;
 import dev.memdi.rdb.Piece;
+import dev.memdi.rdb.RdbException;
 import dev.memdi.rdb.RdbKey;
 import dev.memdi.rdb.RdbListener;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * Reduces each key to a digest that does not depend on its encoding. A field with a TTL gets its
@@ -19,6 +26,11 @@ import java.util.function.Consumer;
  * Redis does not replicate exactly: times, counters, and consumers without pending entries.
  */
 final class KeyDigests implements RdbListener {
+  private static final Pattern INTEGER = Pattern.compile("-?\\d{1,19}");
+
+  /** Rounds the bits of a double to the precision of a float. */
+  private static final long ROUNDING = 1L << 29;
+
   /**
    * The digest of a key, a field or a library.
    *
@@ -28,6 +40,7 @@ final class KeyDigests implements RdbListener {
   record Digest(long id, String label, long value, long deadline) {}
 
   private final KeyScope scope;
+  private final boolean skipsUnsupported;
   private final Consumer<Digest> out;
   private final MessageDigest ordered = sha256();
   private final MessageDigest scratch = sha256();
@@ -35,7 +48,8 @@ final class KeyDigests implements RdbListener {
   private long unordered;
   private boolean hasContent;
 
-  KeyDigests(KeyScope scope, Consumer<Digest> out) {
+  KeyDigests(KeyScope scope, boolean skipsUnsupported, Consumer<Digest> out) {
+    this.skipsUnsupported = skipsUnsupported;
     this.scope = scope;
     this.out = out;
   }
@@ -64,6 +78,8 @@ final class KeyDigests implements RdbListener {
     switch (piece) {
       case Piece.Text(var text, boolean isFirst, boolean isLast) ->
           ordered.update((isFirst && isLast ? HyperLogLog.canonical(text) : text).array());
+      case Piece.Json(var text) -> element(hashOfDocument(text));
+      case Piece.Filter(var bytes) -> ordered.update(bytes.array());
       case Piece.Items(var values) -> update(ordered, values);
       case Piece.Members(var members) -> members.forEach(this::element);
       // Adding 0.0 turns -0 into 0, as some of Redis' encodings do.
@@ -76,6 +92,13 @@ final class KeyDigests implements RdbListener {
           all.forEach(it -> element("pending", group, it.id()));
       case Piece.Consumer it ->
           it.owned().forEach(id -> element("owner", it.group(), it.name(), id));
+    }
+  }
+
+  @Override
+  public void unsupported(RdbKey skipped, RdbException why) throws RdbException {
+    if (!skipsUnsupported) {
+      throw why;
     }
   }
 
@@ -104,6 +127,41 @@ final class KeyDigests implements RdbListener {
               hash(key.type(), unordered, Bytes.wrap(ordered.digest())),
               deadline(key.expiresAt())));
     }
+  }
+
+  private long hashOfDocument(Bytes text) {
+    try {
+      return hashOfValue(JsonValue.of(JsonText.compact(text), DocumentBudget.UNLIMITED));
+    } catch (DocumentException _) {
+      return hash(text); // memdi can't have it, so the comparison names its key
+    }
+  }
+
+  /** After the same command, Redis may order the members of an object differently. */
+  private long hashOfValue(JsonValue value) {
+    return switch (value.kind()) {
+      case OBJECT, ARRAY -> {
+        long sum = 0;
+        int index = 0;
+        for (JsonValue child = value.first(); child != null; child = child.next()) {
+          sum += hash(value.isObject() ? child.name() : index++, hashOfValue(child));
+        }
+        yield hash(value.kind(), sum);
+      }
+      case INTEGER, NUMBER -> hashOfNumber(value.text().utf8());
+      default -> hash(value.text());
+    };
+  }
+
+  /** memdi keeps the text of a number. Redis prints it anew, perhaps with another last digit. */
+  private static long hashOfNumber(String text) {
+    if (INTEGER.matcher(text).matches() && new BigInteger(text).bitLength() < Long.SIZE) {
+      return Long.parseLong(text);
+    }
+    double number = Double.parseDouble(text);
+    return number == Math.rint(number) && Math.abs(number) < 0x1p63
+        ? (long) number
+        : (Double.doubleToLongBits(number) + ROUNDING / 2) & -ROUNDING;
   }
 
   private static long deadline(long expiresAt) {

@@ -11,6 +11,8 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.config.Limits;
+import dev.memdi.document.DocumentException;
+import dev.memdi.document.JsonText;
 import dev.memdi.json.ImportLimitsJson;
 import dev.memdi.rdb.Piece;
 import dev.memdi.rdb.RdbKey;
@@ -32,6 +34,8 @@ final class LimitCheck implements ImportTarget {
 
   private final ImportLimitsJson limits;
   private final List<Room> rooms;
+  private final UnsupportedKeys unsupported;
+  private final ImportProblems findings = new ImportProblems();
   private final long begun = System.currentTimeMillis();
   private final SequencedMap<Key, Long> lengths = new LinkedHashMap<>(); // at least, of strings
   private final Map<Key, Long> refused = new HashMap<>(); // with their largest values
@@ -39,7 +43,8 @@ final class LimitCheck implements ImportTarget {
   private long keys;
   private long bytes; // at least: without any overhead
 
-  LimitCheck(ImportLimitsJson limits, List<Room> rooms) {
+  LimitCheck(ImportLimitsJson limits, List<Room> rooms, UnsupportedKeys unsupported) {
+    this.unsupported = unsupported;
     this.rooms = rooms;
     this.limits = limits;
   }
@@ -79,6 +84,7 @@ final class LimitCheck implements ImportTarget {
     Stream<Bytes> stored =
         switch (piece) {
           case Piece.Text text -> Stream.of(text.bytes());
+          case Piece.Json(var text) -> Stream.of(text);
           case Piece.Items(var values) -> values.stream();
           case Piece.Members(var members) -> members.stream();
           case Piece.Scores(var scores) -> scores.stream().map(Piece.Score::member);
@@ -93,6 +99,11 @@ final class LimitCheck implements ImportTarget {
     bytes += stored.mapToLong(Bytes::length).sum() + (isFirst ? key.name().length() : 0);
   }
 
+  @Override
+  public void skip(String what) {
+    unsupported.add(what);
+  }
+
   private boolean isLive(long expiresAt) {
     return expiresAt == RdbKey.NEVER || expiresAt > begun;
   }
@@ -105,12 +116,22 @@ final class LimitCheck implements ImportTarget {
   private long largestValue(Key key, List<Bytes> arguments, long before) {
     return switch (CommandReplay.upper(arguments.getFirst())) {
       case "SET" -> track(key, arguments.get(2).length());
+      case "JSON.SET" -> checkDocument(key, arguments.get(3));
       case "APPEND" -> track(key, before + arguments.get(2).length());
       case "PEXPIREAT" -> track(key, before);
       case "SETBIT" -> CommandReplay.number(arguments.get(2)) / Byte.SIZE + 1;
       case "SETRANGE" -> CommandReplay.number(arguments.get(2)) + arguments.get(3).length();
       default -> arguments.stream().mapToLong(Bytes::length).max().orElseThrow();
     };
+  }
+
+  private long checkDocument(Key key, Bytes text) {
+    try {
+      var _ = JsonText.compact(text);
+    } catch (DocumentException e) {
+      findings.add(ImportProblems.key(key) + " has JSON that memdi refuses: " + e.getMessage());
+    }
+    return text.length();
   }
 
   private long track(Key key, long length) {
@@ -123,7 +144,7 @@ final class LimitCheck implements ImportTarget {
 
   /** Throws if memdi would refuse a key, or has no free memory for all. */
   void requireFit() {
-    ImportProblems findings = new ImportProblems();
+    unsupported.report(UNREADABLE);
     refused.forEach((key, size) -> {
       Bytes name = Database.name(key);
       findings.add(

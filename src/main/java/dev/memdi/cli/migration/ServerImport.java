@@ -26,7 +26,6 @@ final class ServerImport {
   private static final Duration TTL_TOLERANCE = Duration.ofMinutes(1);
 
   private final RedisTopology topology;
-  private final KeyScope scope;
   private final ProgressPrinter progress;
   private final List<RedisSource> sources = new ArrayList<>();
   private final List<RedisFollower> followers = new ArrayList<>();
@@ -36,10 +35,8 @@ final class ServerImport {
   private volatile boolean hasCaughtUp;
   private volatile boolean isAskedToEnd;
 
-  ServerImport(
-      RedisTopology topology, KeyScope scope, boolean allowsEviction, ProgressPrinter progress) {
+  ServerImport(RedisTopology topology, boolean allowsEviction, ProgressPrinter progress) {
     this.topology = topology;
-    this.scope = scope;
     this.progress = progress;
     topology
         .servers()
@@ -77,8 +74,7 @@ final class ServerImport {
       Thread.sleep(MIN_WATCH);
       requireQuiet(writes);
       for (int at = 0; at < sources.size(); at++) {
-        long offset =
-            sources.get(at).read(new KeyDigests(scope, ofRedis::add), "comparing: reading");
+        long offset = sources.get(at).read(target.digestsOfSource(ofRedis), "comparing: reading");
         if (!followers.isEmpty()) { // memdi must have exactly the deletions of that snapshot
           followers.get(at).catchUp(offset, () -> false);
         }
@@ -93,6 +89,7 @@ final class ServerImport {
           "the copy differs from Redis",
           "Do not switch the clients. Stop all writes to Redis and memdi, and run the import again");
       progress.print("compared all keys, and found no difference");
+      target.reportSkipped();
       target.end();
       return amount;
     } finally {

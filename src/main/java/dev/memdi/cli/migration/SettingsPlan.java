@@ -101,9 +101,15 @@ final class SettingsPlan {
     }
     addSentinelNames();
     for (String module : setup.modules) {
-      attention.add(
-          "module %s: memdi has no modules. Their commands fail, and their keys stop an import"
-              .formatted(module));
+      if (module.matches("bf|.*bloom.*")) {
+        attention.add(
+            "module %s: memdi has only its Bloom filters, and imports none: fill them again"
+                .formatted(module));
+      } else if (!module.matches("(?i)(lib)?(re)?json(\\.so)?")) {
+        attention.add(
+            "module %s: memdi loads no modules. Its commands fail, and its keys need %s"
+                .formatted(module, UnsupportedKeys.OPTION));
+      }
     }
     if (!setup.hiddenCommands.isEmpty()) {
       attention.add(

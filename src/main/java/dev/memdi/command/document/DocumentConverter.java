@@ -1,6 +1,5 @@
 package dev.memdi.command.document;
 
-import dev.memdi.api.Bytes;
 import dev.memdi.api.Element;
 import dev.memdi.api.Key;
 import dev.memdi.command.CollectionView;
@@ -23,15 +22,11 @@ public final class DocumentConverter implements PieceConverter {
 
   @Override
   public List<Piece> end() {
-    return List.of(pieceOf(StoredDocument.text(nodes)));
+    return List.of(new Piece.Json(StoredDocument.text(nodes)));
   }
 
   @Override
   public void read(Keys keys, Key key, CollectionView collection, Consumer<Piece> visitor) {
-    visitor.accept(pieceOf(StoredDocument.text(collection)));
-  }
-
-  private static Piece pieceOf(Bytes text) {
-    return new Piece.Text(text, true, true);
+    visitor.accept(new Piece.Json(StoredDocument.text(collection)));
   }
 }

@@ -11,6 +11,8 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
 import dev.memdi.command.PieceConverter;
+import dev.memdi.command.bloom.BloomConverter;
+import dev.memdi.command.document.DocumentConverter;
 import dev.memdi.command.hash.HashConverter;
 import dev.memdi.command.key.Ttl;
 import dev.memdi.command.key.TtlUnit;
@@ -37,7 +39,7 @@ public final class DumpCommands {
         DataCommand.write(
                 "restore",
                 -4,
-                DumpCommands::restore,
+                new Restore(),
                 "Creates a key from a DUMP; REPLACE, ABSTTL, IDLETIME, FREQ")
             .denyOom()
             .with(DataCommand.Trait.DANGEROUS)
@@ -71,8 +73,21 @@ public final class DumpCommands {
       case SORTED_SET -> SortedSetView::pieces;
       case HASH -> new HashConverter(now);
       case STREAM -> new StreamConverter();
-      case JSON, BLOOM -> throw new CommandException("ERR this type has no RDB format");
+      case JSON -> new DocumentConverter();
+      case BLOOM -> new BloomConverter();
     };
+  }
+
+  private record Restore() implements DataCommand.Action {
+    @Override
+    public ReplyValue run(Arguments in, Keys keys) {
+      return restore(in, keys);
+    }
+
+    @Override
+    public Feature featureOf(List<Bytes> arguments) {
+      return RdbReader.mayBeOfModule(arguments.get(3)) ? Feature.DOCUMENTS : Feature.DUMPS;
+    }
   }
 
   private static ReplyValue restore(Arguments in, Keys keys) {

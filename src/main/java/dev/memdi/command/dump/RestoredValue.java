@@ -4,10 +4,13 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
+import dev.memdi.command.bloom.BloomConverter;
+import dev.memdi.command.document.StoredDocument;
 import dev.memdi.command.list.ListView;
 import dev.memdi.command.sortedset.Scored;
 import dev.memdi.command.sortedset.ScoredList;
@@ -59,6 +62,12 @@ final class RestoredValue implements RdbListener {
   @Override
   public void key(RdbKey ignored) {}
 
+  /** Earlier releases have refused such payloads, so the replay of their logs must too. */
+  @Override
+  public boolean wantsModules() {
+    return Feature.DOCUMENTS.isIn(in.context().level());
+  }
+
   @Override
   public void piece(Piece piece) {
     isEmpty = false;
@@ -89,6 +98,14 @@ final class RestoredValue implements RdbListener {
         }
       }
       case Piece.Fields(var fields) -> add(fields);
+      case Piece.Json(var json) -> {
+        keys.hold(1, json.length());
+        StoredDocument.store(keys, key, as(CollectionType.JSON), json);
+      }
+      case Piece.Filter(var bytes) -> {
+        keys.hold(1, bytes.length());
+        BloomConverter.restore(bytes, as(CollectionType.BLOOM));
+      }
       default -> {
         stream = stream == null ? new StreamPieces(keys, key, as(CollectionType.STREAM)) : stream;
         stream.add(piece);

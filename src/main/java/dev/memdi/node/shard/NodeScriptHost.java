@@ -12,6 +12,7 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.resp.StandardCommands;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.routing.ClusterLimits;
+import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.guard.SizeCheck;
 import dev.memdi.script.ScriptHost;
 import dev.memdi.statistics.NodeStatistics;
@@ -50,7 +51,8 @@ record NodeScriptHost(
 
   @Override
   public Optional<Refusal> refuse(Step step) {
-    return SizeCheck.refuse(step, live.get().limits());
+    Optional<Refusal> early = FeatureCheck.inScript(limits.level(), step);
+    return early.isPresent() ? early : SizeCheck.refuse(step, live.get().limits());
   }
 
   @Override

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.codec.CollectionPart;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -221,11 +223,18 @@ class BackupFileTest {
   @Test
   void aNewerVersionIsRefusedByItsName() throws IOException {
     byte[] newer = Files.readAllBytes(sample());
-    newer[PartCodec.MAGIC.length + 1] = 6;
+    newer[PartCodec.MAGIC.length + 1] = 7;
     Path file = file(newer);
     assertThatThrownBy(() -> keys(file))
         .isInstanceOf(BackupReader.DamagedException.class)
-        .hasMessageContaining("format version 6; this memdi reads versions 1 to 5");
+        .hasMessageContaining("format version 7; this memdi reads versions 1 to 6");
+  }
+
+  @Test
+  void eachTypeGetsTheOldestVersionThatHasIt() {
+    assertThat(List.of(CollectionType.values()))
+        .map(type -> PartCodec.versionOf(new CollectionPart(type, true, List.of())))
+        .containsExactly(3, 3, 5, 5, 5, 6, 6);
   }
 
   @Test

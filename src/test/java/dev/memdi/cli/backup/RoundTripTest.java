@@ -2,6 +2,7 @@ package dev.memdi.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
 import dev.memdi.cli.admin.Ended;
 import dev.memdi.cli.admin.HttpOf;
@@ -90,7 +91,14 @@ class RoundTripTest {
       fillWhileArchiving(source, from, seed);
       succeed(new BackupCommand(), "--at", from, file("backup"));
       for (String keyspace : states.keySet()) {
-        succeed(new ExportCommand(), "--at", from, "--keyspace", keyspace, file(keyspace + ".rdb"));
+        succeed(
+            new ExportCommand(),
+            "--at",
+            from,
+            "--keyspace",
+            keyspace,
+            "--skip-unsupported",
+            file(keyspace + ".rdb"));
       }
     }
     long salvagedAt = System.currentTimeMillis();
@@ -111,7 +119,9 @@ class RoundTripTest {
         .allMatch(it -> it.shard().madeAtMillis() >= salvagedAt);
     states.forEach((keyspace, state) -> { // an import needs leaders
       succeed(new ImportCommand(), "--at", to, "--replace", file(keyspace + ".rdb"));
-      state.assertSameAs(read(target, "default"), "export of " + keyspace);
+      state
+          .without(CollectionType.BLOOM)
+          .assertSameAs(read(target, "default"), "export of " + keyspace);
     });
   }
 

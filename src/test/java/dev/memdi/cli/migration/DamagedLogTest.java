@@ -43,7 +43,10 @@ class DamagedLogTest {
             RedisFiles.at(Files.write(file, changed))
                 .read(
                     new CommandReplay(
-                        new LimitCheck(LimitCheck.defaults(), List.of()), KeyScope.ALL, true),
+                        new LimitCheck(
+                            LimitCheck.defaults(), List.of(), new UnsupportedKeys(false, progress)),
+                        KeyScope.ALL,
+                        true),
                     "checking",
                     progress);
         read++;

@@ -221,6 +221,7 @@ class ImportFilesTest {
         "source",
         KeyScope.ALL,
         Existing.DELETED,
+        false,
         new ProgressPrinter(new PrintWriter(Writer.nullWriter())));
   }
 
@@ -344,7 +345,7 @@ class ImportFilesTest {
     assertThat(imported("--check", aof("SET a v")).out())
         .contains("readable; 0 keys and 1 command");
     assertThat(refused("--into-existing", file)).contains("needs an RDB file");
-    assertThat(refused("--replace", aof("SET a v; JSON.SET doc . 1"))).contains("JSON.SET doc");
+    assertThat(refused("--replace", aof("SET a v; SWAPDB 0 1"))).contains("SWAPDB 0");
     assertThat(refused("--replace", aof("SELECT 16; SET far v")))
         .contains("key 'far' is in database 16");
     assertThat(refused("--replace", aof("SET a"))).contains("lacks arguments");
@@ -378,6 +379,48 @@ class ImportFilesTest {
           .doesNotContain("'fits'");
     }
     assertThat(ServerContents.of(memdi).values()).containsOnlyKeys("0/mine");
+  }
+
+  @Test
+  void commandsOfOtherModulesAreNamedOrSkipped() throws IOException {
+    assertThat(memdi.call("SET", "mine", "v")).isEqualTo("+OK");
+    Path file =
+        aof(
+            """
+            JSON.SET doc $ [1]; JSON.ARRAPPEND doc $ 2; TS.ADD series 1 1; VADD vectors VALUES 1 1 a
+            SET old v; BF.ADD seen a; PEXPIRE seen 9000; RENAME seen old; SET seen v; RENAME seen kept
+            COPY old copy; MOVE copy 1; SELECT 1; RENAME copy last\
+            """);
+
+    assertThat(refused("--replace", file))
+        .contains("TS.ADD series", "VADD vectors", "BF.ADD seen", "--skip-unsupported");
+    assertThat(memdi.call("KEYS", "*")).isEqualTo("[mine]");
+    assertThat(imported("--replace", "--skip-unsupported", file).err()).contains("BF.ADD seen");
+    assertThat(memdi.call("JSON.GET", "doc")).isEqualTo("[1,2]");
+    assertThat(memdi.call("DEL", "doc", "kept")).isEqualTo(":2");
+    assertThat(ServerContents.of(memdi).values()).isEmpty();
+  }
+
+  @Test
+  void documentThatIsTooDeepIsNamedBeforeAnyChange() throws IOException {
+    assertThat(refused(aof("SET a v; JSON.SET deep $ " + "[".repeat(200) + "]".repeat(200))))
+        .contains("key 'deep'", "Nothing was changed");
+  }
+
+  @Test
+  void exportCarriesDocumentsAndNamesFilters() {
+    Path file = directory.resolve("dump.rdb");
+    memdi.call("JSON.SET", "doc", "$", "[1.50]");
+    memdi.call("BF.ADD", "seen", "a");
+
+    assertThat(cluster.run(new ExportCommand(), file).err())
+        .contains("key 'seen'", "--skip-unsupported");
+    assertThat(file).doesNotExist();
+    assertThat(cluster.run(new ExportCommand(), "--skip-unsupported", file).err())
+        .contains("key 'seen'");
+    imported("--replace", file);
+    assertThat(memdi.call("KEYS", "*")).isEqualTo("[doc]");
+    assertThat(memdi.call("JSON.GET", "doc")).isEqualTo("[1.50]");
   }
 
   @Test

@@ -12,6 +12,7 @@ import dev.memdi.cli.admin.HttpOf;
 import dev.memdi.cli.admin.KeyspaceCommand;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.edge.resp.RedisTools;
 import dev.memdi.edge.resp.dispatch.RedisServer;
 import dev.memdi.testing.Await;
 import java.io.IOException;
@@ -429,7 +430,7 @@ class ImportServersTest {
               false,
               new ProgressPrinter(new PrintWriter(new StringWriter())));
       KeyDigests filling =
-          new KeyDigests(KeyScope.ALL, _ -> send(redis, "CONFIG SET maxmemory 4mb"));
+          new KeyDigests(KeyScope.ALL, false, _ -> send(redis, "CONFIG SET maxmemory 4mb"));
       assertThatThrownBy(() -> source.read(filling, "checking"))
           .hasMessageContaining("only INFO shows");
     }
@@ -602,5 +603,67 @@ class ImportServersTest {
       assertThat(memdi.call("ZCARD", "out")).isEqualTo(":150000");
       assertThat(memdi.call("ZCARD", "z")).isEqualTo(":10000");
     }
+  }
+
+  /** Compiles the stand-in for the modules of JSON and Bloom filters, and returns its path. */
+  private String standIn() throws Exception {
+    assumeTrue(RedisTools.isInstalled("gcc"), "needs gcc");
+    String library = directory.resolve("stand-in.so").toString();
+    String source = "src/test/resources/dev/memdi/cli/migration/stand-in.c";
+    Process gcc = new ProcessBuilder("gcc", "-shared", "-fPIC", "-o", library, source).start();
+    List<String> errors = gcc.errorReader().lines().toList();
+    assertThat(gcc.waitFor()).as("%s", errors).isZero();
+    return library;
+  }
+
+  @Test
+  void moduleKeysAreFollowedNamedOrSkipped() throws Exception {
+    try (RedisServer redis = WatchedRedis.server(directory, "--loadmodule", standIn())) {
+      int port = redis.port();
+      send(port, "STANDIN.SET doc json {\"a\":1} PING; EXPIRE doc 9000");
+      Runnable addFilter = () -> send(port, "STANDIN.SET seen bloom bits BF.ADD seen a");
+      assertThat(failed(replace(url(port), addFilter)))
+          .contains("BF.ADD seen", "--skip-unsupported");
+
+      oneKey();
+      assertThat(failed(replace(url(port))))
+          .contains("key 'seen' in database 0 has the type 'MBbloom--'");
+      assertThat(memdi.call("KEYS", "*")).isEqualTo("[mine]");
+
+      Runnable writes =
+          () -> {
+            addFilter.run();
+            send(port, "SET old v; RENAME seen old; STANDIN.SET late bloom bits BF.ADD late a");
+            send(
+                port,
+                "STANDIN.SET doc json {\"b\":1.5,\"a\":1} JSON.SET doc $.b 1.50; EXPIRE doc 9000");
+          };
+      assertThat(succeeded(replace(url(port), writes, "--skip-unsupported")))
+          .contains("key 'seen'", "BF.ADD late", "found no difference");
+      assertThat(memdi.call("KEYS", "*")).isEqualTo("[doc]");
+      assertThat(memdi.call("JSON.GET", "doc")).isEqualTo("{\"a\":1,\"b\":1.50}");
+
+      send(port, "ACL SETUSER default -psync");
+      assertThat(succeeded(replace(url(port), "--skip-unsupported")))
+          .contains("SCAN and DUMP", "key 'old'");
+      assertThat(memdi.call("JSON.GET", "doc")).isEqualTo("{\"b\":1.5,\"a\":1}");
+    }
+  }
+
+  @Test
+  void moduleLoadsExportedDocumentsAndReturnsThem() throws Exception {
+    String text = "[" + "\"text\",".repeat(50_000) + "1]";
+    send(memdi, "JSON.SET doc $ " + text + "; JSON.SET number $ 7");
+    succeeded(cluster.run(new ExportCommand(), directory.resolve("dump.rdb")));
+
+    try (RedisServer redis = RedisServer.start(directory, "--loadmodule", standIn());
+        RawRespClient client = redis.raw()) {
+      Await.that("the file is loaded", () -> client.call("DBSIZE").equals(":3"));
+      assertThat(client.call("STANDIN.GET", "doc")).isEqualTo(text);
+      send(client, "SAVE"); // compresses one, and stores the other as an integer
+    }
+    succeeded(cluster.run(new ImportCommand(), "--replace", directory.resolve("dump.rdb")));
+    assertThat(memdi.call("JSON.GET", "doc") + memdi.call("JSON.GET", "number"))
+        .isEqualTo(text + 7);
   }
 }

@@ -74,7 +74,7 @@ class RedisSettingsTest {
             slaveof 10.0.0.1 6379
             hash-max-ziplist-entries 64
             client-output-buffer-limit replica 256mb 64mb 60
-            loadmodule /opt/rejson.so s3cret
+            loadmodule /opt/redistimeseries.so s3cret
             some-vendor-token s3cret
             """);
 
@@ -86,7 +86,7 @@ class RedisSettingsTest {
             "slowlog-max-len 99999 is left out",
             "default on ~* &* +@all (1 password)",
             "memdi.cluster.durability = sync",
-            "module rejson.so",
+            "module redistimeseries.so",
             "masterauth, replicaof: memdi replicates",
             "hash-max-listpack-entries: tuning",
             "some-vendor-token")
@@ -205,7 +205,7 @@ class RedisSettingsTest {
         plan(
             """
             rename-command FLUSHALL s3cret
-            user a on >x >y <x %R~r:* &news +@read -keys +select|0 (~b:* +set) -json.set
+            user a on >x >y <x %R~r:* &news +@read -keys +select|0 (~b:* +set) -ts.add
             user b on nopass +@all reset on >y +select -select|1
             user c on >y role=admin
             user d on >y ~* +@all db=1
@@ -224,7 +224,7 @@ class RedisSettingsTest {
             "f off ~* +@all -flushall (1 password)",
             "default on nopass ~* &* +@all -flushall");
     assertThat(report(plan))
-        .contains("+select|0 is left out", "(~b:* +set) is left out", "its rule 5", "-json.set")
+        .contains("+select|0 is left out", "(~b:* +set) is left out", "its rule 5", "-ts.add")
         .doesNotContain("s3cret");
   }
 

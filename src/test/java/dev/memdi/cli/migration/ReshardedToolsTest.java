@@ -135,7 +135,7 @@ class ReshardedToolsTest {
   }
 
   private ImportedKeyspace importInto(RemoteKeyspace keyspace, ImportedKeyspace.Existing existing) {
-    return new ImportedKeyspace(keyspace, "source", KeyScope.ALL, existing, progress);
+    return new ImportedKeyspace(keyspace, "source", KeyScope.ALL, existing, false, progress);
   }
 
   private static void fill(ImportedKeyspace target) {

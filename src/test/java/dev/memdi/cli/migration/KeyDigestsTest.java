@@ -1,0 +1,43 @@
+package dev.memdi.cli.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.rdb.Piece;
+import dev.memdi.rdb.RdbKey;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class KeyDigestsTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"a":1,"b":[2]} | {"b":[2],"a":1} | true
+          [1.50,1e2,-0] | [1.5,100.0,-0.0] | true
+          0.30000000000000004 | 0.3 | true
+          ["\\u0041\\/"] | ["A/"] | true
+          [1,2] | [2,1] | false
+          {"a":1,"b":2} | {"a":2,"b":1} | false
+          [] | {} | false
+          [1] | ["1"] | false
+          1.00001 | 1.00002 | false
+          9007199254740993 | 9007199254740992 | false
+          [1] | [1 | false
+          """)
+  void documentsAreComparedByValue(String one, String other, boolean areEqual) {
+    assertThat(digest(one) == digest(other)).isEqualTo(areEqual);
+  }
+
+  private static long digest(String text) {
+    List<KeyDigests.Digest> all = new ArrayList<>();
+    KeyDigests digests = new KeyDigests(KeyScope.ALL, false, all::add);
+    digests.key(new RdbKey(0, Bytes.EMPTY, "ReJSON-RL", RdbKey.NEVER));
+    digests.piece(new Piece.Json(Bytes.utf8(text)));
+    digests.endOfKey();
+    return all.getFirst().value();
+  }
+}
