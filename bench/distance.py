@@ -96,9 +96,11 @@ def round_trips(host, request, clients, repeats):
 def measure():
     host, found = primary(), {}
     for name, request in REQUESTS.items():
-        round_trips(host, request, 4, 15)  # lets the JVM compile
+        is_long = "1,000" in name
+        # The JVM compiles a method after hundreds of calls. Before that, CPU time hides the round trips.
+        round_trips(host, request, *((4, 15) if is_long else (30, 100)))
         found[name] = [round_trips(host, request, 1, 15)]
-        if "1,000" not in name:
+        if not is_long:
             found[name].append(round_trips(host, request, 30, 10))
         print(f"{name:26}", *(f"{n:5}" for n in found[name]), file=sys.stderr, flush=True)
     print(json.dumps(found))
