@@ -19,6 +19,9 @@ public final class JsonValue {
   private @Nullable JsonKind kind;
 
   JsonValue(JsonSource source, int entryStart, int start, int depth) {
+    if (depth > JsonText.MAX_DEPTH) { // a restore stores unchecked text, and callers recurse
+      throw new IllegalStateException("the JSON document is nested too deeply");
+    }
     this.source = source;
     this.entryStart = entryStart;
     this.start = start;

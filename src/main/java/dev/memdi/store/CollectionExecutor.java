@@ -126,6 +126,11 @@ final class CollectionExecutor {
               "no backup of a %s has such elements in part %d"
                   .formatted(target.type.text(), restore.part())));
     }
+    if (overwritesChange(target, restore)) {
+      return new Outcome.Refused(
+          new Refusal.Invalid(
+              "a client changed the key during its restore: keep clients out, and restore it again"));
+    }
     transaction.noteCommands();
     boolean exists = target.stored != null || (restore.first() && !restore.elements().isEmpty());
     if (exists) {
@@ -141,6 +146,18 @@ final class CollectionExecutor {
       target.changed(Causes.of(Cause.RESTORE));
     }
     return WriteTransaction.done(new Result.Counted(exists ? 1 : 0));
+  }
+
+  /**
+   * Whether a later batch would replace what a client has written since the first. That would
+   * corrupt a document or lose items of a filter. A retried batch has the same bytes, and passes.
+   */
+  private static boolean overwritesChange(Target target, ElementEdit.Restore restore) {
+    return (target.type == CollectionType.JSON || target.type == CollectionType.BLOOM)
+        && !restore.first()
+        && restore.elements().stream()
+            .anyMatch(
+                it -> target.value(it.name()) instanceof Bytes old && !old.equals(it.value()));
   }
 
   private Outcome retime(Target target, Optional<Duration> ttl) {

@@ -1,10 +1,15 @@
 package dev.memdi.command;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Element;
+import dev.memdi.api.ElementEdit;
+import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
+import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.command.registry.DataCommands;
@@ -72,6 +77,13 @@ public final class PlainShard {
 
   public String run(Operation operation) {
     return text(result(operation));
+  }
+
+  /** Writes elements as a batch of a backup does. Returns {@code OK} or the error. */
+  public String restore(String key, CollectionType type, boolean first, List<Element> elements) {
+    Step step = new Step.Alter(Key.utf8(key), type, new ElementEdit.Restore(0, first, elements));
+    Result.Many all = (Result.Many) result(new Operation.Steps(List.of(), List.of(step)));
+    return all.results().getFirst() instanceof Result.Failed failed ? text(failed) : "OK";
   }
 
   public Result result(Operation operation) {

@@ -27,6 +27,6 @@ public final class DocumentConverter implements PieceConverter {
 
   @Override
   public void read(Keys keys, Key key, CollectionView collection, Consumer<Piece> visitor) {
-    visitor.accept(new Piece.Json(StoredDocument.text(collection)));
+    visitor.accept(new Piece.Json(StoredDocument.text(keys, key, collection)));
   }
 }

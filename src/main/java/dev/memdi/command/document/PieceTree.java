@@ -7,6 +7,7 @@ import dev.memdi.document.JsonSource;
 import dev.memdi.document.StringLiterals;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,9 @@ final class PieceTree extends JsonSource {
   private static final int CACHED_NODES = 16;
   private static final int STEPS_PER_NODE = 64;
 
+  /** More than any valid node has. The fixed charge for a node needs such a bound. */
+  private static final int MAX_NODE_BYTES = 65 << 10;
+
   final byte[] top;
   final int height;
   final long nextNumber;
@@ -32,7 +36,7 @@ final class PieceTree extends JsonSource {
   private final byte[][] cached;
   private final long[] cachedNumbers; // numbers start at 1
 
-  PieceTree(Function<Bytes, @Nullable Bytes> elements, DocumentBudget budget) {
+  PieceTree(Function<Bytes, @Nullable Bytes> elements, LongSupplier count, DocumentBudget budget) {
     super(budget);
     this.elements = elements;
     Bytes root = element(elements, ROOT);
@@ -46,6 +50,10 @@ final class PieceTree extends JsonSource {
       sum += entry.length();
     }
     length = height == 0 ? top.length : sum;
+    // A restore stores unchecked nodes, and this length decides how much work a command may do.
+    if (height > 0 && length > count.getAsLong() * PieceLayout.STANDARD.capacity(0)) {
+      throw new IllegalStateException("the JSON document is shorter than its index states");
+    }
   }
 
   static boolean isIndex(Bytes root) {
@@ -66,8 +74,8 @@ final class PieceTree extends JsonSource {
 
   private static Bytes element(Function<Bytes, @Nullable Bytes> elements, Bytes name) {
     Bytes value = elements.apply(name);
-    if (value == null) {
-      throw new IllegalStateException("a part of the JSON document is missing");
+    if (value == null || value.length() > MAX_NODE_BYTES) {
+      throw new IllegalStateException("a part of the JSON document is missing or too long");
     }
     return value;
   }
@@ -98,7 +106,7 @@ final class PieceTree extends JsonSource {
         start += entry.length();
       }
       node = node(entry.child());
-      if (level == 1 && start + node.length <= position) {
+      if (level == 1 && (node.length != entry.length() || start + node.length <= position)) {
         throw new IllegalStateException("a piece of the JSON document does not fit its index");
       }
     }

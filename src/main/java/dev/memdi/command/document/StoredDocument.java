@@ -39,15 +39,17 @@ public final class StoredDocument {
   }
 
   /** The compact text of a document that exists. */
-  public static Bytes text(CollectionView collection) {
-    return new PieceTree(collection.part(0)::get, DocumentBudget.UNLIMITED).root().text();
+  public static Bytes text(Keys keys, Key key, CollectionView collection) {
+    return new StoredDocument(keys, key, collection, PieceLayout.STANDARD, new CommandBudget(keys))
+        .root()
+        .text();
   }
 
   /** The compact text of a document, from all its elements in any order. */
   public static Bytes text(List<Element> elements) {
     Map<Bytes, Bytes> named = new LinkedHashMap<>();
     elements.forEach(element -> named.put(element.name(), element.value()));
-    return new PieceTree(named::get, DocumentBudget.UNLIMITED).root().text();
+    return new PieceTree(named::get, named::size, DocumentBudget.UNLIMITED).root().text();
   }
 
   /**
@@ -128,7 +130,7 @@ public final class StoredDocument {
         throw new CommandException(
             "ERR could not perform this operation on a key that doesn't exist");
       }
-      tree = new PieceTree(this::skim, budget);
+      tree = new PieceTree(this::skim, () -> collection.part(0).size(), budget);
       budget.allowFor(key, tree.length());
     }
     return tree;

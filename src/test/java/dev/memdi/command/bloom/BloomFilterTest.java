@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Element;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
@@ -51,11 +53,49 @@ class BloomFilterTest {
 
     assertThat(run("BF.INFO f"))
         .contains("filters, " + subFilters + ",", "inserted, " + added + ",");
-    assertThat(positives("BF.MEXISTS", "in", items)).as("no false negatives").isEqualTo(items);
+    checkNoFalseNegatives(items);
     double measured = (double) positives("BF.MEXISTS", "out", probes) / probes;
     System.out.printf("rate %s, %s, %d items: measured %s%n", rate, options, items, measured);
     // Far fewer would mean wasted memory. Small sub-filters waste some, since blocks are whole.
     assertThat(measured).isBetween(rate / 20, rate);
+  }
+
+  private void checkNoFalseNegatives(int items) {
+    assertThat(positives("BF.MEXISTS", "in", items)).as("no false negatives").isEqualTo(items);
+  }
+
+  /** Restores zeros as the first block of the oldest array. */
+  private String restoreEmptyBlock(boolean first, int length) {
+    Element block = new Element(Bytes.wrap(new byte[6]), Bytes.wrap(new byte[length]));
+    return shard.restore("f", CollectionType.BLOOM, first, List.of(block));
+  }
+
+  /** Plants the bug in the data: an older array without bits is as good as never asked. */
+  @Test
+  void checkFailsIfOnlyTheNewestArrayIsAsked() {
+    positives("BF.MADD", "in", 200);
+    checkNoFalseNegatives(200);
+    restoreEmptyBlock(true, SubFilter.BLOCK_BYTES);
+    assertThatThrownBy(() -> checkNoFalseNegatives(200)).hasMessageContaining("no false negatives");
+  }
+
+  @Test
+  void laterBatchOfARestoreKeepsAClientsItem() {
+    run("BF.ADD f a");
+    assertThat(restoreEmptyBlock(false, SubFilter.BLOCK_BYTES))
+        .contains("a client changed the key");
+    assertThat(run("BF.EXISTS f a")).isEqualTo("true");
+  }
+
+  @Test
+  void missingHeaderOrShortBlockGivesAnError() {
+    for (String before : List.of("BF.CARD f", "BF.ADD f a")) {
+      run(before);
+      restoreEmptyBlock(true, 0);
+      assertThat(List.of(run("BF.ADD f b"), run("BF.EXISTS f a")))
+          .allMatch(it -> it.startsWith("ERR"));
+      run("DEL f");
+    }
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.memdi.command.document;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
+import dev.memdi.api.Element;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -58,6 +59,10 @@ final class CountedDocument {
     return sum.getValue();
   }
 
+  List<Element> nodes() {
+    return elements.entrySet().stream().map(it -> new Element(it.getKey(), it.getValue())).toList();
+  }
+
   int elements() {
     return elements.size();
   }
@@ -68,6 +73,7 @@ final class CountedDocument {
       case "collection", "part" -> proxy;
       case "collectionType" -> CollectionType.JSON;
       case "exists" -> !elements.isEmpty();
+      case "size" -> (long) elements.size();
       case "changed", "checkLength" -> null;
       case "spend" -> workUnits += (Long) arguments[0];
       case "get" -> {
