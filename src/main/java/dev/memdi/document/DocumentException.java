@@ -6,11 +6,22 @@ public final class DocumentException extends IllegalArgumentException {
 
   private final int position;
   private final String reason;
+  private final boolean isUnsupported;
 
   DocumentException(String subject, int position, String reason) {
+    this(subject, position, reason, false);
+  }
+
+  DocumentException(String subject, int position, String reason, boolean isUnsupported) {
     super("invalid " + subject + " at position " + position + ": " + reason);
     this.position = position;
     this.reason = reason;
+    this.isUnsupported = isUnsupported;
+  }
+
+  /** Whether only memdi refuses the input, and Redis may accept it. */
+  public boolean isUnsupported() {
+    return isUnsupported;
   }
 
   /** The offset of the fault in bytes, from 0. */

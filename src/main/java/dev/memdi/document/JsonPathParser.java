@@ -79,7 +79,7 @@ final class JsonPathParser {
       return new PathSelector.Name(string());
     } else if (take('?')) {
       if (++filters > MAX_FILTERS) {
-        throw error("filters are nested deeper than " + MAX_FILTERS + " levels");
+        throw unsupported("filters are nested deeper than " + MAX_FILTERS + " levels");
       }
       PathFilter filter = disjunction();
       filters--;
@@ -151,7 +151,7 @@ final class JsonPathParser {
 
   private PathFilter group() {
     if (++parentheses > MAX_PARENTHESES) {
-      throw error("parentheses are nested deeper than " + MAX_PARENTHESES + " levels");
+      throw unsupported("parentheses are nested deeper than " + MAX_PARENTHESES + " levels");
     }
     PathFilter inner = disjunction();
     expect(")");
@@ -169,7 +169,7 @@ final class JsonPathParser {
     }
     if (takeToken("=~")) {
       at -= 2;
-      throw error("regular expressions (=~) are not supported: use a comparison");
+      throw unsupported("regular expressions (=~) are not supported: use a comparison");
     } else if (!isPath) {
       throw error("expected a comparison");
     }
@@ -181,7 +181,8 @@ final class JsonPathParser {
     if (isRelative || take('$')) {
       List<JsonPath.Segment> segments = new ArrayList<>(1);
       addSegments(segments);
-      return (current, root) -> JsonPath.findSome(segments, isRelative ? current : root, root, 2);
+      PathFilter.Operand path = (current, root) -> JsonPath.findSome(segments, current, root, 2);
+      return isRelative ? path : PathFilter.atRoot(path);
     }
     Bytes literal = peek() == '"' || peek() == '\'' ? string() : scalar();
     return (current, root) -> List.of(JsonValue.of(literal, root.budget()));
@@ -234,6 +235,10 @@ final class JsonPathParser {
 
   private int peek() {
     return at < in.length ? in[at] & 0xFF : -1;
+  }
+
+  private DocumentException unsupported(String reason) {
+    return new DocumentException("path", at, reason, true);
   }
 
   private DocumentException error(String reason) {

@@ -17,6 +17,7 @@ public final class JsonValue {
   private int end; // 0 until it is known
   private int size = -1;
   private @Nullable JsonKind kind;
+  private @Nullable Map<PathFilter.Operand, List<JsonValue>> operands;
 
   JsonValue(JsonSource source, int entryStart, int start, int depth) {
     if (depth > JsonText.MAX_DEPTH) { // a restore stores unchecked text, and callers recurse
@@ -119,6 +120,14 @@ public final class JsonValue {
 
   DocumentBudget budget() {
     return source.budget;
+  }
+
+  /** The results of the filter operands that start at this value as {@code $}. */
+  Map<PathFilter.Operand, List<JsonValue>> operands() {
+    if (operands == null) {
+      operands = new LinkedHashMap<>();
+    }
+    return operands;
   }
 
   /** The compact text. */

@@ -5,6 +5,7 @@ import java.util.List;
 /** The condition in {@code [?(…)]}. */
 interface PathFilter {
   int STEPS_PER_CONDITION = 32;
+  int MAX_COPIED_BYTES = 1024;
 
   boolean accepts(JsonValue current, JsonValue root);
 
@@ -44,6 +45,24 @@ interface PathFilter {
           ? a.string().compareTo(b.string()) < 0
           : a.kind().isNumeric() && b.kind().isNumeric() && JsonNumbers.compare(a, b) < 0;
     }
+  }
+
+  /** Evaluates a path from the root, once for all values that the filter tests. */
+  static Operand atRoot(Operand path) {
+    return (current, root) -> {
+      List<JsonValue> found = root.operands().get(path);
+      if (found == null) {
+        root.budget().hold(DocumentBudget.ITEM_BYTES);
+        found = path.find(root, root).stream().map(PathFilter::copyIfShort).toList();
+        root.operands().put(path, found);
+      }
+      return found;
+    };
+  }
+
+  /** Without a copy, each comparison would load the pieces of both operands in turn. */
+  private static JsonValue copyIfShort(JsonValue value) {
+    return value.length() > MAX_COPIED_BYTES ? value : JsonValue.of(value.text(), value.budget());
   }
 
   /** An operand without a single value is unequal to everything. */

@@ -40,8 +40,6 @@ final class CommandBudget implements DocumentBudget {
     furtherKeys = furtherKeys == null ? new LinkedHashSet<>() : furtherKeys;
     if (!key.equals(firstKey) && furtherKeys.add(key)) {
       allowFor(bytes);
-    } else {
-      allowCopyOf(bytes);
     }
   }
 

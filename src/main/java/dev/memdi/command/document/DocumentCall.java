@@ -43,7 +43,10 @@ final class DocumentCall {
   }
 
   static CommandException errorOf(DocumentException invalid) {
-    return new CommandException("ERR " + invalid.getMessage());
+    String message = String.valueOf(invalid.getMessage());
+    return invalid.isUnsupported()
+        ? CommandException.own(message)
+        : new CommandException("ERR " + message);
   }
 
   static CommandException noSuchPath(JsonPath path) {

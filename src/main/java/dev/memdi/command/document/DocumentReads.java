@@ -94,7 +94,9 @@ final class DocumentReads {
       boolean isFound =
           call.keys.collectionType(call.in.key(at)) == CollectionType.JSON
               && addMatches(path, path.isLegacy(), call.document(at).root(), text);
-      replies.add(isFound ? ReplyValue.bulk(text.join()) : ReplyValue.NULL);
+      Bytes found = isFound ? text.join() : Bytes.EMPTY;
+      call.budget.allowCopyOf(found.length()); // for repeated keys; memory limits the reply
+      replies.add(isFound ? ReplyValue.bulk(found) : ReplyValue.NULL);
     }
     return ReplyValue.array(replies);
   }

@@ -73,6 +73,15 @@ class DocumentCostTest {
   }
 
   @Test
+  void filterFindsAnOperandAtTheRootOnce() {
+    run("JSON.SET k $ {\"v\":[" + "1,".repeat(20_000) + "999],\"max\":998}");
+    run("JSON.GET k $.v[?(@>998)]");
+    long withLiteral = document.workUnits;
+    assertThat(document.run(List.of("JSON.GET", "k", "$.v[?(@>$.max)]"))).isEqualTo("[999]");
+    assertThat(document.workUnits).isLessThan(withLiteral + 100);
+  }
+
+  @Test
   void logEntryHoldsOnlyTheCommand() {
     PlainShard shard = new PlainShard();
     shard.run("JSON.SET k $ " + tree(true, 10, 4));

@@ -135,7 +135,7 @@ class DocumentFuzzTest {
   void shortPathsWithExplosiveCostAreRefused() {
     shard.run("JSON.SET k $ " + nested(128));
     assertThat(shard.run("JSON.GET k $" + "[0,0]".repeat(60))).startsWith(PlainShard.TOO_MUCH);
-    for (String path : List.of("$" + "..*".repeat(20) + ".x", "$..[?$..[?$..[?$..[?$..x]]]]")) {
+    for (String path : List.of("$" + "..*".repeat(20) + ".x", "$..[?@..[?@..[?@..[?@..x]]]]")) {
       assertThat(shard.run("JSON.DEL k " + path)).as(path).startsWith(TOO_MUCH_WORK);
     }
     shard.run("JSON.SET k $ [" + "1,".repeat(1000) + "1]");
@@ -144,6 +144,17 @@ class DocumentFuzzTest {
     assertThat(shard.run("JSON.MGET" + " k".repeat(2000) + passes))
         .as("a repeated key")
         .startsWith(TOO_MUCH_WORK);
+  }
+
+  @Test
+  @Tag("long")
+  void repeatedKeyEarnsWorkOnlyForWhatItReturns() {
+    CountedDocument document = new CountedDocument(PieceLayout.STANDARD);
+    document.run(List.of("JSON.SET", "k", "$", "{\"" + "x".repeat(50_000) + "\":1}"));
+    assertThat(document.run(List.of(("JSON.MSET" + " k $.* 1".repeat(1200)).split(" "))))
+        .startsWith(TOO_MUCH_WORK);
+    assertThat(document.run(List.of(("JSON.MGET" + " k".repeat(1000) + " .").split(" "))).length())
+        .isGreaterThan(50_000_000);
   }
 
   private static String nested(int depth) {
