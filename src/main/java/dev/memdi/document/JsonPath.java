@@ -31,6 +31,26 @@ public final class JsonPath {
     return new JsonPath(text, new JsonPathParser(text).parse());
   }
 
+  /** Whether a path has a filter, if it is valid. Unlike parsing, this allocates nothing. */
+  public static boolean hasFilter(Bytes text) {
+    byte quote = 0;
+    boolean isEscaped = false;
+    boolean inBrackets = false;
+    for (byte letter : text.array()) {
+      if (quote != 0) {
+        quote = letter == quote && !isEscaped ? 0 : quote;
+        isEscaped = letter == '\\' && !isEscaped;
+      } else if (letter == '"' || letter == '\'') {
+        quote = letter;
+      } else if (letter == '[' || letter == ']') {
+        inBrackets = letter == '[';
+      } else if (letter == '?' && inBrackets) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   public Bytes text() {
     return text;
   }

@@ -2,7 +2,6 @@ package dev.memdi.command.document;
 
 import static dev.memdi.command.DataCommand.read;
 import static dev.memdi.command.DataCommand.update;
-import static dev.memdi.command.DataCommand.write;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
@@ -12,6 +11,7 @@ import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
 import dev.memdi.document.DocumentException;
+import dev.memdi.document.JsonPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -68,7 +68,7 @@ public final class DocumentCommands {
         write("json.set", -4, of(DocumentWrites::set), "Sets a JSON document or values in it")
             .denyOom(),
         write("json.mset", -4, of(DocumentWrites::setMany), "Sets values in several documents")
-            .keys(KeySpec.range(1, -1, 3, KeySpec.Access.WRITE))
+            .keys(new KeySpec(1, -1, 3, false, DocumentCommands::keysOfTriples))
             .denyOom(),
         write("json.merge", 4, of(DocumentWrites::merge), "Applies a JSON merge patch").denyOom(),
         write("json.del", -2, of(DocumentWrites::delete), "Deletes a document or values in it"),
@@ -82,6 +82,26 @@ public final class DocumentCommands {
         write("json.arrinsert", -5, of(DocumentArrays::insert), "Inserts into arrays").denyOom(),
         update("json.arrpop", -2, of(DocumentArrays::pop), "Takes an element out of arrays"),
         write("json.arrtrim", 5, of(DocumentArrays::trim), "Trims arrays to a range"));
+  }
+
+  private static DataCommand write(
+      String name, int arity, DataCommand.Action action, String summary) {
+    return DataCommand.write(name, arity, action, summary)
+        .keys(KeySpec.written(arguments -> revealsValues(arguments, 1)));
+  }
+
+  private static List<KeySpec.Use> keysOfTriples(List<Bytes> arguments) {
+    List<KeySpec.Use> uses = new ArrayList<>();
+    for (int at = 1; at < arguments.size(); at += 3) {
+      boolean reads = revealsValues(arguments, at);
+      uses.add(new KeySpec.Use(at, reads ? KeySpec.Access.READ_WRITE : KeySpec.Access.WRITE));
+    }
+    return uses;
+  }
+
+  /** A reply shows whether the path behind a key has matched, so a filter can probe values. */
+  private static boolean revealsValues(List<Bytes> arguments, int key) {
+    return key + 1 < arguments.size() && JsonPath.hasFilter(arguments.get(key + 1));
   }
 
   private DataCommand.Action arithmetic(boolean multiplies) {
