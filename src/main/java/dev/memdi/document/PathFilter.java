@@ -41,7 +41,7 @@ interface PathFilter {
     }
 
     private static boolean precedes(JsonValue a, JsonValue b) {
-      return a.kind() == JsonKind.STRING && b.kind() == JsonKind.STRING
+      return (a.kind() == JsonKind.STRING && b.kind() == JsonKind.STRING)
           ? a.string().compareTo(b.string()) < 0
           : a.kind().isNumeric() && b.kind().isNumeric() && JsonNumbers.compare(a, b) < 0;
     }
@@ -70,7 +70,7 @@ interface PathFilter {
     return (current, root) -> {
       List<JsonValue> a = left.find(current, root);
       List<JsonValue> b = right.find(current, root);
-      return a.size() == 1 && b.size() == 1
+      return (a.size() == 1 && b.size() == 1)
           ? operator.holds(a.getFirst(), b.getFirst())
           : operator == Operator.UNEQUAL;
     };

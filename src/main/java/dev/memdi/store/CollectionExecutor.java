@@ -156,8 +156,10 @@ final class CollectionExecutor {
     return (target.type == CollectionType.JSON || target.type == CollectionType.BLOOM)
         && !restore.first()
         && restore.elements().stream()
-            .anyMatch(
-                it -> target.value(it.name()) instanceof Bytes old && !old.equals(it.value()));
+            .anyMatch(it -> {
+              Bytes stored = target.value(it.name());
+              return stored != null && !stored.equals(it.value());
+            });
   }
 
   private Outcome retime(Target target, Optional<Duration> ttl) {
