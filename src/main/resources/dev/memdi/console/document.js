@@ -43,6 +43,10 @@ const plainName = (step) => /^"([A-Za-z_]\w*)"$/.exec(step)?.[1];
 const pathOf = ({ parent, step, depth }) =>
   depth === 0 ? '$' : pathOf(parent) + (plainName(step) ? `.${plainName(step)}` : `[${step}]`);
 
+/** The outermost array element that is or contains the node, if any. */
+const outermostElement = (node) =>
+  node.depth === 0 ? undefined : (outermostElement(node.parent) ?? (typeof node.step === 'number' ? node : undefined));
+
 /** Keeps the tree in `place`, and loads it again only after a change. */
 async function load(place) {
   const headers = place.tree?.tag ? { 'If-None-Match': place.tree.tag } : {};
@@ -55,19 +59,24 @@ async function load(place) {
     }
     throw problem;
   }
+  const tag = response.headers.get('ETag');
   const length = Number(response.headers.get('Content-Length'));
   if (length > LONGEST) {
     await response.body.cancel();
-    throw new Error(`a document of ${bytes(length)} is too long for this page. Use JSON.GET with a path under Commands.`);
+    place.tree = { tag, length };
+  } else {
+    const text = await response.text();
+    place.tree = { tag, length, text, root: parse(text) };
   }
-  const text = await response.text();
-  place.tree = { tag: response.headers.get('ETag'), length, text, root: parse(text) };
   return place.tree;
 }
 
 /** A page of the nodes whose parents are in `place.expanded`. A search gets all leaves instead. */
 export async function readDocument(place, rows, first = 0) {
   const { length, text, root } = await load(place);
+  if (!root) {
+    throw new Error(`a document of ${bytes(length)} is too long for this page. Use JSON.GET with a path under Commands.`);
+  }
   const { search, expanded } = place;
   const nodes = [];
   const visit = (node) => {
@@ -82,11 +91,13 @@ export async function readDocument(place, rows, first = 0) {
   visit(root);
   const elements = nodes.slice(first, first + rows).map((node) => {
     const path = pathOf(node);
+    const compared = outermostElement(node) ?? node;
     return {
       name: encode(path),
       nameBytes: utf8(path),
       value: utf8(text.slice(node.start, node.end)),
       path,
+      expected: { path: pathOf(compared), text: text.slice(compared.start, compared.end) },
       caption: search || node === root ? undefined : encode(plainName(node.step) ?? `${node.step}`),
       depth: search ? 0 : node.depth,
       isExpanded: node.children && expanded.has(path),
@@ -97,8 +108,8 @@ export async function readDocument(place, rows, first = 0) {
 }
 
 /** An index may have another element by now. This check may miss a change at the same moment. */
-async function requireUnchanged(place, { path, value }) {
-  if ((await call(place, 'JSON.GET', path)) !== `[${textIn(value)}]`) {
+async function requireUnchanged(place, { expected: { path, text } }) {
+  if ((await call(place, 'JSON.GET', path)) !== `[${text}]`) {
     throw new Error(`Somebody else has changed ${path}. Nothing is changed: choose the value again.`);
   }
 }

@@ -916,4 +916,43 @@ class ConsoleKeysTest {
     browser.type("#element-name", "b" + Keys.ENTER);
     browser.text("#collection-facts", "Bloom filter · 2 items · never expires"::equals);
   }
+
+  @Test
+  void equalValueInAShiftedElementIsNotChanged() {
+    call("JSON.SET", "cart", "$", "[{\"id\":\"a\",\"qty\":[1]},{\"id\":\"b\",\"qty\":[1]}]");
+    browser.openTab(keys("/cart"));
+    browser.text("#collection-facts", text -> text.startsWith("JSON"));
+    browser.type("#element-search", "qty" + Keys.ENTER);
+    browser.click("[aria-label='Remove $[0].qty[0]']");
+    call("JSON.ARRINSERT", "cart", "$", "0", "{\"id\":\"c\",\"qty\":[1]}");
+    browser.click("#dialog-yes");
+    browser.text("#collection-news", text -> text.contains("has changed $[0]. Nothing"));
+
+    browser.click("[aria-label='Edit $[1].qty[0]']");
+    call("JSON.ARRINSERT", "cart", "$", "0", "{\"id\":\"d\",\"qty\":[1]}");
+    saveValue("7", "has changed $[1]. Nothing");
+    assertThat(call("JSON.GET", "cart", "$..qty[0]")).isEqualTo(ReplyValue.text("[1,1,1,1]"));
+  }
+
+  @Test
+  void documentThatIsTooLongIsNotSentAgain() {
+    call("JSON.SET", "huge", "$", "\"" + "x".repeat(4 << 20) + "\"");
+    browser.openTab(keys("/huge"));
+    browser.text("#collection-facts", text -> text.contains("too long for this page"));
+    browser.run(
+        """
+        const send = window.fetch;
+        window.fetch = async (url, options) => {
+          const response = await send(url, options);
+          if (`${url}`.includes('kv/huge')) {
+            document.getElementById('collection-news').append(`${response.status};`);
+          }
+          return response;
+        };
+        """);
+    browser.text("#collection-news", text -> text.contains("304;304;"));
+    browser.text("#collection-facts", text -> text.contains("too long for this page"));
+    call("JSON.SET", "huge", "$", "1");
+    browser.text("#elements .preview", "1"::equals);
+  }
 }
