@@ -1,5 +1,6 @@
 package dev.memdi.command;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Element;
 import dev.memdi.api.Key;
 import dev.memdi.rdb.Piece;
@@ -34,5 +35,10 @@ public interface PieceConverter {
         };
     collection.part(0).scan(null, null, false, collect);
     add(0, some).forEach(visitor);
+  }
+
+  /** Fills an empty collection from a {@link Piece.ModuleValue}. Throws if that is invalid. */
+  default void restore(Keys keys, Key key, CollectionView collection, Bytes bytes) {
+    throw new UnsupportedOperationException("this type is not of a module");
   }
 }

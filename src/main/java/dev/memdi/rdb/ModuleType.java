@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The types of modules that memdi reads and writes. The value of each is one string. */
-enum ModuleType {
+public enum ModuleType {
   JSON(CollectionType.JSON, "ReJSON-RL", 3),
   /** It has a name of its own, since the filters of Redis hash differently. */
   BLOOM(CollectionType.BLOOM, "memdi-blm", 1);
@@ -22,15 +22,12 @@ enum ModuleType {
 
   private static final int VERSION_BITS = 10;
 
-  final CollectionType type;
+  public final CollectionType collection;
   final long id;
 
-  ModuleType(CollectionType type, String name, int version) {
-    long letters = 0;
-    for (int at = 0; at < name.length(); at++) {
-      letters = letters << 6 | LETTERS.indexOf(name.charAt(at));
-    }
-    this.type = type;
+  ModuleType(CollectionType collection, String name, int version) {
+    long letters = name.chars().mapToLong(LETTERS::indexOf).reduce(0, (all, it) -> all << 6 | it);
+    this.collection = collection;
     this.id = letters << VERSION_BITS | version;
   }
 
@@ -50,9 +47,6 @@ enum ModuleType {
     BadData.check(in.next() == STRING_TAG, "the value of a module is not a string");
     Bytes value = in.string();
     BadData.check(in.next() == END_TAG, "the value of a module is more than one string");
-    return switch (this) {
-      case JSON -> new Piece.Json(value);
-      case BLOOM -> new Piece.Filter(value);
-    };
+    return new Piece.ModuleValue(this, value);
   }
 }

@@ -41,11 +41,8 @@ public sealed interface Piece {
   record Consumer(Bytes group, Bytes name, long seenAt, long activeAt, List<StreamId> owned)
       implements Piece {}
 
-  /** The whole text of a JSON document. */
-  record Json(Bytes text) implements Piece {}
-
-  /** Bytes of a Bloom filter in memdi's format. {@link RdbReader} gives all in one piece. */
-  record Filter(Bytes bytes) implements Piece {}
+  /** Bytes of a module's one string. A document, and any value that is read, is one piece. */
+  record ModuleValue(ModuleType type, Bytes bytes) implements Piece {}
 
   /** The score is not NaN. */
   record Score(Bytes member, double score) {}

@@ -20,10 +20,10 @@ public final class PieceCommands {
     return switch (piece) {
       case Piece.Text text ->
           List.of(arguments(text.isFirst() ? "SET" : "APPEND", key, text.bytes()));
-      case Piece.Json(var text) -> List.of(arguments("JSON.SET", key, "$", text));
-      case Piece.Filter _ ->
-          List.of(
-              arguments("RESTORE", key, 0, ValueWriter.payload(out -> out.accept(piece), _ -> {})));
+      case Piece.ModuleValue(var type, var text) when type == ModuleType.JSON ->
+          List.of(arguments("JSON.SET", key, "$", text));
+      case Piece.ModuleValue _ ->
+          List.of(arguments("RESTORE", key, 0, ValueWriter.payload(w -> w.accept(piece), _ -> {})));
       case Piece.Items(var values) -> List.of(arguments("RPUSH", key, values));
       case Piece.Members(var members) -> List.of(arguments("SADD", key, members));
       case Piece.Scores(var scores) -> {

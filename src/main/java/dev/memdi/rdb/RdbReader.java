@@ -251,7 +251,7 @@ public final class RdbReader {
       skipModuleData();
       receiver.unsupported(new RdbKey(database, name, type, expiresAt), why);
     } else {
-      receiver.key(new RdbKey(database, name, known.type.text(), expiresAt));
+      receiver.key(new RdbKey(database, name, known.collection.text(), expiresAt));
       receiver.piece(known.read(in));
       receiver.endOfKey();
     }

@@ -39,8 +39,11 @@ public final class ValueWriter {
         count(Codes.STRING, text.bytes().length());
         body.put(text.bytes().array());
       }
-      case Piece.Json(var text) -> append(ModuleType.JSON, text);
-      case Piece.Filter(var bytes) -> append(ModuleType.BLOOM, bytes);
+      case Piece.ModuleValue(var type, var bytes) -> {
+        moduleType = type;
+        count(Codes.MODULE, bytes.length());
+        body.put(bytes.array());
+      }
       case Piece.Items(var values) -> strings(Codes.LIST, values);
       case Piece.Members(var members) -> strings(Codes.SET, members);
       case Piece.Scores(var scores) -> {
@@ -174,12 +177,6 @@ public final class ValueWriter {
         out.littleEndian(expiresAt, 8);
       }
     }
-  }
-
-  private void append(ModuleType type, Bytes bytes) throws IOException {
-    moduleType = type;
-    count(Codes.MODULE, bytes.length());
-    body.put(bytes.array());
   }
 
   private void strings(int encoding, Iterable<Bytes> strings) throws IOException {

@@ -8,6 +8,7 @@ import dev.memdi.document.DocumentBudget;
 import dev.memdi.document.DocumentException;
 import dev.memdi.document.JsonText;
 import dev.memdi.document.JsonValue;
+import dev.memdi.rdb.ModuleType;
 import dev.memdi.rdb.Piece;
 import dev.memdi.rdb.RdbException;
 import dev.memdi.rdb.RdbKey;
@@ -78,8 +79,9 @@ final class KeyDigests implements RdbListener {
     switch (piece) {
       case Piece.Text(var text, boolean isFirst, boolean isLast) ->
           ordered.update((isFirst && isLast ? HyperLogLog.canonical(text) : text).array());
-      case Piece.Json(var text) -> element(hashOfDocument(text));
-      case Piece.Filter(var bytes) -> ordered.update(bytes.array());
+      case Piece.ModuleValue(var type, var text) when type == ModuleType.JSON ->
+          element(hashOfDocument(text));
+      case Piece.ModuleValue(_, var bytes) -> ordered.update(bytes.array());
       case Piece.Items(var values) -> update(ordered, values);
       case Piece.Members(var members) -> members.forEach(this::element);
       // Adding 0.0 turns -0 into 0, as some of Redis' encodings do.

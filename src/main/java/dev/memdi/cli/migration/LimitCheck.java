@@ -84,7 +84,7 @@ final class LimitCheck implements ImportTarget {
     Stream<Bytes> stored =
         switch (piece) {
           case Piece.Text text -> Stream.of(text.bytes());
-          case Piece.Json(var text) -> Stream.of(text);
+          case Piece.ModuleValue(_, var value) -> Stream.of(value);
           case Piece.Items(var values) -> values.stream();
           case Piece.Members(var members) -> members.stream();
           case Piece.Scores(var scores) -> scores.stream().map(Piece.Score::member);

@@ -2,12 +2,15 @@ package dev.memdi.command.bloom;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Element;
+import dev.memdi.api.Key;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.Keys;
 import dev.memdi.command.PieceConverter;
+import dev.memdi.rdb.ModuleType;
 import dev.memdi.rdb.Piece;
 import java.util.List;
 
@@ -21,11 +24,11 @@ public final class BloomConverter implements PieceConverter {
       out.putBytes(element.name());
       out.putBytes(element.value());
     }
-    return List.of(new Piece.Filter(out.toBytes()));
+    return List.of(new Piece.ModuleValue(ModuleType.BLOOM, out.toBytes()));
   }
 
-  /** Fills an empty collection. Throws unless the bytes are a valid filter. */
-  public static void restore(Bytes bytes, CollectionView collection) {
+  @Override
+  public void restore(Keys keys, Key key, CollectionView collection, Bytes bytes) {
     try {
       for (ByteReader in = new ByteReader(bytes); in.remaining() > 0; ) {
         if (collection.part(0).put(in.takeBytes(), in.takeBytes()) != null) {

@@ -1,10 +1,12 @@
 package dev.memdi.command.document;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Element;
 import dev.memdi.api.Key;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.Keys;
 import dev.memdi.command.PieceConverter;
+import dev.memdi.rdb.ModuleType;
 import dev.memdi.rdb.Piece;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,11 +24,17 @@ public final class DocumentConverter implements PieceConverter {
 
   @Override
   public List<Piece> end() {
-    return List.of(new Piece.Json(StoredDocument.text(nodes)));
+    return List.of(new Piece.ModuleValue(ModuleType.JSON, StoredDocument.text(nodes)));
   }
 
   @Override
   public void read(Keys keys, Key key, CollectionView collection, Consumer<Piece> visitor) {
-    visitor.accept(new Piece.Json(StoredDocument.text(keys, key, collection)));
+    visitor.accept(
+        new Piece.ModuleValue(ModuleType.JSON, StoredDocument.text(keys, key, collection)));
+  }
+
+  @Override
+  public void restore(Keys keys, Key key, CollectionView collection, Bytes bytes) {
+    StoredDocument.store(keys, key, collection, bytes);
   }
 }

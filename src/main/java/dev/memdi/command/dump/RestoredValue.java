@@ -9,8 +9,6 @@ import dev.memdi.command.Arguments;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
-import dev.memdi.command.bloom.BloomConverter;
-import dev.memdi.command.document.StoredDocument;
 import dev.memdi.command.list.ListView;
 import dev.memdi.command.sortedset.Scored;
 import dev.memdi.command.sortedset.ScoredList;
@@ -98,13 +96,9 @@ final class RestoredValue implements RdbListener {
         }
       }
       case Piece.Fields(var fields) -> add(fields);
-      case Piece.Json(var json) -> {
-        keys.hold(1, json.length());
-        StoredDocument.store(keys, key, as(CollectionType.JSON), json);
-      }
-      case Piece.Filter(var bytes) -> {
+      case Piece.ModuleValue(var type, var bytes) -> {
         keys.hold(1, bytes.length());
-        BloomConverter.restore(bytes, as(CollectionType.BLOOM));
+        DumpCommands.converter(type.collection, 0).restore(keys, key, as(type.collection), bytes);
       }
       default -> {
         stream = stream == null ? new StreamPieces(keys, key, as(CollectionType.STREAM)) : stream;

@@ -3,6 +3,7 @@ package dev.memdi.cli.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.rdb.ModuleType;
 import dev.memdi.rdb.Piece;
 import dev.memdi.rdb.RdbKey;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ class KeyDigestsTest {
     List<KeyDigests.Digest> all = new ArrayList<>();
     KeyDigests digests = new KeyDigests(KeyScope.ALL, false, all::add);
     digests.key(new RdbKey(0, Bytes.EMPTY, "ReJSON-RL", RdbKey.NEVER));
-    digests.piece(new Piece.Json(Bytes.utf8(text)));
+    digests.piece(new Piece.ModuleValue(ModuleType.JSON, Bytes.utf8(text)));
     digests.endOfKey();
     return all.getFirst().value();
   }
