@@ -1034,6 +1034,9 @@ paths:
                 properties:
                   key: {type: integer}
                   value: {type: integer}
+                  level:
+                    type: integer
+                    description: The lowest feature level of the nodes, or 0 if it is unknown
         '400': {$ref: '#/components/responses/invalid'}
     post:
       operationId: importWrites

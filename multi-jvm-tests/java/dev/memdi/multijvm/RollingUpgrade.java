@@ -74,6 +74,9 @@ final class RollingUpgrade {
         boolean allNodesHaveTypes = hasAllTypes || node == nodes.getLast();
         useSeveralShards(node, allNodesHaveTypes);
         useDocuments(node, node == nodes.getLast());
+        if (release.equals(Release.V0_3_0) && node == nodes.getFirst()) {
+          importDocumentTooEarly();
+        }
         if (allNodesHaveTypes) {
           payments.awaitProgress();
         }
@@ -128,6 +131,16 @@ final class RollingUpgrade {
         }
         assertThat(redis.type(key)).isEqualTo(upgraded ? "ReJSON-RL" : "none");
       }
+    }
+  }
+
+  /** The checks at the end would miss their keys if one of these imports had deleted them. */
+  private void importDocumentTooEarly() throws Exception {
+    Path file = cluster.logs().resolve("document.aof");
+    Files.writeString(file, "*4\r\n$8\r\nJSON.SET\r\n$1\r\nk\r\n$1\r\n$\r\n$1\r\n1\r\n");
+    for (Node asked : List.of(cluster.nodes().getFirst(), cluster.nodes().getLast())) {
+      assertThat(Commands.memdi(asked, "import", "--replace", file.toString()).text())
+          .contains("upgrade all nodes first. Nothing was changed");
     }
   }
 

@@ -25,6 +25,9 @@ public interface RdbListener {
   /** A fact about the file, such as {@code redis-ver} or {@code repl-offset}. */
   default void aux(Bytes name, Bytes value) throws IOException {}
 
+  /** The reader skips data that a module keeps outside of keys, such as search indexes. */
+  default void moduleAux(String module) {}
+
   /** The code of a library of functions. */
   default void library(Bytes code) throws IOException {}
 

@@ -198,7 +198,7 @@ public final class RdbReader {
         var _ = in.next();
       }
       case Codes.MODULE_AUX -> {
-        in.skipNumbers(1); // the module
+        listener.moduleAux(ModuleType.nameOf(in.number()));
         skipModuleData();
       }
       case Codes.KEY_METADATA_OR_SLOT_IMPORT -> {

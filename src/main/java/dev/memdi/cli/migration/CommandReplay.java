@@ -128,6 +128,11 @@ final class CommandReplay implements RdbListener {
   }
 
   @Override
+  public void moduleAux(String module) {
+    target.skipModuleData(module);
+  }
+
+  @Override
   public void library(Bytes code) {
     add(0, arguments("FUNCTION", "LOAD", "REPLACE", code));
   }
@@ -196,7 +201,8 @@ final class CommandReplay implements RdbListener {
     int bit = bit(selected, in.get(Math.min(1, in.size() - 1)));
     if (!skipped.get(bit)) {
       skipped.set(bit);
-      target.skip("the command %s in database %d".formatted(beginning(in), selected));
+      String why = upper(in.getFirst()).startsWith("FT.") ? ": memdi has no search indexes" : "";
+      target.skip("the command %s in database %d%s".formatted(beginning(in), selected, why));
     }
   }
 

@@ -352,7 +352,7 @@ public final class ImportCommand implements Callable<Integer> {
         progress.print(
             "memdi: warning: sizes are not checked first, since the node has version 0.2");
         return new LimitCheck(
-            new ImportLimitsJson(Long.MAX_VALUE, Long.MAX_VALUE), rooms, unsupported);
+            new ImportLimitsJson(Long.MAX_VALUE, Long.MAX_VALUE, 0), rooms, unsupported);
       } else if (!check) {
         throw new ImportException(why);
       }

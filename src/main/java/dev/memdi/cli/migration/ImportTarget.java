@@ -19,6 +19,9 @@ interface ImportTarget {
   /** Notes a key or a command of a type that memdi can't read. Throws to stop the import. */
   default void skip(String what) {}
 
+  /** Notes that a module has data outside of keys. That does not stop the import. */
+  default void skipModuleData(String module) {}
+
   /** Returns when all steps are committed. */
   default void flush() {}
 

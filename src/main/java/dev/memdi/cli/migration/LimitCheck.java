@@ -4,14 +4,17 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.ByteSize;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.config.Limits;
 import dev.memdi.document.DocumentException;
+import dev.memdi.document.JsonPath;
 import dev.memdi.document.JsonText;
 import dev.memdi.json.ImportLimitsJson;
 import dev.memdi.rdb.Piece;
@@ -52,13 +55,17 @@ final class LimitCheck implements ImportTarget {
   /** Without a node its heap is unknown, so a value may be as large as any node allows. */
   static ImportLimitsJson defaults() {
     Config reference = ConfigFactory.defaultReference();
-    return new ImportLimitsJson(reference.getBytes("memdi.limits.key"), Limits.LARGEST_VALUE);
+    return new ImportLimitsJson(
+        reference.getBytes("memdi.limits.key"), Limits.LARGEST_VALUE, ClusterView.Node.LATEST);
   }
 
   @Override
   public void add(Step step) {
     if (step instanceof Step.Script) {
       lengths.clear();
+    } else if (step instanceof Step.Call(CommandCall call, _)) {
+      requireFeature(Feature.ofCommand(call.level()));
+      checkJson(call);
     }
     for (Key key : step.keys()) {
       long before = Objects.requireNonNullElse(lengths.remove(key), 0L);
@@ -104,6 +111,11 @@ final class LimitCheck implements ImportTarget {
     unsupported.add(what);
   }
 
+  @Override
+  public void skipModuleData(String module) {
+    unsupported.addModule(module);
+  }
+
   private boolean isLive(long expiresAt) {
     return expiresAt == RdbKey.NEVER || expiresAt > begun;
   }
@@ -116,7 +128,7 @@ final class LimitCheck implements ImportTarget {
   private long largestValue(Key key, List<Bytes> arguments, long before) {
     return switch (CommandReplay.upper(arguments.getFirst())) {
       case "SET" -> track(key, arguments.get(2).length());
-      case "JSON.SET" -> checkDocument(key, arguments.get(3));
+      case "JSON.SET" -> arguments.get(3).length();
       case "APPEND" -> track(key, before + arguments.get(2).length());
       case "PEXPIREAT" -> track(key, before);
       case "SETBIT" -> CommandReplay.number(arguments.get(2)) / Byte.SIZE + 1;
@@ -125,13 +137,43 @@ final class LimitCheck implements ImportTarget {
     };
   }
 
-  private long checkDocument(Key key, Bytes text) {
-    try {
-      var _ = JsonText.compact(text);
-    } catch (DocumentException e) {
-      findings.add(ImportProblems.key(key) + " has JSON that memdi refuses: " + e.getMessage());
+  /** Nodes of memdi 0.3 name no feature level, and have the commands of Redis 8. */
+  private void requireFeature(Feature needed) {
+    if (!needed.isIn(Math.max(limits.level(), Feature.REDIS_8.level()))) {
+      throw new ImportException(needed.refusal().message() + ". Nothing was changed");
     }
-    return text.length();
+  }
+
+  /** Redis accepts paths and texts that memdi does not. */
+  private void checkJson(CommandCall call) {
+    List<Bytes> in = call.words();
+    String name = CommandReplay.upper(in.getFirst());
+    if (!name.startsWith("JSON.")) {
+      return;
+    }
+    for (int at : call.keyPositions()) {
+      List<Bytes> texts =
+          switch (name) {
+            case "JSON.SET", "JSON.MSET", "JSON.MERGE", "JSON.NUMINCRBY", "JSON.NUMMULTBY" ->
+                List.of(in.get(at + 2));
+            case "JSON.ARRAPPEND" -> in.subList(3, in.size());
+            case "JSON.ARRINSERT" -> in.subList(4, in.size());
+            case "JSON.STRAPPEND" -> List.of(in.getLast());
+            default -> List.of();
+          };
+      try {
+        if (at + 1 + texts.size() < in.size()) { // some commands may leave out the path
+          var _ = JsonPath.parse(in.get(at + 1));
+        }
+        for (Bytes text : texts) {
+          var _ = JsonText.compact(text);
+        }
+      } catch (DocumentException e) {
+        findings.add(
+            "%s needs a %s that memdi refuses: %s"
+                .formatted(ImportProblems.key(call.key(at)), name, e.getMessage()));
+      }
+    }
   }
 
   private long track(Key key, long length) {
@@ -157,7 +199,7 @@ final class LimitCheck implements ImportTarget {
     });
     findings.requireNone(
         "the source has keys above memdi's limits",
-        "Nothing was changed. Raise the limit, or split or delete these keys");
+        "Nothing was changed. Raise the limit, or split or delete these keys. If only a logged command is at fault, import a new snapshot");
     for (Room room : rooms) {
       if (keys > room.keys || bytes > room.bytes) {
         throw new ImportException(

@@ -10,6 +10,7 @@ final class UnsupportedKeys {
   private final boolean skips;
   private final ProgressPrinter progress;
   private final ImportProblems found = new ImportProblems();
+  private final ImportProblems modules = new ImportProblems();
 
   UnsupportedKeys(boolean skips, ProgressPrinter progress) {
     this.skips = skips;
@@ -29,10 +30,19 @@ final class UnsupportedKeys {
     found.add(line);
   }
 
+  void addModule(String name) {
+    modules.add(name);
+  }
+
   /** If there are any, warns that they are skipped, or throws. */
   void report(String headline) {
+    if (!modules.isEmpty()) {
+      progress.print(
+          "memdi: warning: if these modules have search indexes or other data outside of keys, that is left out:");
+      modules.lines().forEach(progress::print);
+    }
     if (!skips) {
-      found.requireNone(headline, "Delete these keys, or leave them out with " + OPTION);
+      found.requireNone(headline, "Leave them out with " + OPTION);
     } else if (!found.isEmpty()) {
       progress.print("memdi: warning: these are left out, since " + headline + ":");
       found.lines().forEach(progress::print);

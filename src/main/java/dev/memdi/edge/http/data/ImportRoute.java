@@ -50,7 +50,9 @@ public final class ImportRoute {
         Need.STATUS,
         Set.of(),
         context -> {
-          var limits = new ImportLimitsJson(context.limits().key(), context.limits().value());
+          int level = context.router().knowsCluster() ? context.router().level() : 0;
+          var limits =
+              new ImportLimitsJson(context.limits().key(), context.limits().value(), level);
           return CompletableFuture.completedFuture(Responses.json(200, limits));
         });
   }

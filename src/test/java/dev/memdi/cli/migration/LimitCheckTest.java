@@ -1,0 +1,94 @@
+package dev.memdi.cli.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.json.ImportLimitsJson;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What an import finds before it changes anything. */
+class LimitCheckTest {
+  private final StringWriter warnings = new StringWriter();
+  @TempDir Path directory;
+
+  private void check(ImportLimitsJson limits, byte[] file) throws IOException {
+    var progress = new ProgressPrinter(new PrintWriter(warnings));
+    var check = new LimitCheck(limits, List.of(), new UnsupportedKeys(false, progress));
+    var _ =
+        RedisFiles.at(Files.write(directory.resolve("source"), file))
+            .read(new CommandReplay(check, KeyScope.ALL, false), "checking", progress);
+    check.requireFit();
+  }
+
+  private static byte[] aof(String commands) {
+    return Bytes.utf8(ImportFilesTest.encoded(commands)).array();
+  }
+
+  private static byte[] rdb(String hex) {
+    return HexFormat.of()
+        .parseHex("524544495330303039" + hex.replace(" ", "") + "ff" + "00".repeat(8));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 8})
+  void documentsAreRefusedWhileANodeIsOlder(int level) throws IOException {
+    var limits = new ImportLimitsJson(100, 100, level);
+    check(limits, aof("RPUSH list a; HSETEX hash FIELDS 1 a 1"));
+    for (byte[] file :
+        List.of(aof("JSON.SET k $ 1"), rdb("07 016b 8145e25238df912c03 05 0131 00"))) {
+      assertThatThrownBy(() -> check(limits, file))
+          .hasMessageContainingAll("JSON documents", "upgrade all nodes", "Nothing was changed");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "JSON.SET bad $[?(@=~'a')] 1",
+        "JSON.DEL bad $[?(@=~'a')]",
+        "JSON.STRAPPEND bad $[ \"a\"",
+        "JSON.MSET good $ 1 bad $[ 1",
+        "JSON.MSET good $ 1 bad $ [",
+        "JSON.MERGE bad $ [",
+        "JSON.ARRAPPEND bad $ 1 [",
+        "JSON.ARRINSERT bad $ 0 ["
+      })
+  void refusedPathOrTextNamesItsKey(String command) {
+    assertThatThrownBy(() -> check(LimitCheck.defaults(), aof(command)))
+        .hasMessageContainingAll("key 'bad'", "at position")
+        .hasMessageNotContaining("good");
+  }
+
+  @Test
+  void optionsAndOmittedPathsPass() throws IOException {
+    check(
+        LimitCheck.defaults(),
+        aof("JSON.SET k . 1 NX; JSON.STRAPPEND k \"[\"; JSON.DEL k; JSON.ARRPOP k $ -1"));
+    assertThat(warnings.toString()).doesNotContain("warning");
+  }
+
+  @Test
+  void moduleWithDataOutsideOfKeysIsNamedOnce() throws IOException {
+    check(LimitCheck.defaults(), rdb("f7 817edfe29dd7b1d001 0202 00".repeat(2)));
+    assertThat(warnings.toString()).contains("search indexes").containsOnlyOnce("ft_index0");
+  }
+
+  @Test
+  void searchIndexIsNotCalledAKey() {
+    assertThatThrownBy(() -> check(LimitCheck.defaults(), aof("FT.CREATE books SCHEMA a TEXT")))
+        .hasMessageContainingAll("FT.CREATE books", "no search indexes", "--skip-unsupported")
+        .hasMessageNotContaining("keys");
+  }
+}
