@@ -28,13 +28,12 @@ public final class DocumentConverter implements PieceConverter {
   }
 
   @Override
-  public void read(Keys keys, Key key, CollectionView collection, Consumer<Piece> visitor) {
-    visitor.accept(
-        new Piece.ModuleValue(ModuleType.JSON, StoredDocument.text(keys, key, collection)));
+  public void read(Keys keys, Key key, CollectionView stored, Consumer<Piece> visitor) {
+    visitor.accept(new Piece.ModuleValue(ModuleType.JSON, StoredDocument.text(keys, key, stored)));
   }
 
   @Override
-  public void restore(Keys keys, Key key, CollectionView collection, Bytes bytes) {
-    StoredDocument.store(keys, key, collection, bytes);
+  public void restore(Keys keys, Key key, CollectionView stored, Bytes bytes) {
+    StoredDocument.store(keys, key, stored, bytes);
   }
 }
