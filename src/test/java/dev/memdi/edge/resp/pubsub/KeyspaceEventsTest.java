@@ -74,6 +74,7 @@ class KeyspaceEventsTest {
           "RENAME {k}7 {k}n",
           "RPUSH {k}l a",
           "EVAL redis.call('del','{k}l');redis.call('set','{k}l',1);redis.call('incr','{k}l') 0",
+          "GET {k}l", // waits until this shard has applied the script, whose home is shard 0
           "SET {k}end 1");
 
   @TempDir private Path directory;
