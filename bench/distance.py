@@ -5,7 +5,7 @@
 
 Three nodes on disk run in network namespaces, with a long round trip between them, so that CPU time hardly counts.
 The client is near the primary. Each figure is a request's median time divided by the round trip: from one client, and
-from 30 at once. A replicated write takes at least 1. It takes about two minutes. Needs root, gcc and iproute2.
+from 30 at once. A replicated write takes at least 1. It takes two to three minutes. Needs root, gcc and iproute2.
 """
 import argparse, json, os, random, shutil, socket, statistics, subprocess, sys, tempfile, threading, time
 
