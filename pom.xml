@@ -43,6 +43,7 @@
     <guava.version>33.8.0-jre</guava.version>
     <protobuf.version>4.37.1</protobuf.version>
     <rocksdb.version>11.14.0</rocksdb.version>
+    <lucene.version>10.6.0</lucene.version>
     <aws-sdk.version>2.61.5</aws-sdk.version>
     <jspecify.version>1.0.1</jspecify.version>
 
@@ -357,6 +358,19 @@
       <artifactId>rocksdbjni</artifactId>
       <version>${rocksdb.version}</version>
       <classifier>linux64</classifier>
+      <optional>true</optional>
+    </dependency>
+    <!-- Search indexes. The second jar has the stemmer. -->
+    <dependency>
+      <groupId>org.apache.lucene</groupId>
+      <artifactId>lucene-core</artifactId>
+      <version>${lucene.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.lucene</groupId>
+      <artifactId>lucene-analysis-common</artifactId>
+      <version>${lucene.version}</version>
       <optional>true</optional>
     </dependency>
     <!-- Backups in S3, over the JDK's HTTP connections. Roles and web identities need sts. -->
