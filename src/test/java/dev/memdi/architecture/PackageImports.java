@@ -25,6 +25,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("engine"),
           row("rdb", "api"),
           row("document", "api"),
+          row("search", "api", "document"),
           row("command", "api", "document", "rdb"),
           row("json", "api"),
           row("config", "api"),

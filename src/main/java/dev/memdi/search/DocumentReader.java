@@ -1,0 +1,264 @@
+package dev.memdi.search;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.document.DocumentBudget;
+import dev.memdi.document.DocumentException;
+import dev.memdi.document.JsonKind;
+import dev.memdi.document.JsonPath;
+import dev.memdi.document.JsonValue;
+import dev.memdi.search.IndexField.Flag;
+import dev.memdi.search.IndexField.Type;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Takes from documents the values that an index holds, and those that a search returns. */
+public final class DocumentReader {
+  private static final int MAX_PATH_BYTES = 4096;
+  private static final IndexedValue ABSENT = new IndexedValue.Absent();
+
+  private final IndexDefinition definition;
+  private final List<JsonPath> paths;
+
+  /** Reads one value for {@code RETURN} or {@code LOAD}; null if the document lacks it. */
+  public interface Selector {
+    @Nullable Bytes read(SourceDocument document);
+  }
+
+  public DocumentReader(IndexDefinition definition) {
+    this.definition = definition;
+    this.paths =
+        definition.isJson()
+            ? definition.fields().stream().map(field -> path(field.identifier())).toList()
+            : List.of();
+  }
+
+  static JsonPath path(Bytes text) {
+    if (text.length() > MAX_PATH_BYTES) {
+      throw new SearchException("A JSONPath is limited to " + MAX_PATH_BYTES + " bytes");
+    }
+    try {
+      return JsonPath.parse(text);
+    } catch (DocumentException e) {
+      throw new SearchException(
+          "Invalid JSONPath '" + SearchException.show(text) + "': " + e.getMessage());
+    }
+  }
+
+  /** One value for each field. Throws {@link SearchException} if the document can't be indexed. */
+  public List<IndexedValue> values(SourceDocument document) {
+    Budget budget = new Budget(document, paths.size());
+    JsonValue root = JsonValue.of(document.text(), budget);
+    List<IndexedValue> values = new ArrayList<>(definition.fields().size());
+    for (IndexField field : definition.fields()) {
+      try {
+        List<Bytes> elements = elements(field, document, root, budget);
+        values.add(elements == null ? ABSENT : value(field, elements, budget));
+      } catch (SearchException e) {
+        throw new SearchException(
+            "Field `" + SearchException.show(field.name()) + "`: " + e.getMessage());
+      }
+    }
+    return values;
+  }
+
+  /** Selects a field of the schema by its name, or else any field of a hash or any JSON path. */
+  public Selector selector(Bytes name) {
+    IndexField field = definition.field(name);
+    if (!definition.isJson()) {
+      return document -> document.fields().apply(field == null ? name : field.identifier());
+    } else if (field == null && (name.isEmpty() || name.at(0) != '$')) {
+      return _ -> null;
+    }
+    JsonPath path = field == null ? path(name) : paths.get(field.position());
+    if (path.isRoot()) {
+      return SourceDocument::text;
+    }
+    return document -> text(path.findFirst(JsonValue.of(document.text(), new Budget(document, 1))));
+  }
+
+  private static @Nullable Bytes text(@Nullable JsonValue value) {
+    if (value == null) {
+      return null;
+    }
+    return switch (value.kind()) {
+      case NULL -> null;
+      case STRING -> value.string();
+      case BOOLEAN -> Bytes.utf8(value.isTrue() ? "1" : "0");
+      case INTEGER, NUMBER, ARRAY, OBJECT -> value.text();
+    };
+  }
+
+  /** The field's values in the form that a hash has; null if the field is missing. */
+  private @Nullable List<Bytes> elements(
+      IndexField field, SourceDocument document, JsonValue root, Budget budget) {
+    if (!definition.isJson()) {
+      Bytes value = document.fields().apply(field.identifier());
+      return value == null ? null : List.of(value);
+    }
+    List<JsonValue> scalars = new ArrayList<>();
+    int arrays = 0;
+    for (JsonValue match : paths.get(field.position()).find(root)) {
+      if (match.isArray()) {
+        arrays++;
+        scalars.addAll(match.children());
+      } else if (match.kind() != JsonKind.NULL) {
+        scalars.add(match);
+      }
+    }
+    if (arrays == 0 && scalars.isEmpty()) {
+      return null;
+    } else if (field.type() == Type.VECTOR) {
+      if (arrays > 1) {
+        throw SearchException.unsupported("more than one vector in a field");
+      }
+      return List.of(blob(field, scalars));
+    }
+    List<Bytes> elements = new ArrayList<>(scalars.size());
+    for (JsonValue scalar : scalars) {
+      if (scalar.kind() != JsonKind.NULL) {
+        checkKind(field.type(), scalar.kind());
+        Bytes element = scalar.kind() == JsonKind.STRING ? scalar.string() : scalar.text();
+        budget.hold(element.length());
+        elements.add(element);
+      }
+    }
+    return elements;
+  }
+
+  private static void checkKind(Type type, JsonKind kind) {
+    boolean fits =
+        switch (type) {
+          case TAG -> kind == JsonKind.STRING || kind == JsonKind.BOOLEAN;
+          case TEXT, GEO -> kind == JsonKind.STRING;
+          case NUMERIC, VECTOR -> kind.isNumeric();
+        };
+    if (!fits) {
+      throw new SearchException("a JSON " + kind.text() + " can't be indexed as " + type);
+    }
+  }
+
+  private static Bytes blob(IndexField field, List<JsonValue> numbers) {
+    VectorOptions vector = field.vector();
+    if (numbers.size() != vector.dimensions()) {
+      throw new SearchException(
+          "expected a vector of " + vector.dimensions() + " numbers, but got " + numbers.size());
+    }
+    byte[] blob = new byte[vector.blobLength()];
+    ByteBuffer buffer = ByteBuffer.wrap(blob).order(ByteOrder.LITTLE_ENDIAN);
+    for (JsonValue number : numbers) {
+      checkKind(field.type(), number.kind());
+      if (vector.type() == VectorOptions.ElementType.FLOAT32) {
+        buffer.putFloat((float) number.number());
+      } else {
+        buffer.putDouble(number.number());
+      }
+    }
+    return Bytes.wrap(blob);
+  }
+
+  private IndexedValue value(IndexField field, List<Bytes> elements, Budget budget) {
+    return switch (field.type()) {
+      case TAG -> new IndexedValue.Tags(tags(field, elements, budget), sortKey(field, elements));
+      case TEXT -> new IndexedValue.Texts(elements, sortKey(field, elements));
+      case NUMERIC -> new IndexedValue.Numbers(elements.stream().map(e -> number(e)).toList());
+      case GEO -> new IndexedValue.Points(elements.stream().map(e -> point(e)).toList());
+      case VECTOR -> new IndexedValue.Vector(field.vector().checked(elements.getFirst()));
+    };
+  }
+
+  private Bytes sortKey(IndexField field, List<Bytes> strings) {
+    Bytes first = strings.isEmpty() ? Bytes.EMPTY : strings.getFirst();
+    boolean isNormalized = field.has(Flag.SORTABLE) && !field.has(Flag.UNF) && !definition.isJson();
+    return isNormalized ? field.tag(first) : first;
+  }
+
+  private static List<Bytes> tags(IndexField field, List<Bytes> strings, Budget budget) {
+    Set<Bytes> tags = new LinkedHashSet<>();
+    for (Bytes string : strings) {
+      if (field.separator().isEmpty()) {
+        tags.add(field.tag(string));
+        continue;
+      }
+      int start = 0;
+      for (int end = 0; end <= string.length(); end++) {
+        if (end == string.length() || string.at(end) == field.separator().at(0)) {
+          budget.hold(DocumentBudget.ITEM_BYTES + (long) end - start);
+          tags.add(field.tag(trim(string, start, end)));
+          start = end + 1;
+        }
+      }
+    }
+    if (!field.has(Flag.INDEXEMPTY)) {
+      tags.remove(Bytes.EMPTY);
+    }
+    return List.copyOf(tags);
+  }
+
+  private static Bytes trim(Bytes text, int from, int to) {
+    while (from < to && TextTokenizer.isSpace(text.at(from))) {
+      from++;
+    }
+    while (from < to && TextTokenizer.isSpace(text.at(to - 1))) {
+      to--;
+    }
+    return Bytes.copyOf(text.array(), from, to);
+  }
+
+  private static double number(Bytes text) {
+    double number = SearchNumbers.parse(text);
+    if (Double.isNaN(number)) {
+      throw new SearchException("invalid numeric value");
+    }
+    return number;
+  }
+
+  private static IndexedValue.Point point(Bytes text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.at(i) == ',' || text.at(i) == ' ') {
+        double latitude = SearchNumbers.parse(trim(text, i + 1, text.length()));
+        var point = new IndexedValue.Point(SearchNumbers.parse(trim(text, 0, i)), latitude);
+        if (point.isValid()) {
+          return point;
+        }
+        break;
+      }
+    }
+    throw new SearchException("invalid geo value: expected longitude,latitude");
+  }
+
+  /**
+   * Stops paths such as {@code $..*..*..*}, whose cost grows much faster than the document. It
+   * counts steps and not time, so all replicas refuse the same documents.
+   */
+  private static final class Budget implements DocumentBudget {
+    private long stepsLeft;
+    private long bytesLeft;
+
+    Budget(SourceDocument document, int paths) {
+      long length = document.text().length();
+      stepsLeft = (16 << 20) + (128 + 16L * paths) * length;
+      bytesLeft = (16 << 20) + 4 * length;
+    }
+
+    @Override
+    public void work(long steps) {
+      stepsLeft -= steps;
+      if (stepsLeft < 0) {
+        throw new SearchException("The JSONPath needs too much work: use a simpler one");
+      }
+    }
+
+    @Override
+    public void hold(long bytes) {
+      bytesLeft -= bytes;
+      if (bytesLeft < 0) {
+        throw new SearchException("The document has too many values");
+      }
+    }
+  }
+}

@@ -1,0 +1,460 @@
+package dev.memdi.search.query;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.search.IndexDefinition;
+import dev.memdi.search.IndexField;
+import dev.memdi.search.IndexField.Flag;
+import dev.memdi.search.IndexField.Type;
+import dev.memdi.search.IndexedValue;
+import dev.memdi.search.SearchArguments;
+import dev.memdi.search.SearchException;
+import dev.memdi.search.TextTokenizer;
+import dev.memdi.search.query.QueryNode.Match;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses a query by recursive descent.
+ *
+ * <p>In dialect 2, {@code a b|c d} is a union of intersections. In dialect 1, a run of plain words
+ * binds first, then the union, and then any other intersection.
+ *
+ * <p>A null node stands for a clause of only stop words, which its parent leaves out. A {@code
+ * scope} has the text fields in which words are searched.
+ */
+final class QueryParser {
+  static final int MAX_DEPTH = 128;
+  static final int MAX_CLAUSES = 16_384;
+
+  /** Other punctuation only separates words. */
+  private static final String OPERATORS = "()[]{}|-~*@$%:;\"";
+
+  private static final QueryNode NONE = new QueryNode.None();
+
+  private final IndexDefinition definition;
+  private final QueryScanner in;
+  private final boolean isDialect1;
+  private final List<QueryNode.VectorRange> namedRanges = new ArrayList<>();
+  private int depth;
+  private int clauses;
+
+  private record FieldName(Bytes text, int offset) {
+    SearchException error(String reason) {
+      return new SearchException(
+          reason + " at offset " + offset + " near " + SearchException.show(text));
+    }
+  }
+
+  /** The attributes of one clause. */
+  private static final class Attributes {
+    double weight = 1;
+    int efRuntime;
+    @Nullable Bytes distanceName;
+  }
+
+  QueryParser(IndexDefinition definition, QueryScanner in, int dialect) {
+    this.definition = definition;
+    this.in = in;
+    this.isDialect1 = dialect == 1;
+  }
+
+  ParsedQuery parse() {
+    List<IndexField> scope =
+        definition.fields().stream()
+            .filter(field -> field.type() == Type.TEXT && !field.has(Flag.NOINDEX))
+            .toList();
+    QueryNode filter = peek() == QueryScanner.END ? null : expression(scope);
+    ParsedQuery.Knn knn = in.take("=>") ? knn() : null;
+    if (in.peekToken() != QueryScanner.END) {
+      throw in.error("expected the end of the query");
+    }
+    return new ParsedQuery(filter == null ? NONE : filter, knn, List.copyOf(namedRanges));
+  }
+
+  /** Skips separators, and returns the first byte of the next word or operator. */
+  private int peek() {
+    while (in.peekToken() != QueryScanner.END
+        && !in.isWord(0)
+        && OPERATORS.indexOf(in.peek(0)) < 0
+        && !in.isAt("=>")
+        && (isDialect1 || !in.isQuoted())) {
+      in.skip();
+    }
+    return in.peek(0);
+  }
+
+  private @Nullable QueryNode expression(List<IndexField> scope) {
+    return isDialect1
+        ? intersection(() -> union(() -> clause(scope)))
+        : union(() -> intersection(() -> clause(scope)));
+  }
+
+  private @Nullable QueryNode union(Supplier<@Nullable QueryNode> operand) {
+    List<QueryNode> children = new ArrayList<>();
+    do {
+      add(children, operand.get());
+    } while (peek() == '|' && in.take("|"));
+    return join(children, QueryNode.Or::new);
+  }
+
+  private @Nullable QueryNode intersection(Supplier<@Nullable QueryNode> operand) {
+    List<QueryNode> children = new ArrayList<>();
+    do {
+      add(children, operand.get());
+    } while (peek() != QueryScanner.END && "|)=".indexOf(peek()) < 0);
+    return join(children, QueryNode.And::new);
+  }
+
+  private static void add(List<QueryNode> children, @Nullable QueryNode child) {
+    if (child != null) {
+      children.add(child);
+    }
+  }
+
+  private static @Nullable QueryNode join(
+      List<QueryNode> children, Function<List<QueryNode>, QueryNode> parent) {
+    if (children.size() > 1) {
+      return parent.apply(List.copyOf(children));
+    }
+    return children.isEmpty() ? null : children.getFirst();
+  }
+
+  /** All recursion passes through this method. */
+  private @Nullable QueryNode clause(List<IndexField> scope) {
+    int first = peek();
+    if (++depth > MAX_DEPTH) {
+      throw in.error("a query is limited to " + MAX_DEPTH + " levels of nesting");
+    }
+    QueryNode node;
+    if (first == '~' || (first == '-' && !in.isNegativeNumber())) {
+      count(1);
+      in.skip();
+      node = clause(scope);
+      if (node != null) {
+        node = first == '~' ? new QueryNode.Maybe(node) : new QueryNode.Not(node);
+      }
+    } else {
+      node = withAttributes(operand(scope));
+    }
+    depth--;
+    return node;
+  }
+
+  private @Nullable QueryNode operand(List<IndexField> scope) {
+    int first = peek();
+    if (in.take("(")) {
+      QueryNode node = expression(scope);
+      in.expect(")");
+      return node;
+    } else if (first == '@') {
+      return fieldClause();
+    } else if (first == '"' || first == '\'') {
+      return phrase(scope);
+    } else if (first == '%') {
+      throw in.unsupported("fuzzy matching");
+    } else if (first == '*' && !in.isWord(1) && !in.isParameter(1)) {
+      count(1);
+      in.skip();
+      return new QueryNode.All();
+    } else if (in.takeAll("ismissing", "(")) {
+      return missing();
+    }
+    boolean isRun = isDialect1 && isPlainWord();
+    List<QueryNode> words = new ArrayList<>();
+    do {
+      add(words, word(scope));
+    } while (isRun && isPlainWord());
+    return join(words, QueryNode.And::new);
+  }
+
+  private boolean isPlainWord() {
+    peek();
+    return in.isWord(0) && !in.isPrefix() && !in.isAt("ismissing(");
+  }
+
+  private @Nullable QueryNode word(List<IndexField> scope) {
+    refuseWildcard();
+    count(scope.size());
+    boolean isSuffix = in.takeAdjacent('*');
+    Bytes word = TextTokenizer.lowerCase(in.isParameter(0) ? in.parameter() : in.word());
+    Match match = match(word, isSuffix);
+    if (word.isEmpty()) {
+      return new QueryNode.Word(indexingEmpty(scope), word, match);
+    } else if (match == Match.WHOLE && definition.stopWords().contains(word)) {
+      return null;
+    }
+    return scope.isEmpty() ? NONE : new QueryNode.Word(scope, word, match);
+  }
+
+  private void refuseWildcard() {
+    if (in.isAt("w'") && !isDialect1) {
+      throw in.unsupported("wildcard matching");
+    }
+  }
+
+  private Match match(Bytes text, boolean isSuffix) {
+    boolean isPrefix = in.takeAdjacent('*');
+    if (text.isEmpty() && (isPrefix || isSuffix)) {
+      throw in.error("a prefix or suffix can't be empty");
+    } else if (isPrefix) {
+      return isSuffix ? Match.INFIX : Match.PREFIX;
+    }
+    return isSuffix ? Match.SUFFIX : Match.WHOLE;
+  }
+
+  private QueryNode phrase(List<IndexField> scope) {
+    if (in.peek(0) == '\'' && in.isWord(-1)) {
+      throw in.error("put a backslash before an apostrophe");
+    }
+    Bytes text = in.quoted();
+    if (in.peek(0) == '*') {
+      throw in.unsupported("a phrase as a prefix");
+    } else if (text.isEmpty()) {
+      count(scope.size());
+      return new QueryNode.Word(indexingEmpty(scope), text, Match.WHOLE);
+    }
+    TextTokenizer tokenizer = new TextTokenizer(text, definition.stopWords());
+    List<Bytes> words = new ArrayList<>();
+    for (Bytes word = tokenizer.next(); word != null; word = tokenizer.next()) {
+      count(scope.size());
+      words.add(word);
+    }
+    // Leaving out a phrase of stop words would widen a filter that demands an exact text.
+    return scope.isEmpty() || words.isEmpty() ? NONE : new QueryNode.Phrase(scope, words);
+  }
+
+  private List<IndexField> indexingEmpty(List<IndexField> fields) {
+    List<IndexField> found = fields.stream().filter(field -> field.has(Flag.INDEXEMPTY)).toList();
+    if (found.isEmpty()) {
+      throw in.error("a search for the empty string needs a field with INDEXEMPTY");
+    }
+    return found;
+  }
+
+  private FieldName fieldName() {
+    count(1);
+    return new FieldName(in.fieldName(), in.tokenStart());
+  }
+
+  private IndexField field(FieldName name, @Nullable Type type) {
+    IndexField field = definition.field(name.text);
+    if (field == null) {
+      throw name.error("Unknown field");
+    } else if (type != null && field.type() != type) {
+      throw name.error("Expected a " + type + " field");
+    }
+    return field;
+  }
+
+  /** Null if nothing can match. As in Redis, a wrong field is no error in dialect 1. */
+  private @Nullable IndexField searchable(FieldName name, Type type) {
+    IndexField field = isDialect1 ? definition.field(name.text) : field(name, type);
+    return field == null || field.type() != type || field.has(Flag.NOINDEX) ? null : field;
+  }
+
+  private QueryNode missing() {
+    in.expect("@");
+    IndexField field = field(fieldName(), null);
+    if (!field.has(Flag.INDEXMISSING) || field.has(Flag.NOINDEX)) {
+      throw in.error("ismissing needs an indexed field with INDEXMISSING");
+    }
+    in.expect(")");
+    return new QueryNode.Missing(field);
+  }
+
+  private @Nullable QueryNode fieldClause() {
+    in.expect("@");
+    FieldName name = fieldName();
+    boolean isGroup = in.takeAll(":", "(", "{"); // LangChain sends @field:({a}|{b})
+    if (isGroup || in.takeAll(":", "{")) {
+      IndexField field = searchable(name, Type.TAG);
+      List<QueryNode> tags = new ArrayList<>();
+      do {
+        tags.add(tag(field));
+      } while (in.take("|") || (isGroup && in.takeAll("}", "|", "{")));
+      in.expect("}");
+      if (isGroup) {
+        in.expect(")");
+      }
+      return join(tags, QueryNode.Or::new);
+    } else if (in.takeAll(":", "[")) {
+      QueryNode range = range(name);
+      in.expect("]");
+      return range;
+    } else if ("<>=!".indexOf(in.peekToken()) >= 0) {
+      throw in.unsupported("a comparison operator in place of @field:[min max]");
+    }
+    List<IndexField> scope = new ArrayList<>();
+    while (name != null) {
+      IndexField field = searchable(name, Type.TEXT);
+      if (field != null) {
+        scope.add(field);
+      }
+      name = in.take("|") ? fieldName() : null;
+    }
+    in.expect(":");
+    return clause(scope.stream().distinct().toList());
+  }
+
+  private QueryNode tag(@Nullable IndexField field) {
+    refuseWildcard();
+    count(1);
+    boolean isSuffix = in.takeAdjacent('*');
+    Bytes text;
+    if (in.isQuoted()) {
+      Bytes quoted = in.quoted();
+      text = TextTokenizer.unescape(quoted.array(), 0, quoted.length());
+    } else {
+      text = in.value("{}|*", "a tag");
+    }
+    Match match = match(text, isSuffix);
+    if (field != null && text.isEmpty()) {
+      indexingEmpty(List.of(field));
+    }
+
+    return field == null ? NONE : new QueryNode.Tag(field, field.tag(text), match);
+  }
+
+  private QueryNode range(FieldName name) {
+    if (in.take("vector_range")) {
+      IndexField field = field(name, Type.VECTOR);
+      double radius = in.nonNegative();
+      return new QueryNode.VectorRange(field, blob(field), radius, null);
+    } else if (List.of("within", "contains", "intersects", "disjoint").stream()
+        .anyMatch(in::isAt)) {
+      throw in.unsupported("the GEOSHAPE operator " + in.keyword("an operator"));
+    }
+    boolean excludesMin = in.take("(");
+    double min = in.number();
+    boolean excludesMax = in.take("(");
+    boolean isPlain = !excludesMin && !excludesMax;
+    double max = isPlain && in.isAt("]") ? min : in.number();
+    if (isPlain && !in.isAt("]") && in.peekToken() != QueryScanner.END) {
+      return circle(name, new IndexedValue.Point(min, max));
+    }
+    IndexField field = searchable(name, Type.NUMERIC);
+    double from = excludesMin ? Math.nextUp(min) + 0.0 : min;
+    double to = excludesMax ? Math.nextDown(max) : max;
+    boolean isEmpty = from > to || (min == max && !isPlain);
+    return field == null || isEmpty ? NONE : new QueryNode.Range(field, from, to);
+  }
+
+  private QueryNode circle(FieldName name, IndexedValue.Point center) {
+    double radius = in.nonNegative();
+    double unit =
+        switch (in.keyword("a unit")) {
+          case "M" -> 1;
+          case "KM" -> 1000;
+          case "MI" -> 1609.34;
+          case "FT" -> 0.3048;
+          default -> throw in.error("expected m, km, mi or ft");
+        };
+    if (!center.isValid() || Double.isInfinite(radius * unit)) {
+      throw name.error("Invalid longitude, latitude or radius");
+    }
+    IndexField field = searchable(name, Type.GEO);
+    return field == null ? NONE : new QueryNode.Circle(field, center, radius * unit);
+  }
+
+  private Bytes blob(IndexField field) {
+    Bytes blob = in.parameter();
+    try {
+      return field.vector().checked(blob);
+    } catch (SearchException e) {
+      throw new SearchException("Error parsing vector similarity query: query " + e.getMessage());
+    }
+  }
+
+  private ParsedQuery.Knn knn() {
+    in.expect("[");
+    in.expect("knn");
+    int count = in.count(0);
+    in.expect("@");
+    IndexField field = field(fieldName(), Type.VECTOR);
+    Bytes blob = blob(field);
+    Attributes found = new Attributes();
+
+    Consumer<String> attribute =
+        name -> {
+          switch (name) {
+            case "EF_RUNTIME" -> found.efRuntime = in.count(1);
+            case "AS", "YIELD_DISTANCE_AS" -> found.distanceName = distanceName();
+            default -> throw in.unsupported("the KNN attribute " + name);
+          }
+        };
+    while (!in.take("]")) {
+      count(1);
+      attribute.accept(in.keyword("']'"));
+    }
+    attributes(attribute);
+    Bytes name = found.distanceName;
+    if (name == null) {
+      name = Bytes.utf8("__").concat(field.name()).concat(Bytes.utf8("_score"));
+    }
+    return new ParsedQuery.Knn(field, blob, count, found.efRuntime, name);
+  }
+
+  private @Nullable QueryNode withAttributes(@Nullable QueryNode clause) {
+    Attributes found = new Attributes();
+    boolean isRange = clause instanceof QueryNode.VectorRange r && r.distanceName() == null;
+    attributes(name -> {
+      if (name.equals("WEIGHT")) {
+        found.weight = in.nonNegative();
+        if (Double.isInfinite(found.weight)) {
+          throw in.error("expected a finite weight");
+        }
+      } else if (isRange && name.equals("YIELD_DISTANCE_AS")) {
+        found.distanceName = distanceName();
+      } else if (isRange && name.equals("EPSILON")) {
+        in.nonNegative(); // ranges are exact, which satisfies any tolerance
+      } else {
+        throw in.unsupported("the attribute $" + name + " on this clause");
+      }
+    });
+    QueryNode node = clause;
+    if (found.distanceName != null && clause instanceof QueryNode.VectorRange range) {
+      namedRanges.add(
+          new QueryNode.VectorRange(
+              range.field(), range.blob(), range.radius(), found.distanceName));
+      node = namedRanges.getLast();
+    }
+    return node == null || found.weight == 1 ? node : new QueryNode.Weighted(node, found.weight);
+  }
+
+  /** Passes the name of each attribute in braces to a function, which reads its value. */
+  private void attributes(Consumer<String> attribute) {
+    if (in.takeAll("=>", "{")) {
+      while (!in.take("}")) {
+        count(1);
+        in.expect("$");
+        String name = SearchArguments.keywordOf(in.word());
+        in.expect(":");
+        attribute.accept(name);
+        if (!in.isAt("}")) {
+          in.expect(";");
+        }
+      }
+    }
+  }
+
+  private Bytes distanceName() {
+    Bytes name = in.argument("a name");
+    if (definition.field(name) != null
+        || namedRanges.stream().anyMatch(range -> name.equals(range.distanceName()))) {
+      throw in.error("a field or another distance already has this name");
+    }
+    return name;
+  }
+
+  /** A word costs a clause in each of its fields. */
+  private void count(int more) {
+    clauses += Math.max(1, more);
+    if (clauses > MAX_CLAUSES) {
+      throw in.error("a query is limited to " + MAX_CLAUSES + " clauses");
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package dev.memdi.search;
+
+import static dev.memdi.search.IndexDefinitionTest.words;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.search.IndexedValue.Absent;
+import dev.memdi.search.IndexedValue.Numbers;
+import dev.memdi.search.IndexedValue.Point;
+import dev.memdi.search.IndexedValue.Points;
+import dev.memdi.search.IndexedValue.Tags;
+import dev.memdi.search.IndexedValue.Texts;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class DocumentReaderTest {
+  private static final String VECTOR = "VECTOR FLAT 6 DIM 2 DISTANCE_METRIC L2 TYPE FLOAT32";
+
+  @Test
+  void tagsAreSplitTrimmedAndFolded() {
+    assertThat(ofHash("TAG", " A ,b,,a")).isEqualTo(tags("a b", " A ,b,,a"));
+    assertThat(ofHash("TAG SORTABLE INDEXEMPTY", "A,")).isEqualTo(tags("a ", "a,"));
+    assertThat(ofHash("TAG SORTABLE UNF", "A")).isEqualTo(tags("a", "A"));
+    assertThat(ofHash("TAG SEPARATOR ; CASESENSITIVE", "A,b;c")).isEqualTo(tags("A,b c", "A,b;c"));
+    assertThat(ofJson("$ TAG", "['A,b',null,true]")).isEqualTo(tags("a,b true", "A,b"));
+  }
+
+  @Test
+  void jsonGivesAllMatchesAndTheirElements() {
+    assertThat(ofJson("$..n NUMERIC", "{'n':[1,-0.0],'x':{'n':2e3}}"))
+        .isEqualTo(new Numbers(List.of(1.0, 0.0, 2000.0)));
+    assertThat(ofJson("$[*] TEXT", "['A','b']"))
+        .isEqualTo(new Texts(words("A b"), Bytes.utf8("A")));
+    assertThat(ofJson("$ GEO", "['8, 50','-1 2']"))
+        .isEqualTo(new Points(List.of(new Point(8, 50), new Point(-1, 2))));
+    assertThat(ofJson("$ " + VECTOR, "[2,0.0]")).isEqualTo(ofHash(VECTOR, "\0\0\0@\0\0\0\0"));
+    assertThat(ofJson("$.a TAG", "{'a':null}")).isEqualTo(new Absent());
+    assertThat(ofJson("$.a " + VECTOR, "{}")).isEqualTo(new Absent());
+  }
+
+  @Test
+  void badValueFailsTheDocument() {
+    for (String number : List.of("", "nan", "1d", "1 ", "1e")) {
+      assertFails(() -> ofHash("NUMERIC", number), "Field `f`: invalid numeric");
+    }
+    for (String point : List.of("8", "181,0", "0,86", "1,2,3")) {
+      assertFails(() -> ofHash("GEO", point), "invalid geo");
+    }
+    assertFails(() -> ofHash(VECTOR, "1234"), "size (4)");
+    assertFails(() -> ofJson("$ " + VECTOR, "[1]"), "but got 1");
+    assertFails(() -> ofJson("$ " + VECTOR, "[1,null]"), "JSON null");
+    assertFails(() -> ofJson("$ " + VECTOR, "[1,1e39]"), "finite");
+    assertFails(() -> ofJson("$[*] " + VECTOR, "[[1],[2]]"), "more than one vector");
+    assertFails(() -> ofJson("$ NUMERIC", "'1'"), "JSON string");
+    assertFails(() -> ofJson("$ TEXT", "{}"), "JSON object");
+  }
+
+  @Test
+  void workAndMemoryAreBoundedButSufficeForTheLargestVector() {
+    String deep = "[".repeat(100) + "]".repeat(100);
+    assertFails(() -> ofJson("$..*..*..*..*..*..x TAG", deep), "too much work");
+    assertFails(() -> ofHash("TAG", ",".repeat(300_000)), "too many values");
+    String largest = "[" + "-0.012345678901234567,".repeat(32_767) + "1]";
+    assertThat(ofJson("$ " + VECTOR.replace("DIM 2", "DIM 32768"), largest))
+        .isInstanceOf(IndexedValue.Vector.class);
+  }
+
+  @Test
+  void selectorReturnsTheFirstMatchOfANameOrPath() {
+    DocumentReader reader = reader("ON JSON SCHEMA $.a[*] AS x TAG");
+    SourceDocument document = json("{'a':['P','q'],'b':[1.50],'c':true,'d':null}");
+    assertThat(words("x $.b $.c"))
+        .map(name -> reader.selector(name).read(document))
+        .isEqualTo(words("P [1.50] 1"));
+    assertThat(words("a $.d $.e")).allMatch(name -> reader.selector(name).read(document) == null);
+    assertThat(words("x f other"))
+        .map(name -> reader("SCHEMA f AS x TAG").selector(name).read(SourceDocument.hash(f -> f)))
+        .isEqualTo(words("f f other"));
+  }
+
+  private static void assertFails(Runnable read, String error) {
+    assertThatThrownBy(read::run).isInstanceOf(SearchException.class).hasMessageContaining(error);
+  }
+
+  private static Tags tags(String tags, String sortKey) {
+    return new Tags(words(tags), Bytes.utf8(sortKey));
+  }
+
+  private static IndexedValue ofHash(String type, String value) {
+    Map<Bytes, Bytes> hash = Map.of(Bytes.utf8("f"), Bytes.utf8(value));
+    return reader("SCHEMA f " + type).values(SourceDocument.hash(hash::get)).getFirst();
+  }
+
+  private static IndexedValue ofJson(String field, String text) {
+    return reader("ON JSON SCHEMA " + field).values(json(text)).getFirst();
+  }
+
+  private static SourceDocument json(String text) {
+    return SourceDocument.json(Bytes.utf8(text.replace('\'', '"')));
+  }
+
+  private static DocumentReader reader(String arguments) {
+    return new DocumentReader(IndexDefinition.parse(words("i " + arguments)));
+  }
+}
