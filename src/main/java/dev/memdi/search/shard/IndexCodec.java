@@ -1,0 +1,287 @@
+package dev.memdi.search.shard;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.search.shard.IndexAnswer.Header;
+import dev.memdi.search.shard.IndexRequest.Content;
+import dev.memdi.search.shard.IndexRequest.Order;
+import dev.memdi.search.shard.IndexRequest.QueryText;
+import dev.memdi.search.shard.IndexRequest.Returned;
+import dev.memdi.search.shard.IndexRequest.Scoring;
+import dev.memdi.search.shard.IndexRequest.Search;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Encodes an {@link IndexRequest} as a fetch, and an {@link IndexAnswer} as its result. */
+public final class IndexCodec {
+
+  /** A fetch that asks for no rows begins with 0. Coordinators and resharding have lower tags. */
+  private static final Bytes MARK = Bytes.wrap(new byte[] {0, 48});
+
+  private static final int INFO = 0;
+  private static final int TAGS = 1;
+  private static final int SEARCH = 2;
+  private static final int COUNTS = 3;
+  private static final int FAILURE = 4;
+
+  private static final int BY_RANK = 0;
+  private static final int BY_FIELD = 1;
+  private static final int BY_KEY = 2;
+
+  private static final List<Scoring> SCORINGS = List.of(Scoring.values());
+
+  private IndexCodec() {}
+
+  public static boolean isRequest(Operation operation) {
+    return operation instanceof Operation.Fetch(Bytes query) && query.startsWith(MARK);
+  }
+
+  public static Operation.Fetch toOperation(IndexRequest request) {
+    ByteWriter out = new ByteWriter();
+    out.putRaw(MARK.array(), 0, MARK.length());
+    out.putBytes(request.index());
+    out.putDuration(request.timeout());
+    out.putVarint(request.maxBytes());
+    switch (request.body()) {
+      case IndexRequest.Info() -> out.putByte(INFO);
+      case IndexRequest.TagValues(Bytes field) -> {
+        out.putByte(TAGS);
+        out.putBytes(field);
+      }
+      case Search search -> {
+        out.putByte(SEARCH);
+        putSearch(search, out);
+      }
+    }
+    return new Operation.Fetch(out.toBytes());
+  }
+
+  /** The name in a request, without decoding its query. */
+  public static Bytes indexOf(Operation.Fetch fetch) {
+    ByteReader in = new ByteReader(fetch.query());
+    in.skip(MARK.length());
+    return in.takeBytes();
+  }
+
+  public static IndexRequest readRequest(Operation.Fetch fetch) {
+    ByteReader in = new ByteReader(fetch.query());
+    in.skip(MARK.length());
+    return new IndexRequest(
+        in.takeBytes(),
+        in.takeDuration(),
+        in.takeVarint(),
+        switch (in.takeByte()) {
+          case INFO -> new IndexRequest.Info();
+          case TAGS -> new IndexRequest.TagValues(in.takeBytes());
+          case SEARCH -> takeSearch(in);
+          default -> throw new MalformedBytesException("unknown request to an index");
+        });
+  }
+
+  private static void putSearch(Search search, ByteWriter out) {
+    QueryText query = search.query();
+    out.putBytes(query.text());
+    putMap(query.parameters(), out::putBytes, out);
+    out.putByte(query.dialect());
+    out.putBoolean(query.verbatim());
+    out.putByte(SCORINGS.indexOf(query.scoring()));
+    switch (search.order()) {
+      case Order.ByRank() -> out.putByte(BY_RANK);
+      case Order.ByField(Bytes field, boolean descending) -> {
+        out.putByte(BY_FIELD);
+        out.putBytes(field);
+        out.putBoolean(descending);
+      }
+      case Order.ByKey(Optional<Key> after) -> {
+        out.putByte(BY_KEY);
+        putOptional(after.map(Key::bytes), out::putBytes, out);
+      }
+    }
+    out.putInt(search.limit());
+    Content content = search.content();
+    out.putBoolean(content.scores());
+    out.putBoolean(content.whole());
+    out.putVarint(content.fields().size());
+    for (Returned field : content.fields()) {
+      out.putBytes(field.source());
+      out.putBytes(field.name());
+    }
+    out.putInt(content.from());
+    out.putInt(content.to());
+    putOptional(search.counts(), counts -> putCounts(counts, out), out);
+  }
+
+  private static Search takeSearch(ByteReader in) {
+    return new Search(
+        new QueryText(
+            in.takeBytes(),
+            takeMap(in, in::takeBytes),
+            in.takeByte(),
+            in.takeBoolean(),
+            SCORINGS.get((int) in.takeUpTo(SCORINGS.size() - 1, "a scorer"))),
+        switch (in.takeByte()) {
+          case BY_RANK -> new Order.ByRank();
+          case BY_FIELD -> new Order.ByField(in.takeBytes(), in.takeBoolean());
+          case BY_KEY -> new Order.ByKey(takeOptional(in, in::takeBytes).map(Key::new));
+          default -> throw new MalformedBytesException("unknown order of a search");
+        },
+        in.takeInt(),
+        new Content(
+            in.takeBoolean(),
+            in.takeBoolean(),
+            in.takeList("fields", () -> new Returned(in.takeBytes(), in.takeBytes())),
+            in.takeInt(),
+            in.takeInt()),
+        takeOptional(in, () -> takeCounts(in)));
+  }
+
+  public static Result toResult(IndexAnswer answer) {
+    ByteWriter out = ByteWriter.inPieces(256);
+    putOptional(answer.header(), header -> putHeader(header, out), out);
+    switch (answer.body()) {
+      case IndexAnswer.Info info -> {
+        out.putByte(INFO);
+        out.putBytes(info.definition());
+        out.putVarint(info.documents());
+        out.putVarint(info.failures());
+        out.putVarint(info.bytes());
+        out.putLong(Double.doubleToLongBits(info.progress()));
+        out.putText(info.lastError());
+        out.putBytes(info.lastErrorKey());
+        out.putText(info.failure());
+      }
+      case IndexAnswer.Tags(List<Bytes> values) -> {
+        out.putByte(TAGS);
+        putAll(values, out::putBytes, out);
+      }
+      case IndexAnswer.Hits(long total, int nearest, List<Hit> hits) -> {
+        out.putByte(SEARCH);
+        out.putVarint(total);
+        out.putInt(nearest);
+        putAll(hits, hit -> putHit(hit, out), out);
+      }
+      case WordCounts counts -> {
+        out.putByte(COUNTS);
+        putCounts(counts, out);
+      }
+      case IndexAnswer.Failure(String line) -> {
+        out.putByte(FAILURE);
+        out.putText(line);
+      }
+    }
+    return new Result.Replied(ReplyValue.bulk(out.toBytes()));
+  }
+
+  /** The encoded answer in a result of {@link #toResult}. */
+  public static Bytes encodedIn(Result result) {
+    if (result instanceof Result.Replied(ReplyValue.Bulk(Bytes bytes))) {
+      return bytes;
+    }
+    throw new MalformedBytesException("not the answer of an index");
+  }
+
+  public static IndexAnswer readAnswer(Result result) {
+    ByteReader in = new ByteReader(encodedIn(result));
+    return new IndexAnswer(
+        takeOptional(in, () -> takeHeader(in)),
+        switch (in.takeByte()) {
+          case INFO ->
+              new IndexAnswer.Info(
+                  in.takeBytes(),
+                  in.takeVarint(),
+                  in.takeVarint(),
+                  in.takeVarint(),
+                  Double.longBitsToDouble(in.takeLong()),
+                  in.takeText(),
+                  in.takeBytes(),
+                  in.takeText());
+          case TAGS -> new IndexAnswer.Tags(in.takeList("tags", in::takeBytes));
+          case SEARCH ->
+              new IndexAnswer.Hits(
+                  in.takeVarint(), in.takeInt(), in.takeList("hits", () -> takeHit(in)));
+          case COUNTS -> takeCounts(in);
+          case FAILURE -> new IndexAnswer.Failure(in.takeText());
+          default -> throw new MalformedBytesException("unknown answer of an index");
+        });
+  }
+
+  private static void putHeader(Header header, ByteWriter out) {
+    out.putBytes(header.name());
+    out.putLong(header.identity());
+    out.putSigned(header.version());
+    putAll(header.prefixes(), out::putBytes, out);
+  }
+
+  private static Header takeHeader(ByteReader in) {
+    return new Header(
+        in.takeBytes(), in.takeLong(), in.takeSigned(), in.takeList("prefixes", in::takeBytes));
+  }
+
+  private static void putHit(Hit hit, ByteWriter out) {
+    out.putBytes(hit.key().bytes());
+    out.putLong(Double.doubleToLongBits(hit.score()));
+    out.putLong(Double.doubleToLongBits(hit.distance()));
+    putOptional(Optional.ofNullable(hit.sortKey()), out::putBytes, out);
+    putAll(hit.fields(), out::putBytes, out);
+  }
+
+  private static Hit takeHit(ByteReader in) {
+    return new Hit(
+        new Key(in.takeBytes()),
+        Double.longBitsToDouble(in.takeLong()),
+        Double.longBitsToDouble(in.takeLong()),
+        in.takeBoolean() ? in.takeBytes() : null,
+        in.takeList("fields", in::takeBytes));
+  }
+
+  private static void putCounts(WordCounts counts, ByteWriter out) {
+    out.putSigned(counts.documents());
+    out.putSigned(counts.length());
+    putMap(counts.frequencies(), out::putSigned, out);
+  }
+
+  private static WordCounts takeCounts(ByteReader in) {
+    return new WordCounts(in.takeSigned(), in.takeSigned(), takeMap(in, in::takeSigned));
+  }
+
+  private static <T> void putAll(Collection<T> items, Consumer<T> put, ByteWriter out) {
+    out.putVarint(items.size());
+    items.forEach(put);
+  }
+
+  private static <T> void putOptional(Optional<T> item, Consumer<T> put, ByteWriter out) {
+    out.putBoolean(item.isPresent());
+    item.ifPresent(put);
+  }
+
+  private static <T> Optional<T> takeOptional(ByteReader in, Supplier<T> take) {
+    return in.takeBoolean() ? Optional.of(take.get()) : Optional.empty();
+  }
+
+  private static <T> void putMap(Map<Bytes, T> map, Consumer<T> put, ByteWriter out) {
+    out.putVarint(map.size());
+    for (Map.Entry<Bytes, T> entry : map.entrySet()) {
+      out.putBytes(entry.getKey());
+      put.accept(entry.getValue());
+    }
+  }
+
+  private static <T> Map<Bytes, T> takeMap(ByteReader in, Supplier<T> take) {
+    Map<Bytes, T> map = new TreeMap<>();
+    for (int left = in.takeCount("entries"); left > 0; left--) {
+      map.put(in.takeBytes(), take.get());
+    }
+    return map;
+  }
+}

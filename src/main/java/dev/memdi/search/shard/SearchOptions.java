@@ -1,0 +1,106 @@
+package dev.memdi.search.shard;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.search.SearchArguments;
+import dev.memdi.search.SearchException;
+import dev.memdi.search.shard.IndexRequest.Content;
+import dev.memdi.search.shard.IndexRequest.Order;
+import dev.memdi.search.shard.IndexRequest.Returned;
+import dev.memdi.search.shard.IndexRequest.Search;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The arguments of {@code FT.SEARCH}. The limit of the search includes the offset. */
+public record SearchOptions(Search search, int offset, Duration timeout) {
+
+  private static final int DEFAULT_COUNT = 10;
+  private static final int MAX_RETURNED = 4096;
+
+  /** Parses the arguments from the query on. Throws {@link SearchException}. */
+  public static SearchOptions parse(List<Bytes> arguments) {
+    SearchArguments in = new SearchArguments(arguments);
+    QueryOptions shared = new QueryOptions(in);
+    Map<Bytes, Returned> returned = new LinkedHashMap<>();
+    Order order = new Order.ByRank();
+    boolean whole = true;
+    boolean keysOnly = false;
+    boolean scores = false;
+    int offset = 0;
+    int limit = DEFAULT_COUNT;
+    while (in.hasNext()) {
+      String option = in.keyword("an option");
+      switch (option) {
+        case "NOCONTENT" -> keysOnly = true;
+        case "WITHSCORES" -> scores = true;
+        case "WITHCOUNT" -> {} // the total is always exact
+        case "RETURN" -> {
+          whole = false;
+          addReturned(new SearchArguments(in.counted(option)), returned);
+        }
+        case "SORTBY" -> {
+          if (order instanceof Order.ByField) {
+            throw new SearchException("Multiple SORTBY steps are not allowed");
+          }
+          order = new Order.ByField(in.next(option), !in.accept("ASC") && in.accept("DESC"));
+        }
+        case "LIMIT" -> {
+          offset = position(in);
+          long count = position(in);
+          limit = count == 0 ? 0 : (int) Math.min(offset + count, Integer.MAX_VALUE);
+        }
+        case "EXPANDER",
+            "EXPLAINSCORE",
+            "FILTER",
+            "FORMAT",
+            "GEOFILTER",
+            "HIGHLIGHT",
+            "INFIELDS",
+            "INKEYS",
+            "INORDER",
+            "NOSTOPWORDS",
+            "PAYLOAD",
+            "SLOP",
+            "SUMMARIZE",
+            "WITHOUTCOUNT",
+            "WITHPAYLOADS",
+            "WITHSORTKEYS" ->
+            throw SearchException.unsupported(option);
+        default -> {
+          if (!shared.accept(option)) {
+            throw new SearchException("Unknown argument `" + option + "`");
+          }
+        }
+      }
+    }
+    Content content =
+        new Content(
+            scores, whole && !keysOnly, keysOnly ? List.of() : List.copyOf(returned.values()));
+    return new SearchOptions(
+        new Search(shared.query(), order, limit, content, Optional.empty()),
+        Math.min(offset, limit),
+        shared.timeout());
+  }
+
+  /** Clients ask for all matches with any large number, so the result saturates. */
+  private static int position(SearchArguments in) {
+    double number = in.number("LIMIT");
+    if (number != Math.rint(number)) {
+      throw SearchArguments.bad("LIMIT", "expected an integer");
+    }
+    return (int) number;
+  }
+
+  private static void addReturned(SearchArguments in, Map<Bytes, Returned> byName) {
+    while (in.hasNext()) {
+      Bytes source = in.next("RETURN");
+      Bytes name = in.accept("AS") ? in.next("AS") : source;
+      byName.putIfAbsent(name, new Returned(source, name));
+      if (byName.size() > MAX_RETURNED) {
+        throw new SearchException("RETURN takes at most " + MAX_RETURNED + " fields");
+      }
+    }
+  }
+}
