@@ -50,6 +50,7 @@ record PackageImports(String name, List<String> mayImport) {
               "tls"),
           row(
               "edge.resp",
+              "search",
               "edge.listen",
               "edge.output",
               "api",
@@ -79,6 +80,7 @@ record PackageImports(String name, List<String> mayImport) {
               "tls"),
           row(
               "routing",
+              "search",
               "api",
               "command",
               "access",

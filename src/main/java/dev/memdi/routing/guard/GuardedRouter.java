@@ -28,6 +28,7 @@ import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.command.CommandException;
 import dev.memdi.command.Popped;
 import dev.memdi.command.control.ControlCodec;
 import dev.memdi.command.control.ControlRequest;
@@ -43,6 +44,7 @@ import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.Submission;
 import dev.memdi.routing.guard.PermittedKeys.Denial;
+import dev.memdi.routing.search.IndexReads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -261,6 +263,27 @@ public final class GuardedRouter extends NodeRouter {
     return Optional.ofNullable(unfit(new Operation.Get(key), limits.get()))
         .or(() -> refusal(permissions, permissions.refuse(new Operation.Get(key))))
         .or(() -> Optional.ofNullable(forbidden(permissions, new Operation.Get(key))));
+  }
+
+  /**
+   * Returns the reads of a search command, such as {@code ft.search}. Totals and scores depend on
+   * all documents, so the caller must be allowed to read all keys that the index can have.
+   */
+  public IndexReads indexReads(String command, IndexReads.Options options) {
+    User user = caller.user();
+    if (checksCommands && !user.grants().commands().allow(command)) {
+      audit.record(caller, command, "", AuditLog.Outcome.DENIED);
+      throw new CommandException(Refusal.Invalid.denied(user.lacksCommand(command)));
+    }
+    return new IndexReads(router, this::checkReadsAll, !permissions().read().isAll(), options);
+  }
+
+  private void checkReadsAll(Bytes prefix) {
+    PermittedKeys permissions = permissions();
+    if (!permissions.read().covers(prefix)) {
+      Denial denial = new Denial(Verb.READ, keyspace().name(), new Key(prefix));
+      CommandException.throwIf(refusal(permissions, Optional.of(denial)));
+    }
   }
 
   /** Whether the caller may read a key. Unlike {@link #refuse}, it records nothing. */

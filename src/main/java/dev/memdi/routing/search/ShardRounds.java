@@ -1,0 +1,217 @@
+package dev.memdi.routing.search;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.api.resharding.Retirement;
+import dev.memdi.command.CommandException;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.Submission;
+import dev.memdi.routing.search.GatherRules.Rule;
+import dev.memdi.search.SearchException;
+import dev.memdi.search.shard.IndexAnswer;
+import dev.memdi.search.shard.IndexAnswer.Header;
+import dev.memdi.search.shard.IndexCodec;
+import dev.memdi.search.shard.IndexRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks all shards of one generation about an index, in one round after another. All answers must
+ * come from one definition. They cover each slot once, since a retired shard gives no answer.
+ */
+final class ShardRounds {
+
+  /** The shards or the definition have changed, so the caller must start again. */
+  static final class OutdatedException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    OutdatedException() {
+      super(null, null, false, false);
+    }
+  }
+
+  /** Lets a shard's own timeout arrive first, since that says why the search was slow. */
+  private static final Duration GRACE = Duration.ofSeconds(1);
+
+  /** Larger answers are decoded and merged off the event loop. */
+  private static final int MAX_BYTES_ON_LOOP = 64 << 10;
+
+  private final Router pinned;
+  private final Bytes index;
+  private final Consumer<Bytes> prefixCheck;
+  private final IndexReads.Options options;
+  private final long deadline;
+  private volatile @Nullable Header header;
+
+  ShardRounds(
+      Router pinned,
+      Bytes index,
+      Consumer<Bytes> prefixCheck,
+      IndexReads.Options options,
+      long deadline) {
+    this.pinned = pinned;
+    this.index = index;
+    this.prefixCheck = prefixCheck;
+    this.options = options;
+    this.deadline = deadline;
+  }
+
+  int shards() {
+    return pinned.shards();
+  }
+
+  /** The definition of all answers so far. There must have been some. */
+  Header header() {
+    return Objects.requireNonNull(header);
+  }
+
+  /** Returns the answers in the order of shards. None is a failure. */
+  CompletableFuture<List<IndexAnswer.Body>> ask(
+      IntFunction<IndexRequest.Body> bodies, long maxBytesEach) {
+    return ask(shards(), bodies, maxBytesEach);
+  }
+
+  /** Asks only so many of the first shards. */
+  CompletableFuture<List<IndexAnswer.Body>> ask(
+      int shards, IntFunction<IndexRequest.Body> bodies, long maxBytesEach) {
+    Duration left = Duration.ofNanos(deadline - options.clock().nanos());
+    if (!left.isPositive()) {
+      return CompletableFuture.failedFuture(
+          new CommandException(IndexAnswer.Failure.TIMEOUT.line()));
+    }
+    List<Operation> operations = new ArrayList<>();
+    IndexRequest.Body previous = null;
+    for (int shard = 0; shard < shards; shard++) {
+      IndexRequest.Body body = bodies.apply(shard);
+      if (body.equals(previous)) {
+        operations.add(operations.getLast());
+        continue;
+      }
+      Operation.Fetch fetch =
+          IndexCodec.toOperation(new IndexRequest(index, left, maxBytesEach, body));
+      long bytes = (long) fetch.query().length() * shards; // the transport copies each
+      if (bytes > options.commandMemory()) {
+        return CompletableFuture.failedFuture(tooLarge(bytes));
+      }
+      operations.add(fetch);
+      previous = body;
+    }
+    Round round = new Round(shards);
+    CompletableFuture<List<IndexAnswer.Body>> answers = round.complete.thenApply(this::decode);
+    for (int shard = 0; shard < shards; shard++) {
+      int asked = shard;
+      Request request =
+          new Request(
+              operations.get(shard),
+              pinned.keyspace().ack(),
+              Consistency.LINEARIZABLE,
+              left.plus(GRACE));
+      new Submission(request.patiently(), outcome -> round.add(asked, outcome).run())
+          .inShard(shard)
+          .abandonedIf(options.givesUp())
+          .sendTo(pinned);
+    }
+    return answers;
+  }
+
+  private CommandException tooLarge(long bytes) {
+    return new CommandException(
+        new Refusal.TooLarge(Refusal.TooLarge.MEMORY, bytes, options.commandMemory()));
+  }
+
+  /** Collects outcomes on the threads of the sessions. The first failure ends it. */
+  private final class Round {
+    final CompletableFuture<List<Result>> complete = new CompletableFuture<>();
+    private final Map<Integer, Result> results = new TreeMap<>();
+    private int missing;
+    private long bytes;
+
+    Round(int shards) {
+      missing = shards;
+    }
+
+    /** Returns what the caller must run outside the lock. */
+    synchronized Runnable add(int shard, Outcome outcome) {
+      if (missing == 0) {
+        return () -> {};
+      }
+      RuntimeException failure =
+          switch (outcome) {
+            case Outcome.Done(Result result, _) -> keep(shard, result);
+            case Outcome.Refused(Refusal why) when Retirement.successorIn(why).isPresent() ->
+                options.rules().follows(Rule.RETIREMENT_RESTARTS_THE_SEARCH)
+                    ? new OutdatedException()
+                    : null;
+            case Outcome.Refused(Refusal why) -> new CommandException(why);
+            case Outcome.Unknown(String why) -> new CommandException(new Refusal.Unavailable(why));
+          };
+      if (failure != null) {
+        missing = 0;
+        results.clear();
+        return () -> complete.completeExceptionally(failure);
+      }
+      if (--missing > 0) {
+        return () -> {};
+      }
+      List<Result> all = List.copyOf(results.values());
+      Runnable finish = () -> complete.complete(all);
+      return bytes <= MAX_BYTES_ON_LOOP ? finish : () -> options.worker().execute(finish);
+    }
+
+    private @Nullable RuntimeException keep(int shard, Result result) {
+      results.put(shard, result);
+      bytes += IndexCodec.encodedIn(result).length();
+      return bytes > options.commandMemory() ? tooLarge(bytes) : null;
+    }
+  }
+
+  private List<IndexAnswer.Body> decode(List<Result> results) {
+    long bytes = results.stream().mapToLong(result -> IndexCodec.encodedIn(result).length()).sum();
+    List<IndexAnswer> answers = new ArrayList<>();
+    for (Result result : results) {
+      answers.add(IndexCodec.readAnswer(result));
+      bytes += answers.getLast().decodedBytes();
+      if (bytes > options.commandMemory()) {
+        throw tooLarge(bytes);
+      }
+    }
+    if (answers.stream().map(IndexAnswer::header).distinct().count() != 1) {
+      throw new OutdatedException();
+    }
+    check(
+        answers
+            .getFirst()
+            .header()
+            .orElseThrow(() ->
+                new CommandException(SearchException.show(index) + IndexReads.NO_SUCH_INDEX)));
+    for (IndexAnswer answer : answers) { // after the check, since an error may reveal the schema
+      if (answer.body() instanceof IndexAnswer.Failure(String line)) {
+        throw new CommandException(line);
+      }
+    }
+    return answers.stream().map(IndexAnswer::body).toList();
+  }
+
+  private void check(Header answered) {
+    if (header != null && !answered.equals(header)) {
+      throw new OutdatedException();
+    }
+    header = answered;
+    List<Bytes> prefixes = answered.prefixes();
+    (options.rules().follows(Rule.EVERY_PREFIX_IS_CHECKED) ? prefixes : prefixes.subList(0, 1))
+        .forEach(prefixCheck);
+  }
+}

@@ -1,0 +1,278 @@
+package dev.memdi.routing.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Assurance;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Changes;
+import dev.memdi.api.Clock;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Durability;
+import dev.memdi.api.Key;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.OnMajorityLoss;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.resharding.Retirement;
+import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.command.CommandException;
+import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.Submission;
+import dev.memdi.search.shard.Hit;
+import dev.memdi.search.shard.HitMerge;
+import dev.memdi.search.shard.IndexAnswer;
+import dev.memdi.search.shard.IndexAnswer.Header;
+import dev.memdi.search.shard.IndexAnswer.Hits;
+import dev.memdi.search.shard.IndexCodec;
+import dev.memdi.search.shard.IndexRequest;
+import dev.memdi.search.shard.IndexRequest.Order;
+import dev.memdi.search.shard.IndexRequest.Search;
+import dev.memdi.search.shard.SearchOptions;
+import dev.memdi.search.shard.WordCounts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Shards that hold numbers: each is a document's key, its content and its negated distance. */
+class IndexReadsTest {
+  private static final Bytes INDEX = Bytes.utf8("numbers");
+  private static final int DOCUMENTS = 1000;
+
+  private int shardCount = 4;
+  private IntUnaryOperator placement = number -> number % shardCount;
+  private IntConsumer beforeRequest = _ -> {};
+  private Consumer<Bytes> prefixCheck = _ -> {};
+  private boolean checksFirst;
+  private long memory = 1 << 20;
+  private long version;
+  private long now;
+  private int requests;
+  private int loaded;
+
+  @Test
+  void evenlySpreadPageTakesOneRoundAndLoadsFewDocuments() {
+    assertThat(search("* LIMIT 900 3")).containsExactly(900, 901, 902);
+    assertThat(requests).isEqualTo(4);
+    assertThat(loaded).isLessThan(500);
+  }
+
+  @Test
+  void skewedPageGetsItsDocumentsInASecondRound() {
+    placement = number -> number / 500;
+    assertThat(search("* LIMIT 498 4")).containsExactly(498, 499, 500, 501);
+    assertThat(requests).isEqualTo(8);
+  }
+
+  @Test
+  void nearestOfAllShardsAreChosenBeforeTheyAreSorted() {
+    assertThat(search("knn")).containsExactly(999, 998, 997);
+    assertThat(search("knn SORTBY n LIMIT 0 2")).containsExactly(997, 998);
+  }
+
+  @Test
+  void documentWithoutASortValueIsLastInBothDirections() {
+    assertThat(search("* SORTBY n LIMIT 998 5")).containsExactly(999, 0);
+    assertThat(search("* SORTBY n DESC LIMIT 998 5")).containsExactly(1, 0);
+  }
+
+  @Test
+  void onlySeveralShardsExchangeWordCounts() {
+    assertThat(hits("word")).hasSize(10).allMatch(hit -> hit.score() == DOCUMENTS);
+    assertThat(requests).isEqualTo(8);
+    shardCount = 1;
+    assertThat(hits("word")).hasSize(10).allMatch(hit -> hit.score() == DOCUMENTS);
+    assertThat(requests).isEqualTo(9);
+  }
+
+  @Test
+  void searchStartsAgainWhenTheDefinitionChangesBetweenRounds() {
+    beforeRequest = request -> version = request < 4 ? 0 : 1;
+    assertThat(search("word LIMIT 0 2")).containsExactly(0, 1);
+    assertThat(requests).isEqualTo(16);
+    beforeRequest = request -> version = request;
+    assertThatThrownBy(() -> search("*")).hasMessageContaining("different definitions");
+  }
+
+  @Test
+  void scanYieldsEachKeyInOrderThroughAResharding() {
+    placement = number -> number * number / 1000 % shardCount;
+    beforeRequest = request -> shardCount = request < 6 ? 4 : 3;
+    List<Integer> seen = new ArrayList<>();
+    assertThat(reads().scan(INDEX, parse("*").search(), page -> seen.addAll(numbers(page))))
+        .isCompletedWithValue(1000L);
+    assertThat(seen).isEqualTo(IntStream.range(0, DOCUMENTS).boxed().toList());
+  }
+
+  @Test
+  void roundsShareOneTimeout() {
+    beforeRequest = _ -> now += Duration.ofSeconds(1).toNanos();
+    assertThatThrownBy(() -> search("word")).hasMessageContaining("Timeout");
+    assertThat(requests).isEqualTo(4);
+  }
+
+  @Test
+  void decodedAnswersOfAllShardsCountAsTheCommandsMemory() {
+    memory = 100_000;
+    assertThat(search("* LIMIT 0 50")).hasSize(50);
+    assertThatThrownBy(() -> search("* LIMIT 0 1000"))
+        .hasMessageContaining(Refusal.TooLarge.MEMORY);
+  }
+
+  @Test
+  void deniedQueryNeverRuns() {
+    checksFirst = true;
+    prefixCheck =
+        _ -> {
+          throw new CommandException("NOPERM");
+        };
+    assertThatThrownBy(() -> search("*")).hasMessageContaining("NOPERM");
+    assertThat(loaded).isZero();
+  }
+
+  private static SearchOptions parse(String arguments) {
+    return SearchOptions.parse(Stream.of(arguments.split(" ")).map(Bytes::utf8).toList());
+  }
+
+  private List<Hit> hits(String arguments) {
+    SearchOptions options = parse(arguments);
+    CompletableFuture<Hits> found = reads().search(INDEX, options.search(), options.offset());
+    assertThat(found).isDone();
+    return found.join().hits();
+  }
+
+  private List<Integer> search(String arguments) {
+    return numbers(hits(arguments));
+  }
+
+  private static List<Integer> numbers(List<Hit> hits) {
+    return hits.stream().map(hit -> Integer.valueOf(hit.fields().getLast().utf8())).toList();
+  }
+
+  private IndexReads reads() {
+    NumberShards shards = new NumberShards();
+    return new IndexReads(
+        shards,
+        prefixCheck,
+        checksFirst,
+        new IndexReads.Options(
+            Duration.ofSeconds(2),
+            memory,
+            memory,
+            () -> false,
+            shards,
+            Runnable::run,
+            GatherRules.SOUND));
+  }
+
+  private IndexAnswer.Body answer(int shard, Search search) {
+    String query = search.query().text().utf8();
+    int[] own =
+        IntStream.range(0, DOCUMENTS).filter(n -> placement.applyAsInt(n) == shard).toArray();
+    WordCounts counts = new WordCounts(own.length, 0, Map.of());
+    if (query.equals("word") && search.counts().equals(Optional.of(WordCounts.WANTED))) {
+      return counts;
+    }
+    double score = (double) search.counts().orElse(counts).documents();
+    boolean isKnn = query.equals("knn");
+    List<Hit> matches = new ArrayList<>();
+    for (int n : isKnn ? Arrays.copyOfRange(own, own.length - 3, own.length) : own) {
+      Key key = new Key(Bytes.utf8(Integer.toString(DOCUMENTS + n).substring(1)));
+      matches.add(new Hit(key, score, -n, n == 0 ? null : Hit.sortKeyOf(n), List.of()));
+    }
+    int limit = isKnn ? 3 : search.limit();
+    if (search.order() instanceof Order.ByKey(Optional<Key> after)) {
+      after.ifPresent(
+          key -> matches.removeIf(hit -> hit.key().bytes().compareTo(key.bytes()) <= 0));
+      limit = 70;
+    }
+    matches.sort(HitMerge.order(search.order(), isKnn));
+    List<Hit> hits = new ArrayList<>();
+    for (Hit hit : matches.subList(0, Math.min(limit, matches.size()))) {
+      boolean loads = search.content().includes(hits.size());
+      loaded += loads ? 1 : 0;
+      hits.add(loads ? hit.with(List.of(INDEX, hit.key().bytes())) : hit);
+    }
+    return new Hits(matches.size(), isKnn ? 3 : Hits.NOT_KNN, hits);
+  }
+
+  /** One generation, which retires when the number of shards changes. */
+  private final class NumberShards extends NodeRouter implements Clock {
+    private final int count = shardCount;
+
+    @Override
+    public Router pinned() {
+      return new NumberShards();
+    }
+
+    @Override
+    public Keyspace keyspace() {
+      return new Keyspace(
+          Keyspace.DEFAULT,
+          0,
+          count,
+          Durability.SYNC,
+          OnMajorityLoss.WAIT,
+          Ack.QUORUM,
+          Consistency.LOCAL);
+    }
+
+    @Override
+    public void submit(Submission submission) {
+      assertThat(submission.request().consistency()).isEqualTo(Consistency.LINEARIZABLE);
+      beforeRequest.accept(requests++);
+      if (count != shardCount) {
+        submission.refuse(Retirement.refusal(new ShardGeneration(count, shardCount)));
+        return;
+      }
+      IndexRequest request = IndexCodec.readRequest((Operation.Fetch) submission.operation());
+      IndexAnswer.Body body =
+          request.body() instanceof Search search
+              ? answer(submission.shard(), search)
+              : new IndexAnswer.Info(Bytes.EMPTY, 0, 0, 0, 1, "", Bytes.EMPTY, "");
+      IndexAnswer answer =
+          new IndexAnswer(new Header(INDEX, 1, version, List.of(Bytes.EMPTY)), body);
+      submission.complete(
+          new Outcome.Done(IndexCodec.toResult(answer), new Assurance.Linearizable()));
+    }
+
+    @Override
+    public int shardOf(Key key) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void changes(int shard, Bytes prefix, long from, Consumer<Changes> whenDone) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long nanos() {
+      return now;
+    }
+
+    @Override
+    public long epochMillis() {
+      return 0;
+    }
+  }
+}
