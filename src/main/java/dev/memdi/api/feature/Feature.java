@@ -59,6 +59,7 @@ public enum Feature {
   NEW_KEY_EVENTS(9, "notifications of new keys", Mode.LEADER),
   KILL_BY_AGE(9, "CLIENT KILL MAXAGE"),
   RESHARDING(9, "resharding", Mode.LEADER),
+  SEARCH(9, "search indexes", Mode.LEADER),
   PIPELINED_COMMITS(9, "pipelined commits of scripts", Mode.LEADER);
 
   private enum Mode {
