@@ -15,6 +15,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.ScriptReport;
 import dev.memdi.command.control.ControlCodec;
+import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.command.registry.ScriptCommand;
 import java.util.List;
 import java.util.Optional;
@@ -90,6 +91,9 @@ public final class FeatureCheck {
       case Operation.Exec exec
           when exec.steps().steps().stream().anyMatch(FeatureCheck::mayWriteDocument) ->
           Feature.DOCUMENTS;
+      case Operation.Exec exec
+          when exec.steps().steps().stream().anyMatch(FeatureCheck::isOnIndex) ->
+          Feature.SEARCH;
       case Operation.Exec exec when ControlCodec.isBlind(exec) -> Feature.ORDERED_PIPELINES;
       case Operation.Exec exec
           when exec.steps().steps().stream().anyMatch(FeatureCheck::isTraced) ->
@@ -109,6 +113,10 @@ public final class FeatureCheck {
     return step instanceof Step.Call(CommandCall call, boolean writes)
         && writes
         && Feature.DOCUMENTS.isIn(call.level());
+  }
+
+  private static boolean isOnIndex(Step step) {
+    return step instanceof Step.Script script && IndexCommand.of(script.words()).isPresent();
   }
 
   private static boolean isTraced(Step step) {

@@ -13,8 +13,10 @@ import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.Scripts;
+import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.command.scan.ScanCommands;
+import dev.memdi.search.StoredIndex;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,11 +26,13 @@ import java.util.Optional;
  */
 public final class KeyspaceScripts implements Scripts {
   private static final int SHA_LENGTH = 40;
+  private static final String NOT_ON_LOOP = "ERR this command must not run on an event loop";
 
   private final LuaScripts lua;
   private final int shards;
   private final ScriptTexts scripts;
   private final FunctionTexts functions;
+  private final List<Bytes> indexPrefixes;
 
   private record Parsed(Step.Script.Allowed allowed, ScriptPermissions permissions) {}
 
@@ -40,6 +44,7 @@ public final class KeyspaceScripts implements Scripts {
     this.shards = shards;
     this.scripts = new ScriptTexts(lua, shards);
     this.functions = new FunctionTexts(lua, shards);
+    this.indexPrefixes = StoredIndex.prefixes(shards);
   }
 
   @Override
@@ -51,10 +56,19 @@ public final class KeyspaceScripts implements Scripts {
             ? flushKeys(plain.get(), step, keys)
             : lua.command(step.words(), plainRequest(step), keys);
       }
+      Optional<IndexCommand> onIndex = IndexCommand.of(step.words());
+      if (onIndex.isPresent()) {
+        if (keys.isOnEventLoop()) {
+          throw new CommandException(NOT_ON_LOOP);
+        }
+        var run =
+            new IndexCommandRun(new IndexRegistry(keys, indexPrefixes), ScriptPermissions.of(step));
+        return done(run.run(onIndex.get(), step.words()));
+      }
       ScriptCommand command = ScriptCommand.of(step.words()).orElseThrow(CommandException::syntax);
       command.checkArity(step.words());
       if (keys.isOnEventLoop() && !isBoundedBySteps(command, step)) {
-        throw new CommandException("ERR this command must not run on an event loop");
+        throw new CommandException(NOT_ON_LOOP);
       }
       return execute(command, step, keys);
     } catch (CommandException e) {
@@ -111,8 +125,9 @@ public final class KeyspaceScripts implements Scripts {
           "NOPERM this user has no permissions to run the '" + command + "' command");
     }
     keys.flush(
-        ScanCommands.flushed(
-            command.equals("flushall"), step.database(), permissions.changeable()));
+        IndexRegistry.inFlush(
+            ScanCommands.flushed(
+                command.equals("flushall"), step.database(), permissions.changeable())));
     return done(ReplyValue.OK);
   }
 

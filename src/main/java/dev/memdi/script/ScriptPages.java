@@ -161,7 +161,7 @@ final class ScriptPages implements KeyPages {
       return false;
     }
     return run.charged(() -> {
-      run.keys.flush(prefixes);
+      run.keys.flush(IndexRegistry.inFlush(prefixes));
       endFlush();
       return true;
     });

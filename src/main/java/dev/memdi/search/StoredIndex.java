@@ -7,6 +7,7 @@ import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The replicated form of an index definition. Each shard has a copy in a hidden string key, {@code
@@ -25,14 +26,38 @@ public record StoredIndex(
   public static final Bytes PREFIX =
       Database.key(Database.SCRIPTS, Bytes.utf8(KEY_NAME + "{")).bytes();
 
+  /** The hash in slot 0 that lists the names and aliases. It is derived from the definitions. */
+  public static final Key DIRECTORY =
+      Database.key(Database.SCRIPTS, Bytes.utf8(KEY_NAME + "es{06S}"));
+
+  /** The common start of {@link #PREFIX} and {@link #DIRECTORY}. */
+  public static final Bytes ALL_KEYS = Database.key(Database.SCRIPTS, Bytes.utf8(KEY_NAME)).bytes();
+
   public StoredIndex {
     aliases = List.copyOf(aliases);
     arguments = List.copyOf(arguments);
   }
 
+  public static StoredIndex of(IndexDefinition definition, long identity, long version) {
+    List<Bytes> all = definition.arguments();
+    return new StoredIndex(
+        definition.name(), identity, version, List.of(), all.subList(1, all.size()));
+  }
+
+  /** Parses the arguments. Throws {@link SearchException}. */
+  public IndexDefinition definition() {
+    return IndexDefinition.parse(Stream.concat(Stream.of(name), arguments.stream()).toList());
+  }
+
+  /** The key of a definition in shard 0. Its tag is of slot 0, for any number of shards. */
+  public static Key firstKey(Bytes name) {
+    return new Key(PREFIX.concat(Bytes.utf8("06S}")).concat(name));
+  }
+
   /** The start of the definitions' keys in each shard. The name of the index follows it. */
   public static List<Bytes> prefixes(int shards) {
-    return Database.hiddenInEachShard(KEY_NAME, shards).stream().map(Key::bytes).toList();
+    Stream<Key> others = Database.hiddenInEachShard(KEY_NAME, shards).stream().skip(1);
+    return Stream.concat(Stream.of(firstKey(Bytes.EMPTY)), others).map(Key::bytes).toList();
   }
 
   public static boolean isKey(Bytes key) {

@@ -21,7 +21,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("api"),
           row("compression"),
           row("lua"),
-          row("script", "api", "access", "command", "lua", "rdb"),
+          row("script", "api", "access", "command", "lua", "rdb", "search"),
           row("engine"),
           row("rdb", "api"),
           row("document", "api"),
@@ -47,7 +47,8 @@ record PackageImports(String name, List<String> mayImport) {
               "config",
               "cluster",
               "routing",
-              "tls"),
+              "tls",
+              "search"),
           row(
               "edge.resp",
               "search",
@@ -89,7 +90,8 @@ record PackageImports(String name, List<String> mayImport) {
               "engine",
               "raft",
               "raft.core",
-              "leaderless"),
+              "leaderless",
+              "search"),
           row("admin", "api", "access", "config", "cluster", "raft", "raft.core", "routing"),
           row("statistics", "api", "routing"),
           row("pubsub", "api", "cluster", "command"),
@@ -130,7 +132,7 @@ record PackageImports(String name, List<String> mayImport) {
               "resharding.core",
               "routing"),
           row("durable", "api", "config", "compression"),
-          row("store", "command", "engine", "table", "api", "config"),
+          row("store", "command", "engine", "table", "api", "config", "search"),
           row("coordination", "api", "command", "raft", "routing", "store", "table"),
           row(
               "resharding.copy",
@@ -189,7 +191,8 @@ record PackageImports(String name, List<String> mayImport) {
               "rdb",
               "config", // a backup is fsynced like the other files that must last
               "client",
-              "tls"), // the REPL speaks through the Java client
+              "tls",
+              "search"), // the REPL speaks through the Java client
           row("client", "api", "client.protocol"),
           row("client.protocol", "api"),
           row(

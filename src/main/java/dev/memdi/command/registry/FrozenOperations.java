@@ -8,6 +8,7 @@ import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.PopReceipt;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Decides which operations a {@link Freeze} stops. Replay depends on each answer. */
@@ -67,6 +68,7 @@ public final class FrozenOperations {
       case Step.AsOf timed -> onlyReads(timed.step());
       case Step.Script script ->
           ScriptCommand.of(script.words()).filter(READING::contains).isPresent()
+              || IndexCommand.of(script.words()).equals(Optional.of(IndexCommand.LIST))
               || (ScriptCommand.plainOf(script).isPresent()
                   && ScriptCommand.flushOf(script).isEmpty());
       default -> false;

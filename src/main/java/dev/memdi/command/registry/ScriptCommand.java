@@ -130,12 +130,16 @@ public enum ScriptCommand {
 
   /**
    * Arguments that name no command count as the kind that needs most permissions. A plain command
-   * needs none, since it covers only the keys that the script is allowed.
+   * needs none, since it covers only the keys that the script is allowed. Nor does an {@link
+   * IndexCommand}, whose prefixes the coordinator checks.
    */
   public static Kind kindOf(Step.Script script) {
     return of(script.words())
         .map(ScriptCommand::kind)
-        .orElseGet(() -> plainOf(script).isPresent() ? Kind.OPEN : Kind.MANAGES);
+        .orElseGet(() ->
+            plainOf(script).isPresent() || IndexCommand.of(script.words()).isPresent()
+                ? Kind.OPEN
+                : Kind.MANAGES);
   }
 
   /** The name, if it is {@code flushall} or {@code flushdb}. These need a coordinator too. */

@@ -11,6 +11,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.command.registry.ScriptCommand;
 import java.util.ArrayList;
@@ -77,6 +78,12 @@ record AuditedWrite(
             command,
             ScriptAudit.targetOfFlush(command, keyspace, database),
             ending(outcome, i));
+      } else if (step instanceof Step.Script script
+          && script.words().size() > 1
+          && IndexCommand.of(script.words()).isPresent()) {
+        IndexCommand command = IndexCommand.of(script.words()).get();
+        String name = command == IndexCommand.RESTORE ? "" : "/" + script.words().get(1);
+        audit.record(caller, command.publicWord(), keyspace + name, ending(outcome, i));
       } else if (audit.includesWrites()) {
         KeyUses.find(step, recorder(ending(outcome, i)));
       }

@@ -9,6 +9,7 @@ import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.command.registry.ScriptCommand;
 import java.util.List;
 import java.util.Locale;
@@ -52,6 +53,7 @@ final class EqualCommands {
           Stream.of(
               ScriptCommand.plainOf(script)
                   .or(() -> ScriptCommand.of(script.words()).map(ScriptCommand::word))
+                  .or(() -> IndexCommand.of(script.words()).map(IndexCommand::publicWord))
                   .orElse("eval"));
       case Step.Look _ -> Stream.of("get");
       case Step.Peek _ -> Stream.of("exists");
