@@ -25,6 +25,7 @@ import dev.memdi.engine.Engine;
 import dev.memdi.engine.EngineOptions;
 import dev.memdi.engine.SimEngine;
 import dev.memdi.engine.rocksdb.RocksEngine;
+import dev.memdi.search.StoredIndex;
 import dev.memdi.store.load.LoadPage;
 import dev.memdi.store.load.TableCopy;
 import dev.memdi.store.load.TableFeed;
@@ -51,6 +52,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -59,6 +61,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -216,6 +219,33 @@ class TableCopyTest {
         .allMatch(field -> Elements.numberOf(field.key().array()) == scripts.number())
         .map(field -> Elements.nameOf(field).utf8() + "=" + field.value().utf8())
         .containsExactly("own0=", "own1=", "shared=1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 3", "3, 1", "3, 4"})
+  void eachNewShardGetsTheFinalIndexDefinitions(int before, int after) {
+    Run run = new Run(new Random(1), before, after, 100);
+    Bytes last = Bytes.utf8("in pieces".repeat(5000));
+    List<Function<Bytes, Operation.Change>> changes =
+        List.of(
+            prefix ->
+                Operation.Set.of(new Key(prefix.concat(Bytes.utf8("{a}"))), Bytes.utf8("first")),
+            prefix ->
+                Operation.Set.of(new Key(prefix.concat(Bytes.utf8("b"))), Bytes.utf8("dropped")),
+            prefix -> Operation.Set.of(new Key(prefix.concat(Bytes.utf8("{a}"))), last),
+            prefix -> Operation.Delete.of(new Key(prefix.concat(Bytes.utf8("b")))));
+    for (var change : changes) {
+      for (Bytes prefix : StoredIndex.prefixes(before)) {
+        run.apply(new Step.Make(change.apply(prefix)));
+        run.round(1);
+      }
+    }
+    run.round(Integer.MAX_VALUE);
+
+    assertThat(rows(run.targets, 0))
+        .containsOnlyKeys(
+            StoredIndex.prefixes(after).stream().map(it -> it.concat(Bytes.utf8("{a}"))).toList())
+        .allSatisfy((_, row) -> assertThat(row).endsWith(last));
   }
 
   @Test

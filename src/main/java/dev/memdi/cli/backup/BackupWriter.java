@@ -5,6 +5,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.compression.Zstandard;
 import dev.memdi.config.DurableFile;
+import dev.memdi.search.StoredIndex;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -95,6 +96,8 @@ public final class BackupWriter implements Closeable {
       for (Result.Entry entry : page.entries()) {
         version = Math.max(version, PartCodec.versionOf(CollectionPart.of(entry.value())));
       }
+    } else if (page.entries().stream().anyMatch(it -> StoredIndex.isKey(it.key().bytes()))) {
+      version = Math.max(version, PartCodec.WITH_DOCUMENTS);
     }
   }
 

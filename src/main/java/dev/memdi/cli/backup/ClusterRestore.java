@@ -138,7 +138,7 @@ final class ClusterRestore {
           && backup.needLeaders().contains(old.name())) {
         throw new UnfitException(
             ("the leaderless keyspace %s can't hold the backup's lists, sorted sets, streams, TTLs of"
-                    + " fields, scripts or databases 1 to 15")
+                    + " fields, search indexes, scripts or databases 1 to 15")
                 .formatted(name),
             "Give it leaders");
       } else if (!plan.intoExisting) {

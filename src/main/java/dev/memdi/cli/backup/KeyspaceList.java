@@ -12,6 +12,7 @@ import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.Retry;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.json.KeyspacesJson;
+import dev.memdi.search.StoredIndex;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.SortedMap;
@@ -88,8 +89,8 @@ public final class KeyspaceList {
   }
 
   /**
-   * Counts the keys of the keyspace with that first shard. Functions count, and scripts don't.
-   * Needs {@link NodeClient#useAllDatabases}.
+   * Counts the keys of the keyspace with that first shard. Functions count, but scripts and search
+   * indexes don't. Needs {@link NodeClient#useAllDatabases}.
    */
   static long count(NodeClient node, String keyspace, int firstShard) throws IOException {
     Key recent = Database.key(Database.SCRIPTS, Bytes.utf8(ScriptCommand.RECENT_SCRIPTS));
@@ -98,7 +99,8 @@ public final class KeyspaceList {
         firstShard >= Keyspaces.FIRST_LEADERLESS
             ? 0
             : count(node, keyspace, firstShard, recent.bytes())
-                + count(node, keyspace, firstShard, ScriptCommand.LOADED.bytes());
+                + count(node, keyspace, firstShard, ScriptCommand.LOADED.bytes())
+                + count(node, keyspace, firstShard, StoredIndex.ALL_KEYS);
     return Math.max(0, count(node, keyspace, firstShard, Bytes.EMPTY) - scripts);
   }
 

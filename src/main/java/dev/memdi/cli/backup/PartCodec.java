@@ -34,7 +34,7 @@ final class PartCodec {
   /** The format of a backup that has lists, sorted sets, streams or TTLs of fields. */
   static final int WITH_PARTS = 5;
 
-  /** The format of a backup that has JSON documents or Bloom filters. */
+  /** The format of a backup that has JSON documents, Bloom filters or search indexes. */
   static final int WITH_DOCUMENTS = 6;
 
   /** The oldest format that can be read. Its backups have a single keyspace. */

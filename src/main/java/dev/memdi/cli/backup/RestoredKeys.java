@@ -4,9 +4,12 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.CopyStream;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeClient.RefusedException;
 import dev.memdi.cli.client.Retry;
+import dev.memdi.json.ImportLimitsJson;
+import dev.memdi.search.StoredIndex;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -86,6 +89,10 @@ public final class RestoredKeys {
 
   /** Asks for the route without a body first: a node may reset a connection with an unread body. */
   private void postStrings(List<Result.Entry> entries) throws IOException {
+    if (entries.stream().anyMatch(it -> StoredIndex.isKey(it.key().bytes())) && !hasSearch()) {
+      throw new RefusedException(
+          409, false, Feature.SEARCH.refusal().message(), "urn:memdi:impossible");
+    }
     String target = "/strings" + parameters + (hasLeaders ? "" : "&read=quorum");
     boolean hadRoute = hasStringsRoute;
     hasStringsRoute = false; // a retry may reach another node
@@ -100,6 +107,18 @@ public final class RestoredKeys {
         throw e;
       }
       new JsonStrings(node, keyspace, parameters).write(entries);
+    }
+  }
+
+  /** An earlier release would store a definition as a plain string, perhaps in the wrong shard. */
+  private boolean hasSearch() throws IOException {
+    try {
+      return Feature.SEARCH.isIn(node.get("/import", ImportLimitsJson.class).level());
+    } catch (RefusedException e) {
+      if (e.isNotFound() || e.is("method-not-allowed")) {
+        return false;
+      }
+      throw e;
     }
   }
 

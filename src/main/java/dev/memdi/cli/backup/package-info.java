@@ -14,12 +14,12 @@
  *   5 end           total number of keys                the last; without it, the file is truncated
  * </pre>
  *
- * Version 6 has JSON documents or Bloom filters, and is otherwise like 5. Version 5 has lists,
- * sorted sets, streams or TTLs of fields, and either header. Version 4 has a record 8 in place of
- * 6: the keyspaces besides {@code default} have the parameters of the route that creates them.
- * Version 3 has collections, and so may version 4. Version 1 has a single keyspace. In place of
- * record 6, it has record 1: name text | shards | made at. Numbers are varints. The keys of a page
- * have the format of {@code api.codec.ResultCodec}. A {@link
+ * Version 6 has JSON documents, Bloom filters or search indexes, and is otherwise like 5. Version 5
+ * has lists, sorted sets, streams or TTLs of fields, and either header. Version 4 has a record 8 in
+ * place of 6: the keyspaces besides {@code default} have the parameters of the route that creates
+ * them. Version 3 has collections, and so may version 4. Version 1 has a single keyspace. In place
+ * of record 6, it has record 1: name text | shards | made at. Numbers are varints. The keys of a
+ * page have the format of {@code api.codec.ResultCodec}. A {@link
  * dev.memdi.cli.backup.BackupReader.DamagedException} reports what is wrong with a file, and where.
  */
 @NullMarked

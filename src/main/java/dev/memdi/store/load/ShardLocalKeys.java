@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.command.registry.ScriptCommand;
+import dev.memdi.search.StoredIndex;
 import dev.memdi.store.transaction.ScriptClock;
 import dev.memdi.table.Elements;
 import dev.memdi.table.StoredValue;
@@ -19,6 +20,8 @@ import java.util.List;
  *   <li>A new shard gets the latest {@code TIME} of the old shards with which it shares slots.
  *   <li>Recent scripts are loaded under temporary names, and merged when the new shard opens. Until
  *       then, an old shard that drops a script can't remove the same script of another one.
+ *   <li>Each old shard sends its index definitions to all its new shards. The last load wins, which
+ *       is right because the old shards agree under the locks of the switch.
  *   <li>Skews and copies of functions are left out, since coordinators create them again.
  * </ul>
  */
@@ -30,10 +33,12 @@ final class ShardLocalKeys {
 
   private final List<Key> times;
   private final List<Key> recent;
+  private final List<Bytes> indexes;
 
   ShardLocalKeys(int newShards) {
     this.times = Database.hiddenInEachShard(ScriptClock.KEY_NAME, newShards);
     this.recent = Database.hiddenInEachShard(ScriptCommand.RECENT_SCRIPTS, newShards);
+    this.indexes = StoredIndex.prefixes(newShards);
   }
 
   private static Bytes hidden(String name) {
@@ -50,6 +55,10 @@ final class ShardLocalKeys {
 
   Bytes scriptTimeOf(int target) {
     return times.get(target).bytes();
+  }
+
+  Bytes indexIn(int target, Bytes key) {
+    return indexes.get(target).concat(StoredIndex.nameOf(key));
   }
 
   /** The name under which a new shard loads a key. */

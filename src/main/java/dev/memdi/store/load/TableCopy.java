@@ -5,6 +5,7 @@ import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.resharding.ReshardingRules;
 import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.search.StoredIndex;
 import dev.memdi.table.ChangedRows;
 import dev.memdi.table.Elements;
 import dev.memdi.table.FieldDeadlines;
@@ -186,6 +187,10 @@ public final class TableCopy {
         pages.forEach((target, page) ->
             page.putKey(LoadPage.RAISE_SCRIPT_TIME, localKeys.scriptTimeOf(target), stored));
       }
+      if (StoredIndex.isKey(key)) {
+        pages.forEach((target, page) -> writeIndex(page, localKeys.indexIn(target, key), stored));
+        return null;
+      }
       if (!ShardLocalKeys.isCopied(key)) {
         return null;
       }
@@ -199,6 +204,19 @@ public final class TableCopy {
       }
       full = page.size() >= pageBytes;
       return stored != null && stored.hasElements() ? new ElementCopy(page, name, stored) : null;
+    }
+
+    private void writeIndex(LoadPage page, Bytes name, @Nullable StoredValue stored) {
+      if (stored == null || stored.isCollection()) {
+        page.removeKey(name);
+      } else {
+        Bytes whole = stored.string(elements);
+        page.putKey(
+            LoadPage.REPLACE_KEY,
+            name,
+            StoredValue.of(name, whole, stored.revision(), StoredValue.NO_DEADLINE));
+      }
+      full |= page.size() >= pageBytes;
     }
 
     private boolean sendsRemovals() {

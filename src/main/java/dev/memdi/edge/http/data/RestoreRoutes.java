@@ -17,6 +17,8 @@ import dev.memdi.api.codec.CopyStream;
 import dev.memdi.api.codec.DecodeBudget;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.registry.CommandSteps;
+import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
@@ -28,6 +30,7 @@ import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.SizeCheck;
+import dev.memdi.search.StoredIndex;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +40,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -68,15 +72,43 @@ final class RestoreRoutes {
         MAX_STRINGS,
         (page, _) -> {
           List<Step> steps = new ArrayList<>();
+          Map<Boolean, List<Result.Entry>> byKind =
+              page.stream()
+                  .collect(Collectors.partitioningBy(it -> StoredIndex.isKey(it.key().bytes())));
+          List<Result.Entry> indexes = byKind.getOrDefault(true, List.of());
+          if (!indexes.isEmpty() && !sending.router().has(Feature.SEARCH)) {
+            throw new Rejection(
+                ProblemType.IMPOSSIBLE,
+                "a search index needs a keyspace with leaders, and no node of an earlier version");
+          }
           CompletionStage<?> planned = CompletableFuture.completedFuture(null);
-          for (Result.Entry entry : page) { // in turn, since each read returns whole values
+          for (Result.Entry entry : byKind.getOrDefault(false, List.of())) {
+            // in turn, since each read returns whole values
             planned =
                 planned
                     .thenCompose(_ -> replacement(sending, entry.key()))
                     .thenAccept(condition -> steps.add(step(entry, condition)));
           }
-          return planned.thenCompose(_ -> write(context, sending, steps, Conditions.of(context)));
+          return planned
+              .thenCompose(_ -> write(context, sending, steps, Conditions.of(context)))
+              .thenCompose(_ -> restoreIndexes(context, sending, indexes));
         });
+  }
+
+  /** Any shard's copy of a definition restores it in all shards, however many there are now. */
+  private static CompletionStage<?> restoreIndexes(
+      RequestContext context, Sending sending, List<Result.Entry> indexes) {
+    Bytes command = Bytes.utf8(IndexCommand.RESTORE.word());
+    return CompletableFuture.allOf(
+        indexes.stream()
+            .map(
+                index -> CommandSteps.operation(IndexCommand.step(List.of(command, index.value()))))
+            .map(write ->
+                sending
+                    .restore(write)
+                    .thenAccept(done -> check(context, done))
+                    .toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
   }
 
   private static Step step(Result.Entry string, Condition condition) {
@@ -144,6 +176,7 @@ final class RestoreRoutes {
           List<Step> steps = new ArrayList<>();
           page.stream()
               .filter(entry -> !entry.key().bytes().startsWith(COPIED_FUNCTIONS))
+              .filter(entry -> !entry.key().equals(StoredIndex.DIRECTORY))
               .forEach(entry -> addSteps(sending, entry, budget, steps));
           CompletionStage<?> written = write(context, sending, steps, conditions);
           return keys.contains(ScriptCommand.LIBRARIES)
