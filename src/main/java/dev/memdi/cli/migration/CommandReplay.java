@@ -56,6 +56,7 @@ final class CommandReplay implements RdbListener {
   private final ImportTarget target;
   private final ActiveTimes activeTimes = new ActiveTimes();
   private final KeyScope scope;
+  private final IndexReplay indexes;
   private @Nullable List<List<Bytes>> transaction;
   private int selected;
   private boolean holds;
@@ -76,6 +77,7 @@ final class CommandReplay implements RdbListener {
   CommandReplay(ImportTarget target, KeyScope scope, boolean holds) {
     this.scope = scope;
     this.target = target;
+    this.indexes = new IndexReplay(scope.hasIndexes() ? target : new ImportTarget() {});
     this.holds = holds;
   }
 
@@ -201,8 +203,7 @@ final class CommandReplay implements RdbListener {
     int bit = bit(selected, in.get(Math.min(1, in.size() - 1)));
     if (!skipped.get(bit)) {
       skipped.set(bit);
-      String why = upper(in.getFirst()).startsWith("FT.") ? ": memdi has no search indexes" : "";
-      target.skip("the command %s in database %d%s".formatted(beginning(in), selected, why));
+      target.skip("the command %s in database %d".formatted(beginning(in), selected));
     }
   }
 
@@ -302,10 +303,10 @@ final class CommandReplay implements RdbListener {
       }
       case "XADD", "XTRIM" -> changeStream(in);
       default -> {
-        if (OF_OTHER_TYPES.matcher(name).matches()) {
-          skip(in);
-        } else {
+        if (!OF_OTHER_TYPES.matcher(name).matches()) {
           add(selected, in);
+        } else if (selected != 0 || !indexes.replay(name, in)) {
+          skip(in);
         }
       }
     }

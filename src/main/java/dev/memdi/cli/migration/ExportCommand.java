@@ -1,6 +1,7 @@
 package dev.memdi.cli.migration;
 
 import dev.memdi.api.ByteSize;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Keyspace;
 import dev.memdi.cli.backup.BackupWriter;
@@ -11,10 +12,13 @@ import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.config.DurableFile;
 import dev.memdi.rdb.RdbWriter;
+import dev.memdi.search.StoredIndex;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -116,6 +120,7 @@ public final class ExportCommand implements Callable<Integer> {
   private void write(RemoteKeyspace source, Path partial, ProgressPrinter progress)
       throws IOException {
     keys = 0;
+    Set<Bytes> indexes = new TreeSet<>();
     UnsupportedKeys filters = new UnsupportedKeys(skipUnsupported, progress);
     isReading = false;
     try (RdbWriter out = new RdbWriter(partial, valkey)) {
@@ -127,6 +132,8 @@ public final class ExportCommand implements Callable<Integer> {
           if (part.first()) {
             filters.add(ImportProblems.key(entry.key()));
           }
+        } else if (StoredIndex.isKey(entry.key().bytes())) {
+          indexes.add(StoredIndex.nameOf(entry.key().bytes()));
         } else if (translator.add(millis, entry, part) && ++keys % 1024 == 0) {
           progress.update("exporting: " + ProgressPrinter.keys(keys));
         }
@@ -135,6 +142,11 @@ public final class ExportCommand implements Callable<Integer> {
       isReading = false;
       translator.endKey();
       filters.report("Redis cannot read memdi's Bloom filters");
+      if (!indexes.isEmpty()) {
+        progress.print(
+            "memdi: warning: the file lacks these search indexes, so create them in Redis: "
+                + indexes);
+      }
       version = out.finish();
     } catch (IOException e) {
       if (isReading) {

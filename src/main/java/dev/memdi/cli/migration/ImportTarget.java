@@ -1,8 +1,10 @@
 package dev.memdi.cli.migration;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Step;
 import dev.memdi.rdb.Piece;
 import dev.memdi.rdb.RdbKey;
+import java.util.List;
 
 /** Receives the steps of an import. The default methods do nothing, as {@code --check} needs it. */
 interface ImportTarget {
@@ -12,6 +14,9 @@ interface ImportTarget {
   default void begin() {}
 
   default void add(Step step) {}
+
+  /** Runs a command on the definition of a search index, after all earlier steps. */
+  default void changeIndex(List<Bytes> command) {}
 
   /** Announces a piece of a snapshot, before its steps. */
   default void count(RdbKey key, Piece piece, boolean isFirst) {}

@@ -165,6 +165,22 @@ final class ImportWriter {
     return result[0];
   }
 
+  /** Executes a command that may take effect twice, apart from the batches. Errors are replies. */
+  ReplyValue runRepeatable(Step step) {
+    ReplyValue[] reply = new ReplyValue[1];
+    keyspace.retry(() -> {
+      Operation write = new Operation.Steps(List.of(), List.of(step));
+      reply[0] =
+          switch (DataCommands.outcome(post(List.of(write)).getFirst())) {
+            case Outcome.Done(Result.Replied(ReplyValue value), _) -> value;
+            case Outcome.Refused(Refusal.Invalid why) ->
+                new ReplyValue.Failure(why.commandError().orElse(why.message()));
+            case Outcome other -> throw temporary(other, List.of(step));
+          };
+    });
+    return reply[0];
+  }
+
   private Bytes marker(Key key) {
     return read(new Step.Look(key)) instanceof Result.Found found ? found.value() : Bytes.EMPTY;
   }

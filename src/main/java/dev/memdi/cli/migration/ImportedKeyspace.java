@@ -14,11 +14,14 @@ import dev.memdi.api.Step;
 import dev.memdi.api.resharding.ImportMarkers;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.command.hash.HashConverter;
+import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.command.registry.ScriptCommand;
+import dev.memdi.search.StoredIndex;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -152,6 +155,23 @@ final class ImportedKeyspace implements ImportTarget {
     }
   }
 
+  /** A repeated change fails without harm, and so does one of an index that was left out. */
+  @Override
+  public void changeIndex(List<Bytes> command) {
+    flush();
+    Optional<List<Bytes>> next = Optional.of(command);
+    while (next.isPresent()) {
+      ReplyValue reply = writer.runRepeatable(IndexCommand.step(next.get()));
+      if (reply instanceof ReplyValue.Failure(String line)) {
+        if (!line.matches("(Unknown index|Duplicate field|Alias does not).*")) {
+          throw new ImportException("cannot import a search index: " + line);
+        }
+        progress.print("memdi: warning: %s changed nothing: %s".formatted(command, line));
+      }
+      next = IndexCommand.continuation(reply);
+    }
+  }
+
   /** Lists all that was skipped. A server may have got more such keys since the check. */
   void reportSkipped() {
     unsupported.report(UNREADABLE);
@@ -193,7 +213,12 @@ final class ImportedKeyspace implements ImportTarget {
 
   @Override
   public void clear(KeyScope deleted) {
-    deleteIf("deleting keys", key -> deleted.has(key) || writer.isMarkerOfOtherShards(key));
+    deleteIf(
+        "deleting keys",
+        key ->
+            deleted.has(key)
+                || (deleted.hasIndexes() && key.bytes().startsWith(StoredIndex.ALL_KEYS))
+                || writer.isMarkerOfOtherShards(key));
   }
 
   private void deleteIf(String task, Predicate<Key> deleted) {

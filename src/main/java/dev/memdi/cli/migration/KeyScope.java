@@ -19,6 +19,11 @@ record KeyScope(int database, Optional<BitSet> slots) {
     return database == ALL_DATABASES || database == other;
   }
 
+  /** Indexes belong to database 0. Each primary of a cluster has them, so one supplies them. */
+  boolean hasIndexes() {
+    return has(0) && slots.map(own -> own.get(0)).orElse(true);
+  }
+
   boolean has(Key key) {
     int own = Database.of(key);
     return own != Database.SCRIPTS

@@ -116,6 +116,11 @@ final class LimitCheck implements ImportTarget {
     unsupported.addModule(module);
   }
 
+  @Override
+  public void changeIndex(List<Bytes> command) {
+    requireFeature(Feature.SEARCH);
+  }
+
   private boolean isLive(long expiresAt) {
     return expiresAt == RdbKey.NEVER || expiresAt > begun;
   }

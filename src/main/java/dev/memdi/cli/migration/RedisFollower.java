@@ -136,6 +136,7 @@ final class RedisFollower implements Closeable {
     } finally {
       lastRound = System.nanoTime();
     }
+    source.copyIndexes(target);
     hasCopy = true;
     progress.print(
         "copied %s; following the writes".formatted(ProgressPrinter.keys(replay.keys())));

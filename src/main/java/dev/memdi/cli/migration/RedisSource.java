@@ -122,6 +122,14 @@ final class RedisSource {
     });
   }
 
+  void copyIndexes(ImportTarget target) {
+    if (scope.hasIndexes()
+        && server.ask(redis -> new IndexReplay(target).copy(redis, progress)) > 0) {
+      progress.print(
+          "memdi: warning: FT.INFO does not report the aliases of search indexes, nor always EF_RUNTIME and EPSILON. Repeat each FT.ALIASADD after the import");
+    }
+  }
+
   private long startSnapshot(RedisConnection redis) throws IOException {
     Map<String, String> info = redis.describe();
     boolean createsBacklog = "0".equals(info.get("repl_backlog_active"));

@@ -5,6 +5,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.SocketException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,6 +13,7 @@ import java.util.List;
 final class RespInput extends InputStream {
   private static final int LONGEST_LINE = 64 << 10;
   private static final int LONGEST_ARGUMENT = 512 << 20;
+  private static final int MAX_DEPTH = 16;
 
   /** An error reply. */
   static final class ErrorReply extends IOException {
@@ -118,10 +120,36 @@ final class RespInput extends InputStream {
       if (line.charAt(0) == '*') {
         left += Math.max(0, number('*', line, -1, Integer.MAX_VALUE));
       } else if (!line.equals("$-1")) {
-        all.add(line.charAt(0) == '$' ? bulk(line) : Bytes.utf8(line.substring(1)));
+        all.add(line.charAt(0) == '$' ? bulk(line) : simple(line));
       }
     }
     return all;
+  }
+
+  /** A reply as {@link Bytes} or as a list of such replies. A null is an empty list. */
+  Object nestedReply() throws IOException {
+    return nestedReply(0);
+  }
+
+  private Object nestedReply(int depth) throws IOException {
+    String line = line();
+    if (line.equals("$-1")) {
+      return List.of();
+    } else if (line.charAt(0) != '*') {
+      return line.charAt(0) == '$' ? bulk(line) : simple(line);
+    } else if (depth == MAX_DEPTH) {
+      throw new IOException("a reply is nested too deeply");
+    }
+    List<Object> items = new ArrayList<>();
+    for (long left = number('*', line, -1, Integer.MAX_VALUE); left > 0; left--) {
+      items.add(nestedReply(depth + 1));
+    }
+    return items;
+  }
+
+  /** The characters of a line are its bytes. */
+  private static Bytes simple(String line) {
+    return Bytes.wrap(line.substring(1).getBytes(StandardCharsets.ISO_8859_1));
   }
 
   private Bytes bulk(String head) throws IOException {

@@ -38,7 +38,7 @@ final class UnsupportedKeys {
   void report(String headline) {
     if (!modules.isEmpty()) {
       progress.print(
-          "memdi: warning: if these modules have search indexes or other data outside of keys, that is left out:");
+          "memdi: warning: search indexes are copied only from a running server. Any data of these modules outside of keys is left out of the snapshot:");
       modules.lines().forEach(progress::print);
     }
     if (!skips) {

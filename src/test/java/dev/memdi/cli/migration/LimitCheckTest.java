@@ -72,6 +72,13 @@ class LimitCheckTest {
   }
 
   @Test
+  void searchIndexIsRefusedWhileANodeIsOlder() {
+    assertThatThrownBy(
+            () -> check(new ImportLimitsJson(100, 100, 8), aof("FT.CREATE i SCHEMA a TAG")))
+        .hasMessageContainingAll("search indexes", "upgrade all nodes");
+  }
+
+  @Test
   void optionsAndOmittedPathsPass() throws IOException {
     check(
         LimitCheck.defaults(),
@@ -86,9 +93,10 @@ class LimitCheckTest {
   }
 
   @Test
-  void searchIndexIsNotCalledAKey() {
-    assertThatThrownBy(() -> check(LimitCheck.defaults(), aof("FT.CREATE books SCHEMA a TEXT")))
-        .hasMessageContainingAll("FT.CREATE books", "no search indexes", "--skip-unsupported")
+  void onlyUnsupportedSearchIndexStopsTheImport() throws IOException {
+    check(LimitCheck.defaults(), aof("FT.CREATE books SCHEMA a TEXT"));
+    assertThatThrownBy(() -> check(LimitCheck.defaults(), aof("FT.CREATE books SCHEMA a GEOSHAPE")))
+        .hasMessageContainingAll("index 'books'", "GEOSHAPE", "--skip-unsupported")
         .hasMessageNotContaining("keys");
   }
 }

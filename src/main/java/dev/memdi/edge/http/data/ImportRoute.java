@@ -15,6 +15,7 @@ import dev.memdi.api.codec.OutcomeCodec;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.registry.CommandSteps;
+import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
@@ -98,6 +99,8 @@ public final class ImportRoute {
       case Step.Make _, Step.Look _ -> step;
       case Step.Call(CommandCall call, _) ->
           CommandSteps.step(call.words(), call.database(), now, seed);
+      case Step.Script script when IndexCommand.of(script.words()).isPresent() ->
+          IndexCommand.step(script.words());
       case Step.Script script when script.database() < Database.COUNT ->
           CommandSteps.step(script.words(), script.database(), now, seed);
       default -> throw Rejection.invalid("an import has no such step");

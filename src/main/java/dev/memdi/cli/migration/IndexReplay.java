@@ -1,0 +1,88 @@
+package dev.memdi.cli.migration;
+
+import static dev.memdi.rdb.PieceCommands.arguments;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.command.registry.IndexCommand;
+import dev.memdi.search.IndexDefinition;
+import dev.memdi.search.SearchException;
+import dev.memdi.search.StoredIndex;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Imports the definitions of search indexes. Those of a server are read after its snapshot, so the
+ * commands that follow may repeat a change. The definitions are equal once all are replayed.
+ */
+record IndexReplay(ImportTarget target) {
+  /** Copies the definitions that a server has now, and returns their number. */
+  int copy(RedisConnection redis, ProgressPrinter progress) throws IOException {
+    List<Bytes> names = List.of();
+    try {
+      names = redis.call("FT._LIST");
+    } catch (RespInput.ErrorReply e) {
+      if (!e.isRefusal()) {
+        throw e;
+      } else if (!String.valueOf(e.getMessage()).contains("unknown command")) {
+        progress.print("memdi: warning: search indexes are not copied: " + e.getMessage());
+      }
+    }
+    for (Bytes name : names) {
+      try {
+        redis.send(List.of(arguments("FT.INFO", name)));
+        create(arguments(name, RedisIndexInfo.definition(redis.in().nestedReply())));
+      } catch (SearchException | RespInput.ErrorReply e) {
+        if (redis.call("FT._LIST").contains(name)) { // else it was dropped meanwhile
+          skip(name, e);
+        }
+      }
+    }
+    return names.size();
+  }
+
+  /** Replays a logged or replicated command. Returns false if it is none on a definition. */
+  boolean replay(String name, List<Bytes> in) {
+    List<Bytes> rest = in.subList(1, in.size());
+    // Redis passes on conditional forms, such as FT._CREATEIFNX.
+    String plain = name.replaceFirst("^FT\\._(\\w+)IFN?X$", "FT.$1");
+    try {
+      switch (plain) {
+        case "FT.CREATE" -> create(rest);
+        case "FT.ALTER" -> alter(in.get(1), in.subList(2, in.size()));
+        case "FT.DROPINDEX", "FT.DROP" -> {
+          List<String> options = rest.stream().skip(1).map(CommandReplay::upper).toList();
+          boolean deletes =
+              (options.contains("DD") || plain.equals("FT.DROP"))
+                  && options.stream().noneMatch(option -> option.endsWith("KEEPDOCS"));
+          target.changeIndex(arguments("FT.DROPINDEX", in.get(1), deletes ? "DD" : List.of()));
+        }
+        case "FT.ALIASADD", "FT.ALIASUPDATE" ->
+            target.changeIndex(arguments("FT.ALIASUPDATE", rest));
+        case "FT.ALIASDEL" -> target.changeIndex(arguments(plain, rest));
+        default -> {
+          return false;
+        }
+      }
+    } catch (SearchException e) {
+      skip(in.get(1), e);
+    }
+    return true;
+  }
+
+  private void create(List<Bytes> definition) {
+    Bytes stored = StoredIndex.of(IndexDefinition.parse(definition), 0, 1).encode();
+    target.changeIndex(arguments(IndexCommand.RESTORE.word(), stored));
+  }
+
+  /** Tries the change on a placeholder first, so that the check finds unsupported fields. */
+  private void alter(Bytes name, List<Bytes> change) {
+    var _ =
+        IndexDefinition.parse(arguments(name, "SCHEMA", "memdi placeholder", "TAG")).alter(change);
+    target.changeIndex(arguments("FT.ALTER", name, change));
+  }
+
+  private void skip(Bytes name, Exception why) {
+    target.skip("the search index '%s': %s".formatted(name, why.getMessage()));
+  }
+}

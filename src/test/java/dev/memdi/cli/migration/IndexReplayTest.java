@@ -1,0 +1,122 @@
+package dev.memdi.cli.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.rdb.PieceCommands;
+import dev.memdi.search.IndexDefinition;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Definitions from the replies and commands of other servers, written after their manuals. */
+class IndexReplayTest implements ImportTarget {
+  private final List<String> received = new ArrayList<>();
+
+  @Override
+  public void changeIndex(List<Bytes> command) {
+    received.add(command.stream().map(Bytes::utf8).collect(Collectors.joining(" ")));
+  }
+
+  @Override
+  public void skip(String what) {
+    received.add("skipped " + what);
+  }
+
+  @Test
+  void readsTheInfoOfRedis() throws IOException {
+    assertThat(
+            fromInfo(
+                """
+                [ index_options [ ] index_definition [ key_type JSON prefixes [ ü: b: ] default_score 0.5
+                score_field __score indexes_all false ] attributes [
+                [ identifier $.t attribute type type TEXT WEIGHT 2 SORTABLE NOSTEM ]
+                [ identifier $.g attribute g type TAG SEPARATOR '' CASESENSITIVE INDEXMISSING ]
+                [ identifier $.v attribute v type VECTOR algorithm HNSW data_type FLOAT64 dim 3
+                distance_metric IP M 8 ef_construction 50 ] ] num_docs 7 stopwords_list [ ] ]\
+                """))
+        .isEqualTo(
+            IndexDefinition.parse(
+                words(
+                    """
+                    i ON JSON PREFIX 2 ü: b: SCORE 0.5 STOPWORDS 0 SCHEMA
+                    $.t AS type TEXT WEIGHT 2 NOSTEM SORTABLE $.g AS g TAG CASESENSITIVE INDEXMISSING
+                    $.v AS v VECTOR HNSW 10 TYPE FLOAT64 DIM 3 DISTANCE_METRIC IP M 8 EF_CONSTRUCTION 50\
+                    """)));
+  }
+
+  @Test
+  void readsTheInfoOfValkey() throws IOException {
+    assertThat(
+            fromInfo(
+                """
+                [ index_definition [ key_type HASH prefixes [ '' ] default_score 1 ] attributes [
+                [ identifier g attribute g type TAG SEPARATOR ; CASESENSITIVE 0 size 1 ]
+                [ identifier v attribute v user_indexed_memory 9 type VECTOR index [ capacity 9
+                dimensions 2 distance_metric L2 size 0 data_type FLOAT32
+                algorithm [ name FLAT block_size 9 ] ] ] ] ]\
+                """))
+        .isEqualTo(
+            IndexDefinition.parse(
+                words(
+                    "i SCHEMA g TAG SEPARATOR ; v VECTOR FLAT 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "index_definition [ filter @a>1 ], FILTER",
+    "index_definition [ default_language german ], GERMAN",
+    "index_options [ NOFREQS ], NOFREQS",
+    "attributes [ [ identifier v attribute v type VECTOR ] ], lacks the options"
+  })
+  void unsupportedOptionIsNamed(String info, String name) {
+    assertThatThrownBy(() -> fromInfo("[ " + info + " ]")).hasMessageContaining(name);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "FT._DROPINDEXIFX i DD _FORCEKEEPDOCS, FT.DROPINDEX i",
+    "FT.DROPINDEX dd, FT.DROPINDEX dd",
+    "FT._DROPIFX i, FT.DROPINDEX i DD",
+    "FT.DROP i keepdocs, FT.DROPINDEX i",
+    "FT._ALIASADDIFNX a i, FT.ALIASUPDATE a i",
+    "FT._ALIASDELIFX a, FT.ALIASDEL a",
+    "FT._ALTERIFNX i SCHEMA ADD b TAG, FT.ALTER i SCHEMA ADD b TAG",
+    "FT.SYNUPDATE i g a, skipped the command FT.SYNUPDATE i in database 0"
+  })
+  void translatesReplicatedCommands(String command, String expected) throws IOException {
+    new CommandReplay(this, KeyScope.ALL, false).command(words(command));
+    assertThat(received).containsExactly(expected);
+  }
+
+  private static IndexDefinition fromInfo(String text) throws IOException {
+    Iterator<Bytes> tokens = words(text).iterator();
+    var wire = new ByteArrayInputStream(Bytes.utf8(encoded(tokens.next().utf8(), tokens)).array());
+    return IndexDefinition.parse(
+        PieceCommands.arguments(
+            "i", RedisIndexInfo.definition(new RespInput(wire::read).nestedReply())));
+  }
+
+  private static String encoded(String first, Iterator<Bytes> tokens) {
+    if (!first.equals("[")) {
+      return "+" + first.replace("''", "") + "\r\n";
+    }
+    List<String> items = new ArrayList<>();
+    for (String next = tokens.next().utf8(); !next.equals("]"); next = tokens.next().utf8()) {
+      items.add(encoded(next, tokens));
+    }
+    return "*" + items.size() + "\r\n" + String.join("", items);
+  }
+
+  private static List<Bytes> words(String text) {
+    return Stream.of(text.split("\\s+")).map(Bytes::utf8).toList();
+  }
+}
