@@ -56,6 +56,7 @@ class MavenProjectIT {
             "/netty-tcnative",
             "/spring-",
             "/rocksdbjni",
+            "/lucene-",
             "/awssdk/",
             "/grpc-");
   }

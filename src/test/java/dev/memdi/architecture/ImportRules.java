@@ -131,6 +131,9 @@ final class ImportRules {
   static final ArchRule ROCKSDB_ONLY_IN_ITS_ENGINE =
       only("org.rocksdb..", resideInAPackage("dev.memdi.engine.rocksdb.."));
 
+  static final ArchRule LUCENE_ONLY_IN_THE_SEARCH_INDEX =
+      only("org.apache.lucene..", resideInAPackage("dev.memdi.search.index"));
+
   static final ArchRule AWS_ONLY_IN_THE_ARCHIVE_STORE =
       only("software.amazon..", resideInAPackage("dev.memdi.archive.store.."));
 

@@ -142,6 +142,8 @@ final class ImportSpecimens {
             "dev.memdi.node",
             "picocli.CommandLine x;")
         .breaking("ROCKSDB_ONLY_IN_ITS_ENGINE", "dev.memdi.engine", "org.rocksdb.RocksDB x;")
+        .breaking(
+            "LUCENE_ONLY_IN_THE_SEARCH_INDEX", "dev.memdi.store", "org.apache.lucene.index.Term x;")
         .breaking("AWS_ONLY_IN_THE_ARCHIVE_STORE", "dev.memdi.cli", "software.amazon.Any x;")
         .breaking("GRPC_ONLY_IN_ITS_EDGE", "dev.memdi.node", "io.grpc.Status x;")
         .breaking(

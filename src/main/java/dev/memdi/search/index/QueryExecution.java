@@ -1,0 +1,253 @@
+package dev.memdi.search.index;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.search.IndexField;
+import dev.memdi.search.SearchException;
+import dev.memdi.search.query.ParsedQuery;
+import dev.memdi.search.query.QueryNode;
+import dev.memdi.search.shard.Hit;
+import dev.memdi.search.shard.HitMerge;
+import dev.memdi.search.shard.IndexAnswer;
+import dev.memdi.search.shard.IndexRequest;
+import dev.memdi.search.shard.IndexRequest.Order;
+import dev.memdi.search.shard.WordCounts;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one search in one shard, and collects its first hits. */
+final class QueryExecution {
+  private static final MathContext DISTANCE_DIGITS = new MathContext(12, RoundingMode.HALF_EVEN);
+
+  private interface SortKeys {
+    @Nullable Bytes of(IndexedDocument document) throws IOException;
+  }
+
+  private final ShardIndex index;
+  private final List<IndexSegment> segments;
+  private final ParsedQuery query;
+  private final IndexRequest.Search request;
+  private final QueryBudget budget;
+  private final QueryPlan plan;
+  private final Map<Bytes, ToDoubleFunction<IndexedDocument>> distances = new LinkedHashMap<>();
+  private final Comparator<Hit> order;
+  private final PriorityQueue<Hit> best;
+  private int limit;
+  private long total;
+
+  QueryExecution(
+      ShardIndex index,
+      List<IndexSegment> segments,
+      ParsedQuery query,
+      IndexRequest.Search request,
+      QueryBudget budget) {
+    this.index = index;
+    this.segments = segments;
+    this.query = query;
+    this.request = request;
+    this.budget = budget;
+    plan = new QueryPlan(index, query.filter(), request.query(), budget);
+    order = HitMerge.order(request.order(), query.knn() != null);
+    best = new PriorityQueue<>(order.reversed());
+    limit = request.limit();
+  }
+
+  IndexAnswer.Body run() throws IOException {
+    ParsedQuery.Knn knn = query.knn();
+    for (QueryNode.VectorRange range : query.namedRanges()) {
+      distances.put(
+          Objects.requireNonNull(range.distanceName()),
+          index.vectors(range.field()).within(range.blob(), range.radius(), budget));
+    }
+    if (request.order() instanceof Order.ByField(Bytes name, _)
+        && index.definition().field(name) == null
+        && !distances.containsKey(name)
+        && (knn == null || !knn.distanceName().equals(name))) {
+      throw new SearchException(
+          "Property `%s` not loaded nor in schema".formatted(SearchException.show(name)));
+    }
+    if (plan.needsCounts() && (knn == null ? request.needsScores() : request.content().scores())) {
+      WordCounts counts = request.counts().orElse(null);
+      if (WordCounts.WANTED.equals(counts)) {
+        return plan.count(segments);
+      }
+      plan.scoreWith(counts == null ? plan.count(segments) : counts);
+    }
+    if (knn == null) {
+      collectMatches();
+    } else {
+      collectNearest(knn);
+    }
+    List<Hit> hits = new ArrayList<>();
+    while (!best.isEmpty()) {
+      budget.spend(16);
+      hits.add(withDistances(best.remove()));
+    }
+    Collections.reverse(hits);
+    return new IndexAnswer.Hits(total, knn == null ? IndexAnswer.Hits.NOT_KNN : knn.count(), hits);
+  }
+
+  private void collectMatches() throws IOException {
+    Key after = request.order() instanceof Order.ByKey byKey ? byKey.after().orElse(null) : null;
+    if (query.filter() instanceof QueryNode.All
+        && after == null
+        && !(request.order() instanceof Order.ByField)) {
+      // All scores are equal, so the first keys are the first hits.
+      total = index.documents();
+      for (var rest = index.byKey().values().iterator(); rest.hasNext() && best.size() < limit; ) {
+        IndexedDocument document = rest.next();
+        budget.spend(16);
+        if (!document.hasFailed()) {
+          offer(hit(document, index.definition().score(), 0, null));
+        }
+      }
+      return;
+    }
+    for (IndexSegment segment : segments) {
+      DocumentMatcher matcher = plan.matcher(segment);
+      SortKeys sortKeys = sortKeys(segment);
+      matcher.forEach(
+          segment,
+          budget,
+          (document, score) -> {
+            if (after == null || document.key.compareTo(after) > 0) {
+              total++;
+              if (limit > 0) {
+                offer(hit(document, score, 0, sortKeys.of(document)));
+              }
+            }
+          });
+    }
+  }
+
+  private void offer(Hit hit) {
+    if (best.size() == limit && order.compare(hit, best.element()) > 0) {
+      return;
+    }
+    best.add(hit);
+    long growth = bytes(hit);
+    boolean isPage = request.order() instanceof Order.ByKey;
+    while (best.size() > limit || (isPage && best.size() > 1 && budget.isTight(growth))) {
+      growth -= bytes(best.remove());
+      limit = best.size(); // a page must not continue behind a key that it has dropped
+    }
+    budget.reserve(growth);
+  }
+
+  private void collectNearest(ParsedQuery.Knn knn) throws IOException {
+    List<IndexedDocument> among = query.filter() instanceof QueryNode.All ? null : allMatches();
+    Map<IndexedDocument, Double> nearest = index.vectors(knn.field()).nearest(knn, among, budget);
+    ToDoubleFunction<IndexedDocument> distance =
+        document -> nearest.getOrDefault(document, Double.NaN);
+    distances.put(knn.distanceName(), distance);
+    total = nearest.size();
+    List<IndexedDocument> ascending = new ArrayList<>(nearest.keySet());
+    ascending.sort(Comparator.comparingInt(document -> document.number));
+    for (IndexSegment segment : segments) {
+      DocumentMatcher matcher =
+          request.content().scores() ? plan.matcher(segment) : DocumentMatcher.ALL;
+      SortKeys sortKeys = sortKeys(segment);
+      for (IndexedDocument document : ascending) {
+        if (segment.equals(document.segment)) {
+          double score = matcher.test().score(document.number);
+          Hit hit = hit(document, score, distance.applyAsDouble(document), sortKeys.of(document));
+          budget.spend(16);
+          budget.reserve(bytes(hit));
+          best.add(hit);
+        }
+      }
+    }
+  }
+
+  private List<IndexedDocument> allMatches() throws IOException {
+    List<IndexedDocument> matches = new ArrayList<>();
+    for (IndexSegment segment : segments) {
+      plan.matcher(segment)
+          .forEach(
+              segment,
+              budget,
+              (document, _) -> {
+                budget.reserve(Long.BYTES);
+                matches.add(document);
+              });
+    }
+    return matches;
+  }
+
+  private SortKeys sortKeys(IndexSegment segment) throws IOException {
+    if (!(request.order() instanceof Order.ByField(Bytes name, _))) {
+      return _ -> null;
+    }
+    ToDoubleFunction<IndexedDocument> yielded = distances.get(name);
+    if (yielded != null) {
+      return document -> {
+        double distance = yielded.applyAsDouble(document);
+        return Double.isNaN(distance) ? null : Hit.sortKeyOf(distance);
+      };
+    }
+    IndexField field = Objects.requireNonNull(index.definition().field(name));
+    IndexSegment.Column column = segment.column(field);
+    boolean isText = field.type() == IndexField.Type.TAG || field.type() == IndexField.Type.TEXT;
+    return document -> {
+      ByteBuffer value = column.read(document.number);
+      if (value == null || (!isText && !value.hasRemaining())) {
+        return null;
+      }
+      return isText ? Bytes.copyOf(value) : Hit.sortKeyOf(value.getDouble());
+    };
+  }
+
+  private Hit hit(
+      IndexedDocument document, double score, double distance, @Nullable Bytes sortKey) {
+    return new Hit(document.key, request.needsScores() ? score : 0, distance, sortKey, List.of());
+  }
+
+  private long bytes(Hit hit) {
+    return hit.bytes() + 100L * distances.size();
+  }
+
+  private Hit withDistances(Hit hit) {
+    if (distances.isEmpty() || request.content().to() == 0) {
+      return hit;
+    }
+    IndexedDocument document = Objects.requireNonNull(index.byKey().get(hit.key()));
+    List<Bytes> fields = new ArrayList<>();
+    distances.forEach((name, yielded) -> {
+      double distance = yielded.applyAsDouble(document);
+      if (!Double.isNaN(distance)) {
+        Collections.addAll(fields, name, Bytes.utf8(format(distance)));
+      }
+    });
+    return hit.with(fields);
+  }
+
+  /** Like C's {@code %.12g}. */
+  private static String format(double distance) {
+    if (Double.isInfinite(distance)) {
+      return distance > 0 ? "inf" : "-inf";
+    }
+    BigDecimal rounded = new BigDecimal(distance, DISTANCE_DIGITS).stripTrailingZeros();
+    int exponent = rounded.precision() - rounded.scale() - 1;
+    return exponent >= -4 && exponent < DISTANCE_DIGITS.getPrecision()
+        ? rounded.toPlainString()
+        : String.format(
+            Locale.ROOT,
+            "%se%+03d",
+            rounded.scaleByPowerOfTen(-exponent).toPlainString(),
+            exponent);
+  }
+}

@@ -1,0 +1,288 @@
+package dev.memdi.search.index;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.search.IndexField;
+import dev.memdi.search.IndexField.Flag;
+import dev.memdi.search.query.QueryNode;
+import dev.memdi.search.query.QueryNode.Match;
+import dev.memdi.search.shard.IndexRequest;
+import dev.memdi.search.shard.IndexRequest.Scoring;
+import dev.memdi.search.shard.WordCounts;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.DoubleBinaryOperator;
+import java.util.function.DoubleUnaryOperator;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Translates a query's tree into a matcher for each segment. Only words add to a score. A word
+ * counts as one term, with all its fields, stems and expansions.
+ */
+final class QueryPlan {
+  private static final double BM25_K1 = 1.2;
+  private static final double BM25_B = 0.75;
+  private static final double EARTH_RADIUS_METERS = 6372797.560856;
+  private static final int MANY_TAGS = 16;
+
+  private interface Condition {
+    DocumentMatcher in(IndexSegment segment) throws IOException;
+  }
+
+  private final ShardIndex index;
+  private final IndexRequest.QueryText options;
+  private final QueryBudget budget;
+  private final TermLookup lookup;
+  private final List<Condition> words = new ArrayList<>();
+  private final Condition root;
+  private WordCounts counts = new WordCounts(1, 1, Map.of());
+
+  QueryPlan(ShardIndex index, QueryNode query, IndexRequest.QueryText options, QueryBudget budget) {
+    this.index = index;
+    this.options = options;
+    this.budget = budget;
+    lookup = new TermLookup(budget);
+    root = translate(query);
+  }
+
+  boolean needsCounts() {
+    return !words.isEmpty()
+        && options.scoring() != Scoring.DISMAX
+        && options.scoring() != Scoring.DOCSCORE;
+  }
+
+  /** Counts each word's documents. Lucene's own statistics would include removed documents. */
+  WordCounts count(List<IndexSegment> segments) throws IOException {
+    Map<Bytes, Long> frequencies = new TreeMap<>();
+    for (int i = 0; i < words.size(); i++) {
+      long documents = 0;
+      for (IndexSegment segment : segments) {
+        DocumentMatcher.Candidates found = words.get(i).in(segment).candidates();
+        for (int doc = found.from(0); doc < segment.size(); doc = found.from(doc + 1)) {
+          budget.spend(1);
+          documents += segment.removed() == 0 || segment.document(doc) != null ? 1 : 0;
+        }
+        budget.endSegment();
+      }
+      frequencies.put(nameOfWord(i), documents);
+    }
+    return new WordCounts(index.documents(), index.length(), frequencies);
+  }
+
+  void scoreWith(WordCounts ofAllShards) {
+    counts = ofAllShards;
+  }
+
+  /** Replaces the matcher of the previous segment. */
+  DocumentMatcher matcher(IndexSegment segment) throws IOException {
+    budget.endSegment();
+    DocumentMatcher matcher = root.in(segment);
+    double factor = index.definition().score();
+    if (words.isEmpty() || options.scoring() == Scoring.DOCSCORE) {
+      return matcher.with(doc -> 0 * matcher.test().score(doc) + factor);
+    }
+    return options.scoring() == Scoring.DISMAX ? matcher : matcher.times(factor);
+  }
+
+  private Condition translate(QueryNode node) {
+    return switch (node) {
+      case QueryNode.All _ -> _ -> DocumentMatcher.ALL;
+      case QueryNode.None _ -> _ -> DocumentMatcher.NONE;
+      case QueryNode.And(var children) -> allOf(children.stream().map(this::translate).toList());
+      case QueryNode.Or(var children) -> union(children);
+      case QueryNode.Not(var child) ->
+          everywhere(child, score -> Double.isNaN(score) ? 0 : DocumentMatcher.NO_MATCH);
+      case QueryNode.Maybe(var child) ->
+          everywhere(child, score -> Double.isNaN(score) ? 0 : score);
+      case QueryNode.Weighted(var child, double weight) -> {
+        Condition condition = translate(child);
+        yield segment -> condition.in(segment).times(weight);
+      }
+      case QueryNode.Word word -> word(word, word.match() == Match.WHOLE && !options.verbatim());
+      case QueryNode.Phrase phrase -> phrase(phrase);
+      case QueryNode.Tag tag ->
+          segment -> lookup.text(segment, tag.field(), tag.text(), tag.match()).times(0);
+      case QueryNode.Missing(var field) ->
+          segment -> lookup.term(segment, TermKind.MISSING.term(field, Bytes.EMPTY)).times(0);
+      case QueryNode.Range(var field, double min, double max) ->
+          range(
+              field,
+              min,
+              max,
+              numbers -> {
+                double number = numbers.getDouble();
+                return min <= number && number <= max;
+              });
+      case QueryNode.Circle circle -> circle(circle);
+      case QueryNode.VectorRange range -> {
+        var distance = index.vectors(range.field()).within(range.blob(), range.radius(), budget);
+        yield segment ->
+            DocumentMatcher.ALL.with(doc ->
+                Double.isNaN(distance.applyAsDouble(document(segment, doc)))
+                    ? DocumentMatcher.NO_MATCH
+                    : 0);
+      }
+    };
+  }
+
+  private Condition union(List<QueryNode> children) {
+    if (children.size() >= MANY_TAGS
+        && children.stream()
+            .allMatch(child -> child instanceof QueryNode.Tag tag && tag.match() == Match.WHOLE)) {
+      List<QueryNode.Tag> tags = children.stream().map(QueryNode.Tag.class::cast).toList();
+      return segment -> lookup.tags(segment, tags).times(0);
+    }
+    List<Condition> parts = children.stream().map(this::translate).toList();
+    DoubleBinaryOperator combine = options.scoring() == Scoring.DISMAX ? Math::max : Double::sum;
+    return segment -> DocumentMatcher.anyOf(matchers(parts, segment), combine);
+  }
+
+  private Condition everywhere(QueryNode child, DoubleUnaryOperator score) {
+    Condition condition = translate(child);
+    return segment -> {
+      DocumentMatcher.Test test = condition.in(segment).test();
+      return DocumentMatcher.ALL.with(doc -> score.applyAsDouble(test.score(doc)));
+    };
+  }
+
+  private Condition word(QueryNode.Word word, boolean isStemmed) {
+    Bytes stem = isStemmed ? TermKind.stem(word.text()) : word.text();
+    Condition frequency =
+        inAny(
+            word.fields(),
+            field ->
+                segment -> {
+                  if (!isStemmed || field.has(Flag.NOSTEM)) {
+                    return lookup.text(segment, field, word.text(), word.match());
+                  }
+                  DocumentMatcher plain = lookup.term(segment, TermKind.PLAIN.term(field, stem));
+                  DocumentMatcher derived = lookup.term(segment, TermKind.STEM.term(field, stem));
+                  return DocumentMatcher.anyOf(List.of(plain, derived), Double::sum);
+                });
+    Bytes name = nameOfWord(words.size());
+    words.add(frequency);
+    return segment -> scored(frequency.in(segment), segment, name);
+  }
+
+  private DocumentMatcher scored(DocumentMatcher word, IndexSegment segment, Bytes name) {
+    // The counts may be from before the write of a matching document.
+    double matching = (double) Math.max(1, counts.frequencies().getOrDefault(name, 0L));
+    double all = Math.max(matching, (double) counts.documents());
+    double meanLength = Math.max(1, counts.length()) / all;
+    return switch (options.scoring()) {
+      case DISMAX, DOCSCORE -> word;
+      case TFIDF -> {
+        double idf = StrictMath.log1p(all / matching) / StrictMath.log(2);
+        yield word.with(doc -> idf * word.test().score(doc) / document(segment, doc).maxFrequency);
+      }
+      case BM25STD, BM25 -> {
+        double idf = StrictMath.log1p((all - matching + 0.5) / (matching + 0.5));
+        yield word.with(doc -> {
+          double frequency = word.test().score(doc);
+          double norm = 1 - BM25_B + BM25_B * document(segment, doc).length / meanLength;
+          return idf * frequency * (BM25_K1 + 1) / (frequency + BM25_K1 * norm);
+        });
+      }
+    };
+  }
+
+  private Condition phrase(QueryNode.Phrase phrase) {
+    List<Condition> parts = new ArrayList<>();
+    parts.add(
+        inAny(phrase.fields(), field -> segment -> lookup.phrase(segment, field, phrase.words())));
+    for (Bytes text : phrase.words()) {
+      parts.add(word(new QueryNode.Word(phrase.fields(), text, Match.WHOLE), false));
+    }
+    return allOf(parts);
+  }
+
+  /** The tree narrows the points to a band of latitudes, and the haversine formula decides. */
+  private Condition circle(QueryNode.Circle circle) {
+    double angle = circle.meters() / EARTH_RADIUS_METERS;
+    double band = Math.toDegrees(angle) + 1e-9;
+    double middle = circle.center().latitude();
+    double scale = StrictMath.cos(Math.toRadians(middle));
+    return range(
+        circle.field(),
+        middle - band,
+        middle + band,
+        point -> {
+          double east =
+              StrictMath.sin(Math.toRadians(point.getDouble() - circle.center().longitude()) / 2);
+          double latitude = point.getDouble();
+          double north = StrictMath.sin(Math.toRadians(latitude - middle) / 2);
+          double sum =
+              north * north + scale * StrictMath.cos(Math.toRadians(latitude)) * east * east;
+          return 2 * StrictMath.asin(Math.min(1, Math.sqrt(sum))) <= angle;
+        });
+  }
+
+  private Condition range(
+      IndexField field, double min, double max, Predicate<ByteBuffer> nextMatches) {
+    return segment -> {
+      budget.spend(256);
+      budget.reserveForSegment(1024L + segment.size() / Byte.SIZE);
+      IndexSegment.Column column = segment.column(field);
+      DocumentMatcher range =
+          segment.range(
+              field,
+              min,
+              max,
+              doc -> {
+                ByteBuffer values = column.read(doc);
+                while (values != null && values.hasRemaining()) {
+                  budget.spend(1);
+                  if (nextMatches.test(values)) {
+                    return 0;
+                  }
+                }
+                return DocumentMatcher.NO_MATCH;
+              });
+      return new DocumentMatcher(
+          range.cost(),
+          doc -> {
+            budget.spend(doc == 0 ? segment.size() : 1); // the first call reads the tree
+            return range.candidates().from(doc);
+          },
+          range.test());
+    };
+  }
+
+  private static Condition inAny(
+      List<IndexField> fields, Function<IndexField, Condition> condition) {
+    return segment -> {
+      List<DocumentMatcher> parts = new ArrayList<>();
+      for (IndexField field : fields) {
+        parts.add(condition.apply(field).in(segment).times(field.weight()));
+      }
+      return DocumentMatcher.anyOf(parts, Double::sum);
+    };
+  }
+
+  private static Condition allOf(List<Condition> parts) {
+    return segment -> DocumentMatcher.allOf(matchers(parts, segment));
+  }
+
+  private static List<DocumentMatcher> matchers(List<Condition> parts, IndexSegment segment)
+      throws IOException {
+    List<DocumentMatcher> matchers = new ArrayList<>();
+    for (Condition part : parts) {
+      matchers.add(part.in(segment));
+    }
+    return matchers;
+  }
+
+  private static IndexedDocument document(IndexSegment segment, int doc) {
+    return Objects.requireNonNull(segment.document(doc));
+  }
+
+  // All shards parse the same tree, so a word's place in it identifies the word.
+  private static Bytes nameOfWord(int place) {
+    return Bytes.utf8(Integer.toString(place));
+  }
+}

@@ -1,0 +1,128 @@
+package dev.memdi.search.index;
+
+import static org.apache.lucene.search.DocIdSetIterator.NO_MORE_DOCS;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.search.IndexField;
+import dev.memdi.search.query.QueryNode;
+import dev.memdi.search.query.QueryNode.Match;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.lucene.index.PostingsEnum;
+import org.apache.lucene.util.BytesRef;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the words, tags and phrases of a query in segments. A score here is a frequency. */
+final class TermLookup {
+  /** The buffers with which Lucene decodes one term's postings. */
+  private static final int POSTINGS_BYTES = 2048;
+
+  private final QueryBudget budget;
+
+  TermLookup(QueryBudget budget) {
+    this.budget = budget;
+  }
+
+  DocumentMatcher term(IndexSegment segment, BytesRef term) throws IOException {
+    PostingsEnum postings = postings(segment, term, PostingsEnum.FREQS);
+    return postings == null ? DocumentMatcher.NONE : DocumentMatcher.of(postings);
+  }
+
+  DocumentMatcher text(IndexSegment segment, IndexField field, Bytes text, Match match)
+      throws IOException {
+    if (match == Match.WHOLE) {
+      return term(segment, TermKind.PLAIN.term(field, text));
+    }
+    var found = new TermOccurrences();
+    BytesRef prefix = TermKind.PLAIN.term(field, match == Match.PREFIX ? text : Bytes.EMPTY);
+    segment.scan(
+        prefix,
+        (term, postings) -> {
+          budget.spend(1);
+          if (match == Match.PREFIX || contains(term, text, match == Match.SUFFIX)) {
+            collect(postings.get(), found);
+          }
+        });
+    return DocumentMatcher.of(found.postings());
+  }
+
+  /** Matches any of many tags. One list is much faster than a cursor for each tag. */
+  DocumentMatcher tags(IndexSegment segment, List<QueryNode.Tag> tags) throws IOException {
+    var found = new TermOccurrences();
+    for (QueryNode.Tag tag : tags) {
+      budget.spend(16);
+      collect(
+          segment.postings(TermKind.PLAIN.term(tag.field(), tag.text()), PostingsEnum.FREQS),
+          found);
+    }
+    return DocumentMatcher.of(found.postings());
+  }
+
+  /** Matches with the score 0. */
+  DocumentMatcher phrase(IndexSegment segment, IndexField field, List<Bytes> words)
+      throws IOException {
+    List<PostingsEnum> all = new ArrayList<>();
+    for (Bytes word : words) {
+      PostingsEnum postings =
+          postings(segment, TermKind.PLAIN.term(field, word), PostingsEnum.POSITIONS);
+      if (postings == null) {
+        return DocumentMatcher.NONE;
+      }
+      all.add(postings);
+    }
+    DocumentMatcher each = DocumentMatcher.allOf(all.stream().map(DocumentMatcher::of).toList());
+    return each.with(
+        doc -> each.test().score(doc) > 0 && areAdjacent(all) ? 0 : DocumentMatcher.NO_MATCH);
+  }
+
+  private boolean areAdjacent(List<PostingsEnum> words) throws IOException {
+    int[] read = new int[words.size()];
+    int[] starts = new int[words.size()]; // of the phrase, by each word's last position
+    int start = 0;
+    for (int i = 0, agreeing = 0; agreeing < read.length; i = (i + 1) % read.length) {
+      while (read[i] == 0 || starts[i] < start) {
+        if (read[i]++ == words.get(i).freq()) {
+          return false;
+        }
+        budget.spend(1);
+        starts[i] = words.get(i).nextPosition() - i;
+      }
+      agreeing = starts[i] == start ? agreeing + 1 : 1;
+      start = starts[i];
+    }
+    return true;
+  }
+
+  private @Nullable PostingsEnum postings(IndexSegment segment, BytesRef term, int flags)
+      throws IOException {
+    budget.spend(16);
+    PostingsEnum postings = segment.postings(term, flags);
+    budget.reserveForSegment(postings == null ? 0 : POSTINGS_BYTES);
+    return postings;
+  }
+
+  private void collect(@Nullable PostingsEnum postings, TermOccurrences found) throws IOException {
+    while (postings != null && postings.nextDoc() != NO_MORE_DOCS) {
+      budget.spend(postings.freq());
+      budget.reserveForSegment(2L * Long.BYTES * postings.freq());
+      for (int i = 0; i < postings.freq(); i++) {
+        found.add(postings.docID(), 0);
+      }
+    }
+  }
+
+  private boolean contains(BytesRef term, Bytes text, boolean onlyAtEnd) {
+    int length = text.length();
+    int first = term.offset + TermKind.HEADER_BYTES;
+    int last = term.offset + term.length - length;
+    for (int at = onlyAtEnd ? Math.max(first, last) : first; at <= last; at++) {
+      budget.spend(1);
+      if (Arrays.equals(term.bytes, at, at + length, text.array(), 0, length)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,129 @@
+package dev.memdi.search.index;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.search.DocumentReader;
+import dev.memdi.search.IndexDefinition;
+import dev.memdi.search.SourceDocument;
+import dev.memdi.search.query.ParsedQuery;
+import dev.memdi.search.shard.Hit;
+import dev.memdi.search.shard.IndexAnswer;
+import dev.memdi.search.shard.IndexRequest;
+import dev.memdi.search.shard.IndexRequest.Order;
+import dev.memdi.search.shard.IndexRequest.Scoring;
+import dev.memdi.search.shard.WordCounts;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** An index of hashes that tests fill and search with Redis' texts. */
+final class IndexFixture implements AutoCloseable {
+  static final Order BY_RANK = new Order.ByRank();
+
+  final IndexDefinition definition;
+  final ShardIndex index;
+  long maxBytes = Long.MAX_VALUE;
+  BooleanSupplier isLate = () -> false;
+  Scoring scoring = Scoring.BM25STD;
+  boolean verbatim;
+  Optional<WordCounts> counts = Optional.empty();
+
+  /** The value of the parameter {@code $q}. */
+  Bytes vector = Bytes.EMPTY;
+
+  private long revision;
+
+  IndexFixture(String schema) {
+    this(IndexFactory.serial(), schema);
+  }
+
+  IndexFixture(IndexFactory factory, String schema) {
+    definition =
+        IndexDefinition.parse(
+            Stream.of(("i SCHEMA " + schema).split(" ")).map(Bytes::utf8).toList());
+    index = factory.open(definition);
+  }
+
+  static Bytes floats(double... elements) {
+    ByteBuffer blob =
+        ByteBuffer.allocate(Float.BYTES * elements.length).order(ByteOrder.LITTLE_ENDIAN);
+    Arrays.stream(elements).forEach(element -> blob.putFloat((float) element));
+    return Bytes.wrap(blob.array());
+  }
+
+  static Bytes doubles(double... elements) {
+    ByteBuffer blob =
+        ByteBuffer.allocate(Double.BYTES * elements.length).order(ByteOrder.LITTLE_ENDIAN);
+    Arrays.stream(elements).forEach(blob::putDouble);
+    return Bytes.wrap(blob.array());
+  }
+
+  /** Takes the values in the order of the schema; null for a missing one. */
+  void put(Object key, @Nullable Object... values) {
+    Map<Bytes, Bytes> hash = new HashMap<>();
+    for (int i = 0; i < values.length; i++) {
+      Object value = values[i];
+      if (value != null) {
+        hash.put(
+            definition.fields().get(i).name(),
+            value instanceof Bytes bytes ? bytes : Bytes.utf8(value.toString()));
+      }
+    }
+    index.put(
+        Key.utf8(key.toString()),
+        ++revision,
+        new DocumentReader(definition).values(SourceDocument.hash(hash::get)));
+  }
+
+  void remove(Object key) {
+    index.remove(Key.utf8(key.toString()));
+  }
+
+  void tidy() {
+    while (index.needsTidying()) {
+      index.tidy();
+    }
+  }
+
+  IndexAnswer.Body ask(String query, Order order, int limit) {
+    var text =
+        new IndexRequest.QueryText(
+            Bytes.utf8(query), Map.of(Bytes.utf8("q"), vector), 2, verbatim, scoring);
+    var request =
+        new IndexRequest.Search(
+            text, order, limit, new IndexRequest.Content(true, true, List.of()), counts);
+    return index.search(
+        ParsedQuery.parse(definition, text.text(), text.parameters(), 2),
+        request,
+        maxBytes,
+        isLate);
+  }
+
+  IndexAnswer.Hits search(String query, Order order, int limit) {
+    return (IndexAnswer.Hits) ask(query, order, limit);
+  }
+
+  List<Hit> hits(String query) {
+    return search(query, BY_RANK, Integer.MAX_VALUE).hits();
+  }
+
+  List<String> keys(String query) {
+    return keys(hits(query));
+  }
+
+  static List<String> keys(List<Hit> hits) {
+    return hits.stream().map(hit -> hit.key().bytes().utf8()).toList();
+  }
+
+  @Override
+  public void close() {
+    index.close();
+  }
+}

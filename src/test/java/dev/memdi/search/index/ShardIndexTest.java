@@ -1,0 +1,162 @@
+package dev.memdi.search.index;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.search.IndexDefinition;
+import dev.memdi.search.shard.Hit;
+import dev.memdi.search.shard.IndexRequest.Order;
+import dev.memdi.search.shard.IndexRequest.Scoring;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ShardIndexTest {
+  private final IndexFixture docs = new IndexFixture("t TEXT INDEXEMPTY g TAG");
+
+  @AfterEach
+  void close() {
+    docs.close();
+  }
+
+  @Test
+  void scoresFollowTheirFormulas() {
+    docs.put("a", "tea tea cup");
+    docs.put("b", "cup");
+    assertThat(score(Scoring.BM25STD, "tea"))
+        .isCloseTo(Math.log(2) * 2 * 2.2 / (2 + 1.2 * (0.25 + 0.75 * 3 / 2)), within(1e-12));
+    assertThat(score(Scoring.TFIDF, "tea cup"))
+        .isCloseTo(Math.log(3) / Math.log(2) + 0.5, within(1e-12));
+    assertThat(score(Scoring.DISMAX, "tea|cup")).isEqualTo(2);
+    assertThat(score(Scoring.DOCSCORE, "tea")).isEqualTo(1);
+  }
+
+  @Test
+  void verbatimQueryIgnoresStems() {
+    docs.put("a", "walking");
+    docs.put("b", "walks");
+    assertThat(docs.keys("walks")).containsExactly("a", "b");
+    docs.verbatim = true;
+    assertThat(docs.keys("walks")).containsExactly("b");
+  }
+
+  @Test
+  void emptyWordMatchesOnlyAnEmptyText() {
+    docs.put("a", "");
+    docs.put("b", "the");
+    assertThat(docs.keys("@t:\"\"")).containsExactly("a");
+  }
+
+  @Test
+  void unchangedValuesOnlyUpdateTheRevision() {
+    docs.put("a", "tea");
+    var indexed = docs.index.byKey().get(Key.utf8("a"));
+    docs.put("a", "tea");
+    assertThat(docs.index.byKey().get(Key.utf8("a"))).isSameAs(indexed);
+    assertThat(docs.index.revision(Key.utf8("a"))).isEqualTo(2);
+  }
+
+  @Test
+  void documentWithTooManyWordsFailsAloneUntilItIsReplaced() {
+    docs.put("a", "tea");
+    docs.put("b", "tea");
+    docs.put("a", "cups ".repeat(1_200_000));
+    assertThat(docs.keys("*")).isEqualTo(docs.keys("tea")).containsExactly("b");
+    assertThat(docs.index.failures()).isOne();
+    assertThat(docs.index.lastError()).contains("too many words");
+    docs.put("a", "tea");
+    assertThat(docs.keys("tea")).containsExactly("a", "b");
+    assertThat(docs.index.failures()).isZero();
+  }
+
+  @Test
+  void termsBeyondLucenesLimitAreSearchable() {
+    String start = "x".repeat(33_000);
+    for (int i = 10; i < 30; i++) {
+      docs.put(i % 2, "tea", start + i);
+    }
+    assertThat(docs.keys("@g:{*28}")).containsExactly("0");
+    assertThat(docs.keys("tea")).containsExactly("0", "1");
+    docs.remove(0);
+    docs.remove(1);
+    assertThat(docs.index.bytes()).isZero();
+  }
+
+  @Test
+  void tagValuesOmitRemovedDocuments() {
+    fill(40);
+    IntStream.range(1, 39).forEach(docs::remove);
+    assertThat(docs.index.tagValues(Bytes.utf8("g"), 1000, () -> false).values())
+        .map(Bytes::utf8)
+        .containsExactly("g0", "g39");
+  }
+
+  @Test
+  void pagesAtTheMemoryBoundReturnEachKeyOnce() {
+    fill(100);
+    List<String> all = docs.keys("*");
+    docs.maxBytes = 8000;
+    for (String query : List.of("*", "tea")) {
+      List<Hit> read = new ArrayList<>();
+      while (read.size() < all.size()) {
+        var after = read.reversed().stream().findFirst().map(Hit::key);
+        List<Hit> page = docs.search(query, new Order.ByKey(after), 1000).hits();
+        assertThat(page).hasSizeBetween(1, 50);
+        read.addAll(page);
+      }
+      assertThat(IndexFixture.keys(read)).isEqualTo(all);
+    }
+    assertThatThrownBy(() -> docs.hits("tea")).hasMessageContaining("8000 bytes");
+  }
+
+  @Test
+  void expansionEndsAtTheMemoryBoundAndAtTheDeadline() {
+    docs.put(
+        "a", IntStream.range(0, 5000).mapToObj(i -> "lot" + i).collect(Collectors.joining(" ")));
+    docs.maxBytes = 8000;
+    assertThatThrownBy(() -> docs.hits("lot*")).hasMessageContaining("8000 bytes");
+    docs.isLate = () -> true;
+    assertThatThrownBy(() -> docs.hits("*none")).hasMessageContaining("Timeout");
+    assertThat(docs.keys("lot7")).containsExactly("a");
+  }
+
+  @Test
+  void rareTagSparesTheScanOfACommonOne() {
+    fill(1100);
+    docs.isLate = () -> true; // asked only after much work
+    docs.scoring = Scoring.DOCSCORE;
+    assertThat(docs.keys("tea @g:{g700}")).containsExactly("700");
+    assertThatThrownBy(() -> docs.search("tea", IndexFixture.BY_RANK, 1))
+        .hasMessageContaining("Timeout");
+  }
+
+  @Test
+  void factoryWorksWithoutLuceneAndNamesItsJars() throws Exception {
+    URL[] classes = {IndexFactory.class.getProtectionDomain().getCodeSource().getLocation()};
+    try (var loader = new URLClassLoader(classes, ClassLoader.getPlatformClassLoader())) {
+      Class<?> type = loader.loadClass(IndexFactory.class.getName());
+      Object factory = type.getMethod("inMemory").invoke(null);
+      var open = type.getMethod("open", loader.loadClass(IndexDefinition.class.getName()));
+      assertThatThrownBy(() -> open.invoke(factory, new Object[1]))
+          .cause()
+          .hasMessageContaining("lucene-core and lucene-analysis-common");
+    }
+  }
+
+  private void fill(int count) {
+    IntStream.range(0, count).forEach(i -> docs.put(i, "tea", "g" + i));
+  }
+
+  private double score(Scoring scoring, String query) {
+    docs.scoring = scoring;
+    return docs.hits(query).getFirst().score();
+  }
+}

@@ -1,0 +1,106 @@
+package dev.memdi.search.index;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.search.VectorOptions;
+import dev.memdi.testing.TestProfile;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class VectorIndexTest {
+  private static final String SCHEMA =
+      "g TAG v VECTOR HNSW 8 TYPE FLOAT32 DIM 4 DISTANCE_METRIC L2 EF_CONSTRUCTION 20 exact VECTOR FLAT 6 TYPE FLOAT32 DIM 4 DISTANCE_METRIC L2";
+
+  private final Random random = new Random(1);
+
+  @Test
+  void distancesFollowRedisFormulas() {
+    assertThat(distance("FLOAT32", "L2", 1, 2, 4, 6)).isEqualTo("25");
+    assertThat(distance("FLOAT32", "IP", 1, 2, 4, 6)).isEqualTo("-15");
+    assertThat(distance("FLOAT32", "COSINE", 3, 4, 1, 0)).isEqualTo("0.40000000596");
+    assertThat(distance("FLOAT64", "COSINE", 3, 4, 1, 0)).isEqualTo("0.4");
+    assertThat(distance("FLOAT32", "COSINE", 0.1, 0.7, 0.1, 0.7)).isEqualTo("0");
+    assertThat(distance("FLOAT32", "COSINE", 0, 0, 1, 0)).isEqualTo("1");
+    assertThat(distance("FLOAT32", "L2", 1e30, 0, 0, 1)).isEqualTo("inf");
+    assertThat(distance("FLOAT64", "L2", 1e100, 0, 0, 0)).isEqualTo("1e+200");
+    assertThat(distance("FLOAT64", "L2", new double[2 * VectorOptions.MAX_DIMENSIONS]))
+        .isEqualTo("0");
+  }
+
+  @Test
+  void recallHoldsWhileAGraphIsBuiltAndReplaced(@TempDir Path scratch) {
+    try (var docs = new IndexFixture(IndexFactory.inDirectory(scratch), SCHEMA)) {
+      for (int round = 0; round < TestProfile.count(7, 40); round++) {
+        for (int i = 0; i < 500; i++) {
+          put(docs, (round * 500 + i) % 1500, randomVector());
+          docs.index.tidy();
+        }
+        assertThat(recall(docs, "*")).isGreaterThanOrEqualTo(0.95);
+        assertThat(recall(docs, "(-@g:{0})")).isGreaterThanOrEqualTo(0.95);
+        assertThat(recall(docs, "@g:{0}")).isEqualTo(1);
+      }
+      docs.tidy();
+      docs.put(0, "other", IndexFixture.floats(1, 2, 3, 4));
+      assertThat(docs.index.needsTidying()).isTrue();
+      docs.tidy();
+      docs.put(0, "only the tag changes", IndexFixture.floats(1, 2, 3, 4));
+      assertThat(docs.index.needsTidying()).isFalse();
+    }
+  }
+
+  @Test
+  void duplicatesDoNotTrapASearch() {
+    try (var docs = new IndexFixture(IndexFactory.inMemory(), SCHEMA)) {
+      for (int i = 0; i < 1500; i++) {
+        put(docs, i, i < 400 ? IndexFixture.floats(0.5, 0.5, 0.5, 0.5) : randomVector());
+      }
+      docs.tidy();
+      assertThat(recall(docs, "*")).isGreaterThanOrEqualTo(0.95);
+      docs.vector = IndexFixture.floats(0.5, 0.5, 0.5, 0.5);
+      assertThat(docs.keys("*=>[KNN 3 @v $q]")).containsExactly("0", "1", "10");
+      assertThat(docs.keys("*=>[KNN 2147483647 @v $q]")).hasSize(1500);
+    }
+  }
+
+  private static void put(IndexFixture docs, int key, Bytes vector) {
+    docs.put(key, key % 10, vector, vector);
+  }
+
+  private Bytes randomVector() {
+    return IndexFixture.floats(random.doubles(4).toArray());
+  }
+
+  private double recall(IndexFixture docs, String filter) {
+    long found = 0;
+    for (int i = 0; i < 5; i++) {
+      docs.vector = randomVector();
+      List<String> near = docs.keys(filter + "=>[KNN 10 @v $q EF_RUNTIME 30]");
+      assertThat(near).hasSize(10).doesNotHaveDuplicates();
+      found += docs.keys(filter + "=>[KNN 10 @exact $q]").stream().filter(near::contains).count();
+    }
+    return found / 50.0;
+  }
+
+  /** The yielded distance between the two halves of the elements. */
+  private static String distance(String type, String metric, double... elements) {
+    int half = elements.length / 2;
+    Function<double[], Bytes> blob =
+        type.equals("FLOAT32") ? IndexFixture::floats : IndexFixture::doubles;
+    try (var docs =
+        new IndexFixture(
+            "v VECTOR HNSW 6 TYPE %s DIM %s DISTANCE_METRIC %s".formatted(type, half, metric))) {
+      docs.put("a", blob.apply(Arrays.copyOf(elements, half)));
+      docs.vector = blob.apply(Arrays.copyOfRange(elements, half, 2 * half));
+      List<Bytes> fields = docs.hits("*=>[KNN 1 @v $q AS d]").getFirst().fields();
+      assertThat(docs.hits("@v:[VECTOR_RANGE inf $q]=>{$YIELD_DISTANCE_AS: d}").getFirst().fields())
+          .isEqualTo(fields);
+      return fields.getLast().utf8();
+    }
+  }
+}
