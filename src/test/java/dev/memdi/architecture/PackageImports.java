@@ -81,7 +81,6 @@ record PackageImports(String name, List<String> mayImport) {
               "tls"),
           row(
               "routing",
-              "search",
               "api",
               "command",
               "access",

@@ -5,6 +5,7 @@ import dev.memdi.edge.resp.command.data.DataCommandRows;
 import dev.memdi.edge.resp.command.data.ScriptCommandRows;
 import dev.memdi.edge.resp.command.data.VersionCommands;
 import dev.memdi.edge.resp.command.memdi.MemdiCommands;
+import dev.memdi.edge.resp.command.search.SearchCommands;
 import dev.memdi.edge.resp.command.server.AclCommands;
 import dev.memdi.edge.resp.command.server.AuthenticationCommands;
 import dev.memdi.edge.resp.command.server.ClientCommands;
@@ -51,6 +52,7 @@ public final class StandardCommands {
     add(CommandCommands.rows(), "server", Category.CONNECTION);
     add(AclCommands.rows(), "server");
     commands.addAll(DataCommandRows.commands());
+    add(SearchCommands.rows(), "search", Category.SEARCH);
     add(VersionCommands.rows(), "memdi", Category.STRING);
     add(TransactionCommands.rows(), "transactions", Category.TRANSACTION);
     add(PubSubCommands.rows(), "pubsub");

@@ -29,7 +29,8 @@ public enum Category {
   TRANSACTION,
   SCRIPTING,
   JSON,
-  BLOOM;
+  BLOOM,
+  SEARCH;
 
   /** The categories of a command: {@code named}, and those that follow from its flags. */
   public static Set<Category> of(Set<Command.Flag> flags, Set<Category> named) {

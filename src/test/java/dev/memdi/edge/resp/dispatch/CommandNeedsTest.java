@@ -107,6 +107,16 @@ class CommandNeedsTest {
       SCRIPT FLUSH
       SCRIPT KILL
       SCRIPT LOAD return
+      FT._LIST
+      FT.ALIASADD alias absent
+      FT.ALIASDEL alias
+      FT.ALIASUPDATE alias absent
+      FT.ALTER absent SCHEMA ADD t TAG
+      FT.CREATE invalid SCHEMA
+      FT.DROPINDEX absent
+      FT.INFO absent
+      FT.SEARCH absent *
+      FT.TAGVALS absent t
       FUNCTION DELETE library
       FUNCTION DUMP
       FUNCTION FLUSH

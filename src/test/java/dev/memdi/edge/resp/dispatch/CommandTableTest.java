@@ -30,7 +30,7 @@ class CommandTableTest {
         commands.all().stream()
             .filter(command -> !command.group().equals("memdi"))
             .filter(command -> !command.group().equals("sentinel")) // no Redis server has it
-            .filter(command -> !command.group().matches("json|bf")) // the recording has no modules
+            .filter(command -> !command.group().matches("json|bf|search")) // modules in Redis
             .map(CommandTableTest::line)
             .toList();
     assertThat(redis.values()).containsAll(ours);

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  */
 enum BuiltInModule {
   JSON("ReJSON", 20600, Category.JSON),
-  BLOOM("bf", 20600, Category.BLOOM);
+  BLOOM("bf", 20600, Category.BLOOM),
+  SEARCH("search", 20600, Category.SEARCH);
 
   private final String title;
   private final int version;

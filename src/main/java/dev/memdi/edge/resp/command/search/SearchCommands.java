@@ -1,0 +1,159 @@
+package dev.memdi.edge.resp.command.search;
+
+import dev.memdi.access.Need;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.feature.Feature;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.registry.IndexCommand;
+import dev.memdi.edge.resp.command.CommandRow;
+import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Category;
+import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.RespBackend;
+import dev.memdi.edge.resp.plan.Errors;
+import dev.memdi.edge.resp.plan.Plan;
+import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.routing.Submission;
+import dev.memdi.routing.command.CommandBatch;
+import dev.memdi.routing.search.IndexChanges;
+import dev.memdi.routing.search.IndexReads;
+import dev.memdi.search.SearchException;
+import dev.memdi.search.index.IndexFactory;
+import dev.memdi.search.shard.QueryOptions;
+import dev.memdi.search.shard.SearchOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The rows of the search commands. They name no keys, so any node serves them, also for clients of
+ * Redis Cluster. Each runs alone, so it sees the earlier writes of its pipeline and no later ones.
+ */
+public final class SearchCommands {
+
+  private SearchCommands() {}
+
+  public static List<CommandRow> rows() {
+    return List.of(
+        change(IndexCommand.CREATE).denyOom(),
+        change(IndexCommand.ALTER).denyOom(),
+        change(IndexCommand.DROPINDEX).also(Category.DANGEROUS),
+        change(IndexCommand.ALIASADD),
+        change(IndexCommand.ALIASUPDATE),
+        change(IndexCommand.ALIASDEL),
+        read(IndexCommand.LIST.word(), IndexCommand.LIST.arity(), SearchCommands::onDefinitions),
+        read("ft.search", -3, SearchCommands::search),
+        read("ft.info", 2, SearchCommands::info),
+        read("ft.tagvals", 3, SearchCommands::tagValues));
+  }
+
+  private static CommandRow change(IndexCommand command) {
+    return row(command.word(), command.arity(), SearchCommands::onDefinitions)
+        .flags(Command.Flag.WRITE)
+        .needs(Need.WRITE);
+  }
+
+  private static CommandRow read(
+      String name, int arity, Function<Call, CompletableFuture<ReplyValue>> work) {
+    return row(name, arity, work).flags(Command.Flag.READONLY).needs(Need.READ);
+  }
+
+  private static CommandRow row(
+      String name, int arity, Function<Call, CompletableFuture<ReplyValue>> work) {
+    return CommandRow.plain(
+            name, arity, call -> new Plan.Later(whenDone -> run(call, work, whenDone)))
+        .checkedBy(SearchCommands::requireSearch)
+        .flags(Command.Flag.NO_MULTI)
+        .noMulti()
+        .noScript();
+  }
+
+  private static void requireSearch(Call call) {
+    call.require(Feature.SEARCH);
+    if (call.database() != 0) {
+      throw new CommandException("ERR search indexes exist only in database 0: use SELECT 0");
+    }
+  }
+
+  private static void run(
+      Call call, Function<Call, CompletableFuture<ReplyValue>> work, Consumer<Reply> whenDone) {
+    var _ =
+        CompletableFuture.completedFuture(call)
+            .thenCompose(work)
+            .thenApply(Reply::of)
+            .exceptionally(SearchCommands::error)
+            .thenAccept(whenDone);
+  }
+
+  private static Reply error(Throwable failure) {
+    return switch (IndexReads.causeOf(failure)) {
+      case SearchException refused -> Reply.error(String.valueOf(refused.getMessage()));
+      case RuntimeException other -> Errors.reply(other);
+      case Throwable other -> Errors.reply(new IllegalStateException(other));
+    };
+  }
+
+  private static CompletableFuture<ReplyValue> onDefinitions(Call call) {
+    CommandBatch.Options options = call.client().options();
+    BiConsumer<Operation, Consumer<Outcome>> submit =
+        (operation, next) ->
+            new Submission(options.request(operation, Consistency.LINEARIZABLE), next)
+                .abandonedIf(options.givesUp())
+                .sendTo(call.router());
+    boolean creates = call.command().name().equals(IndexCommand.CREATE.word());
+    if (creates) {
+      IndexFactory.requireLucene();
+    }
+    return creates && call.client().router().changeable().isAll()
+        ? IndexChanges.create(call.words(), submit)
+        : IndexChanges.run(call.words(), submit);
+  }
+
+  static IndexReads reads(Call call, Duration timeout) {
+    RespBackend backend = call.backend();
+    var options =
+        new IndexReads.Options(
+            timeout,
+            backend.live().limits(),
+            call.client()::closeIfGone,
+            backend.clock(),
+            backend.worker());
+    return call.client().router().indexReads(call.command().name(), options);
+  }
+
+  private static CompletableFuture<ReplyValue> search(Call call) {
+    SearchOptions options = SearchOptions.parse(call.words().subList(2, call.size()));
+    int version = call.client().version();
+    return reads(call, options.timeout())
+        .search(call.argument(1), options.search(), options.offset())
+        .thenApply(hits -> SearchReplies.hits(hits, options.search().content(), version));
+  }
+
+  private static CompletableFuture<ReplyValue> info(Call call) {
+    int version = call.client().version();
+    return reads(call, QueryOptions.DEFAULT_TIMEOUT)
+        .info(call.argument(1))
+        .thenApply(info -> IndexInfoReply.of(info, version))
+        .exceptionallyCompose(SearchCommands::asUnknownIndex);
+  }
+
+  /** Clients test for an index with {@code FT.INFO}, whose error differs from that of a query. */
+  private static CompletableFuture<ReplyValue> asUnknownIndex(Throwable failure) {
+    return IndexReads.causeOf(failure) instanceof CommandException error
+            && error.line().endsWith(IndexReads.NO_SUCH_INDEX)
+        ? CompletableFuture.completedFuture(new ReplyValue.Failure(IndexCommand.UNKNOWN_INDEX))
+        : CompletableFuture.failedFuture(failure);
+  }
+
+  private static CompletableFuture<ReplyValue> tagValues(Call call) {
+    return reads(call, QueryOptions.DEFAULT_TIMEOUT)
+        .tagValues(call.argument(1), call.argument(2))
+        .thenApply(tags -> ReplyValue.set(SearchReplies.bulks(tags)));
+  }
+}

@@ -1,0 +1,72 @@
+package dev.memdi.edge.resp.command.search;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Doubles;
+import dev.memdi.search.shard.Hit;
+import dev.memdi.search.shard.IndexAnswer.Hits;
+import dev.memdi.search.shard.IndexRequest.Content;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The results of a query: a flat array in version 2 of the protocol, and a map in version 3. */
+final class SearchReplies {
+
+  private SearchReplies() {}
+
+  static ReplyValue hits(Hits found, Content content, int version) {
+    List<ReplyValue> results = new ArrayList<>();
+    for (Hit hit : found.hits()) {
+      Map<String, ReplyValue> parts = new LinkedHashMap<>();
+      parts.put("id", ReplyValue.bulk(hit.key().bytes()));
+      if (content.scores()) {
+        parts.put("score", Doubles.reply(hit.score()));
+      }
+      if (content.hasFields()) {
+        parts.put("extra_attributes", ReplyValue.map(bulks(hit.fields())));
+      }
+      if (version == 2) {
+        results.addAll(parts.values());
+      } else {
+        parts.put("values", ReplyValue.array());
+        results.add(map(parts));
+      }
+    }
+    return results(found.total(), results, version);
+  }
+
+  static ReplyValue results(long total, List<ReplyValue> results, int version) {
+    if (version == 2) {
+      return ReplyValue.array(
+          Stream.concat(Stream.of(ReplyValue.integer(total)), results.stream()).toList());
+    }
+    Map<String, ReplyValue> reply = new LinkedHashMap<>();
+    reply.put("attributes", ReplyValue.array());
+    reply.put("format", ReplyValue.text("STRING"));
+    reply.put("results", ReplyValue.array(results));
+    reply.put("total_results", ReplyValue.integer(total));
+    reply.put("warning", ReplyValue.array());
+    return map(reply);
+  }
+
+  static ReplyValue map(Map<String, ReplyValue> entries) {
+    return ReplyValue.map(pairs(entries));
+  }
+
+  static List<ReplyValue> pairs(Map<String, ReplyValue> entries) {
+    List<ReplyValue> items = new ArrayList<>(2 * entries.size());
+    entries.forEach((name, value) -> {
+      items.add(new ReplyValue.Simple(name));
+      items.add(value);
+    });
+    return items;
+  }
+
+  static List<ReplyValue> bulks(Collection<Bytes> values) {
+    return values.stream().map(ReplyValue::bulk).toList();
+  }
+}

@@ -1,0 +1,169 @@
+package dev.memdi.edge.resp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.Memdi;
+import dev.memdi.access.FixedAccess;
+import dev.memdi.command.WireReply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** How searches behave on a connection. own-replies.txt has their options and errors. */
+@Tag("cluster")
+@Tag("long")
+class SearchCommandsTest {
+  private static RespNode nodes;
+
+  private final RawRespClient client = nodes.raw(0);
+
+  @BeforeAll
+  static void start() {
+    nodes = RespNode.start(3, "memdi.cluster.shards = 4");
+  }
+
+  @AfterAll
+  static void stop() {
+    nodes.close();
+  }
+
+  @BeforeEach
+  void createIndex() {
+    assertThat(call("FLUSHALL")).isEqualTo("+OK");
+    assertThat(call("FT.CREATE i PREFIX 2 a: b: SCHEMA t TAG CASESENSITIVE n NUMERIC"))
+        .isEqualTo("+OK");
+  }
+
+  @AfterEach
+  void disconnect() {
+    client.close();
+  }
+
+  private String call(String command) {
+    return client.call(command.split(" "));
+  }
+
+  private static List<String> words(String command) {
+    return List.of(command.split(" "));
+  }
+
+  @Test
+  void searchKeepsItsPlaceInAPipeline() {
+    List<List<String>> commands = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      commands.add(words("HSET a:" + i + " t x"));
+      commands.add(words("FT.SEARCH i @t:{x} LIMIT 0 0"));
+    }
+    List<WireReply> replies = client.pipeline(commands);
+    for (int i = 0; i < 20; i++) {
+      assertThat(replies.get(2 * i + 1)).hasToString("*1[:" + (i + 1) + "]");
+    }
+  }
+
+  @Test
+  void largePagesOfOneShardArriveThroughEachNode() {
+    String filler = "f".repeat(20_000);
+    client.pipeline(
+        IntStream.range(0, 300)
+            .mapToObj(n -> words("HSET a:{x}" + n + " n " + n + " filler " + filler))
+            .toList());
+    for (int node = 0; node < 3; node++) {
+      try (RawRespClient other = nodes.raw(node)) {
+        List<WireReply> reply =
+            other.exactly(words("FT.SEARCH i * SORTBY n LIMIT 50 1000")).items();
+        assertThat(reply.size()).isEqualTo(501);
+        for (int i = 0; i < 250; i++) {
+          assertThat(reply.get(2 * i + 1).text()).isEqualTo("a:{x}" + (50 + i));
+          assertThat(reply.get(2 * i + 2).items())
+              .map(WireReply::text)
+              .containsExactlyInAnyOrder("n", "" + (50 + i), "filler", filler);
+        }
+      }
+    }
+  }
+
+  @Test
+  void version3RepliesWithMaps() {
+    call("HSET a:1 t X");
+    call("HELLO 3");
+    assertThat(client.exactly(words("FT.SEARCH i * WITHSCORES SCORER DOCSCORE")))
+        .hasToString(
+            "%5[+attributes, *0, +format, \"STRING, +results, *1[%4[+id, \"a:1, +score, ,1,"
+                + " +extra_attributes, %1[\"t, \"X], +values, *0]], +total_results, :1, +warning, *0]");
+    assertThat(client.exactly(words("FT.TAGVALS i t"))).hasToString("~1[\"X]");
+    assertThat(client.exactly(words("FT.INFO i")).toString())
+        .contains("%5[+identifier, \"t,", "+flags, *1[\"CASESENSITIVE]", "+percent_indexed, ,1,");
+  }
+
+  @Test
+  void infoHasThePositionsThatNodeRedisReads() {
+    call("FT.CREATE own STOPWORDS 1 the SCHEMA t TEXT");
+    List<WireReply> info = client.exactly(words("FT.INFO own")).items();
+    assertThat(Stream.of(8, 38, 42, 44, 46, 48).map(at -> info.get(at).text()))
+        .containsExactly(
+            "num_docs",
+            "hash_indexing_failures",
+            "percent_indexed",
+            "gc_stats",
+            "cursor_stats",
+            "stopwords_list");
+  }
+
+  @Test
+  void searchIsRefusedInTransactionsScriptsAndOtherDatabases() {
+    call("MULTI");
+    assertThat(call("FT.SEARCH i *")).isEqualTo("-ERR Command not allowed inside a transaction");
+    assertThat(call("EXEC")).startsWith("-EXECABORT");
+    assertThat(call("EVAL return(redis.call('FT.SEARCH','i','*')) 0"))
+        .contains("not allowed from script");
+    call("SELECT 1");
+    assertThat(call("FT.SEARCH i *")).contains("only in database 0");
+    assertThat(call("FT.DROPINDEX i")).contains("only in database 0");
+  }
+
+  @Test
+  void userMustReadEveryPrefixEvenForAnError() {
+    call("HSET b:1 t secret");
+    call("FT.ALIASADD alias i");
+    GuardedRespNode guarded = new GuardedRespNode(nodes.cluster().node(1));
+    try (RawRespClient partial = guarded.user("partial", "read default/a:", "read default/b:1");
+        RawRespClient reader = guarded.user("reader", "read default/a:", "read default/b:")) {
+      for (String command :
+          List.of(
+              "FT.SEARCH i *",
+              "FT.SEARCH alias *",
+              "FT.SEARCH i (",
+              "FT.INFO i",
+              "FT.TAGVALS i t")) {
+        assertThat(partial.call(command.split(" "))).as(command).startsWith("-NOPERM");
+      }
+      assertThat(reader.call("FT.SEARCH", "alias", "*")).isEqualTo("[:1, b:1, [t, secret]]");
+      assertThat(reader.call("FT.DROPINDEX", "i", "DD")).startsWith("-NOPERM");
+    }
+  }
+
+  @Test
+  void clusterClientsAreNeverRedirected() {
+    call("HSET a:1 t x");
+    for (int node = 0; node < 3; node++) {
+      Memdi memdi = nodes.cluster().node(node);
+      FixedAccess access = new FixedAccess();
+      access.with("root", "secret", "read,write");
+      try (RawRespClient other =
+          new RawRespClient(
+              RespNode.serve(memdi, "memdi.node.resp.redirect = on", memdi.routers(), access))) {
+        other.call("AUTH", "root", "secret");
+        assertThat(other.call("SELECT", "1")).contains("cluster mode");
+        assertThat(other.call("FT.CREATE", "own" + node, "SCHEMA", "t", "TAG")).isEqualTo("+OK");
+        assertThat(other.call("FT.SEARCH", "own" + node, "@t:{x}")).isEqualTo("[:1, a:1, [t, x]]");
+      }
+    }
+  }
+}
