@@ -34,6 +34,9 @@ public record Settings(
   /** The dispatcher of the actors that run a shard's long commands, and replay its log. */
   public static final String LONG_RUNS = "memdi-long-run-dispatcher";
 
+  /** The dispatcher that updates and searches indexes. */
+  public static final String INDEXERS = "memdi-search-dispatcher";
+
   /** The dispatcher of actors that read a table in a storage engine. They never write to it. */
   public static final String ENGINE_READS = "memdi-engine-dispatchers.reads";
 

@@ -20,6 +20,7 @@ import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreListener;
 import dev.memdi.store.capacity.DataMemory;
 import dev.memdi.store.capacity.KeyspaceUse;
+import dev.memdi.store.search.IndexStatus;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.ShardLock;
 import dev.memdi.table.TtlCounts;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,6 +105,7 @@ final class ReplicaBoard implements StoreListener {
   private final LogHealth log;
   private volatile @Nullable KeyspaceUse use;
   private final AtomicLong footprint = new AtomicLong(); // as counted in the node's memory
+  private volatile Supplier<List<IndexStatus>> indexes = List::of;
   private final LeaderReports reports;
   private final SnapshotTransfers copies;
 
@@ -259,6 +262,15 @@ final class ReplicaBoard implements StoreListener {
     takes(state.footprint());
   }
 
+  @Override
+  public void indexing(Supplier<List<IndexStatus>> status) {
+    indexes = status;
+  }
+
+  List<IndexStatus> indexes() {
+    return indexes.get();
+  }
+
   private void look(StateMachine state) {
     if (frozen != state.freeze().frozen()) {
       frozen = state.freeze().frozen();
@@ -357,7 +369,7 @@ final class ReplicaBoard implements StoreListener {
     if (memory.isInEngine()) {
       return new Space(0, memory.diskBytes() + logBytes());
     }
-    long tableAndLog = footprint.get() + logBytes();
+    long tableAndLog = footprint.get() + memory.indexBytes() + logBytes();
     return new Space(tableAndLog, onDisk ? bytes + logBytes() : 0);
   }
 

@@ -17,6 +17,7 @@ import dev.memdi.command.ScriptReport;
 import dev.memdi.command.control.ControlCodec;
 import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.command.registry.ScriptCommand;
+import dev.memdi.search.shard.IndexCodec;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -98,6 +99,7 @@ public final class FeatureCheck {
       case Operation.Exec exec
           when exec.steps().steps().stream().anyMatch(FeatureCheck::isTraced) ->
           Feature.SCRIPT_TRACES;
+      case Operation.Fetch fetch when IndexCodec.isRequest(fetch) -> Feature.SEARCH;
       case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ -> Feature.TRANSACTIONS;
       case SetRun _ -> Feature.SET_RUNS;
       case Operation.UnchangedSince _ -> Feature.UNCHANGED_SINCE;

@@ -7,6 +7,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.command.Popped;
+import dev.memdi.search.shard.IndexCodec;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -178,7 +179,7 @@ final class PendingOperation {
   /** Whether it may wait for a reservation for its answer. A coordinator keeps no order anyway. */
   boolean mayWait() {
     return switch (operation()) {
-      case Operation.Fetch _ -> false;
+      case Operation.Fetch fetch when !IndexCodec.isRequest(fetch) -> false;
       case Operation.Read _ -> submission.pacing() != Pacing.EXEMPT;
       case Operation.Exec _ -> true;
       case Operation.Steps _ -> submission.pacing().delaysWrites();

@@ -10,6 +10,7 @@ import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Limits;
 import dev.memdi.routing.memory.HeapGuard;
 import dev.memdi.routing.memory.WriteBudget;
+import dev.memdi.search.shard.IndexCodec;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -110,7 +111,7 @@ final class SessionWindow {
 
   Size classify(Operation operation, int size) {
     if (operation instanceof Operation.Coordination
-        || operation instanceof Operation.Fetch
+        || (operation instanceof Operation.Fetch && !IndexCodec.isRequest(operation))
         || ControlCodec.decode(operation) instanceof ControlRequest.ChangeFreeze) {
       return Size.COORDINATION;
     } else if (size > capacity) {

@@ -8,6 +8,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.store.history.ChangeRing;
 import dev.memdi.store.history.HistoryRecord;
 import dev.memdi.store.history.StringHistory;
+import dev.memdi.store.search.IndexFeed;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.StringPieces;
@@ -44,6 +45,7 @@ final class History {
   /** Until a watch reads it, a history keeps a quarter of its capacity, or this if that is more. */
   private static final long BEFORE_WATCH = 4 << 20;
 
+  private @Nullable IndexFeed feed;
   private long capacity;
   private boolean watched;
   private final StoreRules rules;
@@ -66,10 +68,18 @@ final class History {
     this.rules = rules;
   }
 
+  /** The feed gets all further changes, also those for which the history has no space. */
+  void reportTo(IndexFeed indexes) {
+    feed = indexes;
+  }
+
   /** Adds a change: the value that is in the table, or that the key was removed. */
   void add(StoredValue change, List<Cause> ofChange, boolean wasAbsent) {
     HistoryRecord added = ring.add(change, ofChange);
     added.setWasAbsent(wasAbsent);
+    if (feed != null) {
+      feed.changed(change, ofChange, wasAbsent);
+    }
     bytes += weight(added);
     expired += ofChange.contains(Cause.EXPIRED) ? 1 : 0;
     lastRemoval = change.isRemoval() ? change.revision() : lastRemoval;
@@ -132,6 +142,9 @@ final class History {
     first = newFirst;
     lastRemoval = newFirst - 1;
     skips.clear();
+    if (feed != null) {
+      feed.replaced();
+    }
   }
 
   /**

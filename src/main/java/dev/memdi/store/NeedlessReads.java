@@ -26,7 +26,7 @@ final class NeedlessReads {
    */
   private static final long CROSSING_NANOS = 1_000_000_000;
 
-  private record ReadId(ActorRef<Answers> edge, long sequence) {
+  record ReadId(ActorRef<Answers> edge, long sequence) {
     static ReadId of(ActorRef<Answers> edge, NumberedRead read) {
       return new ReadId(edge, Allowance.without(read.sequence()));
     }

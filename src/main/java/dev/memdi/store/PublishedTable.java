@@ -65,6 +65,7 @@ public final class PublishedTable {
   private volatile Runnable whenFull = () -> {};
   private volatile Consumer<Runnable> whenBusy = _ -> {};
   private volatile Consumer<ObjLongConsumer<Table>> tableTasks = _ -> {};
+  private volatile Runnable whenAbandoned = () -> {};
   private volatile boolean busy;
   private volatile boolean abandoned;
   private volatile Evictor.@Nullable Demand demand;
@@ -364,12 +365,18 @@ public final class PublishedTable {
   /** The replica has ended. A long run stops soon, and the store then does nothing more. */
   public void abandon() {
     abandoned = true;
+    whenAbandoned.run();
+  }
+
+  void onAbandon(Runnable task) {
+    whenAbandoned = task;
   }
 
   /** The store has stopped. This object may outlive it, and must not retain its table. */
   void release() {
     view = null;
     tableTasks = _ -> {};
+    whenAbandoned = () -> {};
   }
 
   boolean isAbandoned() {

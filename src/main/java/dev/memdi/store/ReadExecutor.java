@@ -2,13 +2,16 @@ package dev.memdi.store;
 
 import dev.memdi.api.Answers;
 import dev.memdi.api.Assurance;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.NumberedRead;
+import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.registry.FrozenOperations;
+import dev.memdi.search.shard.IndexCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,6 +25,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 final class ReadExecutor {
   private static final Assurance LINEARIZABLE = new Assurance.Linearizable();
 
+  /** A resharding treats a search like this read, and not like other fetches. */
+  private static final Operation.Read LIKE_SEARCH = new Operation.Count(Bytes.EMPTY);
+
   /** A linearizable read that waits until the log has ended a lock or removed a key. */
   private record Waiting(
       ActorRef<Answers> replyTo, NumberedRead read, long shardTime, long arrivedNanos) {}
@@ -31,6 +37,7 @@ final class ReadExecutor {
   private final StoreBounds bounds;
   private final AnswerBatcher replies;
   private final ExpiryScheduler expiry;
+  private final SearchReads searches;
   private final Clock clock;
   private final boolean hasEngine;
   private final NeedlessReads needless = new NeedlessReads();
@@ -43,6 +50,7 @@ final class ReadExecutor {
       StoreBounds bounds,
       AnswerBatcher replies,
       ExpiryScheduler expiry,
+      SearchReads searches,
       Clock clock,
       boolean hasEngine) {
     this.state = state;
@@ -50,6 +58,7 @@ final class ReadExecutor {
     this.bounds = bounds;
     this.replies = replies;
     this.expiry = expiry;
+    this.searches = searches;
     this.clock = clock;
     this.hasEngine = hasEngine;
     this.sentAt = clock.nanos();
@@ -61,12 +70,12 @@ final class ReadExecutor {
     return new InTurn<>(
         read.reads(),
         one -> {
-          if (needless.contains(read.replyTo(), one) || refuses(read.replyTo(), one, now)) {
+          if (isNeedless(read.replyTo(), one) || refuses(read.replyTo(), one, now)) {
             return;
           }
-          if (!state.isLocked(one.read())
-              && (!rules.readsWaitForRemoval() || !state.touchesDue(one.read(), now))) {
-            answer(read.replyTo(), one, outcome(one, now, LINEARIZABLE), read.arrivedNanos(), late);
+          if (!isLocked(one.read())
+              && (!rules.readsWaitForRemoval() || !touchesDue(one.read(), now))) {
+            execute(read.replyTo(), one, now, LINEARIZABLE, read.arrivedNanos(), late);
           } else if (expiry.leads() && waiting.size() < bounds.waitingReads()) {
             await(new Waiting(read.replyTo(), one, now, read.arrivedNanos()));
           } else if (expiry.leads()) {
@@ -82,18 +91,35 @@ final class ReadExecutor {
     return new InTurn<>(
         read.reads(),
         one -> {
-          if (!needless.contains(read.replyTo(), one)
-              && !state.resharding().awaitsOpening(one.read()) // its session retries it
+          if (!isNeedless(read.replyTo(), one)
+              && !state.resharding().awaitsOpening(asPlain(one)) // its session retries it
               && !refuses(read.replyTo(), one, read.shardTime())) {
-            Outcome outcome = outcome(one, read.shardTime(), stale);
-            answer(read.replyTo(), one, outcome, read.arrivedNanos(), late);
+            execute(read.replyTo(), one, read.shardTime(), stale, read.arrivedNanos(), late);
           }
         });
   }
 
+  private boolean isNeedless(ActorRef<Answers> replyTo, NumberedRead one) {
+    return searches.isRunning(replyTo, one) || needless.contains(replyTo, one);
+  }
+
+  private boolean isLocked(Operation.Read read) {
+    return IndexCodec.isRequest(read) ? searches.isLocked(read) : state.isLocked(read);
+  }
+
+  private boolean touchesDue(Operation.Read read, long shardTime) {
+    return IndexCodec.isRequest(read)
+        ? searches.touchesDue(read, shardTime)
+        : state.touchesDue(read, shardTime);
+  }
+
+  private static Operation.Read asPlain(NumberedRead one) {
+    return IndexCodec.isRequest(one.read()) ? LIKE_SEARCH : one.read();
+  }
+
   /** Answers a read that a retirement, a freeze or a pause stops. Returns whether it is one. */
   private boolean refuses(ActorRef<Answers> replyTo, NumberedRead one, long shardTime) {
-    if (state.resharding().refuses(one.read())) {
+    if (state.resharding().refuses(asPlain(one))) {
       replies.add(replyTo, one.sequence(), state.resharding().refusal());
       return true;
     }
@@ -125,7 +151,7 @@ final class ReadExecutor {
     return new InTurn<>(
         takeWaiting(),
         one -> {
-          if (state.isLocked(one.read.read()) || state.touchesDue(one.read.read(), one.shardTime)) {
+          if (isLocked(one.read.read()) || touchesDue(one.read.read(), one.shardTime)) {
             await(one);
           } else {
             answer(one);
@@ -176,7 +202,7 @@ final class ReadExecutor {
 
   private void await(Waiting read) {
     waiting.add(read);
-    if (!state.isLocked(read.read.read())) {
+    if (!isLocked(read.read.read())) {
       latest = Math.max(latest, read.shardTime);
     }
   }
@@ -189,10 +215,8 @@ final class ReadExecutor {
   }
 
   private void answer(Waiting one) {
-    if (!needless.contains(one.replyTo, one.read)
-        && !refuses(one.replyTo, one.read, one.shardTime)) {
-      Outcome outcome = outcome(one.read, one.shardTime, LINEARIZABLE);
-      answer(one.replyTo, one.read, outcome, one.arrivedNanos, true);
+    if (!isNeedless(one.replyTo, one.read) && !refuses(one.replyTo, one.read, one.shardTime)) {
+      execute(one.replyTo, one.read, one.shardTime, LINEARIZABLE, one.arrivedNanos, true);
     }
   }
 
@@ -211,6 +235,27 @@ final class ReadExecutor {
         sentAt = now;
         replies.send(); // the next read may be long too
       }
+    }
+  }
+
+  private void execute(
+      ActorRef<Answers> replyTo,
+      NumberedRead one,
+      long at,
+      Assurance assurance,
+      long arrived,
+      boolean late) {
+    if (IndexCodec.isRequest(one.read())) {
+      searches.start(
+          replyTo,
+          one,
+          arrived,
+          result -> {
+            answer(replyTo, one, TableReader.outcome(result, assurance), arrived, true);
+            replies.send();
+          });
+    } else {
+      answer(replyTo, one, outcome(one, at, assurance), arrived, late);
     }
   }
 

@@ -26,6 +26,7 @@ import dev.memdi.command.control.ControlRequest;
 import dev.memdi.command.registry.FrozenOperations;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.history.HistoryRecord;
+import dev.memdi.store.search.IndexFeed;
 import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.ParticipantState;
 import dev.memdi.store.transaction.ShardLock;
@@ -108,6 +109,10 @@ public final class StateMachine implements WaitedKeys.Source {
         new ReshardingState(
             rules.resharding(), table, sessions, pops, history, executor.transaction());
     this.participant = new Participant(rules, table, sessions, pops, resharding, executor);
+  }
+
+  void reportChangesTo(IndexFeed feed) {
+    history.reportTo(feed);
   }
 
   /** Changes the size of the history, to at most that many bytes. */

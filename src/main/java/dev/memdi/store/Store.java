@@ -12,6 +12,8 @@ import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.Popped;
 import dev.memdi.engine.EngineException;
 import dev.memdi.store.eviction.Evictor;
+import dev.memdi.store.search.IndexFeed;
+import dev.memdi.store.search.IndexHost;
 import dev.memdi.store.transaction.HeldWrites;
 import dev.memdi.store.transaction.ShardLock;
 import dev.memdi.store.waiting.WaitedKeys;
@@ -131,6 +133,8 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   private record WatchTimer() implements Command {}
 
+  private record IndexTimer() implements Command {}
+
   private record PopTimer() implements Command {}
 
   private record PauseTimer() implements Command {}
@@ -156,6 +160,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   private final StateMachine state;
   private final EntryAnswers answers;
   private final ReadExecutor reads;
+  private final IndexFeed indexes;
   private final LockProgress lockProgress;
   private final PendingWatches watches;
   private final WaitedKeys waited;
@@ -188,6 +193,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
       AnswerDelivery delivery,
       Optional<LocalSession> session,
       PublishedTable publishedTable,
+      IndexHost indexHost,
       StoreListener listener) {
     return Behaviors.setup(context ->
         Behaviors.withTimers(timers ->
@@ -203,6 +209,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
                 delivery,
                 session,
                 publishedTable,
+                indexHost,
                 listener)));
   }
 
@@ -218,6 +225,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
       AnswerDelivery delivery,
       Optional<LocalSession> session,
       PublishedTable publishedTable,
+      IndexHost indexHost,
       StoreListener listener) {
     super(context);
     this.timers = timers;
@@ -247,8 +255,13 @@ public final class Store extends AbstractBehavior<Store.Command> {
             proposer,
             this::reviewEvictionSoon,
             clock);
+    this.indexes = new IndexFeed(indexHost, table, cause -> self.tell(new Damaged(cause)));
+    state.reportChangesTo(indexes);
+    publishedTable.onAbandon(indexes::interrupt);
+    var searches = new SearchReads(state, table, indexes, bounds, task -> self.tell(new Run(task)));
     this.reads =
-        new ReadExecutor(state, bounds, replies, expiry, clock, table instanceof LayeredTable);
+        new ReadExecutor(
+            state, bounds, replies, expiry, searches, clock, table instanceof LayeredTable);
     this.longRuns =
         new LongRuns(context, timers, state.budget(), bounds.loopWork(), publishedTable);
     this.lockProgress =
@@ -269,6 +282,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
             PostStop.class,
             _ -> {
               publishedTable.release();
+              indexes.stopped();
               return this;
             })
         .build();
@@ -362,11 +376,11 @@ public final class Store extends AbstractBehavior<Store.Command> {
       case Read read -> {
         evictor.followPolicy();
         publishedTable.asked(state, bounds);
-        run(reads.read(read), reads::hurry);
+        run(reads.read(read), this::serveWaitingReads);
       }
       case ReadLocal read -> {
         publishedTable.asked(state, bounds); // a coordinator looks when it has the answer
-        run(reads.readLocal(read), () -> {});
+        run(reads.readLocal(read), () -> feedIndexes(false));
       }
       case Lead(long offsetMillis) -> lead(offsetMillis);
       case Follow() -> follow();
@@ -393,6 +407,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
         reads.hurry();
       }
       case ReviewEviction() -> evictor.review();
+      case IndexTimer() -> feedIndexes(true);
       case PopTimer() -> agePops();
       case BusyTimer _, Returned _ -> {} // they never wait
       case WatchTimer() -> {
@@ -482,6 +497,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   }
 
   private void changed() {
+    indexes.followDefinitions(getContext(), state.lifecycle().isOpen());
     if (reads.haveToWait()) {
       run(reads.review(), this::scheduleOwnWork);
     } else {
@@ -489,8 +505,20 @@ public final class Store extends AbstractBehavior<Store.Command> {
     }
   }
 
-  private void scheduleOwnWork() {
+  private void serveWaitingReads() {
     reads.hurry();
+    feedIndexes(false);
+  }
+
+  private void feedIndexes(boolean isDue) {
+    if (indexes.post(state.appliedIndex(), state.stamp(), isDue)
+        && !timers.isTimerActive(IndexTimer.class)) {
+      timers.startSingleTimer(IndexTimer.class, new IndexTimer(), IndexFeed.INTERVAL);
+    }
+  }
+
+  private void scheduleOwnWork() {
+    serveWaitingReads();
     lockProgress.review(state.lockProgress());
     expiry.review();
     evictor.changed(state.evictions());

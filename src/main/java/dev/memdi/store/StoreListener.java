@@ -1,5 +1,9 @@
 package dev.memdi.store;
 
+import dev.memdi.store.search.IndexStatus;
+import java.util.List;
+import java.util.function.Supplier;
+
 /** Observes a store, on the store's own thread, for metrics and simulation. */
 public interface StoreListener {
   StoreListener NONE = new StoreListener() {};
@@ -15,6 +19,9 @@ public interface StoreListener {
 
   /** A flush has moved a part of the state from the heap to a storage engine. */
   default void flushed(StateMachine state) {}
+
+  /** The set of search indexes has changed. Any thread may ask {@code status} at any time. */
+  default void indexing(Supplier<List<IndexStatus>> status) {}
 
   /** A snapshot replaced the state; {@code state} is read-only. */
   default void installed(StateMachine state) {}

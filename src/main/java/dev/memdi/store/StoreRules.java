@@ -1,6 +1,7 @@
 package dev.memdi.store;
 
 import dev.memdi.api.Outcome;
+import dev.memdi.store.search.SearchRules;
 import dev.memdi.store.transaction.CommitRules;
 import dev.memdi.table.StoredValue;
 
@@ -11,6 +12,10 @@ import dev.memdi.table.StoredValue;
  */
 public interface StoreRules extends CommitRules {
   StoreRules SOUND = new StoreRules() {};
+
+  default SearchRules search() {
+    return SearchRules.SOUND;
+  }
 
   /** A duplicate sequence number is answered with its stored outcome and not applied again. */
   default boolean answersRetriesFromStored(Outcome kept) {

@@ -180,6 +180,18 @@ public abstract class Table implements WritableTable {
     return found[0];
   }
 
+  /** Whether a key with one of the prefixes, or one of its fields, has expired at that time. */
+  public boolean hasDeadline(List<Bytes> prefixes, long shardTime) {
+    boolean[] found = new boolean[1];
+    deadlines.due(
+        shardTime,
+        key -> {
+          found[0] = prefixes.stream().anyMatch(Bytes.wrap(key)::startsWith);
+          return !found[0];
+        });
+    return found[0];
+  }
+
   /** The number of keys with the prefix that have expired at {@code shardTime}. */
   public long countDue(Bytes prefix, long shardTime) {
     long[] count = new long[1];

@@ -26,7 +26,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("rdb", "api"),
           row("document", "api"),
           row("search", "api", "document"),
-          row("command", "api", "document", "rdb"),
+          row("command", "api", "document", "rdb", "search"),
           row("json", "api"),
           row("config", "api"),
           row("access", "api", "command", "config"),

@@ -23,6 +23,7 @@ import dev.memdi.raft.core.log.Payload;
 import dev.memdi.raft.request.OfferedEntries;
 import dev.memdi.store.AnswerDelivery;
 import dev.memdi.store.CommittedEntry;
+import dev.memdi.store.IndexHosts;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.Store;
 import dev.memdi.store.StoreBounds;
@@ -66,6 +67,7 @@ class DirectReadsTest {
               AnswerDelivery.DIRECT,
               Optional.empty(),
               publishedTable,
+              IndexHosts.unused(clock),
               StoreListener.NONE));
   private RaftCore core =
       RaftCore.blank(

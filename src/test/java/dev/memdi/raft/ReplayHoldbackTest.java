@@ -13,6 +13,7 @@ import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.Payload;
 import dev.memdi.store.AnswerDelivery;
 import dev.memdi.store.CommittedEntry;
+import dev.memdi.store.IndexHosts;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.Store;
 import dev.memdi.store.StoreBounds;
@@ -42,6 +43,7 @@ class ReplayHoldbackTest {
               AnswerDelivery.DIRECT,
               Optional.empty(),
               table,
+              IndexHosts.unused(new Stage.HandClock()),
               StoreListener.NONE));
 
   @Test

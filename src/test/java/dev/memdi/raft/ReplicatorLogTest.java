@@ -23,6 +23,7 @@ import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.raft.storage.LogEvent;
 import dev.memdi.store.AnswerDelivery;
 import dev.memdi.store.CommittedEntry;
+import dev.memdi.store.IndexHosts;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.Store;
@@ -92,6 +93,7 @@ class ReplicatorLogTest {
                 AnswerDelivery.DIRECT,
                 Optional.empty(),
                 new PublishedTable(),
+                IndexHosts.unused(new Stage.HandClock()),
                 StoreListener.NONE));
     List<CommittedEntry> entries = new ArrayList<>();
     for (long i = 1; i <= index; i++) {

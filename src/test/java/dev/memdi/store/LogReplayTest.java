@@ -125,6 +125,7 @@ class LogReplayTest {
             AnswerDelivery.DIRECT,
             Optional.empty(),
             table,
+            IndexHosts.unused(new SystemClock()),
             StoreListener.NONE));
   }
 

@@ -12,18 +12,21 @@ import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.store.capacity.KeyspaceUse;
+import dev.memdi.store.search.IndexHost;
 import dev.memdi.table.layered.ReplicaStores;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.Effect;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.PostStop;
 
 /**
  * A store actor run on the test's thread, with a log and a clock that move when the test says so.
@@ -39,6 +42,7 @@ final class TestStore {
   final PublishedTable publishedTable = new PublishedTable();
   private final BehaviorTestKit<Store.Command> kit;
   private final Map<Object, Timer> timers = new LinkedHashMap<>();
+  private final Map<String, BehaviorTestKit<?>> indexers = new LinkedHashMap<>();
   private final List<Burst> proposals = new ArrayList<>();
   private long nanos = -5_000_000_000L; // a clock's origin means nothing
   private long lastIndex;
@@ -66,6 +70,16 @@ final class TestStore {
       Optional<ReplicaStores> engine,
       KeyspaceUse use,
       AnswerDelivery delivery) {
+    this(rules, settings, engine, use, delivery, IndexHosts::unused);
+  }
+
+  TestStore(
+      StoreRules rules,
+      StoreBounds settings,
+      Optional<ReplicaStores> engine,
+      KeyspaceUse use,
+      AnswerDelivery delivery,
+      Function<Clock, IndexHost> indexHost) {
     Clock clock =
         new Clock() {
           @Override
@@ -104,6 +118,7 @@ final class TestStore {
                 delivery,
                 Optional.empty(),
                 publishedTable,
+                indexHost.apply(clock),
                 use.listener(TestShard.SHARD, listener)));
   }
 
@@ -165,6 +180,19 @@ final class TestStore {
     }
   }
 
+  /** Lets each indexer work for at most that many slices. */
+  void index(int slices) {
+    for (BehaviorTestKit<?> indexer : indexers.values()) {
+      for (int i = 0; i < slices && indexer.selfInbox().hasMessages(); i++) {
+        indexer.runOne();
+      }
+    }
+    while (kit.selfInbox().hasMessages()) {
+      kit.runOne();
+    }
+    noteTimers();
+  }
+
   long keys() {
     return keys;
   }
@@ -180,6 +208,10 @@ final class TestStore {
           long at = nanos + scheduled.duration().toNanos();
           timers.put(scheduled.key(), new Timer(at, () -> scheduled.send().apply()));
         }
+        case Effect.Spawned<?> child when child.childName().startsWith("indexer") ->
+            indexers.put(child.childName(), kit.childTestKit(child.ref()));
+        case Effect.Stopped child ->
+            Objects.requireNonNull(indexers.remove(child.childName())).signal(PostStop.instance());
         case Effect.TimerCancelled cancelled -> timers.remove(cancelled.key());
         default -> {}
       }

@@ -16,6 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON document of a key, for one read or one change. */
@@ -49,7 +51,12 @@ public final class StoredDocument {
   public static Bytes text(List<Element> elements) {
     Map<Bytes, Bytes> named = new LinkedHashMap<>();
     elements.forEach(element -> named.put(element.name(), element.value()));
-    return new PieceTree(named::get, named::size, DocumentBudget.UNLIMITED).root().text();
+    return text(named::get, named::size);
+  }
+
+  /** The compact text of a document, from a lookup of its elements and their number. */
+  public static Bytes text(Function<Bytes, @Nullable Bytes> elements, LongSupplier count) {
+    return new PieceTree(elements, count, DocumentBudget.UNLIMITED).root().text();
   }
 
   /**

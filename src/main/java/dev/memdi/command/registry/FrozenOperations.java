@@ -6,6 +6,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.PopReceipt;
+import dev.memdi.search.shard.IndexCodec;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,7 @@ public final class FrozenOperations {
       return false;
     }
     return switch (operation) {
+      case Operation.Fetch fetch when IndexCodec.isRequest(fetch) -> state.stopsReads();
       case Operation.Coordination _, Operation.Fetch _ -> false; // coordinators check each request
       case Operation.Read read -> state.stopsReads() && !isOfInfo(read);
       case Operation.Exec exec -> stops(state, exec.steps());

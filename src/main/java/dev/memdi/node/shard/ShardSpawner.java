@@ -78,6 +78,7 @@ public final class ShardSpawner {
   private final LuaScripts lua;
   private final Peers peers;
   private final CopyService copies;
+  private final NodeIndexes indexes;
 
   public ShardSpawner(
       ActorContext<?> context, NodeParts parts, MessageSender sender, Channels channels) {
@@ -109,6 +110,7 @@ public final class ShardSpawner {
         PeerNote.Topic.SCRIPTS,
         (_, note) -> lua.longScripts().kill(note.name().utf8()) ? note.name() : Bytes.EMPTY);
     SharedKeySamples.share(parts.memory().samples(), peers, parts.clock());
+    this.indexes = new NodeIndexes(parts, context.getSystem().settings().config());
     this.revisions = new RevisionClock(parts.clock());
     this.pace =
         new MovePace(
@@ -295,7 +297,7 @@ public final class ShardSpawner {
         ShardReplica.create(
             environment(keyspace, initialVoters, gate, use, groups, engine, execs),
             shard,
-            stores(use, engine, coordinator, session),
+            stores(keyspace, use, engine, coordinator, session),
             direct,
             leaders),
         ReplicaRefs.replicaName(shard),
@@ -343,6 +345,7 @@ public final class ShardSpawner {
   }
 
   private ShardReplica.StoreFactory stores(
+      Keyspace keyspace,
       KeyspaceUse use,
       Optional<ReplicaStores> engine,
       Optional<ActorRef<CoordinatorActor.Command>> coordinator,
@@ -356,7 +359,8 @@ public final class ShardSpawner {
             .withLoopWork(parts.settings().store().loopWork())
             .withChunkBytes(parts.settings().raft().snapshot().chunkBytes());
     return (shard, proposer, publishedTable) -> {
-      StoreListener counting = use.listener(shard, parts.storeListeners().apply(shard));
+      StoreListener board = parts.storeListeners().apply(shard);
+      StoreListener counting = use.listener(shard, board);
       return Store.create(
           shard,
           parts.clock(),
@@ -367,6 +371,7 @@ public final class ShardSpawner {
           sender::send,
           session,
           publishedTable,
+          indexes.host(keyspace, shard, engine.isPresent(), board),
           coordinator.map(actor -> CoordinatorActor.listener(actor, counting)).orElse(counting));
     };
   }

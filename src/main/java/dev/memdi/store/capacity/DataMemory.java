@@ -40,6 +40,7 @@ public final class DataMemory {
   /** The data of one shard on this node, and the nodes that have a replica of the shard. */
   public final class Share {
     private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong indexBytes = new AtomicLong(); // a part of the bytes
     private volatile boolean here;
     private volatile Predicate<String> holders = _ -> false;
     private volatile @Nullable ReplicaStores stores;
@@ -54,6 +55,16 @@ public final class DataMemory {
           || (isNearlyFull(now) && !isNearlyFull(now - byBytes) && canEvict())) {
         listener.run();
       }
+    }
+
+    /** Like {@link #changed}, for the shard's search indexes. */
+    public void indexChanged(long byBytes) {
+      indexBytes.addAndGet(byBytes);
+      changed(byBytes);
+    }
+
+    public long indexBytes() {
+      return indexBytes.get();
     }
 
     /** Names the test whether the shard's keyspace can free memory by eviction. */
@@ -354,7 +365,10 @@ public final class DataMemory {
 
   /** The bytes of all deltas, which the engines have still to write. */
   public long deltaBytes() {
-    return shares.values().stream().filter(Share::isInEngine).mapToLong(it -> it.bytes.get()).sum();
+    return shares.values().stream()
+        .filter(Share::isInEngine)
+        .mapToLong(it -> it.bytes.get() - it.indexBytes())
+        .sum();
   }
 
   public long used() {

@@ -1,0 +1,44 @@
+package dev.memdi.node.shard;
+
+import com.typesafe.config.Config;
+import dev.memdi.api.Keyspace;
+import dev.memdi.config.Settings;
+import dev.memdi.node.parts.NodeParts;
+import dev.memdi.search.index.IndexFactory;
+import dev.memdi.store.StoreListener;
+import dev.memdi.store.search.IndexHost;
+import dev.memdi.store.search.IndexMemory;
+import java.nio.file.Path;
+
+/** What the search indexes of a node's replicas share. */
+final class NodeIndexes {
+  private final NodeParts parts;
+  private final IndexMemory memory;
+  private final IndexFactory inHeap;
+  private final IndexFactory besideEngine;
+
+  NodeIndexes(NodeParts parts, Config ofSystem) {
+    this.parts = parts;
+    this.memory = new IndexMemory(parts.memory());
+    // With an executor that is not Pekko's, as in the simulator, indexes use no threads or files.
+    boolean isSerial = !ofSystem.getString(Settings.INDEXERS + ".executor").endsWith("-executor");
+    this.inHeap = isSerial ? IndexFactory.serial() : IndexFactory.inMemory();
+    this.besideEngine =
+        isSerial || !parts.settings().storesOnDisk()
+            ? inHeap
+            : IndexFactory.inDirectory(
+                Path.of(parts.settings().node().storage().data(), "search-scratch"));
+  }
+
+  IndexHost host(Keyspace keyspace, int shard, boolean hasEngine, StoreListener listener) {
+    return new IndexHost(
+        parts.self().id().name(),
+        keyspace.name(),
+        shard,
+        parts.clock(),
+        parts.storeRules().search(),
+        hasEngine ? besideEngine : inHeap,
+        memory,
+        listener::indexing);
+  }
+}

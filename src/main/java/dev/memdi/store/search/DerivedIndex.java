@@ -1,0 +1,154 @@
+package dev.memdi.store.search;
+
+import dev.memdi.api.Key;
+import dev.memdi.engine.EngineException;
+import dev.memdi.search.DocumentReader;
+import dev.memdi.search.IndexDefinition;
+import dev.memdi.search.IndexedValue;
+import dev.memdi.search.index.ShardIndex;
+import dev.memdi.table.StoredValue;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Brings a {@link ShardIndex} up to a view of the table, one key at a time. */
+final class DerivedIndex {
+  private static final int BYTES_PER_TIMED_HASH = 200;
+  private static final long MAX_COUNT_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** Clients take a progress of 1 for the end of the build. */
+  private static final double MAX_PROGRESS = 0.99;
+
+  private record TimedHash(long deadline, Key key) {}
+
+  final ShardIndex index;
+  final DocumentReader reader;
+  private final IndexHost host;
+
+  /** A field disappears at its deadline, which may be before the log changes its hash. */
+  private final NavigableSet<TimedHash> byDeadline =
+      new TreeSet<>(Comparator.comparingLong(TimedHash::deadline).thenComparing(TimedHash::key));
+
+  private final Map<Key, TimedHash> timed = new HashMap<>();
+  private @Nullable Reconciliation reconciliation;
+  private boolean isCountable = true;
+  private long countedRevision = -1;
+  private long counted;
+
+  DerivedIndex(IndexHost host, IndexDefinition definition) {
+    this.host = host;
+    this.reader = new DocumentReader(definition);
+    this.index = host.factory().open(definition);
+  }
+
+  boolean isBehind(IndexUpdate update) {
+    return reconciliation != null
+        || update.hasChanges()
+        || (!byDeadline.isEmpty() && byDeadline.first().deadline <= update.view().stamp());
+  }
+
+  boolean isReconciling() {
+    return reconciliation != null;
+  }
+
+  /** Indexes at most two keys. The index must be behind the update. */
+  void step(IndexUpdate update) {
+    DocumentView view = update.view();
+    Reconciliation running = reconciliation;
+    if (running != null) {
+      Key key = running.next(view);
+      if (key != null) {
+        refresh(key, view, false);
+      }
+      if (update.dirtyKeys() > 0) { // evicted keys must free their memory also during a build
+        refresh(update.takeDirty(), view, false);
+      }
+      reconciliation = running.isDone() ? null : running;
+    } else if (update.takeAllDirty()) {
+      host.rules().reconciling(host.node(), host.shard());
+      reconciliation = new Reconciliation(index, view, host.rules().keysPerSlice());
+    } else if (update.hasChanges()) {
+      refresh(update.takeDirty(), view, false);
+    } else {
+      refresh(byDeadline.first().key, view, true);
+    }
+  }
+
+  private void refresh(Key key, DocumentView view, boolean lostField) {
+    StoredValue stored = view.get(key);
+    if (stored == null) {
+      index.remove(key);
+      schedule(key, StoredValue.NO_DEADLINE);
+    } else if (lostField || stored.revision() != index.revision(key)) {
+      put(key, stored, view);
+      schedule(key, view.nextFieldDeadline(stored));
+    }
+  }
+
+  private void put(Key key, StoredValue stored, DocumentView view) {
+    List<IndexedValue> values;
+    try {
+      values = reader.values(view.source(stored));
+    } catch (EngineException e) {
+      throw e; // the document may be sound, so leaving it out would make results wrong
+    } catch (RuntimeException e) { // a bad value, or a damaged document from a restore
+      index.putFailed(key, stored.revision(), String.valueOf(e.getMessage()));
+      return;
+    }
+    index.put(key, stored.revision(), values);
+  }
+
+  private void schedule(Key key, long deadline) {
+    TimedHash before = timed.remove(key);
+    if (before != null) {
+      byDeadline.remove(before);
+    }
+    if (deadline != StoredValue.NO_DEADLINE && host.rules().followsFieldExpiry()) {
+      TimedHash hash = new TimedHash(deadline, key);
+      timed.put(key, hash);
+      byDeadline.add(hash);
+    }
+  }
+
+  /** How far it has caught up with an update that it is behind. */
+  double progress(IndexUpdate update) {
+    return Math.min(
+        MAX_PROGRESS,
+        reconciliation == null
+            ? keys() / (keys() + update.dirtyKeys() + 1.0)
+            : reconciliation.progress());
+  }
+
+  /**
+   * The documents of a view that it is behind. Clients number their new keys by this count, so it
+   * includes those that are not indexed yet. For very many keys, it is an upper bound.
+   */
+  long expectedDocuments(DocumentView view) {
+    if (isCountable && countedRevision != view.revision()) {
+      long start = host.clock().nanos();
+      counted = 0;
+      countedRevision = view.revision();
+      isCountable =
+          view.scan(
+              null,
+              stored -> {
+                counted += view.isDocument(stored) ? 1 : 0;
+                return host.clock().nanos() - start < MAX_COUNT_NANOS;
+              });
+    }
+    return Math.max(0, (isCountable ? counted : view.maxKeys()) - index.failures());
+  }
+
+  long keys() {
+    return index.documents() + index.failures();
+  }
+
+  long bytes() {
+    return index.bytes() + (long) BYTES_PER_TIMED_HASH * timed.size();
+  }
+}

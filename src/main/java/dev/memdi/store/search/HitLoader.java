@@ -1,0 +1,140 @@
+package dev.memdi.store.search;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Element;
+import dev.memdi.api.ElementQuery;
+import dev.memdi.api.Result;
+import dev.memdi.search.DocumentReader;
+import dev.memdi.search.SearchException;
+import dev.memdi.search.SourceDocument;
+import dev.memdi.search.shard.Hit;
+import dev.memdi.search.shard.IndexAnswer;
+import dev.memdi.search.shard.IndexRequest;
+import dev.memdi.table.StoredValue;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Gives the hits of one search their requested content, from the view in which they match. */
+final class HitLoader {
+  private static final Bytes WHOLE_JSON = Bytes.utf8("$");
+
+  private final DocumentView view;
+  private final DocumentReader reader;
+  private final IndexRequest.Search search;
+  private final long maxBytes;
+  private final BooleanSupplier isLate;
+  private final List<DocumentReader.Selector> selectors;
+
+  HitLoader(
+      DocumentView view,
+      DocumentReader reader,
+      IndexRequest.Search search,
+      long maxBytes,
+      BooleanSupplier isLate) {
+    this.view = view;
+    this.reader = reader;
+    this.search = search;
+    this.maxBytes = maxBytes;
+    this.isLate = isLate;
+    this.selectors =
+        search.content().fields().stream().map(field -> reader.selector(field.source())).toList();
+  }
+
+  IndexAnswer.Hits load(IndexAnswer.Hits found) {
+    boolean isPage =
+        search.order() instanceof IndexRequest.Order.ByKey
+            && found.nearest() == IndexAnswer.Hits.NOT_KNN;
+    List<Hit> loaded = new ArrayList<>();
+    long bytes = 0;
+    for (Hit hit : found.hits()) {
+      Hit full = hit.with(search.content().includes(loaded.size()) ? content(hit) : List.of());
+      bytes += full.bytes();
+      if (bytes > maxBytes && isPage && !loaded.isEmpty()) {
+        break;
+      }
+      checkBounds(bytes);
+      loaded.add(full);
+    }
+    return new IndexAnswer.Hits(found.total(), found.nearest(), loaded);
+  }
+
+  private List<Bytes> content(Hit hit) {
+    StoredValue stored = view.get(hit.key());
+    if (stored == null) {
+      return List.of(); // only with broken rules
+    }
+    boolean whole = search.content().whole();
+    Bytes json = stored.type() == CollectionType.JSON ? view.text(stored) : null;
+    SourceDocument source = json == null ? view.source(stored) : SourceDocument.json(json);
+    List<Bytes> content = new ArrayList<>(whole ? hit.fields() : List.of());
+    if (whole && json != null) {
+      addSortField(source, hit, content);
+      Collections.addAll(content, WHOLE_JSON, json);
+    } else if (whole) {
+      addHash(stored, hit, content);
+    }
+
+    long bytes = 0;
+    for (int i = 0; i < selectors.size(); i++) {
+      IndexRequest.Returned field = search.content().fields().get(i);
+      Bytes distance = distance(hit, field.source());
+      Bytes value = distance == null ? selectors.get(i).read(source) : distance;
+      if (value != null) {
+        Collections.addAll(content, field.name(), value);
+        bytes += value.length();
+      }
+      checkBounds(bytes); // a request may name one large field many times
+    }
+    return content;
+  }
+
+  private void addSortField(SourceDocument json, Hit hit, List<Bytes> content) {
+    if (search.order() instanceof IndexRequest.Order.ByField(Bytes field, _)
+        && distance(hit, field) == null) {
+      Bytes value = reader.selector(field).read(json);
+      if (value != null) {
+        Collections.addAll(content, field, value);
+      }
+    }
+  }
+
+  private void addHash(StoredValue hash, Hit hit, List<Bytes> content) {
+    Result all = view.elements(hash).read(new ElementQuery.All(true), maxBytes, maxBytes);
+    if (!(all instanceof Result.Elements(List<Element> fields, _))) {
+      throw tooLarge();
+    }
+    for (Element field : fields) {
+      if (distance(hit, field.name()) == null) {
+        Collections.addAll(content, field.name(), field.value());
+      }
+    }
+  }
+
+  private static @Nullable Bytes distance(Hit hit, Bytes name) {
+    for (int i = 0; i < hit.fields().size(); i += 2) {
+      if (hit.fields().get(i).equals(name)) {
+        return hit.fields().get(i + 1);
+      }
+    }
+    return null;
+  }
+
+  private void checkBounds(long bytes) {
+    if (bytes > maxBytes) {
+      throw tooLarge();
+    }
+    if (isLate.getAsBoolean()) {
+      throw new SearchException(IndexAnswer.Failure.TIMEOUT.line());
+    }
+  }
+
+  private SearchException tooLarge() {
+    return new SearchException(
+        "The results of one shard need more than %d bytes of memory: lower LIMIT, or RETURN fewer fields"
+            .formatted(maxBytes));
+  }
+}

@@ -1,0 +1,23 @@
+package dev.memdi.store.search;
+
+import dev.memdi.api.Clock;
+import dev.memdi.search.index.IndexFactory;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The node's services for the search indexes of one replica.
+ *
+ * @param keyspace its name
+ * @param status receives a thread-safe source of the indexes' states whenever their set changes
+ */
+public record IndexHost(
+    String node,
+    String keyspace,
+    int shard,
+    Clock clock,
+    SearchRules rules,
+    IndexFactory factory,
+    IndexMemory memory,
+    Consumer<Supplier<List<IndexStatus>>> status) {}

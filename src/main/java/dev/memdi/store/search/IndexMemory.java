@@ -1,0 +1,144 @@
+package dev.memdi.store.search;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.search.StoredIndex;
+import dev.memdi.store.capacity.DataMemory;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts a node's search indexes in its {@link DataMemory}, and finds those that don't fit.
+ * Thread-safe.
+ */
+public final class IndexMemory {
+  /** A node that was full before its restart must still be able to rebuild its indexes. */
+  private static final double MAX_FILL = 1.1;
+
+  /** An index below this part of the limit is not the reason why the memory is full. */
+  private static final double NEGLIGIBLE = 0.01;
+
+  /** An oversized index is built again when the other data have shrunk to this part. */
+  private static final double RETRY_AT = 0.9;
+
+  /** With fewer documents, fixed costs distort the size of one. */
+  private static final int MIN_SAMPLE = 1000;
+
+  private record GroupId(String keyspace, Bytes name, long identity, long version) {}
+
+  /** The parts of one index in this node's shards. One is useless alone, so they fail together. */
+  private static final class Group {
+    final List<Account> accounts = new CopyOnWriteArrayList<>();
+    volatile long retryBelow = Long.MAX_VALUE;
+  }
+
+  private final DataMemory memory;
+  private final Map<GroupId, Group> groups = new HashMap<>();
+
+  public IndexMemory(DataMemory memory) {
+    this.memory = memory;
+  }
+
+  /** {@code wake} is called on any thread when the index has become oversized. */
+  synchronized Account open(IndexHost host, StoredIndex index, Runnable wake) {
+    GroupId id = new GroupId(host.keyspace(), index.name(), index.identity(), index.version());
+    Group group = groups.computeIfAbsent(id, _ -> new Group());
+    Account account = new Account(id, group, memory.share(host.shard()), wake);
+    group.accounts.add(account);
+    return account;
+  }
+
+  private synchronized void remove(Account account) {
+    account.group.accounts.remove(account);
+    if (account.group.accounts.isEmpty()) {
+      groups.remove(account.id, account.group);
+    }
+  }
+
+  /** How many keys under an index's prefixes the store has created and removed so far. */
+  record Turnover(long created, long removed) {
+    static final Turnover NONE = new Turnover(0, 0);
+  }
+
+  /**
+   * Counts one replica's index with the size that it will have when it has caught up. Otherwise a
+   * leader would evict too many keys, or accept too many, while the indexer is behind.
+   */
+  final class Account {
+    private final GroupId id;
+    private final Group group;
+    private final DataMemory.Share share;
+    private final Runnable wake;
+    private Turnover latest = Turnover.NONE;
+    private Turnover settled = Turnover.NONE; // when the index last caught up with a view
+    private long settledKeys;
+    private long keys;
+    private long bytes;
+    private boolean isBuilding;
+    private volatile long counted;
+
+    private Account(GroupId id, Group group, DataMemory.Share share, Runnable wake) {
+      this.id = id;
+      this.group = group;
+      this.share = share;
+      this.wake = wake;
+    }
+
+    synchronized void expect(Turnover ofStore) {
+      latest = ofStore;
+      count();
+    }
+
+    /** {@code reached} is that of the view that the index equals; null if there is no such view. */
+    synchronized void measured(
+        long indexBytes, long indexKeys, boolean building, @Nullable Turnover reached) {
+      isBuilding = building;
+      bytes = indexBytes;
+      keys = indexKeys;
+      if (reached != null) {
+        settled = reached;
+        settledKeys = indexKeys;
+      }
+      count();
+    }
+
+    private void count() {
+      long grown = keys < MIN_SAMPLE ? keys : settledKeys + latest.created - settled.created;
+      long least = isBuilding ? keys : 0; // a build may never have had the removed keys
+      long expected = Math.max(least, Math.max(keys, grown) - (latest.removed - settled.removed));
+      long now = keys == 0 ? bytes : (long) ((double) bytes * expected / keys);
+      share.indexChanged(now - counted);
+      counted = now;
+    }
+
+    /**
+     * The index has grown. Refusals and eviction bound its growth by writes, except in a storage
+     * engine. Nothing else bounds a build.
+     */
+    void grew() {
+      if ((isBuilding || share.isInEngine()) && memory.used() > MAX_FILL * memory.limit()) {
+        long own = group.accounts.stream().mapToLong(account -> account.counted).sum();
+        if (own > NEGLIGIBLE * memory.limit() && !isOversized()) {
+          double others = (double) (memory.used() - own - memory.deltaBytes());
+          group.retryBelow = (long) (RETRY_AT * others);
+          group.accounts.forEach(account -> account.wake.run());
+        }
+      }
+    }
+
+    boolean isOversized() {
+      long below = group.retryBelow;
+      if (below != Long.MAX_VALUE && memory.used() - memory.deltaBytes() < below) {
+        group.retryBelow = Long.MAX_VALUE;
+      }
+      return group.retryBelow != Long.MAX_VALUE;
+    }
+
+    void close() {
+      measured(0, 0, false, null);
+      remove(this);
+    }
+  }
+}

@@ -1,0 +1,314 @@
+package dev.memdi.store.search;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Clock;
+import dev.memdi.engine.EngineException;
+import dev.memdi.search.IndexDefinition;
+import dev.memdi.search.SearchException;
+import dev.memdi.search.StoredIndex;
+import dev.memdi.search.query.ParsedQuery;
+import dev.memdi.search.shard.IndexAnswer;
+import dev.memdi.search.shard.IndexRequest;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps one search index of a replica, and answers its requests. An actor calls it off the event
+ * loops. It works in short slices, so that a build shares the threads with other indexes.
+ *
+ * <p>While a request waits, the indexer keeps to that request's view. So the wait ends even if the
+ * writes are faster than the indexer.
+ */
+final class Indexer {
+  private static final Logger LOG = LoggerFactory.getLogger(Indexer.class);
+  private static final long SLICE_NANOS = Duration.ofMillis(5).toNanos();
+
+  /** When the index has been behind for this long, {@code FT.INFO} reports that without waiting. */
+  private static final long INFO_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final long FIRST_RETRY_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long FORGET_NANOS = Duration.ofHours(1).toNanos();
+  private static final int MAX_DOUBLINGS = 6;
+
+  private final IndexHost host;
+  private final Clock clock;
+  private final IndexDefinition definition;
+  private final IndexInbox inbox;
+  private final Consumer<EngineException> damaged;
+  private final IndexMemory.Account account;
+  private @Nullable DerivedIndex derived; // null before the first slice, and after a failure
+  private @Nullable IndexUpdate current;
+  private @Nullable IndexUpdate next;
+  private long behindSince;
+  private long tidiedAt;
+  private String failure = "";
+  private int failures;
+  private long retryAt;
+
+  private volatile IndexStatus status;
+
+  Indexer(
+      IndexHost host,
+      IndexDefinition definition,
+      IndexInbox inbox,
+      IndexMemory.Account account,
+      Consumer<EngineException> damaged) {
+    this.damaged = damaged;
+    this.host = host;
+    this.clock = host.clock();
+    this.definition = definition;
+    this.inbox = inbox;
+    this.account = account;
+    this.retryAt = clock.nanos();
+    this.tidiedAt = clock.nanos();
+    this.status = new IndexStatus(definition.name(), IndexStatus.State.BUILDING, 0, 0, 0, 0);
+  }
+
+  /** Thread-safe. */
+  IndexStatus status() {
+    return status;
+  }
+
+  void runSlice() {
+    try {
+      takeUpdates();
+      openOrClose();
+      if (derived != null) {
+        work(derived);
+      }
+    } catch (RuntimeException | LinkageError | VirtualMachineError | AssertionError e) {
+      // The index is derived, so no error in it may stop the replica or the actor system.
+      failures = clock.nanos() - retryAt > FORGET_NANOS ? 0 : failures;
+      retryAt = clock.nanos() + (FIRST_RETRY_NANOS << Math.min(failures++, MAX_DOUBLINGS));
+      fail(e instanceof SearchException ? String.valueOf(e.getMessage()) : e.toString(), e);
+      if (e instanceof EngineException engine && engine.isDamage()) {
+        damaged.accept(engine);
+      }
+    }
+    if (derived == null) {
+      refuseAll();
+    } else if (current != null || next != null || derived.index.needsTidying()) {
+      inbox.wake();
+    }
+  }
+
+  private void takeUpdates() {
+    next = IndexUpdate.merge(next, inbox.take());
+    behindSince = current == null ? clock.nanos() : behindSince;
+    if (current == null || current.requests.isEmpty()) {
+      current = IndexUpdate.merge(current, next);
+      next = null;
+    }
+  }
+
+  private void openOrClose() {
+    if (account.isOversized()) {
+      if (status.state() != IndexStatus.State.FAILED) {
+        fail("it does not fit into memdi.limits.memory. Delete data, or raise the limit", null);
+      }
+    } else if (derived == null && current != null && clock.nanos() - retryAt >= 0) {
+      current.markAll();
+      derived = new DerivedIndex(host, definition);
+      failure = "";
+      behindSince = clock.nanos();
+    }
+  }
+
+  private void work(DerivedIndex open) {
+    IndexUpdate update = current;
+    if (update == null) {
+      tidy(open);
+      return;
+    }
+    long start = clock.nanos();
+    long bytes = open.bytes();
+    if (!host.rules().catchesUp()) {
+      answerInTurn(open, update, start);
+    }
+    int left = host.rules().keysPerSlice();
+    while (left > 0 && open.isBehind(update)) {
+      open.step(update);
+      left = clock.nanos() - start > SLICE_NANOS ? 0 : left - 1;
+    }
+    report(open, update);
+    if (open.bytes() > bytes) {
+      account.grew();
+    }
+    if (open.isBehind(update)) {
+      answerOverdue(open, update);
+      if (next != null) {
+        answerOverdue(open, next);
+      }
+    } else {
+      answerInTurn(open, update, start);
+      if (update.requests.isEmpty()) {
+        current = null;
+        update.discard();
+        tidyIfStarved(open);
+      }
+    }
+  }
+
+  /** Under steady load no slice is idle, and searches would slow down without any tidying. */
+  private void tidyIfStarved(DerivedIndex open) {
+    if (clock.nanos() - tidiedAt > 2 * SLICE_NANOS && open.index.needsTidying()) {
+      tidy(open);
+    }
+  }
+
+  private void tidy(DerivedIndex open) {
+    var _ = open.index.tidy();
+    tidiedAt = clock.nanos();
+    report(open, null);
+  }
+
+  private void report(DerivedIndex open, @Nullable IndexUpdate update) {
+    double progress = update != null && open.isBehind(update) ? open.progress(update) : 1;
+    account.measured(
+        open.bytes(),
+        open.keys(),
+        open.isReconciling(),
+        update == null || progress < 1 ? null : update.view().turnover());
+    IndexStatus.State state =
+        open.isReconciling() ? IndexStatus.State.BUILDING : IndexStatus.State.READY;
+    status =
+        new IndexStatus(
+            definition.name(),
+            state,
+            progress,
+            open.index.documents(),
+            open.index.failures(),
+            open.bytes());
+  }
+
+  private void answerInTurn(DerivedIndex open, IndexUpdate update, long start) {
+    DocumentView view = (next == null || host.rules().loadsFromSameView() ? update : next).view();
+    boolean hasTime = true;
+    while (hasTime && !update.requests.isEmpty()) {
+      PendingSearch pending = update.requests.getFirst(); // it stays, in case the index fails
+      answer(pending, execute(open, pending, view));
+      update.requests.removeFirst();
+      hasTime = clock.nanos() - start <= SLICE_NANOS;
+    }
+  }
+
+  private IndexAnswer.Body execute(DerivedIndex open, PendingSearch pending, DocumentView view) {
+    BooleanSupplier isLate = () -> inbox.isClosed() || pending.isLate(clock.nanos());
+    long maxBytes = pending.request().maxBytes();
+    try {
+      return switch (pending.request().body()) {
+        case IndexRequest.Info() -> info(pending, status.documents());
+        case IndexRequest.TagValues(Bytes field) -> open.index.tagValues(field, maxBytes, isLate);
+        case IndexRequest.Search _ when isLate.getAsBoolean() -> IndexAnswer.Failure.TIMEOUT;
+        case IndexRequest.Search search -> {
+          HitLoader loader = new HitLoader(view, open.reader, search, maxBytes, isLate);
+          IndexAnswer.Body found = open.index.search(parse(search), search, maxBytes, isLate);
+          yield found instanceof IndexAnswer.Hits hits ? loader.load(hits) : found;
+        }
+      };
+    } catch (SearchException e) {
+      return new IndexAnswer.Failure(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private ParsedQuery parse(IndexRequest.Search search) {
+    IndexRequest.QueryText query = search.query();
+    return ParsedQuery.parse(definition, query.text(), query.parameters(), query.dialect());
+  }
+
+  private void answerOverdue(DerivedIndex open, IndexUpdate update) {
+    long now = clock.nanos();
+    for (Iterator<PendingSearch> all = update.requests.iterator(); all.hasNext(); ) {
+      PendingSearch pending = all.next();
+      if (pending.isInfo() && (now - behindSince > INFO_NANOS || pending.isLate(now))) {
+        answer(pending, info(pending, open.expectedDocuments(update.view())));
+      } else if (pending.isLate(now)) {
+        answer(
+            pending,
+            new IndexAnswer.Failure(
+                "%s: the index is being built (%d %%)"
+                    .formatted(
+                        IndexAnswer.Failure.TIMEOUT.line(), (int) (100 * status.progress()))));
+      } else {
+        continue;
+      }
+      all.remove();
+    }
+  }
+
+  private IndexAnswer.Info info(PendingSearch pending, long documents) {
+    return new IndexAnswer.Info(
+        pending.stored().encode(),
+        documents,
+        status.failedDocuments(),
+        status.bytes(),
+        status.progress(),
+        derived == null ? "" : derived.index.lastError(),
+        derived == null ? Bytes.EMPTY : derived.index.lastErrorKey(),
+        failure);
+  }
+
+  private void answer(PendingSearch pending, IndexAnswer.Body body) {
+    StoredIndex stored = pending.stored();
+    var header =
+        new IndexAnswer.Header(
+            stored.name(), stored.identity(), stored.version(), definition.prefixes());
+    pending.done().accept(inbox.isClosed() ? null : new IndexAnswer(header, body));
+  }
+
+  private void fail(String reason, @Nullable Throwable cause) {
+    closeIndex();
+    failure =
+        "The index %s has failed on node %s: %s"
+            .formatted(
+                SearchException.show(definition.name()),
+                host.node(),
+                reason.replaceAll("\\p{Cntrl}", " "));
+    status = new IndexStatus(definition.name(), IndexStatus.State.FAILED, 0, 0, 0, 0);
+    LOG.warn("shard {}: {}", host.shard(), failure, cause);
+  }
+
+  private void refuseAll() {
+    IndexUpdate all = takeAll();
+    if (all != null) {
+      for (PendingSearch pending : all.requests) {
+        answer(pending, pending.isInfo() ? info(pending, 0) : new IndexAnswer.Failure(failure));
+      }
+      all.setView(null);
+    }
+  }
+
+  private @Nullable IndexUpdate takeAll() {
+    IndexUpdate all = IndexUpdate.merge(current, next);
+    current = null;
+    next = null;
+    return all;
+  }
+
+  private void closeIndex() {
+    DerivedIndex open = derived;
+    derived = null;
+    account.measured(0, 0, false, null);
+    try {
+      if (open != null) {
+        open.index.close();
+      }
+    } catch (RuntimeException e) {
+      LOG.warn("shard {}: can't close a search index", host.shard(), e);
+    }
+  }
+
+  void close() {
+    closeIndex();
+    account.close();
+    IndexUpdate all = IndexUpdate.merge(takeAll(), inbox.take());
+    if (all != null) {
+      all.discard();
+    }
+  }
+}

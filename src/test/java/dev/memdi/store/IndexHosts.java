@@ -1,0 +1,25 @@
+package dev.memdi.store;
+
+import dev.memdi.api.Clock;
+import dev.memdi.search.index.IndexFactory;
+import dev.memdi.store.capacity.DataMemory;
+import dev.memdi.store.search.IndexHost;
+import dev.memdi.store.search.IndexMemory;
+import dev.memdi.store.search.SearchRules;
+
+/** Hosts of search indexes for stores outside a node. */
+public final class IndexHosts {
+  private IndexHosts() {}
+
+  public static IndexHost unused(Clock clock) {
+    return new IndexHost(
+        "a",
+        "default",
+        0,
+        clock,
+        SearchRules.SOUND,
+        IndexFactory.serial(),
+        new IndexMemory(new DataMemory(0)),
+        _ -> {});
+  }
+}
