@@ -1,0 +1,184 @@
+package dev.memdi.search.aggregate;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.search.IndexDefinition;
+import dev.memdi.search.SearchException;
+import dev.memdi.search.query.ParsedQuery;
+import dev.memdi.search.shard.Hit;
+import dev.memdi.search.shard.IndexRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * One run of {@code FT.AGGREGATE}. Its result depends only on the hits and their order, and not on
+ * their division into pages. Errors are {@link SearchException}s.
+ */
+public final class Aggregation {
+  private final DocumentRows documents;
+  private final Map<Bytes, Bytes> parameters;
+  private final AggregateBudget budget;
+  private final List<RowStage> stages = new ArrayList<>();
+  private final List<List<ReplyValue>> results = new ArrayList<>();
+  private Columns columns;
+  private boolean isGrouped;
+  private boolean hasStopped;
+  private long hitsRead;
+  private long total;
+
+  /**
+   * The result of an aggregation.
+   *
+   * @param total the matches or the last groups, less those that a filter removed
+   * @param rows each with names and values in turn
+   */
+  public record Rows(long total, List<List<ReplyValue>> rows) {}
+
+  public Aggregation(
+      AggregatePlan plan,
+      IndexDefinition index,
+      ParsedQuery query,
+      Map<Bytes, Bytes> parameters,
+      AggregateBudget budget) {
+    this.parameters = parameters;
+    this.budget = budget;
+    documents = new DocumentRows(index, query, plan);
+    columns = documents.columns();
+    for (int at = 0; at < plan.steps().size(); at++) {
+      switch (plan.steps().get(at)) {
+        case AggregatePlan.Load load ->
+            load.fields().forEach(field -> documents.load(field.source(), field.name()));
+        case AggregatePlan.Apply apply -> stages.add(apply(apply));
+        case AggregatePlan.Filter filter -> stages.add(filter(compile(filter.expression())));
+        case AggregatePlan.Limit limit ->
+            stages.add(
+                limit(
+                    limit,
+                    plan.steps().stream()
+                        .limit(at)
+                        .anyMatch(AggregatePlan.Filter.class::isInstance)));
+        case AggregatePlan.SortBy sort ->
+            stages.add(
+                new SortStage(
+                    sort.keys(),
+                    name -> column(name, false),
+                    plan.sortedRows(at, sort.max()),
+                    budget));
+        case AggregatePlan.GroupBy groupBy -> {
+          GroupStage group = new GroupStage(groupBy, name -> column(name, false), budget);
+          stages.add(group);
+          columns = group.output();
+          isGrouped = true;
+        }
+      }
+    }
+  }
+
+  /** What the shards must return of each hit. */
+  public IndexRequest.Content content() {
+    return documents.content();
+  }
+
+  /** Takes the next hits, and returns whether it needs more. */
+  public boolean add(List<Hit> hits) {
+    for (Hit hit : hits) {
+      hitsRead++;
+      if (!pass(documents.row(hit), 0)) {
+        hasStopped = true;
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** {@code matches} is the count of the shards, for a run that has not read all hits. */
+  public Rows finish(long matches) {
+    total += hasStopped ? Math.max(matches, hitsRead) : hitsRead;
+    for (int at = 0; at < stages.size(); at++) {
+      int next = at + 1;
+      if (stages.get(at) instanceof GroupStage group) {
+        total = group.size();
+      }
+      stages.get(at).finish(row -> pass(row, next));
+    }
+    return new Rows(total, results);
+  }
+
+  private boolean pass(Cell[] row, int stage) {
+    budget.checkTime();
+    if (stage < stages.size()) {
+      return stages.get(stage).add(row, passed -> pass(passed, stage + 1));
+    }
+    budget.claim(AggregateBudget.bytes(row));
+    List<ReplyValue> fields = new ArrayList<>();
+    columns
+        .named()
+        .forEach((name, column) -> {
+          if (row[column] != Cell.None.MISSING) {
+            budget.claim(name.length());
+            fields.add(ReplyValue.bulk(name));
+            fields.add(row[column].reply());
+          }
+        });
+    if (!isGrouped) {
+      documents.otherFields(row).forEach(cell -> fields.add(cell.reply()));
+    }
+    results.add(fields);
+    return true;
+  }
+
+  private RowStage apply(AggregatePlan.Apply step) {
+    Function<Cell[], Cell> expression = compile(step.expression());
+    int column = columns.define(step.name());
+    return (row, next) -> {
+      row[column] = expression.apply(row);
+      return next.test(row);
+    };
+  }
+
+  private RowStage filter(Function<Cell[], Cell> condition) {
+    return (row, next) -> {
+      if (condition.apply(row).isTrue()) {
+        return next.test(row);
+      }
+      total--;
+      return true;
+    };
+  }
+
+  private static RowStage limit(AggregatePlan.Limit limit, boolean followsFilter) {
+    return new RowStage() {
+      private long seen;
+
+      @Override
+      public boolean add(Cell[] row, Predicate<Cell[]> next) {
+        if (limit.count() == 0) {
+          return followsFilter; // only the total is wanted, which a filter may still lower
+        }
+        return ++seen <= limit.offset()
+            || (next.test(row) && seen < limit.offset() + limit.count());
+      }
+    };
+  }
+
+  private Function<Cell[], Cell> compile(Bytes expression) {
+    return RowExpression.compile(expression, parameters, name -> column(name, true));
+  }
+
+  private int column(Bytes name, boolean forExpression) {
+    if (!isGrouped && !columns.named().containsKey(name)) {
+      documents.loadImplicitly(name, forExpression);
+    }
+    Integer column = columns.named().get(name);
+    if (column == null) {
+      throw new SearchException(
+          "Property `%s` not loaded nor in %s"
+              .formatted(
+                  SearchException.show(name), forExpression || isGrouped ? "pipeline" : "schema"));
+    }
+    return column;
+  }
+}

@@ -1,0 +1,120 @@
+package dev.memdi.search.aggregate;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.search.SearchNumbers;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/** The value of one property in a row. */
+sealed interface Cell {
+
+  /** Neither has a value, but a reply omits only a missing property. */
+  enum None implements Cell {
+    MISSING,
+    NULL
+  }
+
+  /** A number. If {@code text} is not empty, a reply has it in place of the rounded number. */
+  record Numeric(double value, Bytes text) implements Cell {}
+
+  record Text(Bytes text) implements Cell {}
+
+  /** A list, which contains no lists. */
+  record Items(List<Cell> items, long bytes) implements Cell {
+    Items(List<Cell> items) {
+      this(items, items.stream().mapToLong(Cell::bytes).sum() + 64);
+    }
+  }
+
+  static Cell of(double number) {
+    return new Numeric(number + 0.0, Bytes.EMPTY); // the sum turns -0 into 0
+  }
+
+  static Cell of(boolean condition) {
+    return of(condition ? 1 : 0);
+  }
+
+  /** The total order for sorting and grouping: numbers, texts, lists, and then no value. */
+  static int compare(Cell left, Cell right) {
+    return switch (left) {
+      case Numeric a when right instanceof Numeric b ->
+          a.value == b.value ? a.text.compareTo(b.text) : Double.compare(a.value, b.value);
+      case Text a when right instanceof Text b -> a.text.compareTo(b.text);
+      case Items a when right instanceof Items b ->
+          Arrays.compare(a.items.toArray(Cell[]::new), b.items.toArray(Cell[]::new), Cell::compare);
+      default -> Integer.compare(left.rank(), right.rank());
+    };
+  }
+
+  private int rank() {
+    return switch (this) {
+      case Numeric _ -> 0;
+      case Text _ -> 1;
+      case Items _ -> 2;
+      case None _ -> 3;
+    };
+  }
+
+  /** NaN if it can't be converted. */
+  default double number() {
+    return switch (this) {
+      case Numeric numeric -> numeric.value;
+      case Text(Bytes text) -> text.isEmpty() ? 0 : SearchNumbers.parse(text);
+      case Items _, None _ -> Double.NaN;
+    };
+  }
+
+  default boolean isTrue() {
+    return switch (this) {
+      case Numeric numeric -> numeric.value != 0;
+      case Text(Bytes text) -> !text.isEmpty();
+      case Items list -> !list.items.isEmpty();
+      case None _ -> false;
+    };
+  }
+
+  /** The items of a list, nothing if there is no value, and otherwise this value. */
+  default List<Cell> items() {
+    return this instanceof None ? List.of() : List.of(this);
+  }
+
+  /** An estimate of its memory, including its entry in a collection. */
+  default long bytes() {
+    return switch (this) {
+      case Text(Bytes text) -> 96L + text.length();
+      case Numeric numeric -> 96L + numeric.text.length();
+      default -> 8;
+    };
+  }
+
+  default ReplyValue reply() {
+    return switch (this) {
+      case Numeric(double value, Bytes text) ->
+          ReplyValue.bulk(text.isEmpty() ? Bytes.utf8(format(value)) : text);
+      case Text(Bytes text) -> ReplyValue.bulk(text);
+      case Items list -> ReplyValue.array(list.items.stream().map(Cell::reply).toList());
+      case None _ -> ReplyValue.NULL;
+    };
+  }
+
+  /** As Redis does: integers with all their digits, and other numbers as C's {@code %.12g}. */
+  private static String format(double number) {
+    if (!Double.isFinite(number)) {
+      return Double.isNaN(number) ? "nan" : number > 0 ? "inf" : "-inf";
+    }
+    if (number == Math.rint(number) && Math.abs(number) < 0x1p63) {
+      return Long.toString((long) number);
+    }
+    BigDecimal rounded =
+        new BigDecimal(number, new MathContext(12, RoundingMode.HALF_EVEN)).stripTrailingZeros();
+    int exponent = rounded.precision() - rounded.scale() - 1;
+    return exponent >= -4 && exponent < 12
+        ? rounded.toPlainString()
+        : String.format(Locale.ROOT, "%se%+03d", rounded.scaleByPowerOfTen(-exponent), exponent);
+  }
+}

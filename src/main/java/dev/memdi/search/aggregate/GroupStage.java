@@ -1,0 +1,86 @@
+package dev.memdi.search.aggregate;
+
+import dev.memdi.api.Bytes;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+
+/** {@code GROUPBY} with its reducers. Groups are passed on in the order of their keys. */
+final class GroupStage implements RowStage {
+  private final List<AggregatePlan.Reduce> reducers;
+  private final int[] keyColumns;
+  private final int[] reducedColumns;
+  private final Columns output = new Columns();
+  private final AggregateBudget budget;
+  private final TreeMap<Cell[], List<Reducer>> groups =
+      new TreeMap<>((a, b) -> Arrays.compare(a, b, Cell::compare));
+
+  GroupStage(AggregatePlan.GroupBy step, ToIntFunction<Bytes> input, AggregateBudget budget) {
+    this.budget = budget;
+    reducers = step.reducers();
+    keyColumns = step.properties().stream().mapToInt(input).toArray();
+    reducedColumns =
+        reducers.stream().mapToInt(it -> it.property().map(input::applyAsInt).orElse(-1)).toArray();
+    step.properties().forEach(output::define);
+    reducers.forEach(it -> output.define(it.name()));
+  }
+
+  Columns output() {
+    return output;
+  }
+
+  int size() {
+    return groups.size();
+  }
+
+  @Override
+  public boolean add(Cell[] row, Predicate<Cell[]> next) {
+    addToGroups(row, new Cell[keyColumns.length], 0);
+    return true;
+  }
+
+  /** A row with a list as its key belongs to the group of each item. */
+  private void addToGroups(Cell[] row, Cell[] key, int position) {
+    if (position < key.length) {
+      List<Cell> items = row[keyColumns[position]].items();
+      for (Cell item : items.isEmpty() ? List.<Cell>of(Cell.None.NULL) : items) {
+        key[position] = item;
+        addToGroups(row, key, position + 1);
+      }
+      return;
+    }
+    budget.checkTime();
+    List<Reducer> group = groups.get(key);
+    if (group == null) {
+      budget.claim(bytes(key));
+      group = reducers.stream().map(it -> new Reducer(it.kind())).toList();
+      groups.put(key.clone(), group);
+    }
+    for (int i = 0; i < reducedColumns.length; i++) {
+      group.get(i).add(reducedColumns[i] < 0 ? Cell.None.NULL : row[reducedColumns[i]], budget);
+    }
+  }
+
+  @Override
+  public void finish(Predicate<Cell[]> next) {
+    while (!groups.isEmpty()) {
+      Map.Entry<Cell[], List<Reducer>> group = groups.pollFirstEntry();
+      budget.release(bytes(group.getKey()));
+      Cell[] row = output.newRow();
+      System.arraycopy(group.getKey(), 0, row, 0, keyColumns.length);
+      for (int i = 0; i < reducedColumns.length; i++) {
+        row[keyColumns.length + i] = group.getValue().get(i).result();
+      }
+      if (!next.test(row)) {
+        return;
+      }
+    }
+  }
+
+  private long bytes(Cell[] key) {
+    return AggregateBudget.bytes(key) + (long) Reducer.BYTES * reducers.size();
+  }
+}

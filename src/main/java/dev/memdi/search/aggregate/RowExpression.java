@@ -1,0 +1,190 @@
+package dev.memdi.search.aggregate;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.search.SearchException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Compiles the expression of an {@code APPLY} or {@code FILTER} to a function of a row. */
+final class RowExpression {
+  // These bound the recursion of parsing and of evaluation.
+  private static final int MAX_DEPTH = 64;
+  private static final int MAX_OPERANDS = 512;
+
+  private static final Pattern NUMBER =
+      Pattern.compile("(\\d++\\.?+\\d*+|\\.\\d++)([eE][+-]?+\\d++)?+");
+  private static final Pattern NAME = Pattern.compile("[\\w\\x80-\\xff]++");
+
+  private final String text; // one character for each byte
+  private final Map<Bytes, Bytes> parameters;
+  private final ToIntFunction<Bytes> columns;
+  private int at;
+  private int operands;
+
+  private RowExpression(Bytes text, Map<Bytes, Bytes> parameters, ToIntFunction<Bytes> columns) {
+    this.text = new String(text.array(), StandardCharsets.ISO_8859_1);
+    this.parameters = parameters;
+    this.columns = columns;
+  }
+
+  static Function<Cell[], Cell> compile(
+      Bytes text, Map<Bytes, Bytes> parameters, ToIntFunction<Bytes> columns) {
+    RowExpression parser = new RowExpression(text, parameters, columns);
+    Function<Cell[], Cell> whole = parser.expression(0, 0);
+    if (parser.at < text.length()) {
+      throw parser.error("expected an operator");
+    }
+    return whole;
+  }
+
+  private Function<Cell[], Cell> expression(int minPrecedence, int depth) {
+    Function<Cell[], Cell> result = operand(depth);
+    while (operator(minPrecedence) instanceof InfixOperator operator) {
+      int next = operator.precedence + (operator == InfixOperator.POWER ? 0 : 1);
+      Function<Cell[], Cell> left = result;
+      Function<Cell[], Cell> right = expression(next, depth + 1);
+      result = row -> operator.apply(left.apply(row), () -> right.apply(row));
+    }
+    return result;
+  }
+
+  private @Nullable InfixOperator operator(int minPrecedence) {
+    for (InfixOperator operator : InfixOperator.values()) {
+      if (operator.precedence >= minPrecedence && accept(operator.symbol)) {
+        return operator;
+      }
+    }
+    return null;
+  }
+
+  private Function<Cell[], Cell> operand(int depth) {
+    if (depth > MAX_DEPTH || ++operands > MAX_OPERANDS) {
+      throw error("at most " + MAX_DEPTH + " levels and " + MAX_OPERANDS + " operands are allowed");
+    }
+    if (accept("(")) {
+      Function<Cell[], Cell> inner = expression(0, depth + 1);
+      expect(")");
+      return inner;
+    }
+    if (accept("!")) {
+      return operand(depth + 1).andThen(cell -> Cell.of(!cell.isTrue()));
+    }
+    if (accept("-") || accept("+")) {
+      InfixOperator sign = text.charAt(at - 1) == '-' ? InfixOperator.MINUS : InfixOperator.PLUS;
+      return operand(depth + 1).andThen(cell -> sign.apply(Cell.of(0), () -> cell));
+    }
+    if (accept("@")) {
+      return property(name());
+    }
+    if (accept("$")) {
+      Bytes name = name();
+      Bytes value = parameters.get(name);
+      if (value == null) {
+        throw new SearchException("No such parameter `" + SearchException.show(name) + "`");
+      }
+      return constant(new Cell.Text(value));
+    }
+    if (accept("'") || accept("\"")) {
+      return constant(new Cell.Text(quoted(text.charAt(at - 1))));
+    }
+    String number = match(NUMBER);
+    return number.isEmpty() ? word() : constant(Cell.of(Double.parseDouble(number)));
+  }
+
+  private Function<Cell[], Cell> word() {
+    int start = at;
+    String word = match(NAME);
+    if (word.equalsIgnoreCase("inf")) {
+      return constant(Cell.of(Double.POSITIVE_INFINITY));
+    }
+    if (word.equalsIgnoreCase("null")) {
+      return constant(Cell.None.NULL);
+    }
+    if (!accept("(")) {
+      at = start;
+      throw error("expected a number, a quoted string or a @property");
+    }
+    if (!word.equalsIgnoreCase("exists")) {
+      throw SearchException.unsupported("The function " + SearchException.show(bytes(word)));
+    }
+    if (!accept("@")) {
+      throw SearchException.unsupported("The function exists without a @property");
+    }
+    int column = columns.applyAsInt(name());
+    expect(")");
+    return row -> Cell.of(!(row[column] instanceof Cell.None));
+  }
+
+  private Function<Cell[], Cell> property(Bytes name) {
+    int column = columns.applyAsInt(name);
+    return row -> {
+      if (row[column] == Cell.None.MISSING) {
+        throw new SearchException(
+            "Could not find the value of `%1$s` in a document: put FILTER exists(@%1$s) first"
+                .formatted(SearchException.show(name)));
+      }
+      return row[column];
+    };
+  }
+
+  private static Function<Cell[], Cell> constant(Cell value) {
+    return _ -> value;
+  }
+
+  private Bytes quoted(char quote) {
+    StringBuilder content = new StringBuilder();
+    while (at < text.length() && text.charAt(at) != quote) {
+      if (text.charAt(at) == '\\'
+          && at + 1 < text.length()
+          && !Character.isLetterOrDigit(text.charAt(at + 1))) {
+        at++;
+      }
+      content.append(text.charAt(at++));
+    }
+    expect(String.valueOf(quote));
+    return bytes(content.toString());
+  }
+
+  private Bytes name() {
+    String name = match(NAME);
+    if (name.isEmpty()) {
+      throw error("expected a name");
+    }
+    return bytes(name);
+  }
+
+  private String match(Pattern pattern) {
+    Matcher matcher = pattern.matcher(text).region(at, text.length());
+    String found = matcher.lookingAt() ? matcher.group() : "";
+    at += found.length();
+    return found;
+  }
+
+  private boolean accept(String symbol) {
+    while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
+      at++;
+    }
+    boolean found = text.startsWith(symbol, at);
+    at += found ? symbol.length() : 0;
+    return found;
+  }
+
+  private void expect(String symbol) {
+    if (!accept(symbol)) {
+      throw error("expected " + symbol);
+    }
+  }
+
+  private SearchException error(String reason) {
+    return new SearchException("Syntax error at offset " + at + " of an expression: " + reason);
+  }
+
+  private static Bytes bytes(String text) {
+    return Bytes.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
+  }
+}

@@ -1,0 +1,67 @@
+package dev.memdi.search.aggregate;
+
+import dev.memdi.api.Bytes;
+import java.util.Arrays;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+
+/** {@code SORTBY}: a stable sort that keeps only the first rows. */
+final class SortStage implements RowStage {
+  private final List<AggregatePlan.SortKey> keys;
+  private final int[] columns;
+  private final long maxRows;
+  private final AggregateBudget budget;
+  private final TreeMap<Position, Cell[]> rows = new TreeMap<>(this::compare);
+  private long arrivals;
+
+  private record Position(List<Cell> row, long arrival) {}
+
+  SortStage(
+      List<AggregatePlan.SortKey> keys,
+      ToIntFunction<Bytes> input,
+      long maxRows,
+      AggregateBudget budget) {
+    this.keys = keys;
+    this.columns = keys.stream().map(AggregatePlan.SortKey::property).mapToInt(input).toArray();
+    this.maxRows = maxRows;
+    this.budget = budget;
+  }
+
+  @Override
+  public boolean add(Cell[] row, Predicate<Cell[]> next) {
+    budget.claim(AggregateBudget.bytes(row));
+    rows.put(new Position(Arrays.asList(row), arrivals++), row);
+    if (rows.size() > maxRows) {
+      budget.release(AggregateBudget.bytes(rows.pollLastEntry().getValue()));
+    }
+    return true;
+  }
+
+  @Override
+  public void finish(Predicate<Cell[]> next) {
+    while (!rows.isEmpty()) {
+      Cell[] row = rows.pollFirstEntry().getValue();
+      budget.release(AggregateBudget.bytes(row));
+      if (!next.test(row)) {
+        return;
+      }
+    }
+  }
+
+  /** Rows without a value are last in both directions. */
+  private int compare(Position left, Position right) {
+    for (int i = 0; i < columns.length; i++) {
+      Cell a = left.row.get(columns[i]);
+      Cell b = right.row.get(columns[i]);
+      boolean reverses =
+          keys.get(i).descending() && !(a instanceof Cell.None || b instanceof Cell.None);
+      int order = reverses ? Cell.compare(b, a) : Cell.compare(a, b);
+      if (order != 0) {
+        return order;
+      }
+    }
+    return Long.compare(left.arrival, right.arrival);
+  }
+}
