@@ -2,6 +2,7 @@
 
 import { ask, scopeOf } from './api.js';
 import { byId, element, list, say } from './dom.js';
+import { openIndexes } from './indexes.js';
 import { closeKeys, linkTo, openKeys } from './keys.js';
 import { startOverview } from './overview.js';
 import { may, readRights, readable, rights } from './rights.js';
@@ -48,11 +49,13 @@ async function start() {
 }
 
 const choices = (id) => list(byId(id), (name) => ({ root: element('option', {}, name), update() {} }));
-const [showReadable, showUsable] = ['keyspace', 'command-keyspace'].map(choices);
+const [showReadable, showUsable, showSearchable] = ['keyspace', 'command-keyspace', 'index-keyspace'].map(choices);
 
 function showChoices() {
   byId('to-keys').hidden = readable().length === 0;
+  byId('to-indexes').hidden = readable().length === 0;
   showReadable(readable(), String);
+  showSearchable(readable(), String);
   showUsable(rights.keyspaces.map(({ keyspace }) => keyspace), String);
   showPrompt();
 }
@@ -60,6 +63,9 @@ function showChoices() {
 function pageOf(hash) {
   if (hash === '#users' && may('manage')) {
     return 'users';
+  }
+  if (hash === '#indexes' && readable().length > 0) {
+    return 'indexes';
   }
   if (hash === '#slow' && may('status')) {
     return 'slow';
@@ -75,12 +81,15 @@ function show() {
   const [keyspace, database] = scope.split('@');
   const page = pageOf(location.hash);
   byId('notice').hidden = true;
-  for (const name of ['cluster', 'keys', 'terminal', 'slow', 'users']) {
+  for (const name of ['cluster', 'keys', 'indexes', 'terminal', 'slow', 'users']) {
     byId(name).hidden = name !== page;
     byId(`to-${name}`).setAttribute('aria-current', name === page ? 'page' : 'false');
   }
   if (page === 'terminal') {
     openTerminal();
+  }
+  if (page === 'indexes') {
+    openIndexes();
   }
   if (page === 'slow') {
     openSlowLog();

@@ -311,6 +311,31 @@ class ConsoleKeysTest {
   }
 
   @Test
+  void indexIsListedWithItsStateAndQueried() {
+    browser.openTab(cluster.console(0, "#commands"));
+    replies(
+        "ft.create <b>ikes prefix 1 bike: schema name text price numeric",
+        "eval \"for i = 1, 25 do redis.call('hset', 'bike:' .. i, 'name', '<i>vélo', 'price', i) end\" 0",
+        "hset bike:bad price cheap");
+    browser.click("#to-indexes");
+    browser.text("#index-rows tr", text -> text.matches("(?s)<b>ikes\\s+ready; 1 document left out \\(bike:bad: .*\\s25\\s+[\\d.]+ .?i?B.*@price NUMERIC"));
+
+    browser.type("#index-options", "SORTBY price DESC RETURN 1 name");
+    browser.type("#index-query", "vélo @price:[3 +inf]" + Keys.ENTER);
+    browser.text("#hit-news", "1 to 20 of 23 documents"::equals);
+    browser.click("#hits-next");
+    browser.text("#hit-rows tr", text -> text.matches("bike:5\\s+name: <i>vélo"));
+    assertThat(browser.isShown("#hits-next")).isFalse();
+
+    browser.type("#index-query", "(vélo" + Keys.ENTER);
+    browser.text("#hit-news", text -> text.contains("Syntax error at offset"));
+    assertThat(browser.isShown("#hits")).isFalse();
+
+    browser.click("#to-terminal");
+    assertThat(replies("del bike:bad", "ft.dropindex <b>ikes dd")).endsWith("OK");
+  }
+
+  @Test
   void transactionWaitsForExecAndSecretsAreNotKept() {
     browser.openTab(cluster.console(0, "#commands"));
     assertThat(replies("multi" + Keys.ENTER + "incr cli:t" + Keys.ENTER + "exec"))
