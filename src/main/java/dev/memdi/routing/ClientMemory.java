@@ -18,6 +18,7 @@ import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -66,6 +67,7 @@ public final class ClientMemory implements Extension {
   private final InputBudget anonymousInput =
       new InputBudget(Runtime.getRuntime().maxMemory() / 64, 1 << 10, writes);
   private final StateBudget state = new StateBudget(this::limit);
+  private final AtomicLong aggregations = new AtomicLong();
   private final HeapGuard guard = new HeapGuard();
   private final Executor later;
   private volatile long limit;
@@ -129,6 +131,11 @@ public final class ClientMemory implements Extension {
 
   WriteBudget writes() {
     return writes;
+  }
+
+  /** The bytes that all running aggregations hold. */
+  public AtomicLong aggregations() {
+    return aggregations;
   }
 
   public StateBudget state() {

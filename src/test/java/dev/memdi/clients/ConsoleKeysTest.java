@@ -318,7 +318,11 @@ class ConsoleKeysTest {
         "eval \"for i = 1, 25 do redis.call('hset', 'bike:' .. i, 'name', '<i>vélo', 'price', i) end\" 0",
         "hset bike:bad price cheap");
     browser.click("#to-indexes");
-    browser.text("#index-rows tr", text -> text.matches("(?s)<b>ikes\\s+ready; 1 document left out \\(bike:bad: .*\\s25\\s+[\\d.]+ .?i?B.*@price NUMERIC"));
+    browser.text(
+        "#index-rows tr",
+        text ->
+            text.matches(
+                "(?s)<b>ikes\\s+ready; 1 document left out \\(bike:bad: .*\\s25\\s+[\\d.]+ .?i?B.*@price NUMERIC"));
 
     browser.type("#index-options", "SORTBY price DESC RETURN 1 name");
     browser.type("#index-query", "vélo @price:[3 +inf]" + Keys.ENTER);

@@ -90,6 +90,21 @@ class SearchCommandsTest {
   }
 
   @Test
+  void aggregationReadsAllPagesOfAllShards() {
+    // One shard has more matches than a page.
+    client.call(
+        "EVAL",
+        "for i = 1, 18000 do redis.call('HSET', (i % 20 == 0 and 'b:' or 'a:{x}') .. i, 'n', i) end",
+        "0");
+    assertThat(call("FT.AGGREGATE i * GROUPBY 0 REDUCE COUNT 0 AS c REDUCE SUM 1 @n AS s"))
+        .isEqualTo("[:1, [c, 18000, s, 162009000]]");
+    call("HELLO 3");
+    assertThat(client.exactly(words("FT.AGGREGATE i * SORTBY 2 @n DESC MAX 1")).toString())
+        .contains(
+            "*1[%2[+extra_attributes, %1[\"n, \"18000], +values, *0]], +total_results, :18000");
+  }
+
+  @Test
   void version3RepliesWithMaps() {
     call("HSET a:1 t X");
     call("HELLO 3");
@@ -140,6 +155,8 @@ class SearchCommandsTest {
               "FT.SEARCH i *",
               "FT.SEARCH alias *",
               "FT.SEARCH i (",
+              "FT.AGGREGATE i * LOAD *",
+              "FT.AGGREGATE i (",
               "FT.INFO i",
               "FT.TAGVALS i t")) {
         assertThat(partial.call(command.split(" "))).as(command).startsWith("-NOPERM");

@@ -117,6 +117,7 @@ class CommandNeedsTest {
       FT.INFO absent
       FT.SEARCH absent *
       FT.TAGVALS absent t
+      FT.AGGREGATE absent *
       FUNCTION DELETE library
       FUNCTION DUMP
       FUNCTION FLUSH

@@ -49,6 +49,7 @@ public final class SearchCommands {
         change(IndexCommand.ALIASDEL),
         read(IndexCommand.LIST.word(), IndexCommand.LIST.arity(), SearchCommands::onDefinitions),
         read("ft.search", -3, SearchCommands::search),
+        read("ft.aggregate", -3, AggregateCommand::run),
         read("ft.info", 2, SearchCommands::info),
         read("ft.tagvals", 3, SearchCommands::tagValues));
   }
