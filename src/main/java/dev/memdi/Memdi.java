@@ -19,6 +19,7 @@ import dev.memdi.edge.http.HttpEdge;
 import dev.memdi.edge.http.MountedRoutes;
 import dev.memdi.edge.resp.RespEdge;
 import dev.memdi.link.LoopExecutor;
+import dev.memdi.metrics.IndexMeters;
 import dev.memdi.metrics.NodeMeters;
 import dev.memdi.metrics.PlacementMeters;
 import dev.memdi.metrics.ReshardingMeters;
@@ -138,6 +139,7 @@ public final class Memdi implements Extension {
     NodeMeters.register(NodeStatistics.of(system), meters);
     ClientMemory clientMemory = ClientMemory.of(system, settings);
     NodeMeters.register(clientMemory, meters);
+    IndexMeters.register(board, meters);
     HeapWatch.start(system, clientMemory.guard(), new SystemClock());
     StoredKeyspaces stored = DataClaim.make(system, settings);
     NodeEngines engines = NodeEngines.start(system, settings, stored);

@@ -46,6 +46,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -280,6 +281,10 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
     return found == null
         ? new ReplicaBoard(shard, new DataMemory(0), clock, expired, evicted)
         : found.replica();
+  }
+
+  void forEachReplica(BiConsumer<Keyspace, ReplicaBoard> action) {
+    shards.values().forEach(shard -> action.accept(shard.keyspace(), shard.replica()));
   }
 
   /** The replicas of all keyspaces, by the numbers of their shards. */

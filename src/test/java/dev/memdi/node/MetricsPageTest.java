@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.Memdi;
 import dev.memdi.Ports;
 import dev.memdi.api.admin.AdminCommand;
+import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.testing.Await;
 import dev.memdi.tls.TestCertificates;
 import io.grpc.Grpc;
@@ -116,7 +117,10 @@ class MetricsPageTest {
     try (HttpClient client = HttpClient.newHttpClient()) {
       Memdi node = Memdi.get(system);
       node.whenReady().toCompletableFuture().join();
-      var _ = node.serveResp().orElseThrow();
+      try (var redis = new RawRespClient(node.serveResp().orElseThrow().getPort())) {
+        assertThat(redis.call("FT.CREATE", "prices", "SCHEMA", "n", "NUMERIC")).isEqualTo("+OK");
+        assertThat(redis.call("HSET", "bad", "n", "x")).isEqualTo(":1");
+      }
       callGrpc(node.serveGrpc().orElseThrow().getPort());
       var freeze = new AdminCommand.FreezeKeyspace("default");
       var _ = node.administration().execute(freeze).toCompletableFuture().join();
@@ -133,6 +137,8 @@ class MetricsPageTest {
           text ->
               Stream.of("http_requests", "grpc_requests", "engine_disk_bytes", "leaderless_bytes")
                       .allMatch(name -> text.contains("\nmemdi_" + name))
+                  && text.lines()
+                      .anyMatch(line -> line.matches("memdi_index_failed_documents.*prices.* 1.0"))
                   && text.lines()
                       .anyMatch(line -> line.matches("memdi_store_frozen.*default.* 1.0")));
     } finally {
