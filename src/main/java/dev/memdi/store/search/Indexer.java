@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 final class Indexer {
   private static final Logger LOG = LoggerFactory.getLogger(Indexer.class);
   private static final long SLICE_NANOS = Duration.ofMillis(5).toNanos();
+  private static final long MAX_TIDY_NANOS = Duration.ofMillis(100).toNanos();
 
   /** When the index has been behind for this long, {@code FT.INFO} reports that without waiting. */
   private static final long INFO_NANOS = Duration.ofSeconds(1).toNanos();
@@ -45,7 +46,7 @@ final class Indexer {
   private @Nullable IndexUpdate current;
   private @Nullable IndexUpdate next;
   private long behindSince;
-  private long tidiedAt;
+  private long tidyCredit; // in nanoseconds
   private String failure = "";
   private int failures;
   private long retryAt;
@@ -65,7 +66,7 @@ final class Indexer {
     this.inbox = inbox;
     this.account = account;
     this.retryAt = clock.nanos();
-    this.tidiedAt = clock.nanos();
+
     this.status = new IndexStatus(definition.name(), IndexStatus.State.BUILDING, 0, 0, 0, 0);
   }
 
@@ -122,7 +123,8 @@ final class Indexer {
   private void work(DerivedIndex open) {
     IndexUpdate update = current;
     if (update == null) {
-      tidy(open);
+      var _ = open.index.tidy();
+      report(open, null);
       return;
     }
     long start = clock.nanos();
@@ -149,22 +151,24 @@ final class Indexer {
       if (update.requests.isEmpty()) {
         current = null;
         update.discard();
-        tidyIfStarved(open);
       }
+      tidy(open, Math.min(clock.nanos() - start, MAX_TIDY_NANOS));
     }
   }
 
-  /** Under steady load no slice is idle, and searches would slow down without any tidying. */
-  private void tidyIfStarved(DerivedIndex open) {
-    if (clock.nanos() - tidiedAt > 2 * SLICE_NANOS && open.index.needsTidying()) {
-      tidy(open);
+  /**
+   * Under steady load no slice is idle. So the graphs get as much time as the searches have taken,
+   * which scan each vector that the graphs lack.
+   */
+  private void tidy(DerivedIndex open, long earnedNanos) {
+    tidyCredit = open.index.needsTidying() ? tidyCredit + earnedNanos : 0;
+    boolean remains = true;
+    while (remains && tidyCredit > 0) {
+      long start = clock.nanos();
+      remains = open.index.tidy();
+      tidyCredit -= Math.max(1, clock.nanos() - start);
+      report(open, null);
     }
-  }
-
-  private void tidy(DerivedIndex open) {
-    var _ = open.index.tidy();
-    tidiedAt = clock.nanos();
-    report(open, null);
   }
 
   private void report(DerivedIndex open, @Nullable IndexUpdate update) {
