@@ -257,6 +257,9 @@ class IndexFeedTest {
     sibling.index(ALL);
     assertThat(answers().toString()).contains("does not fit");
     assertThat(memory.used()).isEqualTo(others);
+    ask("i", new IndexRequest.Info());
+    store.index(ALL);
+    assertThat(((IndexAnswer.Info) answers().getFirst()).documents()).isEqualTo(500);
     memory.share(1).changed(-others);
     assertThat(search("*")).hasSize(500);
   }

@@ -7,7 +7,6 @@ import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.IndexedValue;
 import dev.memdi.search.index.ShardIndex;
 import dev.memdi.table.StoredValue;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /** Brings a {@link ShardIndex} up to a view of the table, one key at a time. */
 final class DerivedIndex {
   private static final int BYTES_PER_TIMED_HASH = 200;
-  private static final long MAX_COUNT_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** Clients take a progress of 1 for the end of the build. */
   private static final double MAX_PROGRESS = 0.99;
@@ -36,9 +34,6 @@ final class DerivedIndex {
 
   private final Map<Key, TimedHash> timed = new HashMap<>();
   private @Nullable Reconciliation reconciliation;
-  private boolean isCountable = true;
-  private long countedRevision = -1;
-  private long counted;
 
   DerivedIndex(IndexHost host, IndexDefinition definition) {
     this.host = host;
@@ -122,26 +117,6 @@ final class DerivedIndex {
         reconciliation == null
             ? keys() / (keys() + update.dirtyKeys() + 1.0)
             : reconciliation.progress());
-  }
-
-  /**
-   * The documents of a view that it is behind. Clients number their new keys by this count, so it
-   * includes those that are not indexed yet. For very many keys, it is an upper bound.
-   */
-  long expectedDocuments(DocumentView view) {
-    if (isCountable && countedRevision != view.revision()) {
-      long start = host.clock().nanos();
-      counted = 0;
-      countedRevision = view.revision();
-      isCountable =
-          view.scan(
-              null,
-              stored -> {
-                counted += view.isDocument(stored) ? 1 : 0;
-                return host.clock().nanos() - start < MAX_COUNT_NANOS;
-              });
-    }
-    return Math.max(0, (isCountable ? counted : view.maxKeys()) - index.failures());
   }
 
   long keys() {

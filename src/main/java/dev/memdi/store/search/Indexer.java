@@ -40,6 +40,7 @@ final class Indexer {
   private final Clock clock;
   private final IndexDefinition definition;
   private final IndexInbox inbox;
+  private final DocumentCounter counter = new DocumentCounter();
   private final Consumer<EngineException> damaged;
   private final IndexMemory.Account account;
   private @Nullable DerivedIndex derived; // null before the first slice, and after a failure
@@ -142,9 +143,9 @@ final class Indexer {
       account.grew();
     }
     if (open.isBehind(update)) {
-      answerOverdue(open, update);
+      answerOverdue(update);
       if (next != null) {
-        answerOverdue(open, next);
+        answerOverdue(next);
       }
     } else {
       answerInTurn(open, update, start);
@@ -225,12 +226,12 @@ final class Indexer {
     return ParsedQuery.parse(definition, query.text(), query.parameters(), query.dialect());
   }
 
-  private void answerOverdue(DerivedIndex open, IndexUpdate update) {
+  private void answerOverdue(IndexUpdate update) {
     long now = clock.nanos();
     for (Iterator<PendingSearch> all = update.requests.iterator(); all.hasNext(); ) {
       PendingSearch pending = all.next();
       if (pending.isInfo() && (now - behindSince > INFO_NANOS || pending.isLate(now))) {
-        answer(pending, info(pending, open.expectedDocuments(update.view())));
+        answer(pending, infoFromTable(pending, update));
       } else if (pending.isLate(now)) {
         answer(
             pending,
@@ -243,6 +244,11 @@ final class Indexer {
       }
       all.remove();
     }
+  }
+
+  private IndexAnswer.Info infoFromTable(PendingSearch pending, IndexUpdate update) {
+    long documents = counter.count(update.view(), clock) - status.failedDocuments();
+    return info(pending, Math.max(0, documents));
   }
 
   private IndexAnswer.Info info(PendingSearch pending, long documents) {
@@ -281,7 +287,9 @@ final class Indexer {
     IndexUpdate all = takeAll();
     if (all != null) {
       for (PendingSearch pending : all.requests) {
-        answer(pending, pending.isInfo() ? info(pending, 0) : new IndexAnswer.Failure(failure));
+        answer(
+            pending,
+            pending.isInfo() ? infoFromTable(pending, all) : new IndexAnswer.Failure(failure));
       }
       all.setView(null);
     }
