@@ -3,6 +3,7 @@ package dev.memdi.routing.search;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Key;
+import dev.memdi.api.Refusal;
 import dev.memdi.command.CommandException;
 import dev.memdi.config.Limits;
 import dev.memdi.routing.NodeRouter;
@@ -130,11 +131,31 @@ public final class IndexReads {
 
   /** The number of matches, and the hits from the offset up to the search's limit. */
   public CompletableFuture<Hits> search(Bytes index, Search search, int offset) {
-    return attempt(
-        index,
-        1,
-        rounds ->
-            page(rounds, search, offset, PageContent.estimate(search, offset, rounds.shards())));
+    return attempt(index, 1, rounds -> page(rounds, search, offset))
+        .thenApply(this::withinOneReply);
+  }
+
+  private Hits withinOneReply(Hits page) {
+    long bytes = page.hits().stream().mapToLong(Hit::bytes).sum();
+    if (bytes > options.message()) {
+      throw new CommandException(new Refusal.TooLarge("the answer", bytes, options.message()));
+    }
+    return page;
+  }
+
+  /** A page of large documents may fit into memory, although its likely candidates do not. */
+  private CompletableFuture<Hits> page(ShardRounds rounds, Search search, int offset) {
+    return page(rounds, search, offset, PageContent.estimate(search, offset, rounds.shards()))
+        .exceptionallyCompose(failure ->
+            isTooLarge(failure) && search.content().hasFields()
+                ? page(rounds, search, offset, PageContent.none(search, rounds.shards()))
+                : CompletableFuture.failedFuture(failure));
+  }
+
+  private static boolean isTooLarge(Throwable failure) {
+    return causeOf(failure) instanceof CommandException error
+        && (error.refusal() instanceof Refusal.TooLarge
+            || error.line().startsWith(IndexAnswer.Failure.TOO_LARGE));
   }
 
   private CompletableFuture<Hits> page(

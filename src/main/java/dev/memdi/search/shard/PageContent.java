@@ -38,6 +38,11 @@ public record PageContent(List<Content> shards, long margin) {
     return new PageContent(Collections.nCopies(shards, content), 1);
   }
 
+  /** Loads nothing, so that the next round can load exactly the page. */
+  public static PageContent none(Search search, int shards) {
+    return new PageContent(Collections.nCopies(shards, search.content().between(0, 0)), 0);
+  }
+
   public Content of(int shard) {
     return shards.get(shard);
   }
@@ -63,7 +68,7 @@ public record PageContent(List<Content> shards, long margin) {
     }
     return isComplete
         ? Optional.empty()
-        : Optional.of(new PageContent(next, Math.min(8 * margin, Integer.MAX_VALUE)));
+        : Optional.of(new PageContent(next, Math.min(8 * margin + 1, Integer.MAX_VALUE)));
   }
 
   private static Content between(Content content, long from, long to) {

@@ -69,16 +69,16 @@ class SearchCommandsTest {
 
   @Test
   void largePagesOfOneShardArriveThroughEachNode() {
-    String filler = "f".repeat(20_000);
+    String filler = "f".repeat(10_000);
     client.pipeline(
         IntStream.range(0, 300)
             .mapToObj(n -> words("HSET a:{x}" + n + " n " + n + " filler " + filler))
             .toList());
     for (int node = 0; node < 3; node++) {
       try (RawRespClient other = nodes.raw(node)) {
-        List<WireReply> reply =
-            other.exactly(words("FT.SEARCH i * SORTBY n LIMIT 50 1000")).items();
-        assertThat(reply.size()).isEqualTo(501);
+        WireReply page = other.exactly(words("FT.SEARCH i * SORTBY n LIMIT 50 1000"));
+        assertThat(page.text()).isEqualTo("501");
+        List<WireReply> reply = page.items();
         for (int i = 0; i < 250; i++) {
           assertThat(reply.get(2 * i + 1).text()).isEqualTo("a:{x}" + (50 + i));
           assertThat(reply.get(2 * i + 2).items())
@@ -102,6 +102,19 @@ class SearchCommandsTest {
     assertThat(client.exactly(words("FT.AGGREGATE i * SORTBY 2 @n DESC MAX 1")).toString())
         .contains(
             "*1[%2[+extra_attributes, %1[\"n, \"18000], +values, *0]], +total_results, :18000");
+  }
+
+  @Test
+  void onlyThePageMustFitIntoAReply() {
+    String filler = "f".repeat(900_000); // these nodes allow replies of 4 MiB
+    for (int n = 0; n < 8; n++) {
+      call("HSET a:{x}" + n + " t together filler " + filler);
+      call("HSET b:" + n + " t apart filler " + filler);
+    }
+    assertThat(client.exactly(words("FT.SEARCH i @t:{together} LIMIT 3 4")).text()).isEqualTo("9");
+    assertThat(client.exactly(words("FT.SEARCH i @t:{together}")).text()).contains("lower LIMIT");
+    assertThat(client.exactly(words("FT.SEARCH i @t:{apart}")).text())
+        .contains("memdi.limits.message");
   }
 
   @Test
