@@ -219,6 +219,7 @@ record PackageImports(String name, List<String> mayImport) {
               "node",
               ROOT, // for CannotStartException, which is released
               "command",
+              "search",
               "coordination",
               "resharding",
               "resharding.copy",

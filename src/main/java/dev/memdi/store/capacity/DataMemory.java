@@ -4,6 +4,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Shortage;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.store.search.IndexMemory;
 import dev.memdi.table.layered.ReplicaStores;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,12 +34,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Nodes of earlier versions publish no limit, and can't read a log in which writes were refused
  * for lack of memory. While there is such a node, there is no limit.
  */
-public final class DataMemory {
+public final class DataMemory implements IndexMemory.NodeHeap {
   /** From this part of its limit on, a node that can evict reports its shards to their leaders. */
   private static final double NEARLY_FULL = 0.85;
 
   /** The data of one shard on this node, and the nodes that have a replica of the shard. */
-  public final class Share {
+  public final class Share implements IndexMemory.ShardHeap {
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong indexBytes = new AtomicLong(); // a part of the bytes
     private volatile boolean here;
@@ -58,6 +59,7 @@ public final class DataMemory {
     }
 
     /** Like {@link #changed}, for the shard's search indexes. */
+    @Override
     public void indexChanged(long byBytes) {
       indexBytes.addAndGet(byBytes);
       changed(byBytes);
@@ -77,6 +79,7 @@ public final class DataMemory {
       stores = engine;
     }
 
+    @Override
     public boolean isInEngine() {
       return stores != null;
     }
@@ -117,6 +120,7 @@ public final class DataMemory {
     this.smallest = limit;
   }
 
+  @Override
   public Share share(int shard) {
     return shares.computeIfAbsent(shard, _ -> new Share());
   }
@@ -364,6 +368,7 @@ public final class DataMemory {
   }
 
   /** The bytes of all deltas, which the engines have still to write. */
+  @Override
   public long deltaBytes() {
     return shares.values().stream()
         .filter(Share::isInEngine)
@@ -371,11 +376,13 @@ public final class DataMemory {
         .sum();
   }
 
+  @Override
   public long used() {
     return used.get();
   }
 
   /** The limit of this node, whatever the limits of the others. */
+  @Override
   public long limit() {
     return limit;
   }

@@ -2,7 +2,6 @@ package dev.memdi.store.search;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.search.StoredIndex;
-import dev.memdi.store.capacity.DataMemory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts a node's search indexes in its {@link DataMemory}, and finds those that don't fit.
+ * Counts a node's search indexes as a part of its data, and finds those that don't fit.
  * Thread-safe.
  */
 public final class IndexMemory {
@@ -26,6 +25,25 @@ public final class IndexMemory {
   /** With fewer documents, fixed costs distort the size of one. */
   private static final int MIN_SAMPLE = 1000;
 
+  /** The memory for the data of a node. */
+  public interface NodeHeap {
+    long used();
+
+    long limit();
+
+    /** The part that storage engines free by themselves. */
+    long deltaBytes();
+
+    ShardHeap share(int shard);
+  }
+
+  /** One shard's part of a {@link NodeHeap}. */
+  public interface ShardHeap {
+    void indexChanged(long byBytes);
+
+    boolean isInEngine();
+  }
+
   private record GroupId(String keyspace, Bytes name, long identity, long version) {}
 
   /** The parts of one index in this node's shards. One is useless alone, so they fail together. */
@@ -34,10 +52,10 @@ public final class IndexMemory {
     volatile long retryBelow = Long.MAX_VALUE;
   }
 
-  private final DataMemory memory;
+  private final NodeHeap memory;
   private final Map<GroupId, Group> groups = new HashMap<>();
 
-  public IndexMemory(DataMemory memory) {
+  public IndexMemory(NodeHeap memory) {
     this.memory = memory;
   }
 
@@ -69,7 +87,7 @@ public final class IndexMemory {
   final class Account {
     private final GroupId id;
     private final Group group;
-    private final DataMemory.Share share;
+    private final ShardHeap share;
     private final Runnable wake;
     private Turnover latest = Turnover.NONE;
     private Turnover settled = Turnover.NONE; // when the index last caught up with a view
@@ -79,7 +97,7 @@ public final class IndexMemory {
     private boolean isBuilding;
     private volatile long counted;
 
-    private Account(GroupId id, Group group, DataMemory.Share share, Runnable wake) {
+    private Account(GroupId id, Group group, ShardHeap share, Runnable wake) {
       this.id = id;
       this.group = group;
       this.share = share;
