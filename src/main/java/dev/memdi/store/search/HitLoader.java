@@ -134,7 +134,7 @@ final class HitLoader {
 
   private SearchException tooLarge() {
     return new SearchException(
-        "The results of one shard need more than %d bytes of memory: lower LIMIT, or RETURN fewer fields"
-            .formatted(maxBytes));
+        IndexAnswer.Failure.TOO_LARGE
+            + "%d bytes of memory: lower LIMIT, or RETURN fewer fields".formatted(maxBytes));
   }
 }
