@@ -81,9 +81,23 @@ final class VectorSpace implements Closeable {
     return finish(
         options.metric() == Metric.L2
             ? VectorUtil.squareDistance(x, y)
-            : VectorUtil.dotProduct(x, y),
+            : dotProduct(x, y, a.norm * b.norm),
         a,
         b);
+  }
+
+  /**
+   * Sums in fixed point: without the incubating Vector API, the JVM vectorizes only sums of
+   * integers. The product of the norms bounds the sum, so it can't overflow.
+   */
+  private static double dotProduct(float[] x, float[] y, double norms) {
+    float scale = (float) (0x1p30 / norms);
+    int half = x.length >> 1;
+    int sum = x.length % 2 == 0 ? 0 : (int) (x[2 * half] * y[2 * half] * scale);
+    for (int i = 0; i < half; i++) {
+      sum += (int) ((x[i] * y[i] + x[i + half] * y[i + half]) * scale);
+    }
+    return sum / (double) scale;
   }
 
   /** Whether the distance surely exceeds the bound, despite the rounding of its estimate. */
@@ -100,7 +114,7 @@ final class VectorSpace implements Closeable {
 
   // Outside this range, products of floats may overflow or vanish.
   private boolean suitsFloats(StoredVector vector) {
-    return isFloat && vector.norm > 1e-15 && vector.norm < 1e15;
+    return isFloat && vector.norm > 1e-12 && vector.norm < 1e12;
   }
 
   private double finish(double sum, StoredVector a, StoredVector b) {

@@ -1,15 +1,19 @@
 package dev.memdi.search.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.search.VectorOptions;
+import dev.memdi.search.VectorOptions.Metric;
 import dev.memdi.testing.TestProfile;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +38,7 @@ class VectorIndexTest {
   }
 
   @Test
+  @Tag("long")
   void recallHoldsWhileAGraphIsBuiltAndReplaced(@TempDir Path scratch) {
     try (var docs = new IndexFixture(IndexFactory.inDirectory(scratch), SCHEMA)) {
       for (int round = 0; round < TestProfile.count(7, 40); round++) {
@@ -65,6 +70,37 @@ class VectorIndexTest {
       docs.vector = IndexFixture.floats(0.5, 0.5, 0.5, 0.5);
       assertThat(docs.keys("*=>[KNN 3 @v $q]")).containsExactly("0", "1", "10");
       assertThat(docs.keys("*=>[KNN 2147483647 @v $q]")).hasSize(1500);
+    }
+  }
+
+  @Test
+  void estimatesAreCloseAndNeverHideAMatch() {
+    for (int i = 0; i < 600; i++) {
+      int dimensions = 1 + random.nextInt(i % 2 == 0 ? 4 : 800);
+      double scale = Math.pow(10, random.nextInt(-25, 25));
+      Metric metric = Metric.values()[i % 3];
+      var options =
+          new VectorOptions(
+              VectorOptions.Algorithm.FLAT,
+              VectorOptions.ElementType.FLOAT32,
+              dimensions,
+              metric,
+              16,
+              200,
+              10,
+              0.01);
+      var space = new VectorSpace(options, null);
+      Supplier<StoredVector> next =
+          () ->
+              space.decode(
+                  IndexFixture.floats(random.doubles(dimensions, -scale, scale).toArray()));
+      StoredVector a = next.get();
+      for (StoredVector b : List.of(a, next.get())) {
+        assertThat(space.exceeds(a, b, space.distance(a, b))).as("%s", options).isFalse();
+        if (metric == Metric.COSINE) {
+          assertThat(space.estimate(a, b)).isCloseTo(space.distance(a, b), within(1e-6));
+        }
+      }
     }
   }
 
