@@ -6,16 +6,27 @@ import dev.memdi.search.IndexField;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.lucene.index.PostingsEnum;
+import org.apache.lucene.util.ArrayUtil;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.IOSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A searchable group of documents, which are numbered from 0. Postings include removed ones. */
 abstract class IndexSegment {
+  private static final int MAX_KEPT_COUNTS = 64;
+
   private final List<@Nullable IndexedDocument> documents = new ArrayList<>();
+  private int[] removals = new int[0];
   private int removed;
+  private final Map<Object, Count> counts = new HashMap<>();
+
+  /** The documents with a word, when the segment had this size and number of removals. */
+  private record Count(int documents, int size, int removed) {}
 
   /** Receives a term and its postings, which are both valid only during the call. */
   interface TermVisitor {
@@ -40,18 +51,19 @@ abstract class IndexSegment {
 
   /** Gives the next number to a document, or to the gap that a removed one has left. */
   final void append(@Nullable IndexedDocument document) {
+    documents.add(document);
     if (document == null) {
-      removed++;
+      remove(size() - 1);
     } else {
       document.segment = this;
-      document.number = size();
+      document.number = size() - 1;
     }
-    documents.add(document);
   }
 
   final void remove(int doc) {
     documents.set(doc, null);
-    removed++;
+    removals = ArrayUtil.grow(removals, removed + 1);
+    removals[removed++] = doc;
   }
 
   final @Nullable IndexedDocument document(int doc) {
@@ -64,6 +76,37 @@ abstract class IndexSegment {
 
   final int removed() {
     return removed;
+  }
+
+  /**
+   * Counts the remaining documents with a word. A common word's count is kept and only corrected,
+   * or a query with one match would still read all its postings.
+   */
+  final int count(Object word, DocumentMatcher.Candidates found, QueryBudget budget)
+      throws IOException {
+    Count known = counts.remove(word);
+    int count = 0;
+    if (known != null && known.size() == size()) {
+      int[] since = Arrays.copyOfRange(removals, known.removed(), removed);
+      Arrays.sort(since);
+      budget.spend(since.length);
+      count = known.documents();
+      for (int doc : since) {
+        count -= found.from(doc) == doc ? 1 : 0;
+      }
+    } else {
+      for (int doc = found.from(0); doc < size(); doc = found.from(doc + 1)) {
+        budget.spend(1);
+        count += document(doc) == null ? 0 : 1;
+      }
+    }
+    if (count > size() / MAX_KEPT_COUNTS) {
+      if (counts.size() == MAX_KEPT_COUNTS) {
+        counts.clear();
+      }
+      counts.put(word, new Count(count, size(), removed));
+    }
+    return count;
   }
 
   final boolean hasAny(PostingsEnum postings) throws IOException {

@@ -34,11 +34,13 @@ final class QueryPlan {
     DocumentMatcher in(IndexSegment segment) throws IOException;
   }
 
+  private record CountedWord(Object identity, Condition frequency) {}
+
   private final ShardIndex index;
   private final IndexRequest.QueryText options;
   private final QueryBudget budget;
   private final TermLookup lookup;
-  private final List<Condition> words = new ArrayList<>();
+  private final List<CountedWord> words = new ArrayList<>();
   private final Condition root;
   private WordCounts counts = new WordCounts(1, 1, Map.of());
 
@@ -60,13 +62,11 @@ final class QueryPlan {
   WordCounts count(List<IndexSegment> segments) throws IOException {
     Map<Bytes, Long> frequencies = new TreeMap<>();
     for (int i = 0; i < words.size(); i++) {
+      CountedWord word = words.get(i);
       long documents = 0;
       for (IndexSegment segment : segments) {
-        DocumentMatcher.Candidates found = words.get(i).in(segment).candidates();
-        for (int doc = found.from(0); doc < segment.size(); doc = found.from(doc + 1)) {
-          budget.spend(1);
-          documents += segment.removed() == 0 || segment.document(doc) != null ? 1 : 0;
-        }
+        documents +=
+            segment.count(word.identity(), word.frequency().in(segment).candidates(), budget);
         budget.endSegment();
       }
       frequencies.put(nameOfWord(i), documents);
@@ -165,7 +165,7 @@ final class QueryPlan {
                   return DocumentMatcher.anyOf(List.of(plain, derived), Double::sum);
                 });
     Bytes name = nameOfWord(words.size());
-    words.add(frequency);
+    words.add(new CountedWord(Map.entry(word, isStemmed), frequency));
     return segment -> scored(frequency.in(segment), segment, name);
   }
 

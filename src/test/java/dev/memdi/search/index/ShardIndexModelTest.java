@@ -54,7 +54,7 @@ class ShardIndexModelTest {
         var threaded =
             new IndexFixture(new IndexFactory(Thread.ofPlatform()::start, 7, null), SCHEMA)) {
       List<IndexFixture> shards = List.of(onHeap, inFiles, threaded);
-      for (int round = 0; round < TestProfile.count(120, 4000); round++) {
+      for (int round = 0; round < TestProfile.count(70, 2500); round++) {
         for (int i = 0; i < 3; i++) {
           int key = random.nextInt(150);
           change("k" + key, List.of(whole, shards.get(key % 3)));

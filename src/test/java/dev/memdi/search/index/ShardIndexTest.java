@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ShardIndexTest {
@@ -65,6 +66,7 @@ class ShardIndexTest {
   }
 
   @Test
+  @Tag("long")
   void documentWithTooManyWordsFailsAloneUntilItIsReplaced() {
     docs.put("a", "tea");
     docs.put("b", "tea");
@@ -129,10 +131,13 @@ class ShardIndexTest {
   }
 
   @Test
-  void rareTagSparesTheScanOfACommonOne() {
-    fill(1100);
+  @Tag("long")
+  void rareTagSparesTheScanOfACommonWord() {
+    fill(5000);
+    docs.hits("tea");
+    docs.remove(3);
     docs.isLate = () -> true; // asked only after much work
-    docs.scoring = Scoring.DOCSCORE;
+
     assertThat(docs.keys("tea @g:{g700}")).containsExactly("700");
     assertThatThrownBy(() -> docs.search("tea", IndexFixture.BY_RANK, 1))
         .hasMessageContaining("Timeout");
