@@ -115,6 +115,7 @@ final class AnalyzedDocument {
       }
       position++; // no phrase spans two strings of an array
     }
+    position -= texts.isEmpty() ? 0 : 1; // for TFIDF, the next field follows without a gap
   }
 
   private BytesRef term(TermKind kind, IndexField field, Bytes text) {

@@ -41,11 +41,13 @@ final class QueryPlan {
   private final QueryBudget budget;
   private final TermLookup lookup;
   private final List<CountedWord> words = new ArrayList<>();
-  private final Condition root;
+  private final QueryNode query;
+  private Condition root;
   private WordCounts counts = new WordCounts(1, 1, Map.of());
 
   QueryPlan(ShardIndex index, QueryNode query, IndexRequest.QueryText options, QueryBudget budget) {
     this.index = index;
+    this.query = query;
     this.options = options;
     this.budget = budget;
     lookup = new TermLookup(budget);
@@ -76,6 +78,13 @@ final class QueryPlan {
 
   void scoreWith(WordCounts ofAllShards) {
     counts = ofAllShards;
+    if (options.scoring() == Scoring.TFIDF) {
+      Condition plain = root;
+      root =
+          segment ->
+              new DistancePenalty(segment, options.verbatim(), budget)
+                  .applyTo(plain.in(segment), query);
+    }
   }
 
   /** Replaces the matcher of the previous segment. */
@@ -166,7 +175,15 @@ final class QueryPlan {
                 });
     Bytes name = nameOfWord(words.size());
     words.add(new CountedWord(Map.entry(word, isStemmed), frequency));
-    return segment -> scored(frequency.in(segment), segment, name);
+    Condition anyForm = segment -> scored(frequency.in(segment), segment, name);
+    if (options.scoring() != Scoring.TFIDF || stem.equals(word.text())) {
+      return anyForm;
+    }
+    // Redis scores the word and its stem as two terms, so the exact form ranks first.
+    List<IndexField> stemmed = word.fields().stream().filter(f -> !f.has(Flag.NOSTEM)).toList();
+    Condition exact = word(new QueryNode.Word(stemmed, word.text(), Match.WHOLE), false);
+    return segment ->
+        DocumentMatcher.anyOf(matchers(List.of(anyForm, exact), segment), Double::sum);
   }
 
   private DocumentMatcher scored(DocumentMatcher word, IndexSegment segment, Bytes name) {
@@ -177,7 +194,8 @@ final class QueryPlan {
     return switch (options.scoring()) {
       case DISMAX, DOCSCORE -> word;
       case TFIDF -> {
-        double idf = StrictMath.log1p(all / matching) / StrictMath.log(2);
+        double idf = Math.getExponent(1 + all / matching); // Redis rounds the logarithm down
+
         yield word.with(doc -> idf * word.test().score(doc) / document(segment, doc).maxFrequency);
       }
       case BM25STD, BM25 -> {

@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.IOConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the words, tags and phrases of a query in segments. A score here is a frequency. */
@@ -36,16 +38,48 @@ final class TermLookup {
       return term(segment, TermKind.PLAIN.term(field, text));
     }
     var found = new TermOccurrences();
+    expand(segment, field, text, match, (_, postings) -> collect(postings.get(), found));
+    return DocumentMatcher.of(found.postings());
+  }
+
+  private void expand(
+      IndexSegment segment,
+      IndexField field,
+      Bytes text,
+      Match match,
+      IndexSegment.TermVisitor visitor)
+      throws IOException {
     BytesRef prefix = TermKind.PLAIN.term(field, match == Match.PREFIX ? text : Bytes.EMPTY);
     segment.scan(
         prefix,
         (term, postings) -> {
           budget.spend(1);
           if (match == Match.PREFIX || contains(term, text, match == Match.SUFFIX)) {
-            collect(postings.get(), found);
+            visitor.visit(term, postings);
           }
         });
-    return DocumentMatcher.of(found.postings());
+  }
+
+  /** The postings, with positions, of all terms that a word matches. */
+  List<PostingsEnum> positions(IndexSegment segment, QueryNode.Word word, boolean isVerbatim)
+      throws IOException {
+    List<PostingsEnum> all = new ArrayList<>();
+    IOConsumer<BytesRef> add =
+        term ->
+            Optional.ofNullable(postings(segment, term, PostingsEnum.POSITIONS))
+                .ifPresent(all::add);
+    for (IndexField field : word.fields()) {
+      if (word.match() != Match.WHOLE) {
+        expand(segment, field, word.text(), word.match(), (term, _) -> add.accept(term));
+      } else if (isVerbatim || field.has(IndexField.Flag.NOSTEM)) {
+        add.accept(TermKind.PLAIN.term(field, word.text()));
+      } else {
+        Bytes stem = TermKind.stem(word.text());
+        add.accept(TermKind.PLAIN.term(field, stem));
+        add.accept(TermKind.STEM.term(field, stem));
+      }
+    }
+    return all;
   }
 
   /** Matches any of many tags. One list is much faster than a cursor for each tag. */

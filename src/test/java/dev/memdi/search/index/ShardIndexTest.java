@@ -34,10 +34,26 @@ class ShardIndexTest {
     docs.put("b", "cup");
     assertThat(score(Scoring.BM25STD, "tea"))
         .isCloseTo(Math.log(2) * 2 * 2.2 / (2 + 1.2 * (0.25 + 0.75 * 3 / 2)), within(1e-12));
-    assertThat(score(Scoring.TFIDF, "tea cup"))
-        .isCloseTo(Math.log(3) / Math.log(2) + 0.5, within(1e-12));
+    assertThat(score(Scoring.TFIDF, "tea cup")).isEqualTo(1.5);
     assertThat(score(Scoring.DISMAX, "tea|cup")).isEqualTo(2);
     assertThat(score(Scoring.DOCSCORE, "tea")).isEqualTo(1);
+  }
+
+  @Test
+  void tfidfIsDividedByTheDistanceBetweenClauses() {
+    docs.put("a", "tea one two cups three four five pot");
+    assertThat(score(Scoring.TFIDF, "tea cup")).isEqualTo(2.0 / 3);
+    assertThat(score(Scoring.TFIDF, "tea cu* pot")).isEqualTo(3.0 / 5);
+    assertThat(score(Scoring.TFIDF, "pot (tea cup)")).isEqualTo(3.0 / 5);
+    assertThat(score(Scoring.TFIDF, "tea (pot | cup)")).isEqualTo(3.0 / 3);
+    assertThat(score(Scoring.TFIDF, "tea | (one absent) | pot")).isEqualTo(2.0 / 7);
+  }
+
+  @Test
+  void tfidfCountsAWordAndItsStem() {
+    docs.put("a", "walking");
+    assertThat(score(Scoring.TFIDF, "walking")).isEqualTo(2);
+    assertThat(score(Scoring.TFIDF, "walks")).isEqualTo(1);
   }
 
   @Test

@@ -1,0 +1,120 @@
+package dev.memdi.search.index;
+
+import dev.memdi.search.query.QueryNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.lucene.index.PostingsEnum;
+
+/**
+ * Divides a TFIDF score by the distance between the query's outermost clauses in the document, as
+ * Redis does. That distance is the root of the sum of the squared gaps between neighbours.
+ */
+record DistancePenalty(IndexSegment segment, boolean isVerbatim, QueryBudget budget) {
+  private static final int[] NOWHERE = {};
+
+  /** The ascending positions of a clause's words; none if these words do not match. */
+  private interface Positions {
+    int[] in(int doc) throws IOException;
+  }
+
+  DocumentMatcher applyTo(DocumentMatcher matcher, QueryNode query) throws IOException {
+    List<QueryNode> nodes = clauses(query);
+    if (nodes.size() < 2) {
+      return matcher;
+    }
+    List<Positions> clauses = positions(nodes);
+    return matcher.with(doc -> {
+      double score = matcher.test().score(doc);
+      return score > 0 ? score / distance(clauses, doc) : score;
+    });
+  }
+
+  /** Redis' rankings show that it merges one of the first two clauses into a parent of its kind. */
+  private static List<QueryNode> clauses(QueryNode node) {
+    List<QueryNode> clauses =
+        new ArrayList<>(
+            switch (node) {
+              case QueryNode.And and -> and.children();
+              case QueryNode.Or or -> or.children();
+              default -> List.<QueryNode>of();
+            });
+    for (int i = 0; i < Math.min(2, clauses.size()); i++) {
+      if (node.getClass().isInstance(clauses.get(i))) {
+        clauses.addAll(0, clauses(clauses.remove(i)));
+        break;
+      }
+    }
+    return clauses;
+  }
+
+  private static double distance(List<Positions> clauses, int doc) throws IOException {
+    double squares = 0;
+    int gaps = 0;
+    int[] previous = NOWHERE;
+    for (Positions clause : clauses) {
+      int[] current = clause.in(doc);
+      if (current.length > 0 && previous.length > 0) {
+        double gap = smallestGap(previous, current);
+        squares += gap * gap;
+        gaps++;
+      }
+      previous = current.length > 0 ? current : previous;
+    }
+    return squares > 0 ? Math.floor(Math.sqrt(squares)) : Math.max(1, gaps);
+  }
+
+  private static int smallestGap(int[] left, int[] right) {
+    int gap = Integer.MAX_VALUE;
+    for (int i = 0, j = 0; i < left.length && j < right.length; ) {
+      gap = Math.min(gap, left[i] < right[j] ? right[j] - left[i++] : left[i] - right[j++]);
+    }
+    return gap;
+  }
+
+  private List<Positions> positions(List<QueryNode> nodes) throws IOException {
+    List<Positions> all = new ArrayList<>();
+    for (QueryNode node : nodes) {
+      List<Positions> parts =
+          switch (node) {
+            case QueryNode.And and -> positions(and.children());
+            case QueryNode.Or or -> positions(or.children());
+            case QueryNode.Maybe maybe -> positions(List.of(maybe.child()));
+            case QueryNode.Weighted weighted -> positions(List.of(weighted.child()));
+            case QueryNode.Word word ->
+                new TermLookup(budget)
+                    .positions(segment, word, isVerbatim).stream().map(this::read).toList();
+            default -> List.of();
+          };
+      if (!parts.isEmpty() || node instanceof QueryNode.Word) {
+        all.add(doc -> merge(parts, node instanceof QueryNode.And, doc));
+      }
+    }
+    return all;
+  }
+
+  private Positions read(PostingsEnum postings) {
+    return doc -> {
+      int[] found = new int[DocumentMatcher.advance(postings, doc) == doc ? postings.freq() : 0];
+      for (int i = 0; i < found.length; i++) {
+        found[i] = postings.nextPosition();
+      }
+      return found;
+    };
+  }
+
+  private int[] merge(List<Positions> parts, boolean needsAll, int doc) throws IOException {
+    BitSet merged = new BitSet();
+    for (Positions part : parts) {
+      int[] found = part.in(doc);
+      if (needsAll && found.length == 0) {
+        return NOWHERE;
+      }
+      IntStream.of(found).forEach(merged::set);
+      budget.spend(1L + found.length + merged.length() / Long.SIZE);
+    }
+    return merged.stream().toArray();
+  }
+}
