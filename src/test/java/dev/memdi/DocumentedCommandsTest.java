@@ -40,6 +40,7 @@ class DocumentedCommandsTest {
           docs("redis-messages.md"),
           docs("redis-types.md"),
           docs("json.md"),
+          docs("search.md"),
           docs("transactions.md"),
           docs("scripts.md"),
           docs("keyspaces.md"),

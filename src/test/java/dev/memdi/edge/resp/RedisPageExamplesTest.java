@@ -24,6 +24,7 @@ class RedisPageExamplesTest {
         "redis.md",
         "redis-types.md",
         "json.md",
+        "search.md",
         "redis-messages.md",
         "redis-cluster.md",
         "scripts.md",
