@@ -71,6 +71,7 @@ public final class IndexFactory {
   }
 
   // The thread ends when it is idle, so nobody needs to close the factory.
+  @SuppressWarnings("ThreadPriorityCheck") // only a hint
   private static Executor mergeThread() {
     var threads =
         Thread.ofPlatform().name("memdi-search-merge").daemon().priority(Thread.MIN_PRIORITY);

@@ -2,6 +2,7 @@ package dev.memdi.search.index;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.search.IndexField;
+import java.nio.ByteBuffer;
 import org.apache.lucene.util.BytesRef;
 import org.tartarus.snowball.ext.EnglishStemmer;
 
@@ -24,12 +25,9 @@ enum TermKind {
   }
 
   BytesRef term(IndexField field, Bytes text) {
-    byte[] term = new byte[HEADER_BYTES + text.length()];
-    term[0] = (byte) (field.position() >> 8);
-    term[1] = (byte) field.position();
-    term[2] = code;
-    System.arraycopy(text.array(), 0, term, HEADER_BYTES, text.length());
-    return new BytesRef(term);
+    ByteBuffer term = ByteBuffer.allocate(HEADER_BYTES + text.length());
+    return new BytesRef(
+        term.putShort((short) field.position()).put(code).put(text.array()).array());
   }
 
   static Bytes text(BytesRef term) {
