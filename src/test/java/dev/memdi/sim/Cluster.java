@@ -584,6 +584,10 @@ final class Cluster {
         });
   }
 
+  void checkAlso(Invariant invariant) {
+    watchers.checkAlso(invariant);
+  }
+
   /** Other data fill the memory of a node for a while, unless it restarts. */
   void fillMemory(SimNode machine, Duration lasting) {
     DataMemory memory = memories.get(machine.name());
