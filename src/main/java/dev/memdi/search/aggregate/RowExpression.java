@@ -44,13 +44,16 @@ final class RowExpression {
 
   private Function<Cell[], Cell> expression(int minPrecedence, int depth) {
     Function<Cell[], Cell> result = operand(depth);
-    while (operator(minPrecedence) instanceof InfixOperator operator) {
+    while (true) {
+      InfixOperator operator = operator(minPrecedence);
+      if (operator == null) {
+        return result;
+      }
       int next = operator.precedence + (operator == InfixOperator.POWER ? 0 : 1);
       Function<Cell[], Cell> left = result;
       Function<Cell[], Cell> right = expression(next, depth + 1);
       result = row -> operator.apply(left.apply(row), () -> right.apply(row));
     }
-    return result;
   }
 
   private @Nullable InfixOperator operator(int minPrecedence) {
