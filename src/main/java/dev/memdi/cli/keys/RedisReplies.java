@@ -33,7 +33,9 @@ final class RedisReplies implements Closeable {
   static RedisReplies of(NodeClient node, String target, List<RedisArguments> commands)
       throws IOException {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
-    body.writeBytes("HELLO 3\r\n".getBytes(UTF_8));
+    // In version 3, the results of a query are seven levels deep.
+    boolean isQuery = commands.getLast().name().matches("ft\\.(search|aggregate)");
+    body.writeBytes((isQuery ? "HELLO 2\r\n" : "HELLO 3\r\n").getBytes(UTF_8));
     for (RedisArguments command : commands) {
       body.writeBytes(("*" + command.words().size() + "\r\n").getBytes(UTF_8));
       command

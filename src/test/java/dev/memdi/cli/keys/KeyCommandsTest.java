@@ -699,4 +699,15 @@ class KeyCommandsTest {
     assertThat(cli("get", "j:filter")).startsWith("Capacity: 100\n").contains("inserted: 1\n");
     assertThat(cli("keys", "j:*", "--type", "ReJSON-RL")).isEqualTo("j:doc");
   }
+
+  @Test
+  void indexIsListedAndQueried() {
+    cli("ft.create", "bikes", "prefix", "1", "bike:", "schema", "price", "numeric");
+    cli("hset", "bike:1", "price", "7");
+    assertThat(cli("ft._list")).isEqualTo("1) bikes");
+    assertThat(cli("ft.info", "bikes")).contains("percent_indexed");
+    assertThat(cli("ft.search", "bikes", "@price:[0 500]"))
+        .isEqualTo("1) 1\n2) bike:1\n3) 1) price\n   2) 7");
+    cli("ft.dropindex", "bikes", "dd");
+  }
 }
