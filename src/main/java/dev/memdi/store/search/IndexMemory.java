@@ -16,10 +16,13 @@ public final class IndexMemory {
   /** A node that was full before its restart must still be able to rebuild its indexes. */
   private static final double MAX_FILL = 1.1;
 
+  /** Refusals come too late if the indexer is far behind, and new documents are unlike the old. */
+  private static final double MAX_FILL_BY_WRITES = 1.4;
+
   /** An index below this part of the limit is not the reason why the memory is full. */
   private static final double NEGLIGIBLE = 0.01;
 
-  /** An oversized index is built again when the other data have shrunk to this part. */
+  /** An oversized index is built again when other data or its keys have shrunk to this part. */
   private static final double RETRY_AT = 0.9;
 
   /** With fewer documents, fixed costs distort the size of one. */
@@ -63,16 +66,14 @@ public final class IndexMemory {
   synchronized Account open(IndexHost host, StoredIndex index, Runnable wake) {
     GroupId id = new GroupId(host.keyspace(), index.name(), index.identity(), index.version());
     Group group = groups.computeIfAbsent(id, _ -> new Group());
-    Account account = new Account(id, group, memory.share(host.shard()), wake);
+    Account account = new Account(group, memory.share(host.shard()), wake);
     group.accounts.add(account);
     return account;
   }
 
   private synchronized void remove(Account account) {
     account.group.accounts.remove(account);
-    if (account.group.accounts.isEmpty()) {
-      groups.remove(account.id, account.group);
-    }
+    groups.values().removeIf(group -> group.accounts.isEmpty());
   }
 
   /** How many keys under an index's prefixes the store has created and removed so far. */
@@ -85,7 +86,6 @@ public final class IndexMemory {
    * leader would evict too many keys, or accept too many, while the indexer is behind.
    */
   final class Account {
-    private final GroupId id;
     private final Group group;
     private final ShardHeap share;
     private final Runnable wake;
@@ -95,10 +95,11 @@ public final class IndexMemory {
     private long keys;
     private long bytes;
     private boolean isBuilding;
+    private long retryAtKeys = Long.MIN_VALUE; // deletes in an engine free no heap
+
     private volatile long counted;
 
-    private Account(GroupId id, Group group, ShardHeap share, Runnable wake) {
-      this.id = id;
+    private Account(Group group, ShardHeap share, Runnable wake) {
       this.group = group;
       this.share = share;
       this.wake = wake;
@@ -106,6 +107,10 @@ public final class IndexMemory {
 
     synchronized void expect(Turnover ofStore) {
       latest = ofStore;
+      if (latest.created - latest.removed < retryAtKeys) {
+        retryAtKeys = Long.MIN_VALUE;
+        group.retryBelow = Long.MAX_VALUE;
+      }
       count();
     }
 
@@ -135,12 +140,14 @@ public final class IndexMemory {
      * The index has grown. Refusals and eviction bound its growth by writes, except in a storage
      * engine. Nothing else bounds a build.
      */
-    void grew() {
-      if ((isBuilding || share.isInEngine()) && memory.used() > MAX_FILL * memory.limit()) {
+    synchronized void grew() {
+      double maxFill = isBuilding || share.isInEngine() ? MAX_FILL : MAX_FILL_BY_WRITES;
+      if (memory.used() > maxFill * memory.limit()) {
         long own = group.accounts.stream().mapToLong(account -> account.counted).sum();
         if (own > NEGLIGIBLE * memory.limit() && !isOversized()) {
           double others = (double) (memory.used() - own - memory.deltaBytes());
           group.retryBelow = (long) (RETRY_AT * others);
+          retryAtKeys = latest.created - latest.removed - (long) ((1 - RETRY_AT) * keys);
           group.accounts.forEach(account -> account.wake.run());
         }
       }
