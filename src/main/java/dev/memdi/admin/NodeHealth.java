@@ -40,6 +40,7 @@ final class NodeHealth {
   private Optional<ClusterReport> latest = Optional.empty();
   private ClusterView latestView = ClusterView.EMPTY;
   private long latestAt;
+  private boolean hasBeenReady;
 
   /** Whether it has been seen that this node has all shards that were created at run time. */
   private boolean complete;
@@ -83,9 +84,23 @@ final class NodeHealth {
       return unready(board.node(), REMOVED);
     }
     Status.Node node = judged(view, count);
-    return node.ready() && catalogWait.isWaiting(self, view)
-        ? unready(node, "waiting for the catalog")
-        : node;
+    if (node.ready() && catalogWait.isWaiting(self, view)) {
+      return unready(node, "waiting for the catalog");
+    }
+    if (node.ready() && !hasBeenReady && node.replicas().stream().anyMatch(this::awaitsIndex)) {
+      return unready(node, "building its search indexes");
+    }
+    hasBeenReady |= node.ready();
+    return node;
+  }
+
+  /** A rolling restart must keep a built index. If the leader has none, nobody needs to wait. */
+  private boolean awaitsIndex(Status.Replica replica) {
+    return board.isBuildingIndex(replica.shard())
+        && replica
+            .leader()
+            .filter(it -> !board.unreadyIndexes().has(replica.shard(), it))
+            .isPresent();
   }
 
   /** Why this node fails the probe; empty if it passes. */

@@ -6,6 +6,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Shortage;
 import dev.memdi.api.Status;
+import dev.memdi.raft.environment.UnreadyIndexes;
 import dev.memdi.routing.Latencies;
 import java.util.List;
 import java.util.Map;
@@ -139,6 +140,14 @@ public interface NodeReport {
 
   /** Whether the replica of that shard has still to apply the long log that it started with. */
   default boolean isReplaying(int shard) {
+    return false;
+  }
+
+  default UnreadyIndexes unreadyIndexes() {
+    return new UnreadyIndexes();
+  }
+
+  default boolean isBuildingIndex(int shard) {
     return false;
   }
 

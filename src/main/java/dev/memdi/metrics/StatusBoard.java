@@ -27,12 +27,14 @@ import dev.memdi.raft.core.loss.RemovedWrites;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.raft.environment.RequestCounter;
+import dev.memdi.raft.environment.UnreadyIndexes;
 import dev.memdi.routing.ClusterLimits;
 import dev.memdi.routing.Latencies;
 import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.store.StoreListener;
 import dev.memdi.store.capacity.DataMemory;
 import dev.memdi.store.capacity.KeyspaceUse;
+import dev.memdi.store.search.IndexStatus;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -66,6 +68,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   private final Map<Integer, Shard> hashed = new ConcurrentHashMap<>(); // the same, for each step
 
   private final ShardStates states = new ShardStates();
+  private final UnreadyIndexes unreadyIndexes = new UnreadyIndexes();
   private final LeaderlessBoard leaderless = new LeaderlessBoard();
   private final Findings findings = new Findings();
   private final MeterRegistry registry;
@@ -526,6 +529,16 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   @Override
   public Optional<String> catchingUp() {
     return leaderless.catchingUp();
+  }
+
+  @Override
+  public UnreadyIndexes unreadyIndexes() {
+    return unreadyIndexes;
+  }
+
+  @Override
+  public boolean isBuildingIndex(int shard) {
+    return board(shard).indexes().stream().anyMatch(it -> it.state() == IndexStatus.State.BUILDING);
   }
 
   @Override

@@ -207,7 +207,8 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
             environment::cluster,
             environment.keyspace().durability(),
             shard,
-            environment.self().id());
+            environment.self().id(),
+            replica -> environment.unreadyIndexes().has(shard, replica));
     var writes =
         new WriteQueue(
             shard,

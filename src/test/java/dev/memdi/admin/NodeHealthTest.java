@@ -8,17 +8,21 @@ import static dev.memdi.admin.Reports.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.MachineClock;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
+import dev.memdi.cluster.peer.PeerNote;
+import dev.memdi.raft.environment.UnreadyIndexes;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class NodeHealthTest {
@@ -62,6 +66,40 @@ class NodeHealthTest {
 
     assertThat(judged.ready()).isFalse();
     assertThat(judged.readiness()).isEqualTo("shard 1 has no leader: no answer from b");
+  }
+
+  @Test
+  void startingNodeIsNotReadyWhileItBuildsAnIndexThatItsLeaderHas() {
+    Status.Replica building = follower(1, 1, "b", "a", "b");
+    Status.Node node = node("a", leader(0, 1, "a", "b"), building);
+    UnreadyIndexes unready = new UnreadyIndexes();
+    NodeReport report =
+        new NodeReport() {
+          @Override
+          public Status.Node node() {
+            return node;
+          }
+
+          @Override
+          public UnreadyIndexes unreadyIndexes() {
+            return unready;
+          }
+
+          @Override
+          public boolean isBuildingIndex(int shard) {
+            return shard == 1;
+          }
+        };
+    NodeHealth health = new NodeHealth(node.id(), new MachineClock(), Reports.SETTINGS, report);
+    Supplier<String> readiness =
+        () -> health.node(view("a", "b", "c"), new TreeSet<>()).readiness();
+    NodeId leader = building.leader().orElseThrow();
+
+    assertThat(readiness.get()).isEqualTo("building its search indexes");
+    unready.handle(leader, new PeerNote(PeerNote.Topic.UNREADY_INDEXES, 1, 1, Bytes.EMPTY));
+    assertThat(readiness.get()).as("while the leader builds too").isEqualTo("serving");
+    unready.forget(leader);
+    assertThat(readiness.get()).as("once it has been ready").isEqualTo("serving");
   }
 
   /** Each report costs every node of the cluster something. */

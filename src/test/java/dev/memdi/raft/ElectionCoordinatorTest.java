@@ -23,6 +23,7 @@ import dev.memdi.raft.environment.ExecListener;
 import dev.memdi.raft.environment.MovePace;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.ReplicaListener;
+import dev.memdi.raft.environment.UnreadyIndexes;
 import dev.memdi.store.capacity.DataMemory;
 import dev.memdi.store.capacity.KeyspaceUse;
 import java.time.Duration;
@@ -201,6 +202,7 @@ class ElectionCoordinatorTest {
         /* revisions= */ Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        ExecListener.NONE);
+        ExecListener.NONE,
+        new UnreadyIndexes());
   }
 }

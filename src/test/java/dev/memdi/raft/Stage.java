@@ -23,6 +23,7 @@ import dev.memdi.raft.environment.ManualScheduler;
 import dev.memdi.raft.environment.MovePace;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.ReplicaListener;
+import dev.memdi.raft.environment.UnreadyIndexes;
 import dev.memdi.store.capacity.DataMemory;
 import dev.memdi.store.capacity.KeyspaceUse;
 import java.time.Duration;
@@ -136,7 +137,8 @@ public final class Stage {
         /* revisions= */ Optional.empty(),
         log,
         Optional.empty(),
-        ExecListener.NONE);
+        ExecListener.NONE,
+        new UnreadyIndexes());
   }
 
   public static ShardBootstrap.InitialVoters initialVoters(Peer... peers) {

@@ -33,11 +33,14 @@ import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.TransactionCodec;
 import dev.memdi.table.layered.FlushRules;
 import dev.memdi.table.layered.ReplicaStores;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -95,6 +98,7 @@ class IndexFeedTest {
                     rules,
                     IndexFactory.serial(),
                     indexMemory,
+                    _ -> {},
                     it -> status = it))
         .lead(0);
   }
@@ -168,6 +172,57 @@ class IndexFeedTest {
     var info = (IndexAnswer.Info) answers.getLast();
     assertThat(info.documents()).isEqualTo(200);
     assertThat(info.progress()).isBetween(0.1, 0.3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void buildLetsGoOfValuesThatAreDeletedOutsideItsPrefixes(boolean isAwaited) {
+    fill(200);
+    write(TestShard.set("other", "x".repeat(10_000)));
+    List<WeakReference<Object>> cells = new ArrayList<>();
+    store.publishedTable.withTable((table, _) ->
+        table.scan(Bytes.utf8("other"), null, it -> cells.add(new WeakReference<>(it.cell()))));
+    create("i", "d:");
+    if (isAwaited) {
+      ask("i", query("*"));
+    }
+    store.pass(20);
+    store.index(2);
+    write(new Operation.Delete(Key.utf8("other"), Condition.ALWAYS));
+    if (isAwaited) {
+      put("d:1", "y");
+    }
+    store.pass(20);
+    store.index(2);
+    System.gc();
+    assertThat(status.get().getFirst().state()).isEqualTo(IndexStatus.State.BUILDING);
+    assertThat(cells.getFirst().refersTo(null)).as("the value is garbage").isTrue();
+  }
+
+  @Test
+  void indexFailsWhenAcceptedWritesWouldOverfillTheHeap() {
+    create("i", "d:");
+    settle();
+    String tags =
+        IntStream.range(0, 3000).mapToObj(i -> "tag" + i).collect(Collectors.joining(","));
+    IntStream.range(0, 20).forEach(i -> put("d:" + i, tags));
+    long others = LIMIT * 139 / 100;
+    memory.share(1).changed(others);
+    settle();
+    assertThat(reconciliations).isOne();
+    assertThat(memory.used()).isEqualTo(others);
+  }
+
+  @Test
+  void oversizedIndexIsBuiltAgainAfterDeletesThatFreeNoHeap() {
+    fill(500);
+    memory.share(1).changed(LIMIT * 11 / 10);
+    create("i", "d:");
+    settle();
+    assertThat(status.get().getFirst().state()).isEqualTo(IndexStatus.State.FAILED);
+    IntStream.range(5, 500)
+        .forEach(i -> write(new Operation.Delete(Key.utf8("d:" + i), Condition.ALWAYS)));
+    assertThat(search("*")).hasSize(5);
   }
 
   @Test

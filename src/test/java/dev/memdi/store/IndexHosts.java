@@ -20,6 +20,7 @@ public final class IndexHosts {
         SearchRules.SOUND,
         IndexFactory.serial(),
         new IndexMemory(new DataMemory(0)),
+        _ -> {},
         _ -> {});
   }
 }

@@ -23,7 +23,8 @@ public record PeerNote(Topic topic, int kind, long number, Bytes name, Bytes bod
     /** Asks whether the keyspace with that first shard is new. The name is the catalog's origin. */
     INITIAL_SHARDS,
     /** A node that has no catalog asks for its list of keyspaces. */
-    KEYSPACES
+    KEYSPACES,
+    UNREADY_INDEXES
   }
 
   /** The publishers of larger messages pause while a queue is full. */

@@ -2,8 +2,10 @@ package dev.memdi.node.shard;
 
 import com.typesafe.config.Config;
 import dev.memdi.api.Keyspace;
+import dev.memdi.cluster.peer.Peers;
 import dev.memdi.config.Settings;
 import dev.memdi.node.parts.NodeParts;
+import dev.memdi.raft.environment.UnreadyIndexes;
 import dev.memdi.search.index.IndexFactory;
 import dev.memdi.store.StoreListener;
 import dev.memdi.store.search.IndexHost;
@@ -12,12 +14,15 @@ import java.nio.file.Path;
 
 /** What the search indexes of a node's replicas share. */
 final class NodeIndexes {
+  final UnreadyIndexes unready;
   private final NodeParts parts;
   private final IndexMemory memory;
   private final IndexFactory inHeap;
   private final IndexFactory besideEngine;
 
-  NodeIndexes(NodeParts parts, Config ofSystem) {
+  NodeIndexes(NodeParts parts, Peers peers, Config ofSystem) {
+    this.unready = parts.board().unreadyIndexes();
+    unready.shareWith(peers);
     this.parts = parts;
     this.memory = new IndexMemory(parts.memory());
     // With an executor that is not Pekko's, as in the simulator, indexes use no threads or files.
@@ -39,6 +44,7 @@ final class NodeIndexes {
         parts.storeRules().search(),
         hasEngine ? besideEngine : inHeap,
         memory,
+        change -> unready.count(shard, change),
         listener::indexing);
   }
 }

@@ -110,7 +110,7 @@ public final class ShardSpawner {
         PeerNote.Topic.SCRIPTS,
         (_, note) -> lua.longScripts().kill(note.name().utf8()) ? note.name() : Bytes.EMPTY);
     SharedKeySamples.share(parts.memory().samples(), peers, parts.clock());
-    this.indexes = new NodeIndexes(parts, context.getSystem().settings().config());
+    this.indexes = new NodeIndexes(parts, peers, context.getSystem().settings().config());
     this.revisions = new RevisionClock(parts.clock());
     this.pace =
         new MovePace(
@@ -334,7 +334,8 @@ public final class ShardSpawner {
         keyspace.name().equals(Keyspace.SYSTEM) ? Optional.empty() : Optional.of(revisions),
         log(parts.settings(), keyspace),
         engine,
-        execs);
+        execs,
+        indexes.unready);
   }
 
   private static Optional<DurableLog.Plugins> log(Settings settings, Keyspace keyspace) {

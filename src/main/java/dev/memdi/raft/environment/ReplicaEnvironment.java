@@ -59,7 +59,8 @@ public record ReplicaEnvironment(
     Optional<RevisionClock> revisions,
     Optional<DurableLog.Plugins> log,
     Optional<ReplicaStores> stores,
-    ExecListener coordinator) {
+    ExecListener coordinator,
+    UnreadyIndexes unreadyIndexes) {
   /** Chunks of a snapshot that are sent to one follower ahead of its answers. */
   private static final int SNAPSHOT_WINDOW = 4;
 

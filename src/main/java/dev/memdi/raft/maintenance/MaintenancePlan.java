@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -41,6 +42,7 @@ public final class MaintenancePlan {
   private final Supplier<ClusterSettings> settings;
   private final Durability durability;
   private final int shard;
+  private final Predicate<NodeId> lacksIndex;
   private final DeadSessions deadSessions;
   private ClusterView view = ClusterView.EMPTY;
   private SortedSet<NodeId> unwanted = Collections.emptySortedSet();
@@ -60,7 +62,12 @@ public final class MaintenancePlan {
   private final RemovalCheck removals = new RemovalCheck();
 
   public MaintenancePlan(
-      Supplier<ClusterSettings> settings, Durability durability, int shard, NodeId self) {
+      Supplier<ClusterSettings> settings,
+      Durability durability,
+      int shard,
+      NodeId self,
+      Predicate<NodeId> lacksIndex) {
+    this.lacksIndex = lacksIndex;
     this.settings = settings;
     this.durability = durability;
     this.shard = shard;
@@ -169,7 +176,7 @@ public final class MaintenancePlan {
             switch (action) {
               case MembershipPlan.Action.ChangeMembers change -> new Input.Change(change.change());
               case MembershipPlan.Action.TransferLeadership transferLeadership ->
-                  new Input.Transfer(transferLeadership.target());
+                  new Input.Transfer(withIndexes(core, now, transferLeadership.target()));
             });
   }
 
@@ -217,6 +224,8 @@ public final class MaintenancePlan {
     boolean isNews = preferredAt != RaftCore.NEVER && now - preferredAt < HURRY_NANOS;
     if (preferred.isEmpty()) {
       unevenSince = RaftCore.NEVER;
+    } else if (lacksIndex.test(preferred.get()) && !lacksIndex.test(core.self())) {
+      unevenSince = now;
     } else if (isNews && (preference.gathersAt(preferred.get()) || isAvoided(core, core.self()))) {
       preferredAt = RaftCore.NEVER;
       unevenSince = RaftCore.NEVER;
@@ -266,6 +275,20 @@ public final class MaintenancePlan {
         core.log().configuration().members().stream()
             .anyMatch(member -> preference.gathersAt(member.id()));
     return Optional.of(gathers ? preference.primary() : assignment.lead());
+  }
+
+  /** Replaces a successor whose search indexes are not ready, if another voter can lead. */
+  private NodeId withIndexes(RaftCore core, long now, NodeId successor) {
+    ReplicaView all = replicas(core);
+    return core.log().configuration().voters().stream()
+        .map(voter -> voter.id().name())
+        .filter(name -> !followsAssignment(core) || assignment.nodes().contains(name))
+        .flatMap(name ->
+            MembershipPlan.preferredLeader(core, now, all.view(), all.unwanted(), name, shard)
+                .stream())
+        .filter(other -> lacksIndex.test(successor) && !lacksIndex.test(other))
+        .findFirst()
+        .orElse(successor);
   }
 
   private boolean isAvoided(RaftCore core, NodeId node) {
@@ -322,7 +345,7 @@ public final class MaintenancePlan {
         ? preferredLeader(core, now)
             .filter(preference::gathersAt)
             .or(() -> MembershipPlan.successor(core, leader, now, replicas(core).view()))
-            .map(Input.Transfer::new)
+            .map(target -> new Input.Transfer(withIndexes(core, now, target)))
         : Optional.empty();
   }
 

@@ -82,10 +82,6 @@ record DocumentView(
         : document.firstFieldDeadline();
   }
 
-  void release() {
-    table.release();
-  }
-
   private static @Nullable Bytes value(ElementReader elements, Bytes name) {
     StoredValue element = elements.get(name);
     return element == null ? null : element.value();

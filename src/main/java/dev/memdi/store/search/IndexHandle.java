@@ -4,7 +4,6 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.config.Settings;
 import dev.memdi.engine.EngineException;
-import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.StoredIndex;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
@@ -29,6 +28,7 @@ public final class IndexHandle {
   private IndexUpdate collected;
   private long created;
   private long removed;
+  private long postedRevision;
 
   /** The indexer is a child of the store, so a storage engine is never closed under it. */
   IndexHandle(
@@ -39,7 +39,7 @@ public final class IndexHandle {
       Consumer<EngineException> damaged) {
     this.rules = host.rules();
     this.stored = stored;
-    IndexDefinition definition = stored.definition();
+    var definition = stored.definition();
     this.scope = IndexScope.of(definition);
     this.account = host.memory().open(host, stored, inbox::wake);
     this.indexer = new Indexer(host, definition, inbox, account, damaged);
@@ -104,16 +104,21 @@ public final class IndexHandle {
   /** See {@link IndexFeed#post}. */
   boolean post(Table table, long revision, long stamp, boolean isDue) {
     boolean hasRequests = !collected.requests.isEmpty();
-    if (hasRequests || collected.hasChanges()) {
+    // The view of a long build would retain each value that is overwritten, under any prefix.
+    boolean hasNews =
+        collected.hasChanges() || (revision != postedRevision && status().progress() < 1);
+    if (hasRequests || hasNews) {
       IndexMemory.Turnover turnover = new IndexMemory.Turnover(created, removed);
       account.expect(turnover);
       if (hasRequests || isDue) {
         collected.setView(new DocumentView(scope, table.view(revision), revision, stamp, turnover));
         inbox.post(collected);
         collected = new IndexUpdate(rules);
+        postedRevision = revision;
+        return false;
       }
     }
-    return collected.hasChanges();
+    return hasNews;
   }
 
   IndexStatus status() {

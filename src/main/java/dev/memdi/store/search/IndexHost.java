@@ -4,12 +4,14 @@ import dev.memdi.api.Clock;
 import dev.memdi.search.index.IndexFactory;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /**
  * The node's services for the search indexes of one replica.
  *
  * @param keyspace its name
+ * @param unready receives each change of the number of indexes that can't answer at once
  * @param status receives a thread-safe source of the indexes' states whenever their set changes
  */
 public record IndexHost(
@@ -20,4 +22,5 @@ public record IndexHost(
     SearchRules rules,
     IndexFactory factory,
     IndexMemory memory,
+    IntConsumer unready,
     Consumer<Supplier<List<IndexStatus>>> status) {}

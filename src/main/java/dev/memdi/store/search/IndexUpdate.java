@@ -66,7 +66,7 @@ final class IndexUpdate {
   /** Replaces the view, and releases the previous one. */
   void setView(@Nullable DocumentView newer) {
     if (view != null) {
-      view.release();
+      view.table().release();
     }
     view = newer;
   }
@@ -75,6 +75,14 @@ final class IndexUpdate {
   void discard() {
     requests.forEach(request -> request.done().accept(null));
     setView(null);
+  }
+
+  /** Whether its requests are still answered in bounded time after a merge. */
+  boolean mayTake(@Nullable IndexUpdate newer, boolean isBuilding) {
+    return requests.isEmpty()
+        || newer == null
+        || !newer.hasChanges()
+        || (isBuilding && !newer.allDirty && dirtyBytes + newer.dirtyBytes <= maxDirtyBytes);
   }
 
   /** Merges two updates. A request may see any view from its admission on. */

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * Keeps one search index of a replica, and answers its requests. An actor calls it off the event
  * loops. It works in short slices, so that a build shares the threads with other indexes.
  *
- * <p>While a request waits, the indexer keeps to that request's view. So the wait ends even if the
- * writes are faster than the indexer.
+ * <p>While a request waits, the indexer takes only a bounded number of newer changes. So the wait
+ * ends even if the writes are faster than the indexer.
  */
 final class Indexer {
   private static final Logger LOG = LoggerFactory.getLogger(Indexer.class);
@@ -51,7 +51,7 @@ final class Indexer {
   private String failure = "";
   private int failures;
   private long retryAt;
-
+  private boolean isUnready;
   private volatile IndexStatus status;
 
   Indexer(
@@ -67,8 +67,8 @@ final class Indexer {
     this.inbox = inbox;
     this.account = account;
     this.retryAt = clock.nanos();
-
     this.status = new IndexStatus(definition.name(), IndexStatus.State.BUILDING, 0, 0, 0, 0);
+    setUnready(true);
   }
 
   /** Thread-safe. */
@@ -92,6 +92,7 @@ final class Indexer {
         damaged.accept(engine);
       }
     }
+    setUnready(status.state() != IndexStatus.State.READY);
     if (derived == null) {
       refuseAll();
     } else if (current != null || next != null || derived.index.needsTidying()) {
@@ -99,10 +100,17 @@ final class Indexer {
     }
   }
 
+  private void setUnready(boolean now) {
+    if (isUnready != now) {
+      isUnready = now;
+      host.unready().accept(now ? 1 : -1);
+    }
+  }
+
   private void takeUpdates() {
     next = IndexUpdate.merge(next, inbox.take());
     behindSince = current == null ? clock.nanos() : behindSince;
-    if (current == null || current.requests.isEmpty()) {
+    if (current == null || current.mayTake(next, derived != null && derived.isReconciling())) {
       current = IndexUpdate.merge(current, next);
       next = null;
     }
@@ -318,6 +326,7 @@ final class Indexer {
   void close() {
     closeIndex();
     account.close();
+    setUnready(false);
     IndexUpdate all = IndexUpdate.merge(takeAll(), inbox.take());
     if (all != null) {
       all.discard();

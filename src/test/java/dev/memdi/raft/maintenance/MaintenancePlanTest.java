@@ -47,7 +47,7 @@ class MaintenancePlanTest {
   private static final Optional<Input> TO_OTHER = Optional.of(new Input.Transfer(Stage.OTHER.id()));
 
   private final MaintenancePlan maintenance =
-      new MaintenancePlan(() -> SETTINGS, Durability.MEMORY, SHARD, Stage.SELF.id());
+      new MaintenancePlan(() -> SETTINGS, Durability.MEMORY, SHARD, Stage.SELF.id(), _ -> false);
   private long now;
   private RaftCore core =
       RaftCore.blank(
