@@ -77,7 +77,7 @@ final class CommandReplay implements RdbListener {
   CommandReplay(ImportTarget target, KeyScope scope, boolean holds) {
     this.scope = scope;
     this.target = target;
-    this.indexes = new IndexReplay(scope.hasIndexes() ? target : new ImportTarget() {});
+    this.indexes = new IndexReplay(target, scope);
     this.holds = holds;
   }
 

@@ -22,6 +22,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -213,12 +215,16 @@ final class ImportedKeyspace implements ImportTarget {
 
   @Override
   public void clear(KeyScope deleted) {
+    Set<Bytes> indexes = new TreeSet<>();
     deleteIf(
         "deleting keys",
-        key ->
-            deleted.has(key)
-                || (deleted.hasIndexes() && key.bytes().startsWith(StoredIndex.ALL_KEYS))
-                || writer.isMarkerOfOtherShards(key));
+        key -> {
+          if (deleted.hasIndexes() && StoredIndex.isKey(key.bytes())) {
+            indexes.add(StoredIndex.nameOf(key.bytes())); // a search would repair single deletions
+          }
+          return deleted.has(key) || writer.isMarkerOfOtherShards(key);
+        });
+    indexes.forEach(name -> changeIndex(arguments("FT.DROPINDEX", name)));
   }
 
   private void deleteIf(String task, Predicate<Key> deleted) {

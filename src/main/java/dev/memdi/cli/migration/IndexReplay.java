@@ -9,13 +9,24 @@ import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.SearchException;
 import dev.memdi.search.StoredIndex;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Imports the definitions of search indexes. Those of a server are read after its snapshot, so the
  * commands that follow may repeat a change. The definitions are equal once all are replayed.
  */
-record IndexReplay(ImportTarget target) {
+final class IndexReplay {
+  private final ImportTarget target;
+  private final KeyScope scope;
+  private final Set<Bytes> created = new HashSet<>();
+
+  IndexReplay(ImportTarget target, KeyScope scope) {
+    this.target = scope.hasIndexes() ? target : new ImportTarget() {};
+    this.scope = scope;
+  }
+
   /** Copies the definitions that a server has now, and returns their number. */
   int copy(RedisConnection redis, ProgressPrinter progress) throws IOException {
     List<Bytes> names = List.of();
@@ -55,7 +66,7 @@ record IndexReplay(ImportTarget target) {
           boolean deletes =
               (options.contains("DD") || plain.equals("FT.DROP"))
                   && options.stream().noneMatch(option -> option.endsWith("KEEPDOCS"));
-          target.changeIndex(arguments("FT.DROPINDEX", in.get(1), deletes ? "DD" : List.of()));
+          drop(in.get(1), deletes);
         }
         case "FT.ALIASADD", "FT.ALIASUPDATE" ->
             target.changeIndex(arguments("FT.ALIASUPDATE", rest));
@@ -73,6 +84,19 @@ record IndexReplay(ImportTarget target) {
   private void create(List<Bytes> definition) {
     Bytes stored = StoredIndex.of(IndexDefinition.parse(definition), 0, 1).encode();
     target.changeIndex(arguments(IndexCommand.RESTORE.word(), stored));
+    created.add(definition.getFirst());
+  }
+
+  /**
+   * A deletion could hit other keys than at the source: a definition that is not from this log may
+   * be a later one, and the logs of a cluster's other primaries may be ahead.
+   */
+  private void drop(Bytes name, boolean deletes) {
+    boolean isExact = created.remove(name) && scope.slots().isEmpty();
+    if (deletes && !isExact) {
+      target.skip("the deletion of the documents of the search index '%s'".formatted(name));
+    }
+    target.changeIndex(arguments("FT.DROPINDEX", name, deletes && isExact ? "DD" : List.of()));
   }
 
   /** Tries the change on a placeholder first, so that the check finds unsupported fields. */

@@ -124,7 +124,7 @@ final class RedisSource {
 
   void copyIndexes(ImportTarget target) {
     if (scope.hasIndexes()
-        && server.ask(redis -> new IndexReplay(target).copy(redis, progress)) > 0) {
+        && server.ask(redis -> new IndexReplay(target, scope).copy(redis, progress)) > 0) {
       progress.print(
           "memdi: warning: FT.INFO does not report the aliases of search indexes, nor always EF_RUNTIME and EPSILON. Repeat each FT.ALIASADD after the import");
     }

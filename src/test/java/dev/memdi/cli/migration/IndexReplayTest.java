@@ -9,8 +9,10 @@ import dev.memdi.search.IndexDefinition;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -85,7 +87,6 @@ class IndexReplayTest implements ImportTarget {
   @CsvSource({
     "FT._DROPINDEXIFX i DD _FORCEKEEPDOCS, FT.DROPINDEX i",
     "FT.DROPINDEX dd, FT.DROPINDEX dd",
-    "FT._DROPIFX i, FT.DROPINDEX i DD",
     "FT.DROP i keepdocs, FT.DROPINDEX i",
     "FT._ALIASADDIFNX a i, FT.ALIASUPDATE a i",
     "FT._ALIASDELIFX a, FT.ALIASDEL a",
@@ -95,6 +96,20 @@ class IndexReplayTest implements ImportTarget {
   void translatesReplicatedCommands(String command, String expected) throws IOException {
     new CommandReplay(this, KeyScope.ALL, false).command(words(command));
     assertThat(received).containsExactly(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"i, false, true", "other, false, false", "i, true, false"})
+  void documentsAreDeletedOnlyIfTheLogDeterminesThem(
+      String created, boolean isCluster, boolean deletes) throws IOException {
+    var scope =
+        isCluster ? new KeyScope(0, Optional.of(BitSet.valueOf(new long[] {1}))) : KeyScope.ALL;
+    var replay = new CommandReplay(this, scope, false);
+    replay.command(words("FT.CREATE " + created + " SCHEMA a TAG"));
+    received.clear();
+    replay.command(words("FT._DROPIFX i"));
+    assertThat(received.getLast()).isEqualTo(deletes ? "FT.DROPINDEX i DD" : "FT.DROPINDEX i");
+    assertThat(received).filteredOn(it -> it.startsWith("skipped")).hasSize(deletes ? 0 : 1);
   }
 
   private static IndexDefinition fromInfo(String text) throws IOException {
