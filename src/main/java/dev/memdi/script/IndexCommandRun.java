@@ -14,14 +14,18 @@ import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.SearchException;
 import dev.memdi.search.StoredIndex;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Executes one {@link IndexCommand} at the coordinator. A change needs the permissions to read and
  * write all prefixes of each index that it affects. A command that throws is undone.
  */
 record IndexCommandRun(IndexRegistry indexes, ScriptPermissions permissions) {
+  private static final String ALIAS_IS_NAME = "Alias conflicts with an existing index name";
+
   /** Throws {@link CommandException}. */
   ReplyValue run(IndexCommand command, List<Bytes> in) {
     command.checkArity(in);
@@ -38,6 +42,10 @@ record IndexCommandRun(IndexRegistry indexes, ScriptPermissions permissions) {
         }
         case ALIASDEL -> deleteAlias(in.get(1));
         case LIST -> list();
+        case REPAIR -> {
+          in.stream().skip(1).forEach(this::repair);
+          yield ReplyValue.OK;
+        }
         case RESTORE -> restore(StoredIndex.decode(in.get(1)));
       };
     } catch (SearchException | MalformedBytesException e) {
@@ -105,7 +113,7 @@ record IndexCommandRun(IndexRegistry indexes, ScriptPermissions permissions) {
     StoredIndex index =
         checked(indexes.named(name).orElseThrow(() -> new CommandException(unknown)));
     if (indexes.named(alias).isPresent()) {
-      throw new CommandException("Alias conflicts with an existing index name");
+      throw new CommandException(ALIAS_IS_NAME);
     } else if (indexes.withAlias(alias).isPresent()) {
       throw new CommandException("Alias already exists");
     }
@@ -138,27 +146,41 @@ record IndexCommandRun(IndexRegistry indexes, ScriptPermissions permissions) {
             .toList());
   }
 
-  /** A backup has a copy from each shard, so restoring the same definition changes nothing. */
+  /** Restoring the same definition changes nothing, so a retry causes no second build. */
   private ReplyValue restore(StoredIndex saved) {
     IndexDefinition definition = checked(saved).definition();
     releaseAlias(saved.name());
     Optional<StoredIndex> old = indexes.named(saved.name()).map(this::checked);
-    List<Bytes> aliases = old.map(StoredIndex::aliases).orElse(List.of());
-    indexes.put(
-        old.filter(index -> index.definition().equals(definition))
-            .orElseGet(() -> newIndex(definition).withAliases(aliases)));
+    Set<Bytes> aliases = new LinkedHashSet<>(old.map(StoredIndex::aliases).orElse(List.of()));
     for (Bytes alias : saved.aliases()) {
-      if (!aliases.contains(alias)) {
+      if (alias.equals(saved.name()) || indexes.named(alias).isPresent()) {
+        throw new CommandException(ALIAS_IS_NAME);
+      } else if (aliases.add(alias)) {
         releaseAlias(alias);
-        var _ = addAlias(alias, saved.name());
       }
     }
+    indexes.put(
+        old.filter(index -> index.definition().equals(definition))
+            .orElseGet(() -> newIndex(definition))
+            .withAliases(List.copyOf(aliases)));
     return ReplyValue.OK;
+  }
+
+  /** The first shard with a copy decides, unless the name has become an alias since the loss. */
+  private void repair(Bytes name) {
+    indexes
+        .named(name)
+        .or(() -> indexes.orphan(name))
+        .map(this::checked)
+        .ifPresent(indexes.withAlias(name).isPresent() ? indexes::remove : indexes::put);
   }
 
   private StoredIndex changeable(Bytes name) {
     return checked(
-        indexes.find(name).orElseThrow(() -> new CommandException(IndexCommand.UNKNOWN_INDEX)));
+        indexes
+            .find(name)
+            .or(() -> indexes.orphan(name))
+            .orElseThrow(() -> new CommandException(IndexCommand.UNKNOWN_INDEX)));
   }
 
   private StoredIndex checked(StoredIndex index) {

@@ -25,8 +25,6 @@ import java.util.stream.Stream;
 record IndexRegistry(ScriptKeys keys, List<Bytes> prefixes) {
   static final int MAX_INDEXES = 1024;
 
-  private static final int MAX_DEFINITION_BYTES = 512 << 10;
-
   // The kinds of the directory's fields. Each holds the name of an index.
   private static final char INDEX = 'i';
   private static final char ALIAS = 'a';
@@ -53,6 +51,16 @@ record IndexRegistry(ScriptKeys keys, List<Bytes> prefixes) {
     return named(nameOrAlias).or(() -> withAlias(nameOrAlias));
   }
 
+  /** An index that shard 0 has lost, without the aliases that have got another use since. */
+  Optional<StoredIndex> orphan(Bytes name) {
+    return prefixes.stream()
+        .flatMap(prefix -> read(new Key(prefix.concat(name))).stream())
+        .findFirst()
+        .map(StoredIndex::decode)
+        .map(index ->
+            index.withAliases(index.aliases().stream().filter(it -> find(it).isEmpty()).toList()));
+  }
+
   /** All indexes, in the order of their names. */
   Stream<StoredIndex> all() {
     return directory().all(INDEX).stream().flatMap(field -> named(field.value()).stream());
@@ -62,9 +70,8 @@ record IndexRegistry(ScriptKeys keys, List<Bytes> prefixes) {
   void put(StoredIndex index) {
     Bytes value = index.encode();
     Optional<StoredIndex> old = named(index.name());
-    if (value.length() > MAX_DEFINITION_BYTES) {
-      throw new CommandException(
-          "ERR an index's schema and aliases have at most " + MAX_DEFINITION_BYTES + " bytes");
+    if (value.length() > StoredIndex.MAX_BYTES) {
+      throw new CommandException("ERR " + StoredIndex.TOO_LARGE);
     } else if (old.isEmpty() && directory().all(INDEX).size() >= MAX_INDEXES) {
       throw new CommandException(
           "ERR a keyspace has at most " + MAX_INDEXES + " indexes: drop one first");

@@ -22,6 +22,12 @@ public record StoredIndex(
   private static final String KEY_NAME = "search-index";
   private static final int FORMAT = 1;
 
+  /** Bounds the encoding, whose decoded lists can take many times its size. */
+  public static final int MAX_BYTES = 512 << 10;
+
+  public static final String TOO_LARGE =
+      "an index's schema and aliases have at most " + MAX_BYTES + " bytes";
+
   /** The start of the keys of all definitions. */
   public static final Bytes PREFIX =
       Database.key(Database.SCRIPTS, Bytes.utf8(KEY_NAME + "{")).bytes();
@@ -97,6 +103,9 @@ public record StoredIndex(
 
   /** Throws {@link MalformedBytesException}. */
   public static StoredIndex decode(Bytes value) {
+    if (value.length() > MAX_BYTES) {
+      throw new MalformedBytesException(TOO_LARGE);
+    }
     ByteReader in = new ByteReader(value);
     int format = in.takeByte();
     if (format != FORMAT) {

@@ -1,6 +1,7 @@
 package dev.memdi.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
@@ -24,9 +25,11 @@ import dev.memdi.store.transaction.CommitRules;
 import dev.memdi.store.transaction.MergedTable;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.Table;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -100,6 +103,7 @@ class IndexCommandRunTest implements MergedTable.Shards {
         List.of(
             "FT.CREATE all SCHEMA f TAG",
             "FT.DROPINDEX read",
+            "FT._REPAIR read",
             "FT.DROPINDEX hidden DD",
             "FT.ALTER read SCHEMA ADD g TAG",
             "FT.ALIASADD y read",
@@ -174,6 +178,45 @@ class IndexCommandRunTest implements MergedTable.Shards {
     assertThat(restore("i SCHEMA saved TAG", "x")).isEqualTo(ReplyValue.OK);
     assertThat(stored("i")).isEqualTo(restored);
     fails("FT._RESTORE damaged", "unknown format");
+  }
+
+  @Test
+  void restoreWritesManyAliasesAtOnce() {
+    String aliases =
+        IntStream.range(0, 2000).mapToObj(i -> "x" + i).collect(Collectors.joining(" "));
+    assertThat(restore("i SCHEMA a TAG", aliases)).isEqualTo(ReplyValue.OK);
+    assertThat(stored("i").aliases()).isEqualTo(words(aliases));
+    assertThat(executor.writes(_ -> {}).get(1).getFirst().causes()).hasSizeLessThan(3);
+  }
+
+  @Test
+  void oversizedDefinitionIsNotDecoded() {
+    var large =
+        new StoredIndex(
+            Bytes.utf8("i"), 0, 1, List.of(), Collections.nCopies(512 << 10, Bytes.EMPTY));
+    assertThatThrownBy(() -> StoredIndex.decode(large.encode())).hasMessageContaining("at most");
+  }
+
+  @Test
+  void indexesThatShardZeroLostYieldTheirNamesToNewerOnes() {
+    ok(
+        "FT.CREATE i SCHEMA a TAG",
+        "FT.CREATE j SCHEMA a TAG",
+        "FT.CREATE k SCHEMA a TAG",
+        "FT.ALIASADD x i",
+        "FT.ALIASADD y i");
+    words("i j k").forEach(name -> table.remove(StoredIndex.firstKey(name)));
+    table.remove(StoredIndex.DIRECTORY);
+    ok(
+        "FT.DROPINDEX k",
+        "FT.CREATE new SCHEMA a TAG",
+        "FT.ALIASADD x new",
+        "FT.ALIASADD j new",
+        "FT._REPAIR i j k new");
+    assertThat(listed()).containsExactly("i", "new");
+    assertThat(stored("i").aliases()).isEqualTo(words("y"));
+    assertThat(names(StoredIndex.PREFIX)).hasSize(2 * SHARDS);
+    ok("FT.ALIASDEL x", "FT.ALIASDEL j");
   }
 
   private ReplyValue restore(String definition, String alias) {

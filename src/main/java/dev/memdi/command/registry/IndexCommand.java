@@ -23,6 +23,8 @@ public enum IndexCommand {
   LIST("ft._list", 1),
   /** Internal: creates or replaces an index from its stored form. */
   RESTORE("ft._restore", 2),
+  /** Internal: gives all shards the same definitions of the named indexes. */
+  REPAIR("ft._repair", -2),
   /** Internal: continues {@code FT.DROPINDEX DD}, given a name, an identity and the last key. */
   CONTINUE_DROP("ft._continuedrop", 4);
 
@@ -52,7 +54,7 @@ public enum IndexCommand {
   /** The name for permissions and the audit log. */
   public String publicWord() {
     return switch (this) {
-      case RESTORE -> CREATE.word;
+      case RESTORE, REPAIR -> CREATE.word;
       case CONTINUE_DROP -> DROPINDEX.word;
       default -> word;
     };

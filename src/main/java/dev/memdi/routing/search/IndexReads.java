@@ -307,9 +307,11 @@ public final class IndexReads {
         throw new CommandException(
             "TRYAGAIN the shards have different definitions of the index "
                 + SearchException.show(index)
-                + ": unless it is being changed or restored, drop it and create it again");
+                + ": they are repaired once the keyspace accepts writes");
       }
-      return attempt(index, number + 1, work);
+      return number == MAX_ATTEMPTS / 2
+          ? rounds.repair().thenCompose(_ -> attempt(index, number + 1, work))
+          : attempt(index, number + 1, work);
     });
   }
 

@@ -1,5 +1,6 @@
 package dev.memdi.routing.search;
 
+import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
@@ -9,6 +10,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
 import dev.memdi.routing.search.GatherRules.Rule;
@@ -26,6 +28,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +58,7 @@ final class ShardRounds {
   private final IndexReads.Options options;
   private final long deadline;
   private volatile @Nullable Header header;
+  private volatile List<Bytes> disputed = List.of();
 
   ShardRounds(
       Router pinned,
@@ -127,6 +131,24 @@ final class ShardRounds {
     return answers;
   }
 
+  /**
+   * Repairs the definitions on which the shards have disagreed, as they do after one has lost data.
+   * That only copies what a user has created, so it needs no permission. The next round shows
+   * whether it has succeeded.
+   */
+  CompletableFuture<?> repair() {
+    Duration left = Duration.ofNanos(deadline - options.clock().nanos());
+    if (disputed.isEmpty() || !left.isPositive()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    Bytes word = Bytes.utf8(IndexCommand.REPAIR.word());
+    return IndexChanges.run(
+        Stream.concat(Stream.of(word), disputed.stream()).toList(),
+        (write, whenDone) ->
+            pinned.submit(
+                new Request(write, Ack.QUORUM, Consistency.LINEARIZABLE, left), whenDone));
+  }
+
   private CommandException tooLarge(long bytes) {
     return new CommandException(
         new Refusal.TooLarge(Refusal.TooLarge.MEMORY, bytes, options.commandMemory()));
@@ -189,6 +211,12 @@ final class ShardRounds {
       }
     }
     if (answers.stream().map(IndexAnswer::header).distinct().count() != 1) {
+      disputed =
+          answers.stream()
+              .flatMap(it -> it.header().stream())
+              .map(Header::name)
+              .distinct()
+              .toList();
       throw new OutdatedException();
     }
     check(

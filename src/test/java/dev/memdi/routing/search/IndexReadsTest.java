@@ -239,6 +239,10 @@ class IndexReadsTest {
         submission.refuse(Retirement.refusal(new ShardGeneration(count, shardCount)));
         return;
       }
+      if (submission.operation() instanceof Operation.Exec) {
+        submission.refuse(new Refusal.Unavailable("no coordinator can repair the index"));
+        return;
+      }
       IndexRequest request = IndexCodec.readRequest((Operation.Fetch) submission.operation());
       IndexAnswer.Body body =
           request.body() instanceof Search search
