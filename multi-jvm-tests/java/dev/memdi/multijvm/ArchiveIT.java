@@ -49,6 +49,8 @@ class ArchiveIT {
     assertThat(home.resolve("lib"))
         .isDirectoryContaining("glob:**/grpc-netty-*")
         .isDirectoryContaining("glob:**/rocksdbjni-*-linux64.jar")
+        .isDirectoryContaining("glob:**/lucene-core-*")
+        .isDirectoryContaining("glob:**/lucene-analysis-common-*")
         .isDirectoryContaining("glob:**/s3-*")
         .isDirectoryContaining("glob:**/url-connection-client-*")
         .isDirectoryContaining("glob:**/logback-classic-*")
