@@ -1,13 +1,16 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspaces;
+import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.Retry;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.search.StoredIndex;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
@@ -51,6 +55,12 @@ final class ClusterRestore {
   private final Plan plan;
   private final ProgressPrinter progress;
   private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
+
+  /** One copy of each definition of a search index, by its keyspace and name. */
+  private final Map<Map.Entry<String, Bytes>, Definition> indexes = new ConcurrentHashMap<>();
+
+  private record Definition(RestoredKeys target, Result.Entry entry) {}
+
   private long sent; // keys that are written or refused; guarded by this
   private long refused; // guarded by this
 
@@ -254,6 +264,26 @@ final class ClusterRestore {
     if (first != null) {
       throw first;
     }
+    for (Definition index : indexes.values()) {
+      index.target.writeStrings(List.of(index.entry));
+      count(index.target, 1);
+    }
+  }
+
+  /** Indexes are created last. Otherwise one that does not fit would take the memory of keys. */
+  private Part.Page withoutIndexes(RestoredKeys target, Part.Page page) {
+    List<Result.Entry> others = new ArrayList<>();
+    for (Result.Entry entry : page.entries()) {
+      Bytes key = entry.key().bytes();
+      if (page.collections() || !StoredIndex.isKey(key)) {
+        others.add(entry);
+      } else if (indexes.put(
+              Map.entry(target.name(), StoredIndex.nameOf(key)), new Definition(target, entry))
+          != null) {
+        count(target, 1);
+      }
+    }
+    return new Part.Page(others, page.collections());
   }
 
   private void writeShards(Map<Integer, RestoredKeys> targets, IntPredicate shards) {
@@ -264,7 +294,8 @@ final class ClusterRestore {
             if (failure.get() != null) {
               throw new IOException("another lane has failed");
             }
-            batches.add(Objects.requireNonNull(targets.get(shard)), page);
+            RestoredKeys target = Objects.requireNonNull(targets.get(shard));
+            batches.add(target, withoutIndexes(target, page));
           });
       batches.finish();
     } catch (IOException e) {

@@ -3,6 +3,14 @@ package dev.memdi.cli.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Request;
+import dev.memdi.api.Result;
 import dev.memdi.cli.admin.Ended;
 import dev.memdi.cli.admin.ReshardCommand;
 import dev.memdi.cli.archive.ArchiveCommand;
@@ -14,10 +22,13 @@ import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.dispatch.RedisServer;
 import dev.memdi.node.engine.NodeEngines;
 import dev.memdi.node.storage.StoppedNodes;
+import dev.memdi.routing.Router;
+import dev.memdi.search.StoredIndex;
 import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -170,6 +181,52 @@ class CarriedIndexesTest {
   }
 
   @Test
+  void searchRepairsAShardThatLostItsDefinitions() {
+    fill(memdi);
+    Router router = router();
+    for (Bytes prefix : StoredIndex.prefixes(router.shards())) {
+      Key copy = new Key(prefix.concat(Bytes.utf8("books")));
+      for (Key lost : List.of(copy, StoredIndex.DIRECTORY)) {
+        if (router.shardOf(lost) == router.shardOf(copy)) {
+          var _ = execute(Operation.Delete.of(lost));
+        }
+      }
+      assertFindsAll("alias");
+    }
+  }
+
+  @Test
+  void restoreCreatesIndexesAfterAllKeys() throws Exception {
+    try (var source = new ServedCluster(1, "memdi.cluster.shards = 8")) {
+      ok(source, "FT.CREATE i SCHEMA a TAG");
+      ok(source, "SET a 1"); // in the last shard, which is restored after others
+      run(source, new BackupCommand(), directory.resolve("backup"));
+    }
+    run(memdi, new RestoreCommand(), directory.resolve("backup"));
+    Key key = new Key(Bytes.utf8("a"));
+    Bytes prefix = StoredIndex.prefixes(router().shards()).get(router().shardOf(key));
+    var index = (Result.Found) execute(new Operation.Get(new Key(prefix.concat(Bytes.utf8("i")))));
+    var data = (Result.Found) execute(new Operation.Get(key));
+    assertThat(index.revision().index()).isGreaterThan(data.revision().index());
+  }
+
+  @Test
+  void indexesAreDroppedWhileMemoryIsFull() throws Exception {
+    try (var small = new ServedCluster(1, "memdi.limits.memory = 8MiB")) {
+      fill(small);
+      ok(small, "FT.CREATE other SCHEMA a TAG");
+      Await.that(
+          "full memory",
+          () -> small.resp.call("APPEND", "filler", "x".repeat(3 << 20)).startsWith("-OOM"));
+      assertThat(call(small, "FT.CREATE third SCHEMA a TAG")).startsWith("-OOM");
+      assertThat(call(small, "FT._LIST")).contains("other");
+      ok(small, "FT.DROPINDEX other");
+      ok(small, "FT.DROPINDEX books DD");
+      assertThat(call(small, "DBSIZE")).isEqualTo(":1");
+    }
+  }
+
+  @Test
   void definitionsCauseNoKeyspaceEvents() {
     ok(memdi, "CONFIG SET notify-keyspace-events KA");
     try (RawRespClient subscriber = new RawRespClient(memdi.respPort)) {
@@ -193,6 +250,20 @@ class CarriedIndexesTest {
     assertThat(run(memdi, new ImportCommand(), log)).contains("changed nothing");
     assertThat(call(memdi, "FT.SEARCH j @b:{x} LIMIT 0 0")).isEqualTo("[:1]");
     assertThat(memdi.resp.call("DBSIZE")).isEqualTo(":1");
+  }
+
+  /** Has no guard, so it reaches hidden keys. */
+  private static Router router() {
+    return memdi.kit.node(0).routers().byDefault();
+  }
+
+  private static Result execute(Operation operation) {
+    var outcome = new CompletableFuture<Outcome>();
+    router()
+        .submit(
+            new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMinutes(1)),
+            outcome::complete);
+    return ((Outcome.Done) outcome.join()).result();
   }
 
   private static void fill(ServedCluster cluster) {
