@@ -2,7 +2,6 @@ package dev.memdi.search;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.search.IndexField.Flag;
-import dev.memdi.search.IndexField.Type;
 import dev.memdi.search.VectorOptions.Algorithm;
 import dev.memdi.search.VectorOptions.ElementType;
 import dev.memdi.search.VectorOptions.Metric;
@@ -97,27 +96,28 @@ final class DefinitionParser {
     boolean isCalledAs = in.peek(0).equals("AS");
     Bytes identifier = name("a field");
     Bytes name = in.accept("AS") ? name("AS") : identifier;
-    if (isCalledAs && find(SearchArguments.keywordOf(name), Type.values()) != null) {
+    if (isCalledAs && find(SearchArguments.keywordOf(name), IndexField.Type.values()) != null) {
       throw SearchArguments.bad("AS", "a field called AS can't have a type as its alias");
     }
-    Type type = oneOf(in, "Field `" + SearchException.show(name) + "` of type", Type.values());
+    IndexField.Type type =
+        oneOf(in, "Field `" + SearchException.show(name) + "` of type", IndexField.Type.values());
     if (isJson) {
       DocumentReader.path(identifier);
     }
-    VectorOptions vector = type == Type.VECTOR ? vector() : null;
+    VectorOptions vector = type == IndexField.Type.VECTOR ? vector() : null;
     Set<Flag> flags = EnumSet.noneOf(Flag.class);
     double weight = 1;
-    Bytes separator = type == Type.TAG && !isJson ? Bytes.utf8(",") : Bytes.EMPTY;
+    Bytes separator = type == IndexField.Type.TAG && !isJson ? Bytes.utf8(",") : Bytes.EMPTY;
     // The canonical "identifier AS name TYPE" starts a field, even one that is called WEIGHT.
-    while (!in.peek(1).equals("AS") || find(in.peek(3), Type.values()) == null) {
+    while (!in.peek(1).equals("AS") || find(in.peek(3), IndexField.Type.values()) == null) {
       Flag flag = find(in.peek(0), Flag.values());
       if (flag != null && allows(type, flag) && in.accept(flag.name())) {
         flags.add(flag);
-      } else if (type == Type.TEXT && in.accept("WEIGHT")) {
+      } else if (type == IndexField.Type.TEXT && in.accept("WEIGHT")) {
         weight = in.number("WEIGHT");
-      } else if (type == Type.TEXT && in.accept("PHONETIC")) {
+      } else if (type == IndexField.Type.TEXT && in.accept("PHONETIC")) {
         throw SearchException.unsupported("PHONETIC");
-      } else if (type == Type.TAG && in.accept("SEPARATOR")) {
+      } else if (type == IndexField.Type.TAG && in.accept("SEPARATOR")) {
         separator = in.next("SEPARATOR");
         if (separator.length() > 1 || (separator.isEmpty() && !isJson)) {
           throw SearchArguments.bad("SEPARATOR", "expected a single character");
@@ -130,12 +130,13 @@ final class DefinitionParser {
     return new IndexField(position, identifier, name, type, flags, weight, separator, vector);
   }
 
-  private static boolean allows(Type type, Flag flag) {
+  private static boolean allows(IndexField.Type type, Flag flag) {
     return switch (flag) {
-      case CASESENSITIVE -> type == Type.TAG;
-      case NOSTEM -> type == Type.TEXT;
-      case WITHSUFFIXTRIE, INDEXEMPTY -> type == Type.TAG || type == Type.TEXT;
-      case SORTABLE, UNF, NOINDEX -> type != Type.VECTOR;
+      case CASESENSITIVE -> type == IndexField.Type.TAG;
+      case NOSTEM -> type == IndexField.Type.TEXT;
+      case WITHSUFFIXTRIE, INDEXEMPTY ->
+          type == IndexField.Type.TAG || type == IndexField.Type.TEXT;
+      case SORTABLE, UNF, NOINDEX -> type != IndexField.Type.VECTOR;
       case INDEXMISSING -> true;
     };
   }

@@ -7,7 +7,6 @@ import dev.memdi.document.JsonKind;
 import dev.memdi.document.JsonPath;
 import dev.memdi.document.JsonValue;
 import dev.memdi.search.IndexField.Flag;
-import dev.memdi.search.IndexField.Type;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -112,7 +111,7 @@ public final class DocumentReader {
     }
     if (arrays == 0 && scalars.isEmpty()) {
       return null;
-    } else if (field.type() == Type.VECTOR) {
+    } else if (field.type() == IndexField.Type.VECTOR) {
       if (arrays > 1) {
         throw SearchException.unsupported("more than one vector in a field");
       }
@@ -130,7 +129,7 @@ public final class DocumentReader {
     return elements;
   }
 
-  private static void checkKind(Type type, JsonKind kind) {
+  private static void checkKind(IndexField.Type type, JsonKind kind) {
     boolean fits =
         switch (type) {
           case TAG -> kind == JsonKind.STRING || kind == JsonKind.BOOLEAN;

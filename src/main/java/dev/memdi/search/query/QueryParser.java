@@ -4,7 +4,6 @@ import dev.memdi.api.Bytes;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.IndexField;
 import dev.memdi.search.IndexField.Flag;
-import dev.memdi.search.IndexField.Type;
 import dev.memdi.search.IndexedValue;
 import dev.memdi.search.SearchArguments;
 import dev.memdi.search.SearchException;
@@ -12,6 +11,7 @@ import dev.memdi.search.TextTokenizer;
 import dev.memdi.search.query.QueryNode.Match;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -65,7 +65,7 @@ final class QueryParser {
   ParsedQuery parse() {
     List<IndexField> scope =
         definition.fields().stream()
-            .filter(field -> field.type() == Type.TEXT && !field.has(Flag.NOINDEX))
+            .filter(field -> field.type() == IndexField.Type.TEXT && !field.has(Flag.NOINDEX))
             .toList();
     QueryNode filter = peek() == QueryScanner.END ? null : expression(scope);
     ParsedQuery.Knn knn = in.take("=>") ? knn() : null;
@@ -240,7 +240,7 @@ final class QueryParser {
     return new FieldName(in.fieldName(), in.tokenStart());
   }
 
-  private IndexField field(FieldName name, @Nullable Type type) {
+  private IndexField field(FieldName name, IndexField.@Nullable Type type) {
     IndexField field = definition.field(name.text);
     if (field == null) {
       throw name.error("Unknown field");
@@ -251,7 +251,7 @@ final class QueryParser {
   }
 
   /** Null if nothing can match. As in Redis, a wrong field is no error in dialect 1. */
-  private @Nullable IndexField searchable(FieldName name, Type type) {
+  private @Nullable IndexField searchable(FieldName name, IndexField.Type type) {
     IndexField field = isDialect1 ? definition.field(name.text) : field(name, type);
     return field == null || field.type() != type || field.has(Flag.NOINDEX) ? null : field;
   }
@@ -271,7 +271,7 @@ final class QueryParser {
     FieldName name = fieldName();
     boolean isGroup = in.takeAll(":", "(", "{"); // LangChain sends @field:({a}|{b})
     if (isGroup || in.takeAll(":", "{")) {
-      IndexField field = searchable(name, Type.TAG);
+      IndexField field = searchable(name, IndexField.Type.TAG);
       List<QueryNode> tags = new ArrayList<>();
       do {
         tags.add(tag(field));
@@ -290,7 +290,7 @@ final class QueryParser {
     }
     List<IndexField> scope = new ArrayList<>();
     while (name != null) {
-      IndexField field = searchable(name, Type.TEXT);
+      IndexField field = searchable(name, IndexField.Type.TEXT);
       if (field != null) {
         scope.add(field);
       }
@@ -321,7 +321,7 @@ final class QueryParser {
 
   private QueryNode range(FieldName name) {
     if (in.take("vector_range")) {
-      IndexField field = field(name, Type.VECTOR);
+      IndexField field = field(name, IndexField.Type.VECTOR);
       double radius = in.nonNegative();
       return new QueryNode.VectorRange(field, blob(field), radius, null);
     } else if (List.of("within", "contains", "intersects", "disjoint").stream()
@@ -336,7 +336,7 @@ final class QueryParser {
     if (isPlain && !in.isAt("]") && in.peekToken() != QueryScanner.END) {
       return circle(name, new IndexedValue.Point(min, max));
     }
-    IndexField field = searchable(name, Type.NUMERIC);
+    IndexField field = searchable(name, IndexField.Type.NUMERIC);
     double from = excludesMin ? Math.nextUp(min) + 0.0 : min;
     double to = excludesMax ? Math.nextDown(max) : max;
     boolean isEmpty = from > to || (min == max && !isPlain);
@@ -356,7 +356,7 @@ final class QueryParser {
     if (!center.isValid() || Double.isInfinite(radius * unit)) {
       throw name.error("Invalid longitude, latitude or radius");
     }
-    IndexField field = searchable(name, Type.GEO);
+    IndexField field = searchable(name, IndexField.Type.GEO);
     return field == null ? NONE : new QueryNode.Circle(field, center, radius * unit);
   }
 
@@ -374,7 +374,7 @@ final class QueryParser {
     in.expect("knn");
     int count = in.count(0);
     in.expect("@");
-    IndexField field = field(fieldName(), Type.VECTOR);
+    IndexField field = field(fieldName(), IndexField.Type.VECTOR);
     Bytes blob = blob(field);
     Attributes found = new Attributes();
 
@@ -444,7 +444,7 @@ final class QueryParser {
   private Bytes distanceName() {
     Bytes name = in.argument("a name");
     if (definition.field(name) != null
-        || namedRanges.stream().anyMatch(range -> name.equals(range.distanceName()))) {
+        || namedRanges.stream().anyMatch(range -> Objects.equals(name, range.distanceName()))) {
       throw in.error("a field or another distance already has this name");
     }
     return name;
