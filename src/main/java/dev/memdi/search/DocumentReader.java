@@ -97,6 +97,7 @@ public final class DocumentReader {
       IndexField field, SourceDocument document, JsonValue root, Budget budget) {
     if (!definition.isJson()) {
       Bytes value = document.fields().apply(field.identifier());
+      budget.hold(value == null ? 0 : value.length());
       return value == null ? null : List.of(value);
     }
     List<JsonValue> scalars = new ArrayList<>();
@@ -236,12 +237,11 @@ public final class DocumentReader {
    */
   private static final class Budget implements DocumentBudget {
     private long stepsLeft;
-    private long bytesLeft;
+    private long bytesLeft = 24 << 20;
 
     Budget(SourceDocument document, int paths) {
       long length = document.text().length();
       stepsLeft = (16 << 20) + (128 + 16L * paths) * length;
-      bytesLeft = (16 << 20) + 4 * length;
     }
 
     @Override
@@ -256,7 +256,7 @@ public final class DocumentReader {
     public void hold(long bytes) {
       bytesLeft -= bytes;
       if (bytesLeft < 0) {
-        throw new SearchException("The document has too many values");
+        throw new SearchException("The document has too many values, or too long ones");
       }
     }
   }

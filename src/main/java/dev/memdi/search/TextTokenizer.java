@@ -21,6 +21,9 @@ public final class TextTokenizer {
   static final SortedSet<Bytes> STOP_WORDS =
       Collections.unmodifiableSortedSet(new TreeSet<>(words(Bytes.utf8(ENGLISH), Set.of())));
 
+  /** Decoding needs many times the memory of a text. */
+  private static final int MAX_DECODED_BYTES = 64 << 10;
+
   private final byte[] text;
   private final Set<Bytes> stopWords;
   private int at;
@@ -91,6 +94,14 @@ public final class TextTokenizer {
 
   /** Converts all letters of a text in UTF-8, and only the ASCII letters of other bytes. */
   public static Bytes lowerCase(Bytes text) {
+    if (text.length() > MAX_DECODED_BYTES) {
+      int half = text.length() / 2;
+      for (int i = 0; i < 3 && (text.at(half) & 0xc0) == 0x80; i++) {
+        half++; // not within a character
+      }
+      return lowerCase(Bytes.copyOf(text.array(), 0, half))
+          .concat(lowerCase(Bytes.copyOf(text.array(), half, text.length())));
+    }
     byte[] lower = null;
     boolean isAscii = true;
     for (int i = 0; i < text.length(); i++) {

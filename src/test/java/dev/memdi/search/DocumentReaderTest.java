@@ -61,7 +61,7 @@ class DocumentReaderTest {
   void workAndMemoryAreBoundedButSufficeForTheLargestVector() {
     String deep = "[".repeat(100) + "]".repeat(100);
     assertFails(() -> ofJson("$..*..*..*..*..*..x TAG", deep), "too much work");
-    assertFails(() -> ofHash("TAG", ",".repeat(300_000)), "too many values");
+    assertFails(() -> ofHash("TAG", ",".repeat(400_000)), "too many values");
     String largest = "[" + "-0.012345678901234567,".repeat(32_767) + "1]";
     assertThat(ofJson("$ " + VECTOR.replace("DIM 2", "DIM 32768"), largest))
         .isInstanceOf(IndexedValue.Vector.class);

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The terms, numbers and column values that a segment takes from a document. */
 final class AnalyzedDocument {
-  /** Without {@code SORTABLE}, only the start of a long text is kept for sorting. */
-  private static final int MAX_SORT_KEY_BYTES = 256;
+  /** Enough for about half a million words. It must fit beside the data in a heap of 256 MiB. */
+  private static final long MAX_HEAP_BYTES = 32 << 20;
 
-  /** Enough for about a million words. */
-  private static final long MAX_HEAP_BYTES = 64 << 20;
+  /** An oversized document stays on the heap in this form. */
+  private static final long MAX_OVERSIZED_BYTES = 2 << 20;
 
   record Token(BytesRef term, int position) {}
 
@@ -86,13 +86,23 @@ final class AnalyzedDocument {
     return Bytes.wrap(buffer.array());
   }
 
+  /** A column has only the start of a longer sort key. */
+  static int keptSortBytes(IndexField field) {
+    return field.has(Flag.SORTABLE) ? 4096 : 256;
+  }
+
+  static Bytes sortKey(IndexedValue value) {
+    return value instanceof IndexedValue.Tags tags
+        ? tags.sortKey()
+        : ((IndexedValue.Texts) value).sortKey();
+  }
+
   private static @Nullable Bytes column(IndexField field, IndexedValue value) {
     return switch (value) {
-      case IndexedValue.Tags tags -> tags.sortKey();
-      case IndexedValue.Texts(_, Bytes key) ->
-          key.length() <= MAX_SORT_KEY_BYTES || field.has(Flag.SORTABLE)
-              ? key
-              : Bytes.copyOf(key.array(), 0, MAX_SORT_KEY_BYTES);
+      case IndexedValue.Tags _, IndexedValue.Texts _ -> {
+        Bytes key = sortKey(value);
+        yield Bytes.copyOf(key.array(), 0, Math.min(key.length(), keptSortBytes(field)));
+      }
       case IndexedValue.Numbers _, IndexedValue.Points _ -> packed(value);
       case IndexedValue.Absent _, IndexedValue.Vector _ -> null;
     };
@@ -133,6 +143,8 @@ final class AnalyzedDocument {
     heapBytes += 28;
     if (heapBytes > MAX_HEAP_BYTES) {
       throw new SearchException("The document has too many words to be indexed: split it");
+    } else if (isOversized && heapBytes > MAX_OVERSIZED_BYTES) {
+      throw new SearchException("The document is too large for a word or tag above 32 KiB");
     }
   }
 

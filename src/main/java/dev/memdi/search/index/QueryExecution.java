@@ -3,6 +3,7 @@ package dev.memdi.search.index;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.search.IndexField;
+import dev.memdi.search.IndexedValue;
 import dev.memdi.search.SearchException;
 import dev.memdi.search.query.ParsedQuery;
 import dev.memdi.search.query.QueryNode;
@@ -26,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,7 @@ final class QueryExecution {
   private final List<IndexSegment> segments;
   private final ParsedQuery query;
   private final IndexRequest.Search request;
+  private final Function<Key, List<IndexedValue>> values;
   private final QueryBudget budget;
   private final QueryPlan plan;
   private final Map<Bytes, ToDoubleFunction<IndexedDocument>> distances = new LinkedHashMap<>();
@@ -54,11 +57,13 @@ final class QueryExecution {
       List<IndexSegment> segments,
       ParsedQuery query,
       IndexRequest.Search request,
+      Function<Key, List<IndexedValue>> values,
       QueryBudget budget) {
     this.index = index;
     this.segments = segments;
     this.query = query;
     this.request = request;
+    this.values = values;
     this.budget = budget;
     plan = new QueryPlan(index, query.filter(), request.query(), budget);
     order = HitMerge.order(request.order(), query.knn() != null);
@@ -207,8 +212,25 @@ final class QueryExecution {
       if (value == null || (!isText && !value.hasRemaining())) {
         return null;
       }
-      return isText ? Bytes.copyOf(value) : Hit.sortKeyOf(value.getDouble());
+      return isText
+          ? sortKey(document, field, Bytes.copyOf(value))
+          : Hit.sortKeyOf(value.getDouble());
     };
+  }
+
+  /** Completes a sort key, unless its start already excludes the document from the hits. */
+  private Bytes sortKey(IndexedDocument document, IndexField field, Bytes start) {
+    if (start.length() < AnalyzedDocument.keptSortBytes(field)) {
+      return start;
+    }
+    Bytes last = query.knn() == null && best.size() == limit ? best.element().sortKey() : null;
+    if (last != null
+        && !last.startsWith(start)
+        && order.compare(hit(document, 0, 0, start), best.element()) > 0) {
+      return start;
+    }
+    budget.spend(1024);
+    return AnalyzedDocument.sortKey(values.apply(document.key).get(field.position()));
   }
 
   private Hit hit(

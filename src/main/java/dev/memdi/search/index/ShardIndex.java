@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.apache.lucene.util.IORunnable;
@@ -142,12 +143,19 @@ public final class ShardIndex implements AutoCloseable {
     return Collections.unmodifiableNavigableSet(documents.navigableKeySet());
   }
 
-  /** Returns the hits, or this shard's {@link WordCounts} if these must be collected first. */
+  /**
+   * Returns the hits, or this shard's {@link WordCounts} if these must be collected first. {@code
+   * values} reads a document again, to sort it by a long text.
+   */
   public IndexAnswer.Body search(
-      ParsedQuery query, IndexRequest.Search request, long maxBytes, BooleanSupplier isLate) {
+      ParsedQuery query,
+      IndexRequest.Search request,
+      Function<Key, List<IndexedValue>> values,
+      long maxBytes,
+      BooleanSupplier isLate) {
     try {
       var budget = new QueryBudget(maxBytes, isLate);
-      return new QueryExecution(this, inverted.segments(), query, request, budget).run();
+      return new QueryExecution(this, inverted.segments(), query, request, values, budget).run();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -80,15 +81,17 @@ final class DerivedIndex {
       index.remove(key);
       schedule(key, StoredValue.NO_DEADLINE);
     } else if (lostField || stored.revision() != index.revision(key)) {
-      put(key, stored, view);
+      try (var permit = new LargeDocumentPermit()) {
+        put(key, stored, view, permit);
+      }
       schedule(key, view.nextFieldDeadline(stored));
     }
   }
 
-  private void put(Key key, StoredValue stored, DocumentView view) {
+  private void put(Key key, StoredValue stored, DocumentView view, LargeDocumentPermit permit) {
     List<IndexedValue> values;
     try {
-      values = reader.values(view.source(stored));
+      values = reader.values(view.source(stored, permit::reading));
     } catch (EngineException e) {
       throw e; // the document may be sound, so leaving it out would make results wrong
     } catch (RuntimeException e) { // a bad value, or a damaged document from a restore
@@ -96,6 +99,13 @@ final class DerivedIndex {
       return;
     }
     index.put(key, stored.revision(), values);
+  }
+
+  /** Reads an indexed document again, from the view that the index equals. */
+  List<IndexedValue> values(Key key, DocumentView view) {
+    try (var permit = new LargeDocumentPermit()) {
+      return reader.values(view.source(Objects.requireNonNull(view.get(key)), permit::reading));
+    }
   }
 
   private void schedule(Key key, long deadline) {

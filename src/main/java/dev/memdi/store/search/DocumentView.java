@@ -14,6 +14,8 @@ import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import dev.memdi.table.layered.LayeredView;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,16 +65,20 @@ record DocumentView(
   }
 
   Bytes text(StoredValue json) {
-    ElementReader elements = elements(json);
-    return StoredDocument.text(name -> value(elements, name), elements::count);
+    return source(json).text();
   }
 
   SourceDocument source(StoredValue document) {
-    if (scope.type() == CollectionType.JSON) {
-      return SourceDocument.json(text(document));
-    }
+    return source(document, _ -> {});
+  }
+
+  /** Reports the length of each element before it is copied. */
+  SourceDocument source(StoredValue document, IntConsumer reading) {
     ElementReader elements = elements(document);
-    return SourceDocument.hash(name -> value(elements, name));
+    Function<Bytes, @Nullable Bytes> values = name -> value(elements, name, reading);
+    return scope.type() == CollectionType.JSON
+        ? SourceDocument.json(StoredDocument.text(values, elements::count))
+        : SourceDocument.hash(values);
   }
 
   /** When the next of its visible fields expires, or {@link StoredValue#NO_DEADLINE}. */
@@ -82,8 +88,9 @@ record DocumentView(
         : document.firstFieldDeadline();
   }
 
-  private static @Nullable Bytes value(ElementReader elements, Bytes name) {
+  private static @Nullable Bytes value(ElementReader elements, Bytes name, IntConsumer reading) {
     StoredValue element = elements.get(name);
+    reading.accept(element == null ? 0 : element.length());
     return element == null ? null : element.value();
   }
 }

@@ -220,7 +220,9 @@ final class Indexer {
         case IndexRequest.Search _ when isLate.getAsBoolean() -> IndexAnswer.Failure.TIMEOUT;
         case IndexRequest.Search search -> {
           HitLoader loader = new HitLoader(view, open.reader, search, maxBytes, isLate);
-          IndexAnswer.Body found = open.index.search(parse(search), search, maxBytes, isLate);
+          IndexAnswer.Body found =
+              open.index.search(
+                  parse(search), search, key -> open.values(key, view), maxBytes, isLate);
           yield found instanceof IndexAnswer.Hits hits ? loader.load(hits) : found;
         }
       };

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.search.DocumentReader;
 import dev.memdi.search.IndexDefinition;
+import dev.memdi.search.IndexedValue;
 import dev.memdi.search.SourceDocument;
 import dev.memdi.search.query.ParsedQuery;
 import dev.memdi.search.shard.Hit;
@@ -38,6 +39,7 @@ final class IndexFixture implements AutoCloseable {
   /** The value of the parameter {@code $q}. */
   Bytes vector = Bytes.EMPTY;
 
+  private final Map<Key, List<IndexedValue>> stored = new HashMap<>();
   private long revision;
 
   IndexFixture(String schema) {
@@ -76,10 +78,9 @@ final class IndexFixture implements AutoCloseable {
             value instanceof Bytes bytes ? bytes : Bytes.utf8(value.toString()));
       }
     }
-    index.put(
-        Key.utf8(key.toString()),
-        ++revision,
-        new DocumentReader(definition).values(SourceDocument.hash(hash::get)));
+    Key name = Key.utf8(key.toString());
+    stored.put(name, new DocumentReader(definition).values(SourceDocument.hash(hash::get)));
+    index.put(name, ++revision, stored.get(name));
   }
 
   void remove(Object key) {
@@ -102,6 +103,7 @@ final class IndexFixture implements AutoCloseable {
     return index.search(
         ParsedQuery.parse(definition, text.text(), text.parameters(), 2),
         request,
+        stored::get,
         maxBytes,
         isLate);
   }

@@ -57,6 +57,34 @@ class ShardIndexTest {
   }
 
   @Test
+  void longValuesAreSortedByAllTheirBytes() {
+    for (int i = 10; i < 50; i++) {
+      String value = (i % 2 == 0 ? "x" : "y").repeat(300) + (99 - i);
+      docs.put(i, value, value);
+    }
+    for (Bytes field : List.of(Bytes.utf8("t"), Bytes.utf8("g"))) {
+      assertThat(IndexFixture.keys(docs.search("*", new Order.ByField(field, false), 2).hits()))
+          .containsExactly("48", "46");
+      assertThat(IndexFixture.keys(docs.search("*", new Order.ByField(field, true), 2).hits()))
+          .containsExactly("11", "13");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void oneLongWordDoesNotKeepALargeDocumentOnTheHeap() {
+    docs.put("a", "tea ".repeat(200_000) + "x".repeat(33_000));
+    assertThat(docs.index.bytes()).isLessThan(1000);
+    assertThat(docs.index.lastError()).contains("32 KiB");
+  }
+
+  @Test
+  void longTagsIgnoreCase() {
+    docs.put("a", "tea", "x" + "Ж".repeat(40_000));
+    assertThat(docs.keys("@g:{x" + "ж".repeat(40_000) + "}")).containsExactly("a");
+  }
+
+  @Test
   void verbatimQueryIgnoresStems() {
     docs.put("a", "walking");
     docs.put("b", "walks");
@@ -86,7 +114,7 @@ class ShardIndexTest {
   void documentWithTooManyWordsFailsAloneUntilItIsReplaced() {
     docs.put("a", "tea");
     docs.put("b", "tea");
-    docs.put("a", "cups ".repeat(1_200_000));
+    docs.put("a", "cups ".repeat(600_000));
     assertThat(docs.keys("*")).isEqualTo(docs.keys("tea")).containsExactly("b");
     assertThat(docs.index.failures()).isOne();
     assertThat(docs.index.lastError()).contains("too many words");

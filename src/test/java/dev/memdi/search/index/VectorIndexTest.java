@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,39 @@ class VectorIndexTest {
       docs.tidy();
       docs.put(0, "only the tag changes", IndexFixture.floats(1, 2, 3, 4));
       assertThat(docs.index.needsTidying()).isFalse();
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void recallHoldsWhenWholeRegionsAreReplacedFasterThanTheGraph() {
+    try (var docs =
+        new IndexFixture(
+            IndexFactory.inMemory(),
+            SCHEMA.replace("DIM 4", "DIM 16").replace("CONSTRUCTION 20", "CONSTRUCTION 100"))) {
+      double[][] centers = new double[30][];
+      IntFunction<Bytes> near =
+          region ->
+              IndexFixture.floats(
+                  Arrays.stream(centers[region])
+                      .map(x -> x + random.nextGaussian() / 10)
+                      .toArray());
+      long found = 0;
+      for (int region = 0; region < centers.length; region++) {
+        centers[region] = random.doubles(16).toArray();
+        for (int i = 0; i < 500; i++) {
+          put(docs, region % 6 * 500 + i, near.apply(region));
+          if (i % 4 > 0) {
+            docs.index.tidy();
+          }
+        }
+        for (int i = 0; i < 10; i++) {
+          docs.vector = near.apply(Math.max(0, region - i)); // also where all were removed
+          List<String> exact = docs.keys("*=>[KNN 10 @exact $q]");
+          found += docs.keys("*=>[KNN 10 @v $q]").stream().filter(exact::contains).count();
+        }
+      }
+      assertThat(found / (100.0 * centers.length)).isGreaterThanOrEqualTo(0.95);
     }
   }
 
