@@ -4,7 +4,10 @@ import dev.memdi.search.query.QueryNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.apache.lucene.index.PostingsEnum;
 
@@ -20,8 +23,7 @@ record DistancePenalty(IndexSegment segment, boolean isVerbatim, QueryBudget bud
     int[] in(int doc) throws IOException;
   }
 
-  DocumentMatcher applyTo(DocumentMatcher matcher, QueryNode query) throws IOException {
-    List<QueryNode> nodes = clauses(query);
+  DocumentMatcher applyTo(DocumentMatcher matcher, List<QueryNode> nodes) throws IOException {
     if (nodes.size() < 2) {
       return matcher;
     }
@@ -30,6 +32,31 @@ record DistancePenalty(IndexSegment segment, boolean isVerbatim, QueryBudget bud
       double score = matcher.test().score(doc);
       return score > 0 ? score / distance(clauses, doc) : score;
     });
+  }
+
+  /** As in Redis, a union loses its unknown words, and an intersection starts with the rarest. */
+  static List<QueryNode> measuredClauses(
+      QueryNode query, IdentityHashMap<QueryNode.Word, Long> matching) {
+    List<QueryNode> clauses = clauses(query);
+    if (query instanceof QueryNode.And) {
+      IdentityHashMap<QueryNode, Long> estimates = new IdentityHashMap<>();
+      clauses.forEach(clause -> estimates.put(clause, estimate(clause, matching)));
+      clauses.sort(Comparator.comparing(estimates::get));
+    } else {
+      clauses.removeIf(
+          clause -> clause instanceof QueryNode.Word && estimate(clause, matching) == 0);
+    }
+    return clauses.size() == 1 ? measuredClauses(clauses.getFirst(), matching) : clauses;
+  }
+
+  private static long estimate(QueryNode node, IdentityHashMap<QueryNode.Word, Long> matching) {
+    ToLongFunction<QueryNode> ofChild = child -> estimate(child, matching);
+    return switch (node) {
+      case QueryNode.Word word -> matching.getOrDefault(word, 0L);
+      case QueryNode.And and -> and.children().stream().mapToLong(ofChild).min().orElse(0);
+      case QueryNode.Or or -> or.children().stream().mapToLong(ofChild).sum();
+      default -> Integer.MAX_VALUE;
+    };
   }
 
   /** Redis' rankings show that it merges one of the first two clauses into a parent of its kind. */
@@ -66,9 +93,10 @@ record DistancePenalty(IndexSegment segment, boolean isVerbatim, QueryBudget bud
     return squares > 0 ? Math.floor(Math.sqrt(squares)) : Math.max(1, gaps);
   }
 
+  /** Like Redis, it stops at adjacent words, even if both clauses share a later word. */
   private static int smallestGap(int[] left, int[] right) {
     int gap = Integer.MAX_VALUE;
-    for (int i = 0, j = 0; i < left.length && j < right.length; ) {
+    for (int i = 0, j = 0; i < left.length && j < right.length && gap > 1; ) {
       gap = Math.min(gap, left[i] < right[j] ? right[j] - left[i++] : left[i] - right[j++]);
     }
     return gap;

@@ -11,6 +11,7 @@ import dev.memdi.search.shard.WordCounts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,7 +35,7 @@ final class QueryPlan {
     DocumentMatcher in(IndexSegment segment) throws IOException;
   }
 
-  private record CountedWord(Object identity, Condition frequency) {}
+  private record CountedWord(QueryNode.Word node, boolean isStemmed, Condition frequency) {}
 
   private final ShardIndex index;
   private final IndexRequest.QueryText options;
@@ -65,10 +66,10 @@ final class QueryPlan {
     Map<Bytes, Long> frequencies = new TreeMap<>();
     for (int i = 0; i < words.size(); i++) {
       CountedWord word = words.get(i);
+      Object identity = Map.entry(word.node(), word.isStemmed());
       long documents = 0;
       for (IndexSegment segment : segments) {
-        documents +=
-            segment.count(word.identity(), word.frequency().in(segment).candidates(), budget);
+        documents += segment.count(identity, word.frequency().in(segment).candidates(), budget);
         budget.endSegment();
       }
       frequencies.put(nameOfWord(i), documents);
@@ -79,11 +80,16 @@ final class QueryPlan {
   void scoreWith(WordCounts ofAllShards) {
     counts = ofAllShards;
     if (options.scoring() == Scoring.TFIDF) {
+      IdentityHashMap<QueryNode.Word, Long> matching = new IdentityHashMap<>();
+      for (int i = 0; i < words.size(); i++) {
+        matching.put(words.get(i).node(), counts.frequencies().getOrDefault(nameOfWord(i), 0L));
+      }
+      List<QueryNode> clauses = DistancePenalty.measuredClauses(query, matching);
       Condition plain = root;
       root =
           segment ->
               new DistancePenalty(segment, options.verbatim(), budget)
-                  .applyTo(plain.in(segment), query);
+                  .applyTo(plain.in(segment), clauses);
     }
   }
 
@@ -174,7 +180,7 @@ final class QueryPlan {
                   return DocumentMatcher.anyOf(List.of(plain, derived), Double::sum);
                 });
     Bytes name = nameOfWord(words.size());
-    words.add(new CountedWord(Map.entry(word, isStemmed), frequency));
+    words.add(new CountedWord(word, isStemmed, frequency));
     Condition anyForm = segment -> scored(frequency.in(segment), segment, name);
     if (options.scoring() != Scoring.TFIDF || stem.equals(word.text())) {
       return anyForm;

@@ -57,6 +57,14 @@ class ShardIndexTest {
   }
 
   @Test
+  void tfidfMeasuresDistancesFromTheRarestClauseAndWithoutUnknownWords() {
+    docs.put("a", "tea cup one two pot");
+    assertThat(score(Scoring.TFIDF, "absent | (tea pot)")).isEqualTo(2.0 / 4);
+    docs.put("b", "cup");
+    assertThat(score(Scoring.TFIDF, "tea cup pot")).isEqualTo(3.0 / 5);
+  }
+
+  @Test
   void longValuesAreSortedByAllTheirBytes() {
     for (int i = 10; i < 50; i++) {
       String value = (i % 2 == 0 ? "x" : "y").repeat(300) + (99 - i);
