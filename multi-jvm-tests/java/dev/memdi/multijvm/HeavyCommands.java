@@ -42,9 +42,15 @@ final class HeavyCommands {
 
   /** Tries one command of each {@code stride}. */
   void run(int stride) throws Exception {
+    run(stride, "");
+  }
+
+  /** Likewise, among the commands whose names have that prefix. */
+  void run(int stride, String prefix) throws Exception {
     List<Example> examples = new ArrayList<>(ExampleRequests.all());
     examples.removeIf(example -> !example.hasArguments());
     assertThat(examples).hasSizeGreaterThan(250);
+    examples.removeIf(example -> !name(example).startsWith(prefix));
     Collections.shuffle(examples, random);
     SmallHeaps.Fill[] fills = SmallHeaps.Fill.values();
     for (SmallHeaps.Fill fill : fills) {
@@ -99,6 +105,10 @@ final class HeavyCommands {
       String[] arguments = request.apply(bytes).toArray(String[]::new);
       String what =
           "%s (%s, %d bytes, MULTI: %s)".formatted(name(example), how, bytes, inTransaction);
+      if (name(example).startsWith("ft.")) {
+        var _ =
+            send(cluster, 0, "FT.CREATE heavy PREFIX 1 indexed: SCHEMA t TAG".split(" "), false);
+      }
       long begun = System.nanoTime();
       List<String> replies =
           SmallHeaps.atOnce(

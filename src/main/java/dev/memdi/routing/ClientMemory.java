@@ -4,6 +4,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.config.Settings;
 import dev.memdi.routing.memory.HeapGuard;
 import dev.memdi.routing.memory.InputBudget;
+import dev.memdi.routing.memory.SearchBudget;
 import dev.memdi.routing.memory.StateBudget;
 import dev.memdi.routing.memory.WriteBudget;
 import java.time.Duration;
@@ -67,6 +68,7 @@ public final class ClientMemory implements Extension {
   private final InputBudget anonymousInput =
       new InputBudget(Runtime.getRuntime().maxMemory() / 64, 1 << 10, writes);
   private final StateBudget state = new StateBudget(this::limit);
+  private final SearchBudget searches = new SearchBudget(() -> limit() / 4, SMALL);
   private final AtomicLong aggregations = new AtomicLong();
   private final HeapGuard guard = new HeapGuard();
   private final Executor later;
@@ -74,6 +76,7 @@ public final class ClientMemory implements Extension {
   private volatile LongSupplier freeForData = () -> 0;
   private volatile boolean tight;
   private volatile long commandMemory = Runtime.getRuntime().maxMemory();
+
   private long used;
   private long reserved;
   private long queued; // the part of used that clients can't free by reading
@@ -131,6 +134,10 @@ public final class ClientMemory implements Extension {
 
   WriteBudget writes() {
     return writes;
+  }
+
+  public SearchBudget searches() {
+    return searches;
   }
 
   /** The bytes that all running aggregations hold. */

@@ -14,7 +14,7 @@ public enum Pacing {
   /** Like {@link #WAIT}, but the request is refused, and its sender retries it in parts. */
   SPLIT,
 
-  /** A read does not wait. It serves a request that holds a reservation, and would deadlock. */
+  /** A read does not wait. Its sender already holds the memory for it, and could deadlock. */
   EXEMPT;
 
   /** Whether a write may wait for a reservation. */

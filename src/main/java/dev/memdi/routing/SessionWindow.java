@@ -48,7 +48,7 @@ final class SessionWindow {
   private Limits inForce; // in the whole cluster
   private boolean forwards = true; // whether another node leads the shard
   private long bytes;
-  private long coordinationBytes; // a part of bytes
+  private long exemptBytes; // a part of bytes
   private long outsideBytes; // the part of bytes for which isOutside holds
 
   SessionWindow(int shard, Supplier<Limits> configured, ClientMemory memory) {
@@ -102,7 +102,7 @@ final class SessionWindow {
 
   /** The size of the operations that count against the capacity. */
   long used() {
-    return bytes - coordinationBytes - outsideBytes;
+    return bytes - exemptBytes - outsideBytes;
   }
 
   Refusal full() {
@@ -206,7 +206,9 @@ final class SessionWindow {
   void count(PendingOperation pending, long delta) {
     bytes += delta;
     outsideBytes += isOutside(pending) ? delta : 0;
-    coordinationBytes += pending.size() == Size.COORDINATION ? delta : 0;
+    // A search may wait minutes for a build, so it counts in the node's SearchBudget instead.
+    boolean isSearch = IndexCodec.isRequest(pending.operation());
+    exemptBytes += pending.size() == Size.COORDINATION || isSearch ? delta : 0;
   }
 
   void remove(PendingOperation pending) {

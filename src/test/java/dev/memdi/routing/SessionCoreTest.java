@@ -33,6 +33,8 @@ import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.routing.memory.HeapGuard;
+import dev.memdi.search.shard.IndexCodec;
+import dev.memdi.search.shard.IndexRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -60,6 +62,29 @@ class SessionCoreTest {
           new Latencies(),
           memory,
           granted::add);
+
+  @Test
+  void searchesThatWaitForABuildLeaveTheWindowToOtherCommands() {
+    var _ =
+        core.viewChanged(new ClusterView(List.of(ClusterLimitsTest.node(Feature.SEARCH.level()))));
+    Backlog backlog = new Backlog(core, memory, new ManualClock());
+    Duration timeout = Duration.ofMinutes(1);
+    var tags = new IndexRequest.TagValues(Bytes.wrap(new byte[6000]));
+    Operation search = IndexCodec.toOperation(new IndexRequest(Bytes.EMPTY, timeout, 1, tags));
+    Request request =
+        new Request(search, Ack.QUORUM, Consistency.LINEARIZABLE, timeout).patiently();
+    for (int i = 0; i < 400; i++) {
+      backlog.add(new Submission(request, _ -> {}));
+    }
+    Operation.Read get = new Operation.Get(Key.utf8("k"));
+
+    backlog.add(new Submission(request.of(get), _ -> {}));
+
+    assertThat(
+            core.takeReads(Consistency.LINEARIZABLE, 0).stream()
+                .flatMap(burst -> burst.reads().stream()))
+        .anyMatch(sent -> sent.read().equals(get));
+  }
 
   @Test
   void largeReadWaitsForMemoryBeyondItsTimeoutAndIsNotRetriedEarly() {

@@ -5,6 +5,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
 import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.command.registry.IndexCommand;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.search.GatherRules;
 import dev.memdi.routing.search.IndexReads;
 import dev.memdi.search.shard.IndexAnswer;
@@ -88,6 +89,7 @@ final class SearchRequests {
         TIMEOUT,
         1 << 20,
         16 << 20,
+        new ClientMemory(16 << 20, Runnable::run),
         () -> false,
         new SimClock(life.machine()),
         task -> life.machine().schedule(Duration.ZERO, task),

@@ -5,7 +5,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
 import dev.memdi.command.CommandException;
-import dev.memdi.config.Limits;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.search.GatherRules.Rule;
@@ -51,23 +51,11 @@ public final class IndexReads {
       Duration timeout,
       long message,
       long commandMemory,
+      ClientMemory memory,
       BooleanSupplier givesUp,
       Clock clock,
       Executor worker,
-      GatherRules rules) {
-
-    public Options(
-        Duration timeout, Limits limits, BooleanSupplier givesUp, Clock clock, Executor worker) {
-      this(
-          timeout,
-          limits.message(),
-          limits.commandMemory(),
-          givesUp,
-          clock,
-          worker,
-          GatherRules.SOUND);
-    }
-  }
+      GatherRules rules) {}
 
   /** The end of the error for a name that is neither an index nor an alias. */
   public static final String NO_SUCH_INDEX = ": no such index";
@@ -237,8 +225,12 @@ public final class IndexReads {
               search.content(),
               search.counts());
       var _ =
-          attempt(index, 1, rounds -> hits(rounds, page, _ -> page.content(), share(rounds)))
-              .thenAccept(found -> options.worker().execute(() -> deliverOrFail(found)))
+          attempt(
+                  index,
+                  1,
+                  rounds ->
+                      hits(rounds, page, _ -> page.content(), share(rounds))
+                          .thenCompose(this::deliverOnWorker))
               .exceptionally(failure -> {
                 done.completeExceptionally(causeOf(failure));
                 return null;
@@ -250,16 +242,14 @@ public final class IndexReads {
       return Math.min(maxBytesEach, options.commandMemory() / 3 / rounds.shards());
     }
 
-    private void deliverOrFail(Found found) {
-      try {
-        deliver(found);
-      } catch (RuntimeException e) {
-        done.completeExceptionally(e);
-      }
+    private CompletableFuture<Void> deliverOnWorker(Found found) {
+      CompletableFuture<Found> started = new CompletableFuture<>();
+      CompletableFuture<Void> delivered = started.thenAccept(this::deliver);
+      options.worker().execute(() -> started.complete(found));
+      return delivered;
     }
 
     private void deliver(Found found) {
-
       boolean isKnn = found.shards().getFirst().nearest() != Hits.NOT_KNN;
       // Beyond the lowest key at which a shard has stopped, the page would have gaps.
       Optional<Bytes> end =
@@ -293,12 +283,12 @@ public final class IndexReads {
       Bytes index, int number, Function<ShardRounds, CompletableFuture<T>> work) {
     ShardRounds rounds =
         new ShardRounds(NodeRouter.pin(router), index, prefixCheck, options, deadline);
-    CompletableFuture<T> result =
+    CompletableFuture<?> checked =
         checksFirst
-            ? rounds
-                .ask(1, _ -> new IndexRequest.Info(), maxBytesEach)
-                .thenCompose(_ -> work.apply(rounds))
-            : work.apply(rounds);
+            ? rounds.ask(1, _ -> new IndexRequest.Info(), maxBytesEach)
+            : CompletableFuture.completedFuture(null);
+    CompletableFuture<T> result =
+        checked.thenCompose(_ -> work.apply(rounds)).whenComplete((_, _) -> rounds.release());
     return result.exceptionallyCompose(failure -> {
       if (!(causeOf(failure) instanceof ShardRounds.OutdatedException)) {
         return CompletableFuture.failedFuture(failure);

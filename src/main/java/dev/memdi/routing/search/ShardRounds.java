@@ -4,15 +4,20 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
+import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.registry.IndexCommand;
+import dev.memdi.routing.ClientMemory;
+import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
+import dev.memdi.routing.memory.SearchBudget;
 import dev.memdi.routing.search.GatherRules.Rule;
 import dev.memdi.search.SearchException;
 import dev.memdi.search.shard.IndexAnswer;
@@ -28,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +63,7 @@ final class ShardRounds {
   private final Consumer<Bytes> prefixCheck;
   private final IndexReads.Options options;
   private final long deadline;
+  private final SearchBudget.Claim claim;
   private volatile @Nullable Header header;
   private volatile List<Bytes> disputed = List.of();
 
@@ -71,6 +78,12 @@ final class ShardRounds {
     this.prefixCheck = prefixCheck;
     this.options = options;
     this.deadline = deadline;
+    this.claim = options.memory().searches().new Claim();
+  }
+
+  /** Must be called once, when the answers of the last round have been used. */
+  void release() {
+    claim.release(options.worker());
   }
 
   int shards() {
@@ -113,21 +126,13 @@ final class ShardRounds {
       operations.add(fetch);
       previous = body;
     }
-    Round round = new Round(shards);
-    CompletableFuture<List<IndexAnswer.Body>> answers = round.complete.thenApply(this::decode);
-    for (int shard = 0; shard < shards; shard++) {
-      int asked = shard;
-      Request request =
-          new Request(
-              operations.get(shard),
-              pinned.keyspace().ack(),
-              Consistency.LINEARIZABLE,
-              left.plus(GRACE));
-      new Submission(request.patiently(), outcome -> round.add(asked, outcome).run())
-          .inShard(shard)
-          .abandonedIf(options.givesUp())
-          .sendTo(pinned);
-    }
+    Round round = new Round(operations, left.plus(GRACE));
+    CompletableFuture<List<IndexAnswer.Body>> answers =
+        round.complete.thenCompose(results ->
+            results.isEmpty()
+                ? claim.turn().thenCompose(_ -> ask(shards, bodies, maxBytesEach))
+                : CompletableFuture.completedFuture(decode(results)));
+    round.start();
     return answers;
   }
 
@@ -154,15 +159,47 @@ final class ShardRounds {
         new Refusal.TooLarge(Refusal.TooLarge.MEMORY, bytes, options.commandMemory()));
   }
 
-  /** Collects outcomes on the threads of the sessions. The first failure ends it. */
+  /**
+   * Collects outcomes on the threads of the sessions. The first failure ends it. A shard with a
+   * large answer only names its size, and is asked again when all sizes fit. A session's own
+   * reservation would keep other clients' large reads waiting for the whole query.
+   */
   private final class Round {
+    /** Has no results if the round must be repeated in the search's turn. */
     final CompletableFuture<List<Result>> complete = new CompletableFuture<>();
+
+    private final List<Operation> operations;
+    private final Duration timeout;
+    private final long requestBytes;
+    private final Map<Integer, Long> announced = new TreeMap<>();
     private final Map<Integer, Result> results = new TreeMap<>();
     private int missing;
     private long bytes;
 
-    Round(int shards) {
-      missing = shards;
+    Round(List<Operation> operations, Duration timeout) {
+      this.operations = operations;
+      this.timeout = timeout;
+      requestBytes = operations.stream().mapToLong(OperationSize::of).sum();
+      missing = operations.size();
+    }
+
+    void start() {
+      if (claim.tryHold(requestBytes)) {
+        IntStream.range(0, operations.size()).forEach(shard -> send(shard, Pacing.SPLIT));
+      } else {
+        complete.complete(List.of());
+      }
+    }
+
+    private void send(int shard, Pacing pacing) {
+      Request request =
+          new Request(
+              operations.get(shard), pinned.keyspace().ack(), Consistency.LINEARIZABLE, timeout);
+      new Submission(request.patiently(), outcome -> add(shard, outcome).run())
+          .inShard(shard)
+          .with(pacing)
+          .abandonedIf(options.givesUp())
+          .sendTo(pinned);
     }
 
     /** Returns what the caller must run outside the lock. */
@@ -170,33 +207,68 @@ final class ShardRounds {
       if (missing == 0) {
         return () -> {};
       }
+      Refusal.TooLarge excess = Allowance.excess(outcome);
       RuntimeException failure =
-          switch (outcome) {
-            case Outcome.Done(Result result, _) -> keep(shard, result);
-            case Outcome.Refused(Refusal why) when Retirement.successorIn(why).isPresent() ->
-                options.rules().follows(Rule.RETIREMENT_RESTARTS_THE_SEARCH)
-                    ? new OutdatedException()
-                    : null;
-            case Outcome.Refused(Refusal why) -> new CommandException(why);
-            case Outcome.Unknown(String why) -> new CommandException(new Refusal.Unavailable(why));
-          };
-      if (failure != null) {
+          excess != null
+              ? announce(shard, excess.size())
+              : switch (outcome) {
+                case Outcome.Done(Result result, _) -> keep(shard, result);
+                case Outcome.Refused(Refusal why) when Retirement.successorIn(why).isPresent() ->
+                    options.rules().follows(Rule.RETIREMENT_RESTARTS_THE_SEARCH)
+                        ? new OutdatedException()
+                        : null;
+                case Outcome.Refused(Refusal why) -> new CommandException(why);
+                case Outcome.Unknown(String why) ->
+                    new CommandException(new Refusal.Unavailable(why));
+              };
+      if (failure != null || !claim.tryHold(requestBytes + bytes)) {
         missing = 0;
         results.clear();
-        return () -> complete.completeExceptionally(failure);
+        return failure == null
+            ? () -> complete.complete(List.of())
+            : () -> complete.completeExceptionally(failure);
       }
       if (--missing > 0) {
         return () -> {};
       }
-      List<Result> all = List.copyOf(results.values());
-      Runnable finish = () -> complete.complete(all);
-      return bytes <= MAX_BYTES_ON_LOOP ? finish : () -> options.worker().execute(finish);
+      if (!announced.isEmpty()) {
+        List<Integer> again = List.copyOf(announced.keySet());
+        missing = again.size();
+        return () -> again.forEach(each -> send(each, Pacing.EXEMPT));
+      }
+      return bytes <= (options.memory().isTight() ? ClientMemory.SMALL : MAX_BYTES_ON_LOOP)
+          ? this::finish
+          : () -> options.memory().reserve(bytes, this::finishOnWorker);
+    }
+
+    private void finish() {
+      complete.complete(List.copyOf(results.values()));
+    }
+
+    private void finishOnWorker(ClientMemory.Reservation forReply) {
+      options
+          .worker()
+          .execute(() -> {
+            finish();
+            forReply.release();
+          });
+    }
+
+    private @Nullable RuntimeException announce(int shard, long size) {
+      announced.put(shard, size);
+      return count(size);
     }
 
     private @Nullable RuntimeException keep(int shard, Result result) {
       results.put(shard, result);
-      bytes += IndexCodec.encodedIn(result).length();
-      return bytes > options.commandMemory() ? tooLarge(bytes) : null;
+      long counted = Objects.requireNonNullElse(announced.remove(shard), 0L);
+      return count(IndexCodec.encodedIn(result).length() - counted);
+    }
+
+    /** Decoding at least doubles the answers. */
+    private @Nullable RuntimeException count(long more) {
+      bytes += more;
+      return 2 * bytes > options.commandMemory() ? tooLarge(2 * bytes) : null;
     }
   }
 

@@ -27,6 +27,11 @@ public final class ExampleRequests {
       CONFIG GET *
       CONFIG SET notify-keyspace-events K
       EVAL return(ARGV) 0 argument
+      FT.AGGREGATE heavy * LOAD * GROUPBY 1 @t
+      FT.ALTER heavy SCHEMA ADD field TAG
+      FT.CREATE other SCHEMA field TAG
+      FT.SEARCH heavy word
+      FT.TAGVALS heavy t
       HELLO 3 SETNAME name
       INFO everything
       XADD key * field value
@@ -98,7 +103,10 @@ public final class ExampleRequests {
 
   private static Example example(Command command, List<String> words) {
     boolean pairs =
-        command.name().matches("h?m?set|msetnx|zadd|xadd|config.set|client.(kill|tracking)");
+        command
+            .name()
+            .matches(
+                "h?m?set|msetnx|zadd|xadd|ft.(create|alter)|config.set|client.(kill|tracking)");
     return new Example(command, words, pairs ? 2 : 1);
   }
 }

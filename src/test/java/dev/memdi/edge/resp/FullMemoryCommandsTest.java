@@ -58,6 +58,23 @@ class FullMemoryCommandsTest {
     }
   }
 
+  @Test
+  void indexIsSearchedAndDroppedThroughEitherNodeWhileNoneIsCreated() {
+    try (RawRespClient other = nodes.raw(1)) {
+      assertThat(other.call("FT.CREATE i SCHEMA t TAG".split(" "))).isEqualTo("+OK");
+      other.call("HSET", "doc", "t", "x");
+      assertThat(other.call("FT.TAGVALS", "i", "t")).isEqualTo("[x]");
+      fill();
+
+      for (RawRespClient each : List.of(client, other)) {
+        assertThat(each.call("FT.SEARCH", "i", "@t:{x}")).isEqualTo("[:1, doc, [t, x]]");
+        assertThat(each.call("FT._LIST")).isEqualTo("[i]");
+        assertThat(each.call("FT.CREATE more SCHEMA t TAG".split(" "))).isEqualTo(OOM);
+      }
+      assertThat(other.call("FT.DROPINDEX", "i", "DD")).isEqualTo("+OK");
+    }
+  }
+
   private static void fill() {
     try (RawRespClient other = nodes.raw(0)) {
       int added = 0;

@@ -3,6 +3,7 @@ package dev.memdi.edge.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Memdi;
+import dev.memdi.Ports;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.command.WireReply;
 import java.util.ArrayList;
@@ -115,6 +116,18 @@ class SearchCommandsTest {
     assertThat(client.exactly(words("FT.SEARCH i @t:{together}")).text()).contains("lower LIMIT");
     assertThat(client.exactly(words("FT.SEARCH i @t:{apart}")).text())
         .contains("memdi.limits.message");
+  }
+
+  @Test
+  void replicaPortServesTheReads() {
+    int port = Ports.free();
+    var _ = nodes.server("memdi.node.resp-replica { enabled = on, port = " + port + " }");
+    call("CLIENT ACK leader");
+    call("HSET a:1 t x");
+    try (RawRespClient replica = new RawRespClient(port)) {
+      assertThat(replica.call("FT.SEARCH", "i", "*")).isEqualTo("[:1, a:1, [t, x]]");
+      assertThat(replica.call("FT._LIST")).isEqualTo("[i]");
+    }
   }
 
   @Test

@@ -16,10 +16,14 @@ import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.Result;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.CommandException;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.Submission;
@@ -35,15 +39,18 @@ import dev.memdi.search.shard.IndexRequest.Search;
 import dev.memdi.search.shard.SearchOptions;
 import dev.memdi.search.shard.WordCounts;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -53,6 +60,10 @@ class IndexReadsTest {
   private static final Bytes INDEX = Bytes.utf8("numbers");
   private static final int DOCUMENTS = 1000;
 
+  private final ClientMemory clients = new ClientMemory(40_000, Runnable::run);
+  private final Queue<Runnable> delayed = new ArrayDeque<>();
+  private Predicate<Submission> isSlow = _ -> false;
+  private long allowance = Allowance.ANY;
   private int shardCount = 4;
   private IntUnaryOperator placement = number -> number % shardCount;
   private IntConsumer beforeRequest = _ -> {};
@@ -134,6 +145,44 @@ class IndexReadsTest {
   }
 
   @Test
+  void largeSearchesTakeTurnsWhileOtherRequestsPass() {
+    allowance = 1000;
+    isSlow = submission -> submission.pacing() == Pacing.EXEMPT;
+    List<CompletableFuture<Hits>> large =
+        Stream.generate(() -> reads().search(INDEX, parse("* LIMIT 0 1000").search(), 0))
+            .limit(3)
+            .toList();
+
+    for (CompletableFuture<Hits> next : large) {
+      assertThat(search("* LIMIT 0 1")).containsExactly(0);
+      assertThat(clients.used()).isZero();
+      assertThat(delayed).hasSize(shardCount);
+      IntStream.range(0, shardCount).forEach(_ -> delayed.remove().run());
+      assertThat(next).isCompletedWithValueMatching(found -> numbers(found.hits()).size() == 1000);
+    }
+  }
+
+  @Test
+  void failedSearchGivesUpItsTurn() {
+    memory = 100_000;
+    assertThatThrownBy(() -> search("* LIMIT 0 1000"))
+        .hasMessageContaining(Refusal.TooLarge.MEMORY);
+    memory = 1 << 20;
+    assertThat(search("* LIMIT 0 1000")).hasSize(1000);
+  }
+
+  @Test
+  void largeReplyWaitsForClientMemory() {
+    ClientMemory.Account other = clients.open(_ -> {});
+    other.hold(clients.limit(), 0);
+    CompletableFuture<Hits> found = reads().search(INDEX, parse("* LIMIT 0 1000").search(), 0);
+    assertThat(found).isNotDone();
+    other.close();
+    assertThat(found).isCompleted();
+    assertThat(clients.used()).isZero();
+  }
+
+  @Test
   void deniedQueryNeverRuns() {
     checksFirst = true;
     prefixCheck =
@@ -173,6 +222,7 @@ class IndexReadsTest {
             Duration.ofSeconds(2),
             memory,
             memory,
+            clients,
             () -> false,
             shards,
             Runnable::run,
@@ -250,8 +300,19 @@ class IndexReadsTest {
               : new IndexAnswer.Info(Bytes.EMPTY, 0, 0, 0, 1, "", Bytes.EMPTY, "");
       IndexAnswer answer =
           new IndexAnswer(new Header(INDEX, 1, version, List.of(Bytes.EMPTY)), body);
-      submission.complete(
-          new Outcome.Done(IndexCodec.toResult(answer), new Assurance.Linearizable()));
+      Result result =
+          Allowance.bound(
+              IndexCodec.toResult(answer),
+              submission.pacing() == Pacing.SPLIT ? allowance : Allowance.ANY);
+      Outcome outcome =
+          result instanceof Result.Failed(Refusal why)
+              ? new Outcome.Refused(why)
+              : new Outcome.Done(result, new Assurance.Linearizable());
+      if (isSlow.test(submission)) {
+        delayed.add(() -> submission.complete(outcome));
+      } else {
+        submission.complete(outcome);
+      }
     }
 
     @Override

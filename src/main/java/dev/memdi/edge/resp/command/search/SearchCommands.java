@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.command.search;
 
 import dev.memdi.access.Need;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -18,6 +19,7 @@ import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.Submission;
 import dev.memdi.routing.command.CommandBatch;
+import dev.memdi.routing.search.GatherRules;
 import dev.memdi.routing.search.IndexChanges;
 import dev.memdi.routing.search.IndexReads;
 import dev.memdi.search.SearchException;
@@ -36,6 +38,9 @@ import java.util.function.Function;
  * Redis Cluster. Each runs alone, so it sees the earlier writes of its pipeline and no later ones.
  */
 public final class SearchCommands {
+
+  /** Each shard gets a copy of a query, and would only then find that it is too long. */
+  private static final int MAX_READ_BYTES = 2 << 20;
 
   private SearchCommands() {}
 
@@ -117,14 +122,20 @@ public final class SearchCommands {
   }
 
   static IndexReads reads(Call call, Duration timeout) {
+    if (call.words().stream().mapToLong(Bytes::length).sum() > MAX_READ_BYTES) {
+      throw new SearchException("The arguments are over the limit of " + MAX_READ_BYTES + " bytes");
+    }
     RespBackend backend = call.backend();
     var options =
         new IndexReads.Options(
             timeout,
-            backend.live().limits(),
+            backend.live().limits().message(),
+            backend.live().limits().commandMemory(),
+            backend.memory(),
             call.client()::closeIfGone,
             backend.clock(),
-            backend.worker());
+            backend.worker(),
+            GatherRules.SOUND);
     return call.client().router().indexReads(call.command().name(), options);
   }
 
