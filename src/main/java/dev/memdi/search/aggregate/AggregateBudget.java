@@ -25,10 +25,10 @@ public final class AggregateBudget {
     this.isLate = isLate;
   }
 
-  static long bytes(Cell[] row) {
+  static long bytes(Datum[] row) {
     long sum = 64;
-    for (Cell cell : row) {
-      sum += cell.bytes();
+    for (Datum datum : row) {
+      sum += datum.bytes();
     }
     return sum;
   }

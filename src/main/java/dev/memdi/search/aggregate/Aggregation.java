@@ -107,7 +107,7 @@ public final class Aggregation {
     return new Rows(total, results);
   }
 
-  private boolean pass(Cell[] row, int stage) {
+  private boolean pass(Datum[] row, int stage) {
     budget.checkTime();
     if (stage < stages.size()) {
       return stages.get(stage).add(row, passed -> pass(passed, stage + 1));
@@ -117,21 +117,21 @@ public final class Aggregation {
     columns
         .named()
         .forEach((name, column) -> {
-          if (row[column] != Cell.None.MISSING) {
+          if (row[column] != Datum.None.MISSING) {
             budget.claim(name.length());
             fields.add(ReplyValue.bulk(name));
             fields.add(row[column].reply());
           }
         });
     if (!isGrouped) {
-      documents.otherFields(row).forEach(cell -> fields.add(cell.reply()));
+      documents.otherFields(row).forEach(datum -> fields.add(datum.reply()));
     }
     results.add(fields);
     return true;
   }
 
   private RowStage apply(AggregatePlan.Apply step) {
-    Function<Cell[], Cell> expression = compile(step.expression());
+    Function<Datum[], Datum> expression = compile(step.expression());
     int column = columns.define(step.name());
     return (row, next) -> {
       row[column] = expression.apply(row);
@@ -139,7 +139,7 @@ public final class Aggregation {
     };
   }
 
-  private RowStage filter(Function<Cell[], Cell> condition) {
+  private RowStage filter(Function<Datum[], Datum> condition) {
     return (row, next) -> {
       if (condition.apply(row).isTrue()) {
         return next.test(row);
@@ -154,7 +154,7 @@ public final class Aggregation {
       private long seen;
 
       @Override
-      public boolean add(Cell[] row, Predicate<Cell[]> next) {
+      public boolean add(Datum[] row, Predicate<Datum[]> next) {
         if (limit.count() == 0) {
           return followsFilter; // only the total is wanted, which a filter may still lower
         }
@@ -164,7 +164,7 @@ public final class Aggregation {
     };
   }
 
-  private Function<Cell[], Cell> compile(Bytes expression) {
+  private Function<Datum[], Datum> compile(Bytes expression) {
     return RowExpression.compile(expression, parameters, name -> column(name, true));
   }
 

@@ -25,9 +25,9 @@ final class Columns {
     return named;
   }
 
-  Cell[] newRow() {
-    Cell[] row = new Cell[width];
-    Arrays.fill(row, Cell.None.MISSING);
+  Datum[] newRow() {
+    Datum[] row = new Datum[width];
+    Arrays.fill(row, Datum.None.MISSING);
     return row;
   }
 }

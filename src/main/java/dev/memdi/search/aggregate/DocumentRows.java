@@ -19,7 +19,7 @@ import java.util.function.Function;
 final class DocumentRows {
   private static final Bytes KEY = Bytes.utf8("__key");
 
-  private record Loaded(int column, Function<Bytes, Cell> convert) {}
+  private record Loaded(int column, Function<Bytes, Datum> convert) {}
 
   private final IndexDefinition index;
   private final AggregatePlan plan;
@@ -68,7 +68,7 @@ final class DocumentRows {
     if (plan.loadsAll() && !index.isJson()) {
       load(name, name);
     } else if (field != null && isNormalized(field)) {
-      request(name, name, text -> new Cell.Text(field.tag(text)));
+      request(name, name, text -> new Datum.Text(field.tag(text)));
     } else if (field != null && (!forExpression || field.has(IndexField.Flag.SORTABLE))) {
       load(name, name);
     }
@@ -82,13 +82,13 @@ final class DocumentRows {
   }
 
   /** The label tells a requested field from the fields of {@code LOAD *}. */
-  private void request(Bytes source, Bytes name, Function<Bytes, Cell> convert) {
+  private void request(Bytes source, Bytes name, Function<Bytes, Datum> convert) {
     Bytes label = Bytes.utf8("\0@\0" + requested.size());
     requested.add(new IndexRequest.Returned(source, label));
     byLabel.put(label, new Loaded(columns.define(name), convert));
   }
 
-  private Function<Bytes, Cell> converter(Bytes source) {
+  private Function<Bytes, Datum> converter(Bytes source) {
     Optional<IndexField> field =
         Optional.ofNullable(index.field(source))
             .or(() ->
@@ -98,17 +98,17 @@ final class DocumentRows {
       return text -> numberOrText(text, Bytes.EMPTY);
     }
     // Shards send a JSON value without its type. If it was a string, its text must not change.
-    return field.isEmpty() && index.isJson() ? text -> numberOrText(text, text) : Cell.Text::new;
+    return field.isEmpty() && index.isJson() ? text -> numberOrText(text, text) : Datum.Text::new;
   }
 
-  private static Cell numberOrText(Bytes text, Bytes shown) {
+  private static Datum numberOrText(Bytes text, Bytes shown) {
     double number = text.isEmpty() ? Double.NaN : SearchNumbers.parse(text);
-    return Double.isNaN(number) ? new Cell.Text(text) : new Cell.Numeric(number, shown);
+    return Double.isNaN(number) ? new Datum.Text(text) : new Datum.Numeric(number, shown);
   }
 
-  Cell[] row(Hit hit) {
-    Cell[] row = columns.newRow();
-    List<Cell> whole = new ArrayList<>();
+  Datum[] row(Hit hit) {
+    Datum[] row = columns.newRow();
+    List<Datum> whole = new ArrayList<>();
     for (int at = 0; at < hit.fields().size(); at += 2) {
       Bytes name = hit.fields().get(at);
       Bytes value = hit.fields().get(at + 1);
@@ -116,22 +116,22 @@ final class DocumentRows {
       if (loaded != null) {
         row[loaded.column] = loaded.convert.apply(value);
       } else if (!columns.named().containsKey(name)) {
-        whole.add(new Cell.Text(name));
-        whole.add(new Cell.Text(value));
+        whole.add(new Datum.Text(name));
+        whole.add(new Datum.Text(value));
       }
     }
     if (plan.loadsAll()) {
-      row[wholeColumn] = new Cell.Items(whole);
+      row[wholeColumn] = new Datum.Items(whole);
     }
     if (plan.addsScores()) {
-      row[scoreColumn] = Cell.of(hit.score());
+      row[scoreColumn] = Datum.of(hit.score());
     }
-    keyColumns.forEach(column -> row[column] = new Cell.Text(hit.key().bytes()));
+    keyColumns.forEach(column -> row[column] = new Datum.Text(hit.key().bytes()));
     return row;
   }
 
   /** The names and values that only {@code LOAD *} has loaded. */
-  List<Cell> otherFields(Cell[] row) {
+  List<Datum> otherFields(Datum[] row) {
     return row[wholeColumn].items();
   }
 }

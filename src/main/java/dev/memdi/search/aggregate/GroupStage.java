@@ -15,8 +15,8 @@ final class GroupStage implements RowStage {
   private final int[] reducedColumns;
   private final Columns output = new Columns();
   private final AggregateBudget budget;
-  private final TreeMap<Cell[], List<Reducer>> groups =
-      new TreeMap<>((a, b) -> Arrays.compare(a, b, Cell::compare));
+  private final TreeMap<Datum[], List<Reducer>> groups =
+      new TreeMap<>((a, b) -> Arrays.compare(a, b, Datum::compare));
 
   GroupStage(AggregatePlan.GroupBy step, ToIntFunction<Bytes> input, AggregateBudget budget) {
     this.budget = budget;
@@ -37,16 +37,16 @@ final class GroupStage implements RowStage {
   }
 
   @Override
-  public boolean add(Cell[] row, Predicate<Cell[]> next) {
-    addToGroups(row, new Cell[keyColumns.length], 0);
+  public boolean add(Datum[] row, Predicate<Datum[]> next) {
+    addToGroups(row, new Datum[keyColumns.length], 0);
     return true;
   }
 
   /** A row with a list as its key belongs to the group of each item. */
-  private void addToGroups(Cell[] row, Cell[] key, int position) {
+  private void addToGroups(Datum[] row, Datum[] key, int position) {
     if (position < key.length) {
-      List<Cell> items = row[keyColumns[position]].items();
-      for (Cell item : items.isEmpty() ? List.<Cell>of(Cell.None.NULL) : items) {
+      List<Datum> items = row[keyColumns[position]].items();
+      for (Datum item : items.isEmpty() ? List.<Datum>of(Datum.None.NULL) : items) {
         key[position] = item;
         addToGroups(row, key, position + 1);
       }
@@ -60,16 +60,16 @@ final class GroupStage implements RowStage {
       groups.put(key.clone(), group);
     }
     for (int i = 0; i < reducedColumns.length; i++) {
-      group.get(i).add(reducedColumns[i] < 0 ? Cell.None.NULL : row[reducedColumns[i]], budget);
+      group.get(i).add(reducedColumns[i] < 0 ? Datum.None.NULL : row[reducedColumns[i]], budget);
     }
   }
 
   @Override
-  public void finish(Predicate<Cell[]> next) {
+  public void finish(Predicate<Datum[]> next) {
     while (!groups.isEmpty()) {
-      Map.Entry<Cell[], List<Reducer>> group = groups.pollFirstEntry();
+      Map.Entry<Datum[], List<Reducer>> group = groups.pollFirstEntry();
       budget.release(bytes(group.getKey()));
-      Cell[] row = output.newRow();
+      Datum[] row = output.newRow();
       System.arraycopy(group.getKey(), 0, row, 0, keyColumns.length);
       for (int i = 0; i < reducedColumns.length; i++) {
         row[keyColumns.length + i] = group.getValue().get(i).result();
@@ -80,7 +80,7 @@ final class GroupStage implements RowStage {
     }
   }
 
-  private long bytes(Cell[] key) {
+  private long bytes(Datum[] key) {
     return AggregateBudget.bytes(key) + (long) Reducer.BYTES * reducers.size();
   }
 }

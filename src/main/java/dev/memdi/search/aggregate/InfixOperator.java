@@ -29,49 +29,49 @@ enum InfixOperator {
   }
 
   /** Evaluates the right operand only if the result depends on it. */
-  Cell apply(Cell left, Supplier<Cell> right) {
+  Datum apply(Datum left, Supplier<Datum> right) {
     return switch (this) {
-      case OR -> Cell.of(left.isTrue() || right.get().isTrue());
-      case AND -> Cell.of(left.isTrue() && right.get().isTrue());
-      case EQUAL -> Cell.of(areEqual(left, right.get()));
-      case UNEQUAL -> Cell.of(!areEqual(left, right.get()));
-      case AT_MOST -> Cell.of(difference(left, right.get()) <= 0);
-      case AT_LEAST -> Cell.of(difference(left, right.get()) >= 0);
-      case LESS -> Cell.of(difference(left, right.get()) < 0);
-      case GREATER -> Cell.of(difference(left, right.get()) > 0);
-      case PLUS -> Cell.of(number(left) + number(right.get()));
-      case MINUS -> Cell.of(number(left) - number(right.get()));
-      case TIMES -> Cell.of(number(left) * number(right.get()));
-      case DIVIDE -> Cell.of(divide(number(left), number(right.get())));
-      case MODULO -> Cell.of(number(left) % number(right.get()));
-      case POWER -> Cell.of(power(number(left), number(right.get())));
+      case OR -> Datum.of(left.isTrue() || right.get().isTrue());
+      case AND -> Datum.of(left.isTrue() && right.get().isTrue());
+      case EQUAL -> Datum.of(areEqual(left, right.get()));
+      case UNEQUAL -> Datum.of(!areEqual(left, right.get()));
+      case AT_MOST -> Datum.of(difference(left, right.get()) <= 0);
+      case AT_LEAST -> Datum.of(difference(left, right.get()) >= 0);
+      case LESS -> Datum.of(difference(left, right.get()) < 0);
+      case GREATER -> Datum.of(difference(left, right.get()) > 0);
+      case PLUS -> Datum.of(number(left) + number(right.get()));
+      case MINUS -> Datum.of(number(left) - number(right.get()));
+      case TIMES -> Datum.of(number(left) * number(right.get()));
+      case DIVIDE -> Datum.of(divide(number(left), number(right.get())));
+      case MODULO -> Datum.of(number(left) % number(right.get()));
+      case POWER -> Datum.of(power(number(left), number(right.get())));
     };
   }
 
-  private static boolean areEqual(Cell left, Cell right) {
+  private static boolean areEqual(Datum left, Datum right) {
     return hasNumber(left, right)
         ? left.number() == right.number()
-        : Cell.compare(left, right) == 0;
+        : Datum.compare(left, right) == 0;
   }
 
   /** NaN if the operands have no order, so that each comparison is false. */
-  private double difference(Cell left, Cell right) {
-    if (left instanceof Cell.None || right instanceof Cell.None) {
+  private double difference(Datum left, Datum right) {
+    if (left instanceof Datum.None || right instanceof Datum.None) {
       return Double.NaN;
     }
     if (!hasNumber(left, right)) {
-      return Cell.compare(left, right);
+      return Datum.compare(left, right);
     }
     return areEqual(left, right) ? 0 : number(left) - number(right);
   }
 
-  private static boolean hasNumber(Cell left, Cell right) {
-    return left instanceof Cell.Numeric || right instanceof Cell.Numeric;
+  private static boolean hasNumber(Datum left, Datum right) {
+    return left instanceof Datum.Numeric || right instanceof Datum.Numeric;
   }
 
-  private double number(Cell operand) {
+  private double number(Datum operand) {
     double number = operand.number();
-    if (Double.isNaN(number) && !(operand instanceof Cell.Numeric)) {
+    if (Double.isNaN(number) && !(operand instanceof Datum.Numeric)) {
       throw new SearchException("Could not convert an operand of `" + symbol + "` to a number");
     }
     return number;

@@ -20,7 +20,7 @@ final class Reducer {
   }
 
   private final Kind kind;
-  private final Set<Cell> distinct = new TreeSet<>(Cell::compare);
+  private final Set<Datum> distinct = new TreeSet<>(Datum::compare);
   private long count;
   private double number;
 
@@ -28,7 +28,7 @@ final class Reducer {
     this.kind = kind;
   }
 
-  void add(Cell value, AggregateBudget budget) {
+  void add(Datum value, AggregateBudget budget) {
     switch (kind) {
       case COUNT -> count++;
       case COUNT_DISTINCT -> addDistinct(value, budget);
@@ -39,21 +39,21 @@ final class Reducer {
     }
   }
 
-  Cell result() {
+  Datum result() {
     return switch (kind) {
-      case COUNT -> Cell.of((double) count);
-      case COUNT_DISTINCT -> Cell.of(distinct.size());
-      case TOLIST -> new Cell.Items(List.copyOf(distinct));
-      case SUM -> Cell.of(number);
-      case AVG -> Cell.of(number / (double) count);
-      case MIN -> Cell.of(count == 0 ? Double.POSITIVE_INFINITY : number);
-      case MAX -> Cell.of(count == 0 ? Double.NEGATIVE_INFINITY : number);
+      case COUNT -> Datum.of((double) count);
+      case COUNT_DISTINCT -> Datum.of(distinct.size());
+      case TOLIST -> new Datum.Items(List.copyOf(distinct));
+      case SUM -> Datum.of(number);
+      case AVG -> Datum.of(number / (double) count);
+      case MIN -> Datum.of(count == 0 ? Double.POSITIVE_INFINITY : number);
+      case MAX -> Datum.of(count == 0 ? Double.NEGATIVE_INFINITY : number);
     };
   }
 
-  private void addDistinct(Cell value, AggregateBudget budget) {
+  private void addDistinct(Datum value, AggregateBudget budget) {
     budget.checkTime();
-    if (!(value instanceof Cell.None) && distinct.add(value)) {
+    if (!(value instanceof Datum.None) && distinct.add(value)) {
       budget.claim(value.bytes());
     }
   }

@@ -32,26 +32,26 @@ final class RowExpression {
     this.columns = columns;
   }
 
-  static Function<Cell[], Cell> compile(
+  static Function<Datum[], Datum> compile(
       Bytes text, Map<Bytes, Bytes> parameters, ToIntFunction<Bytes> columns) {
     RowExpression parser = new RowExpression(text, parameters, columns);
-    Function<Cell[], Cell> whole = parser.expression(0, 0);
+    Function<Datum[], Datum> whole = parser.expression(0, 0);
     if (parser.at < text.length()) {
       throw parser.error("expected an operator");
     }
     return whole;
   }
 
-  private Function<Cell[], Cell> expression(int minPrecedence, int depth) {
-    Function<Cell[], Cell> result = operand(depth);
+  private Function<Datum[], Datum> expression(int minPrecedence, int depth) {
+    Function<Datum[], Datum> result = operand(depth);
     while (true) {
       InfixOperator operator = operator(minPrecedence);
       if (operator == null) {
         return result;
       }
       int next = operator.precedence + (operator == InfixOperator.POWER ? 0 : 1);
-      Function<Cell[], Cell> left = result;
-      Function<Cell[], Cell> right = expression(next, depth + 1);
+      Function<Datum[], Datum> left = result;
+      Function<Datum[], Datum> right = expression(next, depth + 1);
       result = row -> operator.apply(left.apply(row), () -> right.apply(row));
     }
   }
@@ -65,21 +65,21 @@ final class RowExpression {
     return null;
   }
 
-  private Function<Cell[], Cell> operand(int depth) {
+  private Function<Datum[], Datum> operand(int depth) {
     if (depth > MAX_DEPTH || ++operands > MAX_OPERANDS) {
       throw error("at most " + MAX_DEPTH + " levels and " + MAX_OPERANDS + " operands are allowed");
     }
     if (accept("(")) {
-      Function<Cell[], Cell> inner = expression(0, depth + 1);
+      Function<Datum[], Datum> inner = expression(0, depth + 1);
       expect(")");
       return inner;
     }
     if (accept("!")) {
-      return operand(depth + 1).andThen(cell -> Cell.of(!cell.isTrue()));
+      return operand(depth + 1).andThen(datum -> Datum.of(!datum.isTrue()));
     }
     if (accept("-") || accept("+")) {
       InfixOperator sign = text.charAt(at - 1) == '-' ? InfixOperator.MINUS : InfixOperator.PLUS;
-      return operand(depth + 1).andThen(cell -> sign.apply(Cell.of(0), () -> cell));
+      return operand(depth + 1).andThen(datum -> sign.apply(Datum.of(0), () -> datum));
     }
     if (accept("@")) {
       return property(name());
@@ -90,23 +90,23 @@ final class RowExpression {
       if (value == null) {
         throw new SearchException("No such parameter `" + SearchException.show(name) + "`");
       }
-      return constant(new Cell.Text(value));
+      return constant(new Datum.Text(value));
     }
     if (accept("'") || accept("\"")) {
-      return constant(new Cell.Text(quoted(text.charAt(at - 1))));
+      return constant(new Datum.Text(quoted(text.charAt(at - 1))));
     }
     String number = match(NUMBER);
-    return number.isEmpty() ? word() : constant(Cell.of(Double.parseDouble(number)));
+    return number.isEmpty() ? word() : constant(Datum.of(Double.parseDouble(number)));
   }
 
-  private Function<Cell[], Cell> word() {
+  private Function<Datum[], Datum> word() {
     int start = at;
     String word = match(NAME);
     if (word.equalsIgnoreCase("inf")) {
-      return constant(Cell.of(Double.POSITIVE_INFINITY));
+      return constant(Datum.of(Double.POSITIVE_INFINITY));
     }
     if (word.equalsIgnoreCase("null")) {
-      return constant(Cell.None.NULL);
+      return constant(Datum.None.NULL);
     }
     if (!accept("(")) {
       at = start;
@@ -120,13 +120,13 @@ final class RowExpression {
     }
     int column = columns.applyAsInt(name());
     expect(")");
-    return row -> Cell.of(!(row[column] instanceof Cell.None));
+    return row -> Datum.of(!(row[column] instanceof Datum.None));
   }
 
-  private Function<Cell[], Cell> property(Bytes name) {
+  private Function<Datum[], Datum> property(Bytes name) {
     int column = columns.applyAsInt(name);
     return row -> {
-      if (row[column] == Cell.None.MISSING) {
+      if (row[column] == Datum.None.MISSING) {
         throw new SearchException(
             "Could not find the value of `%1$s` in a document: put FILTER exists(@%1$s) first"
                 .formatted(SearchException.show(name)));
@@ -135,7 +135,7 @@ final class RowExpression {
     };
   }
 
-  private static Function<Cell[], Cell> constant(Cell value) {
+  private static Function<Datum[], Datum> constant(Datum value) {
     return _ -> value;
   }
 

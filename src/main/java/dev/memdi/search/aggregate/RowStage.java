@@ -6,8 +6,8 @@ import java.util.function.Predicate;
 interface RowStage {
 
   /** Takes a row. Like {@code next}, it returns false once further rows can't change the result. */
-  boolean add(Cell[] row, Predicate<Cell[]> next);
+  boolean add(Datum[] row, Predicate<Datum[]> next);
 
   /** Passes on the rows that had to wait for the end of the input. */
-  default void finish(Predicate<Cell[]> next) {}
+  default void finish(Predicate<Datum[]> next) {}
 }

@@ -13,10 +13,10 @@ final class SortStage implements RowStage {
   private final int[] columns;
   private final long maxRows;
   private final AggregateBudget budget;
-  private final TreeMap<Position, Cell[]> rows = new TreeMap<>(this::compare);
+  private final TreeMap<Position, Datum[]> rows = new TreeMap<>(this::compare);
   private long arrivals;
 
-  private record Position(List<Cell> row, long arrival) {}
+  private record Position(List<Datum> row, long arrival) {}
 
   SortStage(
       List<AggregatePlan.SortKey> keys,
@@ -30,7 +30,7 @@ final class SortStage implements RowStage {
   }
 
   @Override
-  public boolean add(Cell[] row, Predicate<Cell[]> next) {
+  public boolean add(Datum[] row, Predicate<Datum[]> next) {
     budget.claim(AggregateBudget.bytes(row));
     rows.put(new Position(Arrays.asList(row), arrivals++), row);
     if (rows.size() > maxRows) {
@@ -40,9 +40,9 @@ final class SortStage implements RowStage {
   }
 
   @Override
-  public void finish(Predicate<Cell[]> next) {
+  public void finish(Predicate<Datum[]> next) {
     while (!rows.isEmpty()) {
-      Cell[] row = rows.pollFirstEntry().getValue();
+      Datum[] row = rows.pollFirstEntry().getValue();
       budget.release(AggregateBudget.bytes(row));
       if (!next.test(row)) {
         return;
@@ -53,11 +53,11 @@ final class SortStage implements RowStage {
   /** Rows without a value are last in both directions. */
   private int compare(Position left, Position right) {
     for (int i = 0; i < columns.length; i++) {
-      Cell a = left.row.get(columns[i]);
-      Cell b = right.row.get(columns[i]);
+      Datum a = left.row.get(columns[i]);
+      Datum b = right.row.get(columns[i]);
       boolean reverses =
-          keys.get(i).descending() && !(a instanceof Cell.None || b instanceof Cell.None);
-      int order = reverses ? Cell.compare(b, a) : Cell.compare(a, b);
+          keys.get(i).descending() && !(a instanceof Datum.None || b instanceof Datum.None);
+      int order = reverses ? Datum.compare(b, a) : Datum.compare(a, b);
       if (order != 0) {
         return order;
       }

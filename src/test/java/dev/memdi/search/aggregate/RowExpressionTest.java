@@ -15,9 +15,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RowExpressionTest {
   private static String evaluate(String text) {
-    Cell[] row = {Cell.of(3), new Cell.Text(Bytes.utf8("é")), Cell.None.MISSING, Cell.None.NULL};
+    Datum[] row = {
+      Datum.of(3), new Datum.Text(Bytes.utf8("é")), Datum.None.MISSING, Datum.None.NULL
+    };
     List<String> names = List.of("n", "t", "missing", "none");
-    Cell result =
+    Datum result =
         RowExpression.compile(
                 Bytes.utf8(text),
                 Map.of(Bytes.utf8("p"), Bytes.utf8("7")),

@@ -11,42 +11,43 @@ import java.util.List;
 import java.util.Locale;
 
 /** The value of one property in a row. */
-sealed interface Cell {
+sealed interface Datum {
 
   /** Neither has a value, but a reply omits only a missing property. */
-  enum None implements Cell {
+  enum None implements Datum {
     MISSING,
     NULL
   }
 
   /** A number. If {@code text} is not empty, a reply has it in place of the rounded number. */
-  record Numeric(double value, Bytes text) implements Cell {}
+  record Numeric(double value, Bytes text) implements Datum {}
 
-  record Text(Bytes text) implements Cell {}
+  record Text(Bytes text) implements Datum {}
 
   /** A list, which contains no lists. */
-  record Items(List<Cell> items, long bytes) implements Cell {
-    Items(List<Cell> items) {
-      this(items, items.stream().mapToLong(Cell::bytes).sum() + 64);
+  record Items(List<Datum> items, long bytes) implements Datum {
+    Items(List<Datum> items) {
+      this(items, items.stream().mapToLong(Datum::bytes).sum() + 64);
     }
   }
 
-  static Cell of(double number) {
+  static Datum of(double number) {
     return new Numeric(number + 0.0, Bytes.EMPTY); // the sum turns -0 into 0
   }
 
-  static Cell of(boolean condition) {
+  static Datum of(boolean condition) {
     return of(condition ? 1 : 0);
   }
 
   /** The total order for sorting and grouping: numbers, texts, lists, and then no value. */
-  static int compare(Cell left, Cell right) {
+  static int compare(Datum left, Datum right) {
     return switch (left) {
       case Numeric a when right instanceof Numeric b ->
           a.value == b.value ? a.text.compareTo(b.text) : Double.compare(a.value, b.value);
       case Text a when right instanceof Text b -> a.text.compareTo(b.text);
       case Items a when right instanceof Items b ->
-          Arrays.compare(a.items.toArray(Cell[]::new), b.items.toArray(Cell[]::new), Cell::compare);
+          Arrays.compare(
+              a.items.toArray(Datum[]::new), b.items.toArray(Datum[]::new), Datum::compare);
       default -> Integer.compare(left.rank(), right.rank());
     };
   }
@@ -79,7 +80,7 @@ sealed interface Cell {
   }
 
   /** The items of a list, nothing if there is no value, and otherwise this value. */
-  default List<Cell> items() {
+  default List<Datum> items() {
     return this instanceof None ? List.of() : List.of(this);
   }
 
@@ -97,7 +98,7 @@ sealed interface Cell {
       case Numeric(double value, Bytes text) ->
           ReplyValue.bulk(text.isEmpty() ? Bytes.utf8(format(value)) : text);
       case Text(Bytes text) -> ReplyValue.bulk(text);
-      case Items list -> ReplyValue.array(list.items.stream().map(Cell::reply).toList());
+      case Items list -> ReplyValue.array(list.items.stream().map(Datum::reply).toList());
       case None _ -> ReplyValue.NULL;
     };
   }
