@@ -14,22 +14,25 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Translates a query's tree into a matcher for each segment. Only words add to a score. A word
- * counts as one term, with all its fields, stems and expansions.
+ * Translates a query's tree into a matcher for each segment. Only words add to a score. Except for
+ * TFIDF, a word counts as one term, with all its fields, stems and expansions.
  */
 final class QueryPlan {
   private static final double BM25_K1 = 1.2;
   private static final double BM25_B = 0.75;
   private static final double EARTH_RADIUS_METERS = 6372797.560856;
   private static final int MANY_TAGS = 16;
+  private static final int MAX_SCORED_EXPANSIONS = 200;
 
   private interface Condition {
     DocumentMatcher in(IndexSegment segment) throws IOException;
@@ -42,6 +45,7 @@ final class QueryPlan {
   private final QueryBudget budget;
   private final TermLookup lookup;
   private final List<CountedWord> words = new ArrayList<>();
+  private final NavigableSet<Bytes> countedNames = new TreeSet<>();
   private final QueryNode query;
   private Condition root;
   private WordCounts counts = new WordCounts(1, 1, Map.of());
@@ -66,15 +70,26 @@ final class QueryPlan {
     Map<Bytes, Long> frequencies = new TreeMap<>();
     for (int i = 0; i < words.size(); i++) {
       CountedWord word = words.get(i);
-      Object identity = Map.entry(word.node(), word.isStemmed());
-      long documents = 0;
-      for (IndexSegment segment : segments) {
-        documents += segment.count(identity, word.frequency().in(segment).candidates(), budget);
-        budget.endSegment();
+      frequencies.put(nameOfWord(i), count(word, segments));
+      if (isScoredByExpansion(word.node())) {
+        for (Bytes text : lookup.expansions(segments, word.node(), MAX_SCORED_EXPANSIONS)) {
+          budget.reserve(100L + text.length());
+          frequencies.put(
+              nameOfWord(i).concat(text), count(expansion(word.node(), text), segments));
+        }
       }
-      frequencies.put(nameOfWord(i), documents);
     }
     return new WordCounts(index.documents(), index.length(), frequencies);
+  }
+
+  private long count(CountedWord word, List<IndexSegment> segments) throws IOException {
+    Object identity = Map.entry(word.node(), word.isStemmed());
+    long documents = 0;
+    for (IndexSegment segment : segments) {
+      documents += segment.count(identity, word.frequency().in(segment).candidates(), budget);
+      budget.endSegment();
+    }
+    return documents;
   }
 
   void scoreWith(WordCounts ofAllShards) {
@@ -85,6 +100,7 @@ final class QueryPlan {
         matching.put(words.get(i).node(), counts.frequencies().getOrDefault(nameOfWord(i), 0L));
       }
       List<QueryNode> clauses = DistancePenalty.measuredClauses(query, matching);
+      countedNames.addAll(counts.frequencies().keySet());
       Condition plain = root;
       root =
           segment ->
@@ -182,7 +198,9 @@ final class QueryPlan {
     Bytes name = nameOfWord(words.size());
     words.add(new CountedWord(word, isStemmed, frequency));
     Condition anyForm = segment -> scored(frequency.in(segment), segment, name);
-    if (options.scoring() != Scoring.TFIDF || stem.equals(word.text())) {
+    if (isScoredByExpansion(word)) {
+      return segment -> byFirstExpansion(word, name, anyForm.in(segment), segment);
+    } else if (options.scoring() != Scoring.TFIDF || stem.equals(word.text())) {
       return anyForm;
     }
     // Redis scores the word and its stem as two terms, so the exact form ranks first.
@@ -190,6 +208,32 @@ final class QueryPlan {
     Condition exact = word(new QueryNode.Word(stemmed, word.text(), Match.WHOLE), false);
     return segment ->
         DocumentMatcher.anyOf(matchers(List.of(anyForm, exact), segment), Double::sum);
+  }
+
+  private boolean isScoredByExpansion(QueryNode.Word word) {
+    return options.scoring() == Scoring.TFIDF && word.match() != Match.WHOLE;
+  }
+
+  private CountedWord expansion(QueryNode.Word word, Bytes text) {
+    Condition frequency =
+        inAny(word.fields(), field -> segment -> lookup.text(segment, field, text, Match.WHOLE));
+    return new CountedWord(new QueryNode.Word(word.fields(), text, Match.WHOLE), false, frequency);
+  }
+
+  /** Redis scores one expansion in a document. All shards have counted the first expansions. */
+  private DocumentMatcher byFirstExpansion(
+      QueryNode.Word word, Bytes name, DocumentMatcher others, IndexSegment segment)
+      throws IOException {
+    List<DocumentMatcher> parts = new ArrayList<>();
+    for (Bytes counted : countedNames.tailSet(name, false)) {
+      if (!counted.startsWith(name) || parts.size() == MAX_SCORED_EXPANSIONS) {
+        break;
+      }
+      Bytes text = Bytes.copyOf(counted.array(), name.length(), counted.length());
+      parts.add(scored(expansion(word, text).frequency().in(segment), segment, counted));
+    }
+    parts.add(others);
+    return others.with(DocumentMatcher.anyOf(parts, (first, _) -> first).test());
   }
 
   private DocumentMatcher scored(DocumentMatcher word, IndexSegment segment, Bytes name) {
@@ -307,6 +351,6 @@ final class QueryPlan {
 
   // All shards parse the same tree, so a word's place in it identifies the word.
   private static Bytes nameOfWord(int place) {
-    return Bytes.utf8(Integer.toString(place));
+    return Bytes.utf8(place + ":");
   }
 }

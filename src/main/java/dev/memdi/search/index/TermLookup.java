@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.IOConsumer;
@@ -58,6 +60,26 @@ final class TermLookup {
             visitor.visit(term, postings);
           }
         });
+  }
+
+  /** The first words of the remaining documents that a prefix or suffix matches. */
+  SortedSet<Bytes> expansions(List<IndexSegment> segments, QueryNode.Word word, int limit)
+      throws IOException {
+    SortedSet<Bytes> first = new TreeSet<>();
+    for (IndexSegment segment : segments) {
+      IndexSegment.TermVisitor add =
+          (term, postings) -> {
+            if (segment.hasAny(postings.get())
+                && first.add(TermKind.text(term))
+                && first.size() > limit) {
+              first.removeLast();
+            }
+          };
+      for (IndexField field : word.fields()) {
+        expand(segment, field, word.text(), word.match(), add);
+      }
+    }
+    return first;
   }
 
   /** The postings, with positions, of all terms that a word matches. */

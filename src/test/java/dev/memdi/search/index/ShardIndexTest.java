@@ -57,6 +57,18 @@ class ShardIndexTest {
   }
 
   @Test
+  void tfidfScoresAPrefixByItsFirstExpansion() {
+    docs.put("a", "teapot teapot teacup");
+    docs.put("b", "teapot");
+    docs.put("c", "teapot");
+    docs.put("d", "teacup");
+    docs.scoring = Scoring.TFIDF;
+    assertThat(docs.keys("tea*")).containsExactly("b", "c", "d", "a");
+    docs.put("e", "teas");
+    assertThat(docs.keys("tea*")).startsWith("e");
+  }
+
+  @Test
   void tfidfMeasuresDistancesFromTheRarestClauseAndWithoutUnknownWords() {
     docs.put("a", "tea cup one two pot");
     assertThat(score(Scoring.TFIDF, "absent | (tea pot)")).isEqualTo(2.0 / 4);
