@@ -85,6 +85,12 @@ final class VectorGraph implements RandomVectorScorerSupplier {
     }
 
     @Override
+    public float bulkScore(int[] neighbors, float[] scores, int count) throws IOException {
+      space.prefetch(count, i -> nodes.get(neighbors[i]));
+      return UpdateableRandomVectorScorer.super.bulkScore(neighbors, scores, count);
+    }
+
+    @Override
     public int maxOrd() {
       return nodes.size();
     }
