@@ -78,6 +78,7 @@ final class SegmentWriter implements Closeable {
         new TieredMergePolicy()
             .setMaxMergedSegmentMB(path == null ? 64 : 2048)
             .setFloorSegmentMB(0.25)
+            .setDeletesPctAllowed(30)
             .setSegmentsPerTier(4);
     policy.setNoCFSRatio(0);
     var config =
@@ -106,7 +107,7 @@ final class SegmentWriter implements Closeable {
       writer.addDocument(fields(content));
     }
     hasAdded = true;
-    if (hasMerged || writer.ramBytesUsed() > BUFFER_BYTES) {
+    if (writer.ramBytesUsed() > BUFFER_BYTES) {
       reopen();
     }
   }
@@ -118,7 +119,7 @@ final class SegmentWriter implements Closeable {
     freeIds.push(document.id);
     bytes -= document.bytes;
     removedBytes += document.bytes;
-    if (removedBytes > Math.max(bytes, BUFFER_BYTES) / 8) {
+    if (removedBytes > Math.max(bytes / 8, BUFFER_BYTES / 2)) {
       reopen();
     }
   }
