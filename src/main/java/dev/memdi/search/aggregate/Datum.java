@@ -3,12 +3,8 @@ package dev.memdi.search.aggregate;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.search.SearchNumbers;
-import java.math.BigDecimal;
-import java.math.MathContext;
-import java.math.RoundingMode;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 
 /** The value of one property in a row. */
 sealed interface Datum {
@@ -105,17 +101,8 @@ sealed interface Datum {
 
   /** As Redis does: integers with all their digits, and other numbers as C's {@code %.12g}. */
   private static String format(double number) {
-    if (!Double.isFinite(number)) {
-      return Double.isNaN(number) ? "nan" : number > 0 ? "inf" : "-inf";
-    }
-    if (number == Math.rint(number) && Math.abs(number) < 0x1p63) {
-      return Long.toString((long) number);
-    }
-    BigDecimal rounded =
-        new BigDecimal(number, new MathContext(12, RoundingMode.HALF_EVEN)).stripTrailingZeros();
-    int exponent = rounded.precision() - rounded.scale() - 1;
-    return exponent >= -4 && exponent < 12
-        ? rounded.toPlainString()
-        : String.format(Locale.ROOT, "%se%+03d", rounded.scaleByPowerOfTen(-exponent), exponent);
+    return number == Math.rint(number) && Math.abs(number) < 0x1p63
+        ? Long.toString((long) number)
+        : SearchNumbers.format(number);
   }
 }

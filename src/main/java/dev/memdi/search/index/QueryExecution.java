@@ -5,6 +5,7 @@ import dev.memdi.api.Key;
 import dev.memdi.search.IndexField;
 import dev.memdi.search.IndexedValue;
 import dev.memdi.search.SearchException;
+import dev.memdi.search.SearchNumbers;
 import dev.memdi.search.query.ParsedQuery;
 import dev.memdi.search.query.QueryNode;
 import dev.memdi.search.shard.Hit;
@@ -14,16 +15,12 @@ import dev.memdi.search.shard.IndexRequest;
 import dev.memdi.search.shard.IndexRequest.Order;
 import dev.memdi.search.shard.WordCounts;
 import java.io.IOException;
-import java.math.BigDecimal;
-import java.math.MathContext;
-import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
@@ -33,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs one search in one shard, and collects its first hits. */
 final class QueryExecution {
-  private static final MathContext DISTANCE_DIGITS = new MathContext(12, RoundingMode.HALF_EVEN);
 
   private interface SortKeys {
     @Nullable Bytes of(IndexedDocument document) throws IOException;
@@ -251,25 +247,9 @@ final class QueryExecution {
     distances.forEach((name, yielded) -> {
       double distance = yielded.applyAsDouble(document);
       if (!Double.isNaN(distance)) {
-        Collections.addAll(fields, name, Bytes.utf8(format(distance)));
+        Collections.addAll(fields, name, Bytes.utf8(SearchNumbers.format(distance)));
       }
     });
     return hit.with(fields);
-  }
-
-  /** Like C's {@code %.12g}. */
-  private static String format(double distance) {
-    if (Double.isInfinite(distance)) {
-      return distance > 0 ? "inf" : "-inf";
-    }
-    BigDecimal rounded = new BigDecimal(distance, DISTANCE_DIGITS).stripTrailingZeros();
-    int exponent = rounded.precision() - rounded.scale() - 1;
-    return exponent >= -4 && exponent < DISTANCE_DIGITS.getPrecision()
-        ? rounded.toPlainString()
-        : String.format(
-            Locale.ROOT,
-            "%se%+03d",
-            rounded.scaleByPowerOfTen(-exponent).toPlainString(),
-            exponent);
   }
 }
