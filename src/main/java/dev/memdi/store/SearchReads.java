@@ -48,7 +48,7 @@ final class SearchReads {
   /** Whether it waits for a lock on the definitions or its prefixes, or for the shard to open. */
   boolean isLocked(Operation.Read search) {
     return isLocked(StoredIndex.PREFIX)
-        || (state.rules().search().waitsForLock()
+        || (state.rules().searchWaitsForLock()
             && prefixes(search).stream().anyMatch(this::isLocked));
   }
 
@@ -59,7 +59,7 @@ final class SearchReads {
   /** Whether the log has yet to remove an expired key or field under its prefixes. */
   boolean touchesDue(Operation.Read search, long shardTime) {
     return state.nextDeadline() <= shardTime
-        && state.rules().search().waitsForDueKeys()
+        && state.rules().searchWaitsForDueKeys()
         && table.hasDeadline(prefixes(search), shardTime);
   }
 

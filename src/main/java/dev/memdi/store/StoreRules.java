@@ -10,12 +10,8 @@ import dev.memdi.table.StoredValue;
  * Production uses {@link #SOUND}. A simulation breaks one rule at a time, to prove that its checks
  * find the bug.
  */
-public interface StoreRules extends CommitRules {
+public interface StoreRules extends CommitRules, SearchRules {
   StoreRules SOUND = new StoreRules() {};
-
-  default SearchRules search() {
-    return SearchRules.SOUND;
-  }
 
   /** A duplicate sequence number is answered with its stored outcome and not applied again. */
   default boolean answersRetriesFromStored(Outcome kept) {

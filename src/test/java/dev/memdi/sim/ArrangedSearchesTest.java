@@ -20,7 +20,7 @@ import dev.memdi.search.shard.IndexCodec;
 import dev.memdi.search.shard.IndexRequest;
 import dev.memdi.sim.engine.WithheldMessages;
 import dev.memdi.store.Store;
-import dev.memdi.store.search.SearchRules;
+import dev.memdi.store.StoreRules;
 import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.testing.TestProfile;
 import java.time.Duration;
@@ -50,7 +50,7 @@ class ArrangedSearchesTest {
   @Test
   void searchSeesTheWriteBeforeIt() {
     failsOnlyWith(
-        new SearchRules() {
+        new StoreRules() {
           @Override
           public boolean catchesUp() {
             return false;
@@ -67,7 +67,7 @@ class ArrangedSearchesTest {
   @Test
   void expiredKeyLeavesTheIndex() {
     failsOnlyWith(
-        new SearchRules() {
+        new StoreRules() {
           @Override
           public boolean followsExpiry() {
             return false;
@@ -81,7 +81,7 @@ class ArrangedSearchesTest {
   @Test
   void expiredFieldLeavesTheIndex() {
     failsOnlyWith(
-        new SearchRules() {
+        new StoreRules() {
           @Override
           public boolean followsFieldExpiry() {
             return false;
@@ -96,9 +96,9 @@ class ArrangedSearchesTest {
   @ValueSource(strings = {"PEXPIRE a:1 500", "HPEXPIRE a:1 500 FIELDS 1 tag"})
   void searchMissesWhatIsDueButNotRemoved(String command) {
     failsOnlyWith(
-        new SearchRules() {
+        new StoreRules() {
           @Override
-          public boolean waitsForDueKeys() {
+          public boolean searchWaitsForDueKeys() {
             return false;
           }
         },
@@ -121,7 +121,7 @@ class ArrangedSearchesTest {
   @Test
   void replicaIndexesWhatItGetsByASnapshot() {
     failsOnlyWith(
-        new SearchRules() {
+        new StoreRules() {
           @Override
           public boolean reconcilesAfterSnapshot() {
             return false;
@@ -155,9 +155,9 @@ class ArrangedSearchesTest {
   @Test
   void searchSeesATransactionThatIsAcknowledgedButNotReleased() {
     failsOnlyWith(
-        new SearchRules() {
+        new StoreRules() {
           @Override
-          public boolean waitsForLock() {
+          public boolean searchWaitsForLock() {
             return false;
           }
         },
@@ -237,7 +237,7 @@ class ArrangedSearchesTest {
   @Test
   void resultsMatchAlthoughDocumentsChangeWhileTheIndexCatchesUp() {
     failsOnlyWith(
-        new SearchRules() {
+        new StoreRules() {
           @Override
           public boolean loadsFromSameView() {
             return false;
@@ -248,7 +248,7 @@ class ArrangedSearchesTest {
         run -> {
           run.nodes.runMillis(500);
           run.slowIndexers(Duration.ofMillis(200));
-          int keys = SearchRules.SOUND.keysPerSlice() + 1;
+          int keys = StoreRules.SOUND.keysPerSlice() + 1;
           run.write(
               "EVAL for\ti=1,%d\tdo\tredis.call('HSET','a:'..i,'tag','red')end 0"
                   .formatted(2 * keys));
@@ -363,7 +363,7 @@ class ArrangedSearchesTest {
   }
 
   private static void failsOnlyWith(
-      SearchRules broken, String check, Scenario scenario, Consumer<SearchRun> schedule) {
+      StoreRules broken, String check, Scenario scenario, Consumer<SearchRun> schedule) {
     failsOnlyWith(SearchRun.having(broken), GatherRules.SOUND, check, scenario, schedule);
   }
 

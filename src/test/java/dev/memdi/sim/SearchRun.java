@@ -10,7 +10,6 @@ import dev.memdi.routing.search.IndexReads;
 import dev.memdi.search.shard.IndexAnswer;
 import dev.memdi.sim.engine.World;
 import dev.memdi.store.StoreRules;
-import dev.memdi.store.search.SearchRules;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -40,15 +39,8 @@ final class SearchRun implements AutoCloseable {
     SearchRequests.INDEXES.forEach(this::write);
   }
 
-  static Bug having(SearchRules rules) {
-    return Bug.of(
-        "rules of search",
-        new StoreRules() {
-          @Override
-          public SearchRules search() {
-            return rules;
-          }
-        });
+  static Bug having(StoreRules rules) {
+    return Bug.of("rules of search", rules);
   }
 
   void write(String commands) {

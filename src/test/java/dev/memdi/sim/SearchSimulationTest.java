@@ -13,7 +13,7 @@ import dev.memdi.routing.search.GatherRules;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.invariant.Invariant;
 import dev.memdi.store.StateMachine;
-import dev.memdi.store.search.SearchRules;
+import dev.memdi.store.StoreRules;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -30,7 +30,7 @@ class SearchSimulationTest {
   private static final ModelQuery RED = ModelQuery.hashesWith("red");
 
   /** With these bounds, a few documents overflow the dirty keys and need many slices. */
-  private static final class SmallBounds implements SearchRules {
+  private static final class SmallBounds implements StoreRules {
     int reconciliations;
 
     @Override

@@ -41,7 +41,7 @@ final class NodeIndexes {
         keyspace.name(),
         shard,
         parts.clock(),
-        parts.storeRules().search(),
+        parts.storeRules(),
         hasEngine ? besideEngine : inHeap,
         memory,
         change -> unready.count(shard, change),

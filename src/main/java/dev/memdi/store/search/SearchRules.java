@@ -25,12 +25,12 @@ public interface SearchRules {
   }
 
   /** A search waits for a lock on its prefixes, whose transaction may be acknowledged already. */
-  default boolean waitsForLock() {
+  default boolean searchWaitsForLock() {
     return true;
   }
 
   /** A search waits until the log has removed the expired keys and fields of its prefixes. */
-  default boolean waitsForDueKeys() {
+  default boolean searchWaitsForDueKeys() {
     return true;
   }
 
