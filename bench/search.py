@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Search: what an index costs, and vectors beside the vector sets of Redis 8, in about 20 minutes.
+"""Search: what an index costs, and vectors beside the vector sets of Redis 8, in about 15 minutes.
 
     bench/search.py [--only writes,tags,vectors] [--vectors 100000] [--shards 1,8] [--out FILE]
 
