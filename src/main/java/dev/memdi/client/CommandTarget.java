@@ -38,6 +38,7 @@ public enum CommandTarget {
       return MESSAGES;
     }
     return arguments.size() == 1
+            || name.startsWith("ft.")
             || OF_SERVER.contains(name)
             || OF_SERVER.contains(name + "|" + argument(arguments, 1))
         ? SERVER

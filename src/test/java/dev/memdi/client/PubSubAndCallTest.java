@@ -294,6 +294,21 @@ class PubSubAndCallTest {
     assertThat(await(store.call("ECHO", "on"))).isEqualTo(ReplyValue.text("on"));
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void callFindsADocumentThatWasJustWritten(Place place) {
+    KeyValues store = place.store();
+    await(store.call("FT.CREATE", "teas", "PREFIX", "1", "tea:", "SCHEMA", "color", "TAG"));
+    store.texts().hashes().set("tea:1", "color", "green");
+
+    var found = (ReplyValue.Aggregate) await(store.call("FT.SEARCH", "teas", "@color:{green}"));
+
+    assertThat(found.items())
+        .containsSequence(new ReplyValue.Simple("total_results"), ReplyValue.integer(1));
+    assertThat(await(store.call("FT.DROPINDEX", "teas", "DD"))).isEqualTo(ReplyValue.OK);
+    assertThat(await(store.contains(Key.utf8("tea:1")))).isFalse();
+  }
+
   @Test
   void compareAndSetFailsItsStageWhereTextsReturnFalse() {
     KeyValues store = Place.NODE.store();
