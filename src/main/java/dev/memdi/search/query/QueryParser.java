@@ -147,6 +147,7 @@ final class QueryParser {
   private @Nullable QueryNode operand(List<IndexField> scope) {
     int first = peek();
     if (in.take("(")) {
+      count(1);
       QueryNode node = expression(scope);
       in.expect(")");
       return node;
@@ -210,6 +211,7 @@ final class QueryParser {
     if (in.peek(0) == '\'' && in.isWord(-1)) {
       throw in.error("put a backslash before an apostrophe");
     }
+    count(1);
     Bytes text = in.quoted();
     if (in.peek(0) == '*') {
       throw in.unsupported("a phrase as a prefix");

@@ -53,6 +53,12 @@ class QueryFuzzTest {
   }
 
   @Test
+  void phrasesWithoutWordsAndGroupsCountAsClauses() {
+    assertThat(isAccepted("\" \" ".repeat(QueryParser.MAX_CLAUSES + 1))).isFalse();
+    assertThat(isAccepted(("(".repeat(100) + "x" + ")".repeat(100)).repeat(200))).isFalse();
+  }
+
+  @Test
   void escapedBytesStayOneTag() {
     for (int i = TestProfile.count(300, 30_000); i > 0; i--) {
       String tag = change(sample()) + letter();
