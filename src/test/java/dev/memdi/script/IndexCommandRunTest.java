@@ -37,7 +37,6 @@ import org.junit.jupiter.api.Test;
 /** Changes of index definitions, as a coordinator executes them on three shards. */
 class IndexCommandRunTest implements MergedTable.Shards {
   private static final int SHARDS = 3;
-  private static final WriteBounds BOUNDS = new WriteBounds(1 << 20, 32 << 20);
 
   private final Table empty = new MemoryTable();
   private final MergedTable table = new MergedTable(this);
@@ -45,6 +44,7 @@ class IndexCommandRunTest implements MergedTable.Shards {
       new BatchExecutor(
           table, new KeyspaceScripts(new ScriptedShard().scripts, SHARDS), () -> false);
   private Step.Script.Allowed allowed = Step.Script.Allowed.ALL;
+  private WriteBounds bounds = new WriteBounds(1 << 20, 32 << 20);
 
   @Test
   void storedFormatIsFixed() {
@@ -219,6 +219,22 @@ class IndexCommandRunTest implements MergedTable.Shards {
     ok("FT.ALIASDEL x", "FT.ALIASDEL j");
   }
 
+  @Test
+  void fullMemoryRefusesOnlyWhatAddsToTheDefinitions() {
+    ok("FT.CREATE i SCHEMA a TAG", "FT.CREATE j SCHEMA a TAG", "FT.ALIASADD x i");
+    bounds = bounds.with(WriteBounds.Room.FULL);
+
+    fails("FT.CREATE k SCHEMA a TAG", "OOM");
+    fails("FT.ALTER i SCHEMA ADD b TAG", "OOM");
+    fails("FT.ALIASADD y i", "OOM");
+    assertThat(restore("k SCHEMA a TAG", "y")).asString().contains("OOM");
+
+    ok("FT.ALIASUPDATE x j", "FT.ALIASDEL x");
+    assertThat(stored("j").aliases()).isEmpty();
+    ok("FT.DROPINDEX i");
+    assertThat(listed()).containsExactly("j");
+  }
+
   private ReplyValue restore(String definition, String alias) {
     var saved =
         StoredIndex.of(IndexDefinition.parse(words(definition)), 0, 1).withAliases(words(alias));
@@ -281,7 +297,7 @@ class IndexCommandRunTest implements MergedTable.Shards {
   }
 
   private Outcome outcome(Step step) {
-    return executor.execute(new Operation.Steps(List.of(), List.of(step)), BOUNDS, Allowance.ANY);
+    return executor.execute(new Operation.Steps(List.of(), List.of(step)), bounds, Allowance.ANY);
   }
 
   private static List<Bytes> words(String line) {

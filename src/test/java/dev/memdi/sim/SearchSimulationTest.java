@@ -5,17 +5,25 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Operation;
 import dev.memdi.api.Quota;
 import dev.memdi.engine.EngineException;
 import dev.memdi.engine.SimEngine;
 import dev.memdi.node.NodeGuardian;
 import dev.memdi.routing.search.GatherRules;
+import dev.memdi.routing.search.IndexReads;
+import dev.memdi.search.StoredIndex;
+import dev.memdi.search.shard.Hit;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.invariant.Invariant;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreRules;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SearchSimulationTest {
   private static final Scenario THREE = Scenario.threeNodes().withoutClients();
   private static final ModelQuery RED = ModelQuery.hashesWith("red");
+  private static final Bytes HASHES = Bytes.utf8(RED.index());
 
   /** With these bounds, a few documents overflow the dirty keys and need many slices. */
   private static final class SmallBounds implements StoreRules {
@@ -170,6 +179,55 @@ class SearchSimulationTest {
 
       assertThat(run.search(RED).total()).isEqualTo(21);
       assertThat(bounds.reconciliations).isPositive().isEqualTo(before);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void scanOfAnAggregationContinuesAfterAFailover() {
+    try (SearchRun run = new SearchRun(1, THREE)) {
+      run.writeEach(60, n -> "HSET a:" + n + " tag red");
+      Cluster.Life leader = run.nodes.leaderOf(0);
+      List<Hit> seen = new ArrayList<>();
+      var scan =
+          SearchRequests.reads(run.nodes.nodeOtherThan(leader), run.rules)
+              .scan(
+                  HASHES,
+                  SearchRequests.parse("*", "LIMIT 0 1").search(),
+                  page -> {
+                    if (seen.isEmpty()) {
+                      assertThat(page).hasSizeLessThan(10);
+                      run.world.network().split(Set.of(leader.machine()));
+                    }
+                    return seen.addAll(page);
+                  });
+
+      assertThat(run.await(scan)).isEqualTo(60);
+      assertThat(seen).map(Hit::key).hasSize(60).doesNotHaveDuplicates();
+      assertThat(run.nodes.leaderOf(0)).isNotEqualTo(leader);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void restrictedUserFindsAnIndexThatShardZeroHasLost() {
+    try (SearchRun run = new SearchRun(1, THREE)) {
+      run.writeEach(10, n -> "HSET a:" + n + " tag red");
+      Cluster.Life edge = run.nodes.anyNode();
+      var _ =
+          run.nodes.result(
+              run.nodes.submit(edge, Operation.Delete.of(StoredIndex.firstKey(HASHES))));
+
+      var reads =
+          new IndexReads(
+              edge.routers().byDefault(),
+              _ -> {},
+              /* checksFirst= */ true,
+              SearchRequests.options(edge, run.rules));
+
+      assertThat(run.await(SearchRequests.search(reads, RED)).total()).isEqualTo(10);
+      assertThatThrownBy(() -> run.await(reads.info(Bytes.utf8("absent"))))
+          .hasMessageContaining("no such index");
     }
   }
 

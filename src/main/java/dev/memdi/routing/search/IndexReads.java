@@ -58,7 +58,7 @@ public final class IndexReads {
       GatherRules rules) {}
 
   /** The end of the error for a name that is neither an index nor an alias. */
-  public static final String NO_SUCH_INDEX = ": no such index";
+  static final String NO_SUCH_INDEX = ": no such index";
 
   /** Reads wait for the locks of a change, so each restart needs another change of the index. */
   private static final int MAX_ATTEMPTS = 16;
@@ -94,6 +94,11 @@ public final class IndexReads {
     return failure instanceof CompletionException && failure.getCause() != null
         ? failure.getCause()
         : failure;
+  }
+
+  public static boolean isUnknownIndex(Throwable failure) {
+    return causeOf(failure) instanceof CommandException error
+        && error.line().endsWith(NO_SUCH_INDEX);
   }
 
   public boolean isLate() {
@@ -284,9 +289,7 @@ public final class IndexReads {
     ShardRounds rounds =
         new ShardRounds(NodeRouter.pin(router), index, prefixCheck, options, deadline);
     CompletableFuture<?> checked =
-        checksFirst
-            ? rounds.ask(1, _ -> new IndexRequest.Info(), maxBytesEach)
-            : CompletableFuture.completedFuture(null);
+        checksFirst ? checkPrefixes(rounds) : CompletableFuture.completedFuture(null);
     CompletableFuture<T> result =
         checked.thenCompose(_ -> work.apply(rounds)).whenComplete((_, _) -> rounds.release());
     return result.exceptionallyCompose(failure -> {
@@ -303,6 +306,17 @@ public final class IndexReads {
           ? rounds.repair().thenCompose(_ -> attempt(index, number + 1, work))
           : attempt(index, number + 1, work);
     });
+  }
+
+  /** Shard 0 is enough, unless it lacks the index: the others then show whether it has lost it. */
+  private CompletableFuture<?> checkPrefixes(ShardRounds rounds) {
+    IntFunction<IndexRequest.Body> info = _ -> new IndexRequest.Info();
+    return rounds
+        .ask(1, info, maxBytesEach)
+        .exceptionallyCompose(failure ->
+            isUnknownIndex(failure)
+                ? rounds.ask(info, maxBytesEach)
+                : CompletableFuture.failedFuture(failure));
   }
 
   private static <T extends IndexAnswer.Body> List<T> as(

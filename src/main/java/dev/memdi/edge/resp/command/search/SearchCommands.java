@@ -157,8 +157,7 @@ public final class SearchCommands {
 
   /** Clients test for an index with {@code FT.INFO}, whose error differs from that of a query. */
   private static CompletableFuture<ReplyValue> asUnknownIndex(Throwable failure) {
-    return IndexReads.causeOf(failure) instanceof CommandException error
-            && error.line().endsWith(IndexReads.NO_SUCH_INDEX)
+    return IndexReads.isUnknownIndex(failure)
         ? CompletableFuture.completedFuture(new ReplyValue.Failure(IndexCommand.UNKNOWN_INDEX))
         : CompletableFuture.failedFuture(failure);
   }
