@@ -94,11 +94,6 @@ public final class JsonPath {
     return found.isEmpty() ? null : found.getFirst();
   }
 
-  /** All matches in a compact text. Its cost has no bound, so the path must be trusted. */
-  public List<JsonValue> find(Bytes compact) {
-    return find(JsonValue.of(compact, DocumentBudget.UNLIMITED));
-  }
-
   /** All matches, in the order of RFC 9535, within the budget of the root. */
   public List<JsonValue> find(JsonValue root) {
     List<JsonValue> found = new ArrayList<>();
