@@ -105,7 +105,7 @@ class IdleHeapTest {
     String said = new String(node.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
     assertThat(node.waitFor()).as(said).isZero();
-    assertThat(said).contains("ratios 25 100, then 25 100").contains("less: true");
+    assertThat(said).contains("ratios 15 100, then 15 100").contains("less: true");
   }
 
   /** Grows its heap with garbage, and then rests. */
