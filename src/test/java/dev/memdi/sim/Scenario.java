@@ -131,6 +131,10 @@ record Scenario(
     return new Scenario(nodes, replicas, shards, 0, trouble, durability, beside, bug, tables);
   }
 
+  Scenario withTroubleFor(Duration other) {
+    return new Scenario(nodes, replicas, shards, clients, other, durability, beside, bug, tables);
+  }
+
   Scenario with(Bug other) {
     return new Scenario(
         nodes, replicas, shards, clients, trouble, durability, beside, other, tables);
