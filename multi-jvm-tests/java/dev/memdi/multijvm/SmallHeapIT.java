@@ -27,12 +27,14 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node with a heap of 256 MiB does large commands or refuses them, and lives on. */
 @Tag("long")
+@Isolated("without spare CPU time, a full collection takes nearly the default timeout")
 @Execution(ExecutionMode.SAME_THREAD)
 class SmallHeapIT {
   private static final int BATCH = 10_000;
