@@ -312,7 +312,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     switch (command) {
       case Arrived arrived when current != null -> {
         current.add(arrived.burst, arrived.shardTime, arrived.nanos / 1_000_000, arrived.replyTo);
-        if (current.mayProceed()) {
+        if (longWork != null || current.mayProceed()) {
           proceedSoon();
         }
       }

@@ -54,14 +54,20 @@ final class ExecQueue {
 
   /** Queues a request, or records its retry. A full queue drops it, and the edge retries. */
   void add(WaitingExec request) {
-    WaitingExec same = waiting.get(request.id);
-    if (same != null) {
-      same.replyTo = request.replyTo;
-      same.retried = true;
-    } else if (bytes < limits.queueBytes()) {
+    if (!recordRetry(request.id, request.replyTo) && bytes < limits.queueBytes()) {
       waiting.put(request.id, request);
       bytes += request.bytes;
     }
+  }
+
+  /** Returns false if no such request waits. */
+  boolean recordRetry(WaitingExec.Id id, ActorRef<Answers> replyTo) {
+    WaitingExec same = waiting.get(id);
+    if (same != null) {
+      same.replyTo = replyTo;
+      same.retried = true;
+    }
+    return same != null;
   }
 
   /** Removes the requests that these answers belong to, and returns their outcomes. */

@@ -76,10 +76,27 @@ final class TransactionCoordinator {
     this.scheduler = new BatchScheduler(context, queue, this::proceed);
   }
 
-  /** Queues the requests of a burst, which arrived when the home's clock read {@code shardTime}. */
+  /**
+   * Queues the requests of a burst, which arrived when the home's clock read {@code shardTime}. A
+   * large one is decoded by {@link CoordinatorHost#offLoop}, so that its edge gets reports
+   * meanwhile.
+   */
   void add(Burst burst, long shardTime, long arrivedMillis, ActorRef<Answers> replyTo) {
     context.clocks().arrived(shardTime, arrivedMillis);
     scheduler.advanceHomeTime(shardTime);
+    if (burst.bytes().length() <= CoordinatorLimits.LOOP_BURST_BYTES) {
+      enqueue(burst, arrivedMillis, replyTo);
+    } else if (burst.count() > 1 || !queue.recordRetry(firstId(burst), replyTo)) {
+      context.host().offLoop(() -> enqueue(burst, arrivedMillis, replyTo));
+    }
+  }
+
+  private static WaitingExec.Id firstId(Burst burst) {
+    BurstDecoder header = new BurstDecoder(burst);
+    return new WaitingExec.Id(header.incarnation(), header.firstSequence());
+  }
+
+  private void enqueue(Burst burst, long arrivedMillis, ActorRef<Answers> replyTo) {
     for (BurstDecoder writes = new BurstDecoder(burst); writes.hasNext(); ) {
       if (writes.next() instanceof LoggedCommand.Client write
           && write.write() instanceof Operation.Exec exec) {

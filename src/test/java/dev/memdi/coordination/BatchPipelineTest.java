@@ -3,6 +3,7 @@ package dev.memdi.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Key;
@@ -65,6 +66,7 @@ class BatchPipelineTest implements CoordinatorHost {
   private long sessions;
   private long millis;
   private int pipelined;
+  private int tasksOffLoop;
 
   private static PerfectShard newShard() {
     var shard = new PerfectShard(0, StoreRules.SOUND, _ -> {});
@@ -194,6 +196,23 @@ class BatchPipelineTest implements CoordinatorHost {
   }
 
   @Test
+  void largeRequestIsDecodedOffTheLoopAndOnlyOnce() {
+    Step push = RandomCalls.of("rpush a" + (" " + "v".repeat(1000)).repeat(1100));
+    var exec = new Operation.Exec(steps(push), false);
+    Burst first = shard.burst(++sessions, exec);
+    Burst other = shard.burst(++sessions, exec);
+
+    for (Burst burst : List.of(first, first, other, first)) {
+      coordinator.add(burst, shard.time(0), 0, CommitModel.EDGE);
+    }
+
+    assertThat(tasksOffLoop).isEqualTo(2);
+    coordinator.proceed();
+    deliverAll();
+    assertThat(numbers()).containsExactly(1100L, 2200L);
+  }
+
+  @Test
   void oldPipelineDrains() {
     add("rpush a 1");
     millis += BatchPipeline.MAX_AGE_MILLIS + 1;
@@ -308,6 +327,12 @@ class BatchPipelineTest implements CoordinatorHost {
       pipelined++;
     }
     inFlight.add(new Sent(operation, whenDone));
+  }
+
+  @Override
+  public void offLoop(Runnable task) {
+    tasksOffLoop++;
+    task.run();
   }
 
   @Override

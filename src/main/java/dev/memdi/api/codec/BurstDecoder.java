@@ -87,7 +87,7 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
     }
   }
 
-  long incarnation() {
+  public long incarnation() {
     return incarnation;
   }
 
