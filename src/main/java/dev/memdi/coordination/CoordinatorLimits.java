@@ -30,7 +30,7 @@ public record CoordinatorLimits(long operationBytes, Duration patience) {
   /** The maximum size of the requests or effects that are handled on an event loop. */
   static final int LOOP_BYTES = 32 << 10;
 
-  /** The maximum size of a burst that is decoded on an event loop. */
+  /** An idle coordinator decodes a larger burst off the event loop. */
   static final int LOOP_BURST_BYTES = 1 << 20;
 
   /** The maximum number of keys whose locks are handled on an event loop. */

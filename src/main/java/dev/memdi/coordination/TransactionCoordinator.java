@@ -78,7 +78,7 @@ final class TransactionCoordinator {
 
   /**
    * Queues the requests of a burst, which arrived when the home's clock read {@code shardTime}. A
-   * large one is decoded by {@link CoordinatorHost#offLoop}, so that its edge gets reports
+   * large one may be decoded by {@link CoordinatorHost#offLoop}, so that its edge gets reports
    * meanwhile.
    */
   void add(Burst burst, long shardTime, long arrivedMillis, ActorRef<Answers> replyTo) {
@@ -87,8 +87,15 @@ final class TransactionCoordinator {
     if (burst.bytes().length() <= CoordinatorLimits.LOOP_BURST_BYTES) {
       enqueue(burst, arrivedMillis, replyTo);
     } else if (burst.count() > 1 || !queue.recordRetry(firstId(burst), replyTo)) {
-      context.host().offLoop(() -> enqueue(burst, arrivedMillis, replyTo));
+      // A batch in flight may hold locks, so it must not wait for a free thread.
+      context.host().offLoopIf(!busy, () -> enqueueLarge(burst, arrivedMillis, replyTo));
     }
+  }
+
+  /** The time of decoding must not make a request late, or each of its retries would be refused. */
+  private void enqueueLarge(Burst burst, long arrivedMillis, ActorRef<Answers> replyTo) {
+    enqueue(burst, arrivedMillis, replyTo);
+    var _ = queue.restartTimeouts(it -> it.arrivedMillis == arrivedMillis, context.host().millis());
   }
 
   private static WaitingExec.Id firstId(Burst burst) {

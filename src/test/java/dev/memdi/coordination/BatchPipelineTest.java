@@ -67,6 +67,7 @@ class BatchPipelineTest implements CoordinatorHost {
   private long millis;
   private int pipelined;
   private int tasksOffLoop;
+  private long millisOffLoop;
 
   private static PerfectShard newShard() {
     var shard = new PerfectShard(0, StoreRules.SOUND, _ -> {});
@@ -197,12 +198,8 @@ class BatchPipelineTest implements CoordinatorHost {
 
   @Test
   void largeRequestIsDecodedOffTheLoopAndOnlyOnce() {
-    Step push = RandomCalls.of("rpush a" + (" " + "v".repeat(1000)).repeat(1100));
-    var exec = new Operation.Exec(steps(push), false);
-    Burst first = shard.burst(++sessions, exec);
-    Burst other = shard.burst(++sessions, exec);
-
-    for (Burst burst : List.of(first, first, other, first)) {
+    Burst first = largePush();
+    for (Burst burst : List.of(first, first, largePush(), first)) {
       coordinator.add(burst, shard.time(0), 0, CommitModel.EDGE);
     }
 
@@ -210,6 +207,33 @@ class BatchPipelineTest implements CoordinatorHost {
     coordinator.proceed();
     deliverAll();
     assertThat(numbers()).containsExactly(1100L, 2200L);
+  }
+
+  @Test
+  void slowDecodingDoesNotMakeARequestLate() {
+    millisOffLoop = 10_000;
+    coordinator.add(largePush(), shard.time(0), 0, CommitModel.EDGE);
+    millisOffLoop = 0;
+
+    coordinator.proceed();
+    deliverAll();
+    assertThat(numbers()).containsExactly(1100L);
+  }
+
+  @Test
+  void batchInFlightDoesNotWaitForAThreadThatDecodes() {
+    add("rpush a 1");
+    int before = tasksOffLoop;
+    coordinator.add(largePush(), shard.time(0), 0, CommitModel.EDGE);
+
+    assertThat(tasksOffLoop).isEqualTo(before);
+    deliverAll();
+    assertThat(numbers()).containsExactly(1L, 1101L);
+  }
+
+  private Burst largePush() {
+    Step push = RandomCalls.of("rpush a" + (" " + "v".repeat(1000)).repeat(1100));
+    return shard.burst(++sessions, new Operation.Exec(steps(push), false));
   }
 
   @Test
@@ -332,6 +356,7 @@ class BatchPipelineTest implements CoordinatorHost {
   @Override
   public void offLoop(Runnable task) {
     tasksOffLoop++;
+    millis += millisOffLoop;
     task.run();
   }
 
