@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Durability;
 import dev.memdi.sim.engine.RunTrace;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -25,7 +26,6 @@ class SimulationTest {
   private static final int QUICK_SEEDS = 1;
   private static final int NEW_SEEDS = 3;
   private static final int ALL_SEEDS = 120;
-  private static final int TOO_FEW_OPERATIONS = 50;
 
   static LongStream seeds() {
     return withNewSeeds(Seeds.fixed(0, ALL_SEEDS));
@@ -77,7 +77,7 @@ class SimulationTest {
   @MethodSource("fewerSeeds")
   @Tag("long")
   void threeNodesWhoseDisksLagBehind(long seed) {
-    run(seed, Scenario.threeNodes().lagging());
+    run(seed, lagging());
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -91,24 +91,21 @@ class SimulationTest {
   @MethodSource("fewerSeeds")
   @Tag("long")
   void aKeyspaceOnDiskBesideOneWhoseDisksLagBehind(long seed) {
-    run(seed, Scenario.threeNodes().lagging().beside(Durability.SYNC));
+    run(seed, lagging().beside(Durability.SYNC));
   }
 
-  /** A few schedules leave no majority for most of the time. Their seed gets a longer one too. */
+  /** Graceful restarts add to the other faults here, so a majority is up for less of the time. */
+  private static Scenario lagging() {
+    return Scenario.threeNodes().lagging().withTroubleFor(Duration.ofSeconds(40));
+  }
+
   private static void run(long seed, Scenario scenario) {
-    if (completedOperations(seed, scenario) <= TOO_FEW_OPERATIONS) {
-      Scenario longer = scenario.withTroubleFor(scenario.trouble().multipliedBy(2));
-      assertThat(completedOperations(seed, longer)).isGreaterThan(2 * TOO_FEW_OPERATIONS);
-    }
-  }
-
-  private static int completedOperations(long seed, Scenario scenario) {
     try (Simulation simulation = new Simulation(seed, scenario)) {
       Simulation.Report report = simulation.run();
       synchronized (COVERAGE) {
         COVERAGE.addAll(report.coverage());
       }
-      return report.done();
+      assertThat(report.done()).isGreaterThan(50);
     }
   }
 
