@@ -93,6 +93,7 @@ final class SearchRequests {
         () -> false,
         new SimClock(life.machine()),
         task -> life.machine().schedule(Duration.ZERO, task),
+        life.machine()::schedule,
         rules);
   }
 

@@ -55,6 +55,13 @@ public final class SearchBudget {
       return turn;
     }
 
+    /** Leaves the queue. Returns false if the search is no longer in it. */
+    public boolean stopWaiting() {
+      synchronized (SearchBudget.this) {
+        return waiting.remove(this);
+      }
+    }
+
     /** Ends the search, which must not be waiting. The next one continues on the worker. */
     public void release(Executor worker) {
       synchronized (SearchBudget.this) {

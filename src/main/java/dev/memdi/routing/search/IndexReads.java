@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -46,6 +47,7 @@ public final class IndexReads {
    * @param commandMemory bounds the answers of all shards together
    * @param givesUp as in {@link dev.memdi.routing.Submission}
    * @param worker runs what takes too long for an event loop
+   * @param timer runs a task after a delay
    */
   public record Options(
       Duration timeout,
@@ -55,6 +57,7 @@ public final class IndexReads {
       BooleanSupplier givesUp,
       Clock clock,
       Executor worker,
+      BiConsumer<Duration, Runnable> timer,
       GatherRules rules) {}
 
   /** The end of the error for a name that is neither an index nor an alias. */

@@ -104,12 +104,11 @@ final class ShardRounds {
   /** Asks only so many of the first shards. */
   CompletableFuture<List<IndexAnswer.Body>> ask(
       int shards, IntFunction<IndexRequest.Body> bodies, long maxBytesEach) {
-    Duration left = Duration.ofNanos(deadline - options.clock().nanos());
+    Duration left = timeLeft();
     if (!left.isPositive()) {
-      return CompletableFuture.failedFuture(
-          new CommandException(IndexAnswer.Failure.TIMEOUT.line()));
+      return CompletableFuture.failedFuture(timedOut());
     }
-    List<Operation> operations = new ArrayList<>();
+    List<Operation.Fetch> operations = new ArrayList<>();
     IndexRequest.Body previous = null;
     for (int shard = 0; shard < shards; shard++) {
       IndexRequest.Body body = bodies.apply(shard);
@@ -126,14 +125,35 @@ final class ShardRounds {
       operations.add(fetch);
       previous = body;
     }
-    Round round = new Round(operations, left.plus(GRACE));
+    Round round = new Round(operations);
     CompletableFuture<List<IndexAnswer.Body>> answers =
         round.complete.thenCompose(results ->
             results.isEmpty()
-                ? claim.turn().thenCompose(_ -> ask(shards, bodies, maxBytesEach))
+                ? awaitTurn().thenCompose(_ -> ask(shards, bodies, maxBytesEach))
                 : CompletableFuture.completedFuture(decode(results)));
     round.start();
     return answers;
+  }
+
+  /** The search that has the turn may have a far longer timeout than this one. */
+  private CompletableFuture<Void> awaitTurn() {
+    SearchBudget.Claim waiting = claim; // the timer must not retain the connection
+    Runnable expire =
+        () -> {
+          if (waiting.stopWaiting()) {
+            waiting.turn().completeExceptionally(timedOut());
+          }
+        };
+    options.timer().accept(timeLeft(), expire);
+    return waiting.turn();
+  }
+
+  private Duration timeLeft() {
+    return Duration.ofNanos(Math.max(0, deadline - options.clock().nanos()));
+  }
+
+  private static CommandException timedOut() {
+    return new CommandException(IndexAnswer.Failure.TIMEOUT.line());
   }
 
   /**
@@ -142,7 +162,7 @@ final class ShardRounds {
    * whether it has succeeded.
    */
   CompletableFuture<?> repair() {
-    Duration left = Duration.ofNanos(deadline - options.clock().nanos());
+    Duration left = timeLeft();
     if (disputed.isEmpty() || !left.isPositive()) {
       return CompletableFuture.completedFuture(null);
     }
@@ -168,33 +188,39 @@ final class ShardRounds {
     /** Has no results if the round must be repeated in the search's turn. */
     final CompletableFuture<List<Result>> complete = new CompletableFuture<>();
 
-    private final List<Operation> operations;
-    private final Duration timeout;
+    private final List<Operation.Fetch> operations;
     private final long requestBytes;
     private final Map<Integer, Long> announced = new TreeMap<>();
     private final Map<Integer, Result> results = new TreeMap<>();
     private int missing;
     private long bytes;
 
-    Round(List<Operation> operations, Duration timeout) {
+    Round(List<Operation.Fetch> operations) {
       this.operations = operations;
-      this.timeout = timeout;
       requestBytes = operations.stream().mapToLong(OperationSize::of).sum();
       missing = operations.size();
     }
 
     void start() {
       if (claim.tryHold(requestBytes)) {
-        IntStream.range(0, operations.size()).forEach(shard -> send(shard, Pacing.SPLIT));
+        IntStream.range(0, operations.size())
+            .forEach(shard -> send(shard, operations.get(shard), Pacing.SPLIT));
       } else {
         complete.complete(List.of());
       }
     }
 
-    private void send(int shard, Pacing pacing) {
+    /** The query runs a second time, in what is left of its timeout. */
+    private void sendAgain(int shard) {
+      IndexRequest first = IndexCodec.readRequest(operations.get(shard));
+      IndexRequest second = new IndexRequest(index, timeLeft(), first.maxBytes(), first.body());
+      send(shard, IndexCodec.toOperation(second), Pacing.EXEMPT);
+    }
+
+    private void send(int shard, Operation operation, Pacing pacing) {
+      Duration timeout = timeLeft().plus(GRACE);
       Request request =
-          new Request(
-              operations.get(shard), pinned.keyspace().ack(), Consistency.LINEARIZABLE, timeout);
+          new Request(operation, pinned.keyspace().ack(), Consistency.LINEARIZABLE, timeout);
       new Submission(request.patiently(), outcome -> add(shard, outcome).run())
           .inShard(shard)
           .with(pacing)
@@ -234,7 +260,7 @@ final class ShardRounds {
       if (!announced.isEmpty()) {
         List<Integer> again = List.copyOf(announced.keySet());
         missing = again.size();
-        return () -> again.forEach(each -> send(each, Pacing.EXEMPT));
+        return () -> again.forEach(this::sendAgain);
       }
       return bytes <= (options.memory().isTight() ? ClientMemory.SMALL : MAX_BYTES_ON_LOOP)
           ? this::finish

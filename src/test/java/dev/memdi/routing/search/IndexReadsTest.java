@@ -62,6 +62,7 @@ class IndexReadsTest {
 
   private final ClientMemory clients = new ClientMemory(40_000, Runnable::run);
   private final Queue<Runnable> delayed = new ArrayDeque<>();
+  private final Queue<Map.Entry<Duration, Runnable>> timers = new ArrayDeque<>();
   private Predicate<Submission> isSlow = _ -> false;
   private long allowance = Allowance.ANY;
   private int shardCount = 4;
@@ -146,20 +147,50 @@ class IndexReadsTest {
 
   @Test
   void largeSearchesTakeTurnsWhileOtherRequestsPass() {
-    allowance = 1000;
-    isSlow = submission -> submission.pacing() == Pacing.EXEMPT;
-    List<CompletableFuture<Hits>> large =
-        Stream.generate(() -> reads().search(INDEX, parse("* LIMIT 0 1000").search(), 0))
-            .limit(3)
-            .toList();
-
-    for (CompletableFuture<Hits> next : large) {
+    for (CompletableFuture<Hits> next : startThreeLargeSearches()) {
       assertThat(search("* LIMIT 0 1")).containsExactly(0);
       assertThat(clients.used()).isZero();
       assertThat(delayed).hasSize(shardCount);
       IntStream.range(0, shardCount).forEach(_ -> delayed.remove().run());
       assertThat(next).isCompletedWithValueMatching(found -> numbers(found.hits()).size() == 1000);
     }
+  }
+
+  @Test
+  void waitForTheTurnEndsAtTheTimeout() {
+    List<CompletableFuture<Hits>> large = startThreeLargeSearches();
+    assertThat(timers).extracting(Map.Entry::getKey).containsOnly(Duration.ofSeconds(2));
+
+    timers.remove().getValue().run();
+    assertThat(large.get(1).exceptionNow()).hasMessage(IndexAnswer.Failure.TIMEOUT.line());
+
+    IntStream.range(0, shardCount).forEach(_ -> delayed.remove().run());
+    timers.remove().getValue().run(); // too late: the third search has the turn
+    IntStream.range(0, shardCount).forEach(_ -> delayed.remove().run());
+    assertThat(large.get(2)).isCompleted();
+  }
+
+  @Test
+  void secondRunForALargeAnswerGetsOnlyTheTimeThatIsLeft() {
+    allowance = 1000;
+    beforeRequest = _ -> now = Duration.ofMillis(1500).toNanos();
+    List<Duration> timeouts = new ArrayList<>();
+    isSlow =
+        submission -> {
+          timeouts.add(IndexCodec.readRequest((Operation.Fetch) submission.operation()).timeout());
+          return false;
+        };
+
+    assertThat(search("* LIMIT 0 1000")).hasSize(1000);
+    assertThat(timeouts).startsWith(Duration.ofSeconds(2)).endsWith(Duration.ofMillis(500));
+  }
+
+  private List<CompletableFuture<Hits>> startThreeLargeSearches() {
+    allowance = 1000;
+    isSlow = submission -> submission.pacing() == Pacing.EXEMPT;
+    return Stream.generate(() -> reads().search(INDEX, parse("* LIMIT 0 1000").search(), 0))
+        .limit(3)
+        .toList();
   }
 
   @Test
@@ -226,6 +257,7 @@ class IndexReadsTest {
             () -> false,
             shards,
             Runnable::run,
+            (delay, task) -> timers.add(Map.entry(delay, task)),
             GatherRules.SOUND));
   }
 

@@ -29,6 +29,7 @@ import dev.memdi.search.shard.SearchOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -135,6 +136,10 @@ public final class SearchCommands {
             call.client()::closeIfGone,
             backend.clock(),
             backend.worker(),
+            (delay, task) ->
+                CompletableFuture.delayedExecutor(
+                        delay.toNanos(), TimeUnit.NANOSECONDS, backend.worker())
+                    .execute(task),
             GatherRules.SOUND);
     return call.client().router().indexReads(call.command().name(), options);
   }
