@@ -15,6 +15,7 @@ public final class MovePace {
    */
   private static final long AT_ONCE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
+  private static final long ROWS_AT_ONCE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
   private final Clock clock;
@@ -29,14 +30,26 @@ public final class MovePace {
   }
 
   /** Whether that many bytes may be sent now. If so, they count as sent. */
-  public synchronized boolean allows(int bytes) {
+  public boolean allows(int bytes) {
+    return allows(bytes, AT_ONCE_NANOS);
+  }
+
+  /**
+   * The same for rows, which their receivers insert between the requests of clients. The bursts are
+   * short, so a sender that had to wait for busy receivers does not make up for that time.
+   */
+  public boolean allowsRows(int bytes) {
+    return allows(bytes, ROWS_AT_ONCE_NANOS);
+  }
+
+  private synchronized boolean allows(int bytes, long burstNanos) {
     long now = clock.nanos();
     long present = bytesPerSecond.getAsLong();
     if (present != rate && emptyAt - now > 0) {
       emptyAt = now + (long) ((double) (emptyAt - now) * rate / present);
     }
     rate = present;
-    if (emptyAt - now > AT_ONCE_NANOS) {
+    if (emptyAt - now > burstNanos) {
       return false;
     }
     emptyAt = Math.max(now, emptyAt) + bytes * SECOND / rate;

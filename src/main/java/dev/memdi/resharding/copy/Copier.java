@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the rounds of a {@link TableCopy} on this node's replica of one old shard. A round ends when
- * the new shards have applied all its loads.
+ * the new shards have applied all its loads. Each load costs a commit, so until the scan has ended,
+ * a small page waits for the rows of later rounds.
  *
  * <p>Only the table's initial size counts against the rate of moves. What clients write, behind the
  * scan or ahead of it, is sent as fast as they write it, or the copy would never catch up.
@@ -313,8 +314,8 @@ final class Copier {
         }
       }
       if (written) {
-        send(1);
-        if (streams.values().stream().allMatch(LoadStream::isIdle)) {
+        send(copy.isScanned() ? 1 : MIN_PAGE_BYTES);
+        if (streams.values().stream().noneMatch(LoadStream::isInFlight)) {
           end();
         }
       }
@@ -331,7 +332,7 @@ final class Copier {
         scanUntil = scope.millis() + SCAN_MILLIS;
       } else if (copy.isScanned() || scope.millis() > scanUntil) {
         return false;
-      } else if (copy.scannedBytes() > initialBytes || setup.pace().allows(unpacedBytes)) {
+      } else if (copy.scannedBytes() > initialBytes || setup.pace().allowsRows(unpacedBytes)) {
         int before = unsentBytes();
         long rowsBefore = copy.scannedRows();
         rows.scan();

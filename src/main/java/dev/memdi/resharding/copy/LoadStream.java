@@ -41,8 +41,8 @@ final class LoadStream {
     return (long) bytesInFlight + page.size();
   }
 
-  boolean isIdle() {
-    return heldBytes() == 0;
+  boolean isInFlight() {
+    return bytesInFlight > 0;
   }
 
   /** Sends the page if it has at least {@code minBytes}, and no load is in flight. */

@@ -125,6 +125,26 @@ class CopyServiceTest {
   }
 
   @Test
+  void scanDoesNotMakeUpForTheTimeThatBusyShardsTake() {
+    rate = 4 << 20;
+    latency = 250;
+    IntStream.range(0, 20_000).forEach(i -> set(Key.utf8("{06S}" + i), 1, Expiry.KEEP));
+    awaitReady();
+    assertThat(mostBytesInFlight).isBetween(1L, next.first().state.bytes() / 2);
+  }
+
+  @Test
+  void smallChangesDuringTheScanShareTheirLoads() {
+    rate = 500_000;
+    IntStream.range(0, 20_000).forEach(i -> set(Key.utf8("{06S}" + i), 1, Expiry.KEEP));
+    every(10, () -> set(KEY, 1, Expiry.KEEP));
+    network.run(3000);
+    assertThat(next.first().sequence).isLessThan(20);
+    awaitReady();
+    assertThat(next.first().table.get(KEY).revision()).isGreaterThan(20_300);
+  }
+
+  @Test
   void fastClockPreventsTheSwitchOnlyIfKeysHaveDeadlines() {
     awaitReady();
     next.first().offset = 200;
