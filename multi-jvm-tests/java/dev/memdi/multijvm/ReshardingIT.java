@@ -37,6 +37,8 @@ class ReshardingIT {
               "-Xmx" + (512 + KEYS.count() / 2_000) + "m",
               "-XX:-UseSerialGC",
               "-XX:+UseG1GC",
+              "-XX:+IgnoreUnrecognizedVMOptions", // only Linux has the next one
+              "-XX:+UseTransparentHugePages", // as ./memdi and the image do
               "-XX:TieredStopAtLevel=4" /* as on a server */)
           .preparing(Node::serveResp);
 
