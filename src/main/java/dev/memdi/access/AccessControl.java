@@ -347,7 +347,8 @@ public final class AccessControl implements Access, AutoCloseable {
   /** A listener for each request would stay for as long as the node waits. */
   private void poll(CompletableFuture<Void> over, long left) {
     if (isWaiting() && left > 0) {
-      CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS)
+      CompletableFuture.delayedExecutor(
+              POLL_MILLIS, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
           .execute(() -> poll(over, left - 1));
     } else {
       over.complete(null);

@@ -35,7 +35,9 @@ final class AddressLimits {
   interface Timer {
     Timer REAL =
         (nanos, task) ->
-            CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS).execute(task);
+            CompletableFuture.delayedExecutor(
+                    nanos, TimeUnit.NANOSECONDS, Thread::startVirtualThread)
+                .execute(task);
 
     void after(long nanos, Runnable task);
   }

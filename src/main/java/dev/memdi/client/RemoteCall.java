@@ -142,7 +142,9 @@ final class RemoteCall {
       }
       waitOn();
     } else if (got instanceof Outcome.Refused(Refusal why) && mayPass(why)) {
-      CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS).execute(this::waitOn);
+      CompletableFuture.delayedExecutor(
+              PAUSE_MILLIS, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
+          .execute(this::waitOn);
     } else {
       outcome.complete(got);
     }

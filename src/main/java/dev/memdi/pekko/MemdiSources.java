@@ -50,7 +50,11 @@ public final class MemdiSources {
                   prefix,
                   change -> offer(new Changed(change), queue),
                   gap -> offer(new Missed(gap), queue));
-          var _ = queue.watchCompletion().handle((_, _) -> begun.thenAccept(Watch::close));
+          var _ =
+              queue
+                  .watchCompletion()
+                  .handleAsync(
+                      (_, _) -> begun.thenAccept(Watch::close), Thread::startVirtualThread);
           var _ =
               begun
                   .thenCompose(Watch::ended)
@@ -65,7 +69,8 @@ public final class MemdiSources {
 
   /** Blocks the thread of the watch until the stream has buffer space, or has ended. */
   private static void offer(WatchEvent event, SourceQueueWithComplete<WatchEvent> queue) {
-    queue.offer(event).handle((_, _) -> true).toCompletableFuture().join();
+    // by default, Pekko's stages use the common pool
+    queue.offer(event).handleAsync((_, _) -> true, Runnable::run).toCompletableFuture().join();
   }
 
   /**

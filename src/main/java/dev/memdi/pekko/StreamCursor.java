@@ -31,7 +31,7 @@ abstract class StreamCursor {
   private static final Duration MAX_OUTAGE = Duration.ofMinutes(1);
   private static final int MAX_PAGE = 256;
   private static final Executor AFTER_PAUSE =
-      CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS);
+      CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS, Thread::startVirtualThread);
 
   /** Whether it waits for new entries. */
   final boolean live;

@@ -190,7 +190,8 @@ public final class EngineContract {
     var command = new ProcessBuilder(java, Child.class.getName(), type.getName(), "" + directory);
     command.environment().put("CLASSPATH", System.getProperty("java.class.path"));
     Process child = command.redirectErrorStream(true).start();
-    CompletableFuture.delayedExecutor(2, TimeUnit.MINUTES).execute(child::destroyForcibly);
+    CompletableFuture.delayedExecutor(2, TimeUnit.MINUTES, Thread::startVirtualThread)
+        .execute(child::destroyForcibly);
     try (BufferedReader output = child.inputReader()) {
       List<String> lines = new ArrayList<>();
       boolean synced =

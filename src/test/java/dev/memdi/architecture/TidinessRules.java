@@ -1,20 +1,25 @@
 package dev.memdi.architecture;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
-/** Rules on names and cycles, and against a method that fails on some machines. */
+/** Rules on names and cycles, and against methods that fail on some machines. */
 final class TidinessRules {
   static final ArchRule NO_CYCLES_BETWEEN_TOP_LEVEL_PACKAGES =
       slices().matching("dev.memdi.(*)..").should().beFreeOfCycles();
@@ -40,6 +45,12 @@ final class TidinessRules {
           .callMethod(Files.class, "getFileStore", Path.class)
           .because("it throws in a chroot that is no mount point: use File.getUsableSpace");
 
+  static final ArchRule NOTHING_WAITS_FOR_THE_COMMON_POOL =
+      noClasses()
+          .should()
+          .callMethodWhere(describe("it uses the common pool", TidinessRules::usesCommonPool))
+          .because("an application may block all its threads: pass an executor");
+
   /** As words of a camel-case name: an Implicit is no Impl. */
   private static final Pattern EMPTY_WORD =
       Pattern.compile("(Manager|Helper|Util(ity|itie)?|Common|Impl|Master|Slave)s?(?![a-z])");
@@ -48,6 +59,14 @@ final class TidinessRules {
       Pattern.compile("\\b(manager|helper|util(ity|itie)?|common|impl|master|slave)s?\\b");
 
   private TidinessRules() {}
+
+  private static boolean usesCommonPool(JavaMethodCall call) {
+    JavaClass owner = call.getTargetOwner();
+    return (owner.isAssignableTo(CompletionStage.class) || owner.isAssignableTo(HttpClient.class))
+        && call.getName().matches(".*Async|delayedExecutor")
+        && call.getTarget().getRawParameterTypes().stream()
+            .noneMatch(type -> type.isEquivalentTo(Executor.class));
+  }
 
   private static ArchCondition<JavaClass> haveATellingName() {
     return new ArchCondition<>(

@@ -2,7 +2,7 @@ package dev.memdi.architecture;
 
 import java.util.List;
 
-/** Names that say nothing, a package without its annotation, a cycle, and a fragile method. */
+/** Names that say nothing, a package without its annotation, a cycle, and fragile methods. */
 final class TidinessSpecimens {
   static final String UNMARKED_PACKAGE = "dev.memdi.store.unmarked";
 
@@ -32,6 +32,10 @@ final class TidinessSpecimens {
               return java.nio.file.Files.getFileStore(data);
             }
             """)
+        .breaking(
+            "NOTHING_WAITS_FOR_THE_COMMON_POOL",
+            "dev.memdi.edge.resp",
+            "Executor later = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);")
         .breaking(
             "NO_CYCLES_BETWEEN_TOP_LEVEL_PACKAGES", "dev.memdi.config", "dev.memdi.store.Store x;")
         .breaking("NO_CYCLES_BETWEEN_PACKAGES", "dev.memdi.config", "dev.memdi.store.Store x;")

@@ -35,7 +35,9 @@ record Deadline(Clock clock, long nanos) {
   /** Makes another attempt after a short pause. */
   static <T> CompletionStage<T> again(Supplier<CompletionStage<T>> attempt) {
     return CompletableFuture.runAsync(
-            () -> {}, CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS))
+            () -> {},
+            CompletableFuture.delayedExecutor(
+                PAUSE.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread))
         .thenCompose(_ -> attempt.get());
   }
 

@@ -41,7 +41,8 @@ public final class CachedCatalog implements Supplier<ClusterCatalog> {
     }
     Waiting added = new Waiting(revision, new CompletableFuture<>());
     waiting.add(added);
-    CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)
+    CompletableFuture.delayedExecutor(
+            timeout.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
         .execute(() -> added.done.complete(null));
     return added.done.thenRun(() -> forget(added));
   }

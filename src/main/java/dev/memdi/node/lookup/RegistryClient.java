@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.memdi.cluster.discovery.NodeSource;
 import dev.memdi.config.Address;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -172,10 +174,17 @@ public final class RegistryClient implements NodeSource, AutoCloseable {
   }
 
   private CompletableFuture<HttpResponse<String>> post(Address registry, String report) {
-    return http()
-        .sendAsync(
-            request(registry, report),
-            BodyHandlers.limiting(BodyHandlers.ofString(), LONGEST_ANSWER));
+    HttpRequest request = request(registry, report);
+    return CompletableFuture.supplyAsync( // sendAsync would complete in the common pool
+        () -> {
+          try {
+            return http()
+                .send(request, BodyHandlers.limiting(BodyHandlers.ofString(), LONGEST_ANSWER));
+          } catch (IOException | InterruptedException e) {
+            throw new CompletionException(e);
+          }
+        },
+        Thread::startVirtualThread);
   }
 
   private HttpRequest request(Address registry, String report) {

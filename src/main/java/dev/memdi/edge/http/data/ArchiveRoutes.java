@@ -88,7 +88,8 @@ public final class ArchiveRoutes {
           return stream(
               Source.single(FeedCodec.record(feed.point()))
                   .concatLazy(chunks)
-                  .watchTermination((_, ended) -> ended.whenComplete((_, _) -> feed.close())));
+                  .watchTermination((_, ended) ->
+                      ended.whenCompleteAsync((_, _) -> feed.close(), Thread::startVirtualThread)));
         });
   }
 

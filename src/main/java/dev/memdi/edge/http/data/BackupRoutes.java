@@ -162,7 +162,8 @@ public final class BackupRoutes {
               var head = new CopyStream.Head(first + i, shards, copy.revision(), now);
               return new SnapshotSource(copy, head);
             })
-            .watchTermination((_, ended) -> ended.whenComplete((_, _) -> snapshots.close())));
+            .watchTermination((_, ended) ->
+                ended.whenCompleteAsync((_, _) -> snapshots.close(), Thread::startVirtualThread)));
   }
 
   /** Closes a snapshot that was opened after the request had timed out. */

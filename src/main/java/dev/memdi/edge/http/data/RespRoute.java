@@ -83,11 +83,13 @@ public final class RespRoute {
                       ::close;
               Runnable ofServer = context.backend().ending().whenTriggered(close);
               Runnable ofClient = client.whenTriggered(close);
-              return end.whenComplete((_, _) -> {
-                close.run();
-                ofServer.run();
-                ofClient.run();
-              });
+              return end.whenCompleteAsync(
+                  (_, _) -> {
+                    close.run();
+                    ofServer.run();
+                    ofClient.run();
+                  },
+                  Thread::startVirtualThread);
             })
             .map(bytes -> {
               remainingBytes.updateAndGet(left -> left < 0 ? left : left + bytes.size());

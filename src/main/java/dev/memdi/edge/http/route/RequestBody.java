@@ -113,12 +113,14 @@ public final class RequestBody {
             .getDataBytes()
             .completionTimeout(RequestDefaults.LONGEST)
             .runWith(Sink.fold(gathered, Gathered::add), backend.system())
-            .handle((all, failure) -> {
-              if (failure != null) {
-                throw new CompletionException(problem(failure));
-              }
-              return all.bytes();
-            })
+            .handleAsync(
+                (all, failure) -> {
+                  if (failure != null) {
+                    throw new CompletionException(problem(failure));
+                  }
+                  return all.bytes();
+                },
+                Thread::startVirtualThread) // by default, Pekko's stages use the common pool
             .toCompletableFuture();
     return untilTheEnd(
         whole, () -> whole.completeExceptionally(new Rejection(ShutdownReplies.refused())));
@@ -166,7 +168,7 @@ public final class RequestBody {
             .getDataBytes()
             .completionTimeout(DROPPING)
             .runWith(Sink.ignore(), backend.system())
-            .exceptionally(failure -> Done.done())
+            .handleAsync((_, _) -> Done.done(), Thread::startVirtualThread)
             .toCompletableFuture();
     return untilTheEnd(dropped, () -> dropped.complete(Done.done()));
   }

@@ -30,7 +30,8 @@ public final class PublishPause {
   public static final Duration INTERVAL = Duration.ofMillis(100);
 
   private static final Executor LATER =
-      CompletableFuture.delayedExecutor(INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+      CompletableFuture.delayedExecutor(
+          INTERVAL.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread);
 
   /** An answer about an earlier pause must not end a later one. */
   private final AtomicReference<@Nullable Watch> latest = new AtomicReference<>();

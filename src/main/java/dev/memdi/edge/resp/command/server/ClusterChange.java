@@ -18,7 +18,8 @@ import java.util.function.Consumer;
 record ClusterChange(Call call, Feature feature, AdminCommand command) {
   private static final int PAUSE_MILLIS = 10;
   private static final Executor LATER =
-      CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+      CompletableFuture.delayedExecutor(
+          PAUSE_MILLIS, TimeUnit.MILLISECONDS, Thread::startVirtualThread);
 
   /**
    * Executes the command. The verdict comes when all reachable nodes have the change.

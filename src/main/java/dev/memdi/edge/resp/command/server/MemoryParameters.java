@@ -24,7 +24,8 @@ final class MemoryParameters {
   static final String LIMIT = "maxmemory";
   static final String POLICY = "maxmemory-policy";
 
-  private static final Executor LATER = CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS);
+  private static final Executor LATER =
+      CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS, Thread::startVirtualThread);
   private static final int MAX_POLLS = 400;
 
   /** A change of the catalog, its place in the order, and the test whether it is in force here. */

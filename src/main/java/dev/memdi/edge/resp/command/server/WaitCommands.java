@@ -98,7 +98,8 @@ public final class WaitCommands {
               if (last.test(held) || isGone(call)) {
                 whenDone.accept(answer.apply(held));
               } else {
-                CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS)
+                CompletableFuture.delayedExecutor(
+                        POLL_MILLIS, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
                     .execute(() ->
                         poll(call, count.in(call.router().keyspace()), last, answer, whenDone));
               }
