@@ -92,7 +92,7 @@
 
     <!-- The default build. The profiles at the end of this file add the rest. -->
     <test.excluded>long, soak</test.excluded>
-    <test.full>false</test.full>
+    <test.tier>quick</test.tier>
     <!-- Tells BuildSummary which JVMs belong to one build. -->
     <test.build>${maven.build.timestamp}</test.build>
     <test.logs.to-file>true</test.logs.to-file>
@@ -853,7 +853,7 @@
             <SE_OFFLINE>true</SE_OFFLINE>
           </environmentVariables>
           <systemPropertyVariables>
-            <test.full>${test.full}</test.full>
+            <test.tier>${test.tier}</test.tier>
             <test.build>${test.build}</test.build>
             <memdi.log.level>WARN</memdi.log.level>
             <!-- Each TLS context encrypts its key for a store in memory, by default in 10,000 rounds. -->
@@ -903,7 +903,7 @@
           <excludedGroups>${test.excluded}</excludedGroups>
           <redirectTestOutputToFile>${test.logs.to-file}</redirectTestOutputToFile>
           <systemPropertyVariables>
-            <test.full>${test.full}</test.full>
+            <test.tier>${test.tier}</test.tier>
             <test.build>${test.build}</test.build>
             <logback.configurationFile>dev/memdi/logback.xml</logback.configurationFile>
             <memdi.jar>${project.build.directory}/${project.build.finalName}.jar</memdi.jar>
@@ -1270,7 +1270,7 @@
         <packaging.skip>false</packaging.skip>
         <test.processes.parallel>${test.parallel}</test.processes.parallel>
         <test.excluded>soak</test.excluded>
-        <test.full>true</test.full>
+        <test.tier>full</test.tier>
         <test.jvm.compiler>-XX:TieredStopAtLevel=4</test.jvm.compiler>
         <test.threads>2</test.threads>
       </properties>
@@ -1286,7 +1286,7 @@
       <properties>
         <start-cache.skip>false</start-cache.skip>
         <test.excluded>soak</test.excluded>
-        <test.full>true</test.full>
+        <test.tier>full</test.tier>
         <test.jvm.compiler>-XX:TieredStopAtLevel=4</test.jvm.compiler>
         <test.threads>2</test.threads>
       </properties>

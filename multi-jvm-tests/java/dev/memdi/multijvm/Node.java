@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.memdi.Ports;
 import dev.memdi.testing.Await;
+import dev.memdi.testing.NodeStarts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -139,6 +140,7 @@ final class Node {
   void start() throws IOException {
     stopped = false;
     lives++;
+    NodeStarts.add();
     ProcessBuilder command =
         release.isPresent()
             ? release.get().memdi(arguments)

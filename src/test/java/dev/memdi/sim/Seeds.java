@@ -12,27 +12,27 @@ final class Seeds {
 
   /** Returns the same seeds in every build, for tests that need certain events to happen. */
   static LongStream fixed(int quick, int full) {
-    return from(1, quick, full);
+    return from(1, TestProfile.count(quick, full, full));
   }
 
   /** Returns the seeds of this build, for tests that must pass with every seed. */
-  static LongStream any(int quick, int full) {
-    return from(TestProfile.firstSeed(), quick, full);
+  static LongStream any(int quick, int soak) {
+    return from(TestProfile.firstSeed(), TestProfile.count(quick, soak));
   }
 
-  /** Returns whether the full number of seeds runs, so that a test can demand rare events. */
+  /** Returns whether all {@link #fixed} seeds run, so that a test can demand rare events. */
   static boolean areAll(int quick, int full) {
-    return only().isEmpty() && count(quick, full) >= full;
+    return only().isEmpty() && orChosen(TestProfile.count(quick, full, full)) >= full;
   }
 
-  private static LongStream from(long first, int quick, int full) {
+  private static LongStream from(long first, int count) {
     return only().isEmpty()
-        ? LongStream.range(first, first + count(quick, full))
+        ? LongStream.range(first, first + orChosen(count))
         : LongStream.of(Long.parseLong(only()));
   }
 
-  private static int count(int quick, int full) {
-    return Integer.getInteger("sim.seeds", TestProfile.count(quick, full));
+  private static int orChosen(int count) {
+    return Integer.getInteger("sim.seeds", count);
   }
 
   private static String only() {

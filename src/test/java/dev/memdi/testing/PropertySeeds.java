@@ -8,7 +8,7 @@ import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
 /**
  * Gives every property of jqwik the seed of the build, so that an old bug does not fail an
- * unrelated commit. Only the full profile without {@code -Dtest.seed} lets jqwik draw new seeds.
+ * unrelated commit. The soak tries other seeds.
  */
 public final class PropertySeeds implements AroundPropertyHook {
   @Override
@@ -19,7 +19,7 @@ public final class PropertySeeds implements AroundPropertyHook {
   @Override
   public PropertyExecutionResult aroundProperty(
       PropertyLifecycleContext context, PropertyExecutor property) {
-    if (context.attributes().seed().isEmpty() && !TestProfile.drawsSeeds()) {
+    if (context.attributes().seed().isEmpty()) {
       context.attributes().setSeed(Long.toString(TestProfile.firstSeed()));
     }
     return property.execute();

@@ -2,7 +2,6 @@ package dev.memdi.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Optional;
 import net.jqwik.api.Property;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.lifecycle.AroundPropertyHook;
@@ -17,8 +16,7 @@ class PropertySeedsTest {
     public PropertyExecutionResult aroundProperty(
         PropertyLifecycleContext context, PropertyExecutor property) {
       PropertyExecutionResult result = property.execute();
-      boolean isOfBuild = result.seed().equals(Optional.of(Long.toString(TestProfile.firstSeed())));
-      assertThat(isOfBuild).as("seed %s", result.seed()).isNotEqualTo(TestProfile.drawsSeeds());
+      assertThat(result.seed()).contains(Long.toString(TestProfile.firstSeed()));
       return result;
     }
   }

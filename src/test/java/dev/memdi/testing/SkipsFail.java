@@ -14,7 +14,7 @@ public final class SkipsFail implements LauncherSessionListener, TestExecutionLi
   private final Queue<String> skipped = new ConcurrentLinkedQueue<>();
 
   public SkipsFail() {
-    this(TestProfile.isFull());
+    this(TestProfile.tier() != TestProfile.Tier.QUICK);
   }
 
   SkipsFail(boolean enabled) {
