@@ -41,6 +41,7 @@ final class Node {
   private Optional<Path> data = Optional.empty();
   private Optional<Process> process = Optional.empty();
   private Optional<Release> release = Optional.empty();
+  private Optional<Launcher> launcher = Optional.empty();
   private HttpClient http = WITHOUT_TLS;
   private Optional<String> authorization = Optional.empty();
   private int respPort;
@@ -123,6 +124,21 @@ final class Node {
     release = earlier;
   }
 
+  /** Starts one life of a node. */
+  interface Launcher {
+    Process start(List<String> arguments, Path log) throws IOException;
+  }
+
+  /** Lets {@code other} start the node in place of a new JVM, from its next start on. */
+  void launchWith(Launcher other) {
+    launcher = Optional.of(other);
+  }
+
+  /** Returns the current life. */
+  Process process() {
+    return process.orElseThrow();
+  }
+
   /** Where it keeps its log. */
   Path data() {
     return data.orElseThrow();
@@ -140,6 +156,10 @@ final class Node {
   void start() throws IOException {
     stopped = false;
     lives++;
+    if (launcher.isPresent()) {
+      process = Optional.of(launcher.get().start(List.copyOf(arguments), log()));
+      return;
+    }
     NodeStarts.add();
     ProcessBuilder command =
         release.isPresent()
