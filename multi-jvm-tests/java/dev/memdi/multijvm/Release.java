@@ -1,30 +1,76 @@
 package dev.memdi.multijvm;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /**
  * An earlier release, built from the history of this clone, with the libraries and the JVM options
- * that it had. The build stays in {@code target/releases} for later runs.
+ * that it had. The build stays in {@code ~/.cache/memdi/releases} for all clones.
+ *
+ * <p>It has no start cache: a run starts three nodes of a release, which is too few to pay for one.
  */
-record Release(String version, String commit) {
+public record Release(String version, String commit) {
   static final Release V0_1_0 = new Release("0.1.0", "7e982930757a353fb4ef9a25134dc830a05a6c47");
   static final Release V0_2_0 = new Release("0.2.0", "8f6286a475aea635361f8e9450bdd149b7fec4e4");
   static final Release V0_3_0 = new Release("0.3.0", "b766bc89dc7de45061a79e612dc04181cfdb3884");
+  static final Release V0_4_0 = new Release("0.4.0", "56ac00d8757088b6863ef50ab09985e0421d693a");
+  static final List<Release> ALL = List.of(V0_4_0, V0_3_0, V0_2_0, V0_1_0);
 
   private static final List<String> SHORT_LIVED =
       List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
+  /** A build may run at a low priority beside the tests. */
+  private static final Duration PATIENCE = Duration.ofMinutes(20);
+
+  /** Builds these versions, or all if none is named. Run it in the root folder of the clone. */
+  public static void main(String[] versions) throws Exception {
+    List<Callable<Release>> builds = new ArrayList<>();
+    for (Release release :
+        versions.length == 0 ? ALL : Stream.of(versions).map(Release::of).toList()) {
+      builds.add(release::build);
+    }
+    try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
+      for (Future<Release> build : threads.invokeAll(builds)) {
+        build.get();
+      }
+    }
+  }
+
+  private static Release of(String version) {
+    return ALL.stream()
+        .filter(release -> release.version.equals(version))
+        .findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("there is no release " + version));
+  }
+
   private Path home() {
-    return Path.of("target", "releases", commit).toAbsolutePath();
+    String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
+    Path root =
+        cache.isEmpty() ? Path.of(System.getProperty("user.home"), ".cache") : Path.of(cache);
+    return root.resolve("memdi/releases").resolve(commit).toAbsolutePath();
+  }
+
+  /** Has the sources and the classes during a build. */
+  private Path work() {
+    return home().resolve("work");
   }
 
   private Path jar() {
@@ -52,34 +98,46 @@ record Release(String version, String commit) {
   }
 
   /**
-   * Builds the release, unless an earlier run has. Maven only copies the libraries and runs protoc:
-   * the release's own build would spend minutes on linters and a start cache.
+   * Builds the release, unless another run has. The jar appears last, so a build that was
+   * interrupted starts again. The file lock excludes other JVMs, and the monitor other threads.
    */
-  void build() throws IOException, InterruptedException {
-    if (Files.exists(jar())) {
-      return;
+  synchronized Release build() throws IOException, InterruptedException, URISyntaxException {
+    Files.createDirectories(home().getParent());
+    try (FileChannel lock = FileChannel.open(Path.of(home() + ".lock"), CREATE, WRITE)) {
+      lock.lock();
+      if (!Files.exists(jar())) {
+        buildAnew();
+      }
     }
-    TestCommand.run(Path.of("."), List.of("rm", "-rf", home().toString()));
-    Files.createDirectories(home());
+    return this;
+  }
+
+  /** Maven only copies the libraries and runs protoc: the release's own build takes minutes. */
+  private void buildAnew() throws IOException, InterruptedException, URISyntaxException {
+    delete(home());
+    Files.createDirectories(work());
     checkOut();
-    TestCommand.run(
-        Maven.in(
-            home(),
-            Maven.REPOSITORY,
-            "dependency:copy-dependencies",
-            "-DincludeScope=runtime",
-            "-DoutputDirectory=lib"));
-    if (Files.exists(home().resolve("src/main/proto"))) {
-      TestCommand.run(Maven.in(home(), Maven.REPOSITORY, "protobuf:generate"));
+    List<String> goals = new ArrayList<>();
+    goals.add("dependency:copy-dependencies");
+    goals.addAll(List.of("-DincludeScope=runtime", "-DoutputDirectory=" + home().resolve("lib")));
+    if (Files.exists(work().resolve("src/main/proto"))) {
+      goals.add("protobuf:generate");
     }
+    TestCommand.run(Maven.in(work(), Maven.REPOSITORY, goals.toArray(String[]::new)), PATIENCE);
     compile();
-    Files.writeString(home().resolve("manifest"), "Implementation-Version: " + version + "\n");
-    tool("jar", "cfm unfinished.jar manifest -C classes . -C src/main/resources .");
+    Files.writeString(work().resolve("manifest"), "Implementation-Version: " + version + "\n");
+    tool("jar", "c0fm ../unfinished.jar manifest -C classes . -C src/main/resources .");
+    Files.move(work().resolve("conf"), home().resolve("conf"));
+    delete(work());
     Files.move(home().resolve("unfinished.jar"), jar());
   }
 
+  private static void delete(Path folder) throws IOException, InterruptedException {
+    TestCommand.run(Path.of("."), List.of("rm", "-rf", folder.toString()));
+  }
+
   private void checkOut() throws IOException, InterruptedException {
-    String tar = home().resolve("sources.tar").toString();
+    String tar = work().resolve("sources.tar").toString();
     Process git =
         new ProcessBuilder(
                 "git",
@@ -102,28 +160,35 @@ record Release(String version, String commit) {
                 + " In a shallow clone, run: git fetch --unshallow%n%s",
             version, commit, output)
         .isZero();
-    TestCommand.run(home(), List.of("tar", "xf", tar));
+    TestCommand.run(work(), List.of("tar", "xf", tar));
   }
 
-  /** Leaves out the JCache provider, whose API is not among the libraries of a node. */
-  private void compile() throws IOException, InterruptedException {
-    Path sources = home().resolve("src/main/java");
-    try (Stream<Path> all = Files.walk(home())) {
+  /**
+   * Leaves out the JCache provider and the test kit, whose APIs are not among the libraries of a
+   * node. A class of 0.4.0 has an unused import from JUnit.
+   */
+  private void compile() throws IOException, InterruptedException, URISyntaxException {
+    Path sources = work().resolve("src/main/java/dev/memdi");
+    try (Stream<Path> all = Files.walk(work())) {
       Files.write(
-          home().resolve("sources"),
+          work().resolve("sources"),
           all.filter(file -> file.toString().endsWith(".java"))
-              .filter(file -> !file.startsWith(sources.resolve("dev/memdi/jcache")))
-              .map(file -> home().relativize(file).toString())
+              .filter(file -> !file.startsWith(sources.resolve("jcache")))
+              .filter(file -> !file.startsWith(sources.resolve("testkit")))
+              .map(file -> work().relativize(file).toString())
               .toList());
     }
-    tool("javac", "-g -parameters -proc:none -nowarn -cp lib/* -d classes @sources");
+    Path junit = Path.of(Test.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    Files.copy(junit, work().resolve("junit.jar"));
+    tool("javac", "-g -parameters -proc:none -nowarn -cp ../lib/*:junit.jar -d classes @sources");
   }
 
   private void tool(String name, String arguments) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     command.add(MemdiProcess.JAVA.resolveSibling(name).toString());
     SHORT_LIVED.forEach(option -> command.add("-J" + option));
+    command.add("-J-Xms512m");
     command.addAll(List.of(arguments.split(" ")));
-    TestCommand.run(home(), command);
+    TestCommand.run(new ProcessBuilder(command).directory(work().toFile()), PATIENCE);
   }
 }
