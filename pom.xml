@@ -985,9 +985,11 @@
             <includes>
               <include>dev.memdi</include>
               <include>dev.memdi.api</include>
+              <include>dev.memdi.api.admin</include>
               <include>dev.memdi.api.codec</include>
               <include>dev.memdi.engine</include>
               <include>dev.memdi.jcache</include>
+              <include>dev.memdi.pekko</include>
               <include>dev.memdi.routing</include>
               <include>dev.memdi.testkit</include>
             </includes>
@@ -1052,6 +1054,20 @@
               <oldVersion>
                 <file>
                   <path>${project.basedir}/src/test/compat/api-0.3.0.jar</path>
+                </file>
+              </oldVersion>
+            </configuration>
+          </execution>
+          <execution>
+            <id>API-of-0.4.0</id>
+            <phase>package</phase>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/test/compat/api-0.4.0.jar</path>
                 </file>
               </oldVersion>
             </configuration>

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
 /** The chart in conf/helm, with Kubernetes' own API server and controllers. */
@@ -131,15 +133,17 @@ class HelmChartIT {
     }
   }
 
-  /** The manifest of 0.3.0 has the guard, so it needs no first step. */
-  @Test
+  /** The manifests since 0.3.0 have the guard, so they need no first step. */
+  @ParameterizedTest
+  @ValueSource(strings = {"0.3.0", "0.4.0"})
   @Order(3)
-  void guardedReleasedManifestTakesTheNewOne() {
-    PlayedPods pods = released("from-0-3-0", "0.3.0");
-    awaitGuard("from-0-3-0");
+  void guardedReleasedManifestTakesTheNewOne(String version) {
+    String namespace = "from-" + version.replace('.', '-');
+    PlayedPods pods = released(namespace, version);
+    awaitGuard(namespace);
     pods.fail("memdi-0");
-    cluster.run("kubectl -n from-0-3-0 apply -f " + MANIFEST);
-    cluster.run("kubectl -n from-0-3-0 rollout restart statefulset/memdi");
+    cluster.run("kubectl -n %s apply -f %s".formatted(namespace, MANIFEST));
+    cluster.run("kubectl -n %s rollout restart statefulset/memdi".formatted(namespace));
     pods.rollOut();
     pods.assertSafe();
   }
