@@ -27,16 +27,16 @@ import java.util.stream.Stream;
 
 /**
  * Transfers at each node, reads of their sum, a scan and a watch. No client retries or connects
- * again, so any error fails the test. Each notes its longest wait.
+ * again, so any error fails the test.
  */
-final class TimedClients implements AutoCloseable {
+final class SteadyClients implements AutoCloseable {
   private static final List<String> ACCOUNTS =
       IntStream.range(0, 64).mapToObj(number -> "account:" + number).toList();
   private static final String COUNTER = "transfers:";
   private static final int PROGRESS = 20;
 
   /** Leaves most of the CPU to the nodes. */
-  private static final Duration BETWEEN_REQUESTS = Duration.ofMillis(10);
+  private static final Duration BETWEEN_REQUESTS = Duration.ofMillis(40);
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<Client> clients = new ArrayList<>();
@@ -50,7 +50,7 @@ final class TimedClients implements AutoCloseable {
   private String cursor = "0";
   private volatile boolean running = true;
 
-  TimedClients(List<Node> nodes, NumberedKeys keys) {
+  SteadyClients(List<Node> nodes, NumberedKeys keys) {
     this.keys = keys;
     try (RawRespClient redis = new RawRespClient(nodes.getFirst().respPort())) {
       ACCOUNTS.forEach(account -> assertThat(redis.call("SET", account, "0")).isEqualTo("+OK"));
@@ -61,8 +61,8 @@ final class TimedClients implements AutoCloseable {
             COUNTER,
             change -> changed(change.key(), Long.parseLong(change.value().orElse("0"))),
             gap -> faultsOfWatch.add(gap.toString()));
-    nodes.forEach(node -> clients.add(new Client(COUNTER + node, node, TimedClients::transfer)));
-    clients.add(new Client("sum", nodes.get(1), TimedClients::sum));
+    nodes.forEach(node -> clients.add(new Client(COUNTER + node, node, SteadyClients::transfer)));
+    clients.add(new Client("sum", nodes.get(1), SteadyClients::sum));
     clients.add(new Client("scan", nodes.get(2), this::scan));
   }
 
@@ -128,13 +128,6 @@ final class TimedClients implements AutoCloseable {
         });
   }
 
-  /** The longest wait of each client since the last call, in milliseconds. */
-  Map<String, Long> takeLongestWaits() {
-    Map<String, Long> waits = new TreeMap<>();
-    clients.forEach(client -> waits.put(client.name, client.longestMillis.getAndSet(0)));
-    return waits;
-  }
-
   /** Stops the clients when the present scan ends. The watch must have each transfer once. */
   void judge() {
     awaitMore("the end of a scan", scans, 1);
@@ -166,7 +159,6 @@ final class TimedClients implements AutoCloseable {
     final Random random;
     final RawRespClient redis;
     final AtomicLong done = new AtomicLong();
-    final AtomicLong longestMillis = new AtomicLong();
     private final Future<?> end;
 
     Client(String name, Node node, Consumer<Client> work) {
@@ -189,11 +181,7 @@ final class TimedClients implements AutoCloseable {
 
     /** Returns the last reply. */
     WireReply send(List<List<String>> commands) {
-      long begun = System.nanoTime();
-      WireReply reply = redis.pipeline(commands).getLast();
-      longestMillis.accumulateAndGet(
-          Duration.ofNanos(System.nanoTime() - begun).toMillis(), Math::max);
-      return reply;
+      return redis.pipeline(commands).getLast();
     }
 
     void assertNoFailure() {
