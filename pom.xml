@@ -102,32 +102,19 @@
     <maven.test.skip>false</maven.test.skip>
     <api-check.skip>${maven.test.skip}</api-check.skip>
 
-    <test.processes.parallel>junit.jupiter.execution.parallel.enabled = false</test.processes.parallel>
-
     <!-- Several classes without real nodes run at a time, the methods of each in order. A class that
-         looks at the whole JVM is @Isolated. -->
+         looks at the whole JVM is @Isolated. A third thread uses the time in which the others wait. -->
     <test.parallel>
       junit.jupiter.execution.parallel.enabled = true
       junit.jupiter.execution.parallel.mode.default = same_thread
       junit.jupiter.execution.parallel.mode.classes.default = concurrent
       junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
       junit.jupiter.execution.parallel.config.strategy = fixed
-      junit.jupiter.execution.parallel.config.fixed.parallelism = ${test.threads}
+      junit.jupiter.execution.parallel.config.fixed.parallelism = 3
     </test.parallel>
 
-    <!-- The JVM of the tests. The opens are for the simulator, which runs real actors on one thread
-         under virtual time; Serial GC because the tests share few cores with Maven. It leaves no
-         garbage in a full collection, since some tests measure the heap. -->
-    <test.jvm.options>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/java.util.concurrent=ALL-UNNAMED -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Xmx4g</test.jvm.options>
-    <!-- Each collection stops all threads of tests, and a heap that grows needs many. Only Linux has
-         huge pages. -->
-    <test.jvm.heap>-Xms3g ${test.jvm.memory}</test.jvm.heap>
-    <test.jvm.memory>-XX:MetaspaceSize=512m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.memory>
-    <test.jvm.c1>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.c1>
-    <!-- In the quick tests, the optimising compiler would take a third of the CPU time. A third thread
-         uses the time in which the others wait. The long tests set both back. -->
-    <test.jvm.compiler>${test.jvm.c1}</test.jvm.compiler>
-    <test.threads>3</test.threads>
+    <!-- Options for the JVM of the tests without nodes, after those in src/test/jvm.options. -->
+    <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
   </properties>
 
   <dependencyManagement>
@@ -855,10 +842,6 @@
           <systemPropertyVariables>
             <test.tier>${test.tier}</test.tier>
             <test.build>${test.build}</test.build>
-            <memdi.log.level>WARN</memdi.log.level>
-            <!-- Each TLS context encrypts its key for a store in memory, by default in 10,000 rounds. -->
-            <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
-            <logback.configurationFile>dev/memdi/logback.xml</logback.configurationFile>
           </systemPropertyVariables>
         </configuration>
         <executions>
@@ -866,22 +849,22 @@
           <execution>
             <id>default-test</id>
             <configuration>
-              <argLine>${test.jvm.options} ${test.jvm.heap} ${test.jvm.compiler}</argLine>
+              <!-- Each collection stops all threads of tests, and a heap that grows needs many. -->
+              <argLine>@src/test/jvm.options -Xms3g ${test.jvm.compiler}</argLine>
               <excludedGroups>cluster, ${test.excluded}</excludedGroups>
               <properties>
                 <configurationParameters>${test.parallel}</configurationParameters>
               </properties>
             </configuration>
           </execution>
-          <!-- Real nodes in the JVM of the tests, one class at a time. The optimising compiler would take
-               more CPU time from them than it saves. -->
+          <!-- Real nodes in the JVM of the tests, one class at a time. -->
           <execution>
             <id>cluster-tests</id>
             <goals>
               <goal>test</goal>
             </goals>
             <configuration>
-              <argLine>${test.jvm.options} ${test.jvm.memory} ${test.jvm.c1}</argLine>
+              <argLine>@src/test/jvm.options</argLine>
               <groups>cluster</groups>
               <excludedGroups>${test.excluded}</excludedGroups>
             </configuration>
@@ -890,30 +873,24 @@
       </plugin>
 
       <!-- The *IT classes of multi-jvm-tests. They start real node processes from the packed jar, with
-           the start cache if there is one. They wait much, so the full profile runs two at a time. -->
+           the start cache if there is one. Maven runs only those that -Dit.test names. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>${surefire.version}</version>
         <configuration>
           <forkCount>1</forkCount>
-          <!-- The tests' own JVM does little but ask: optimising it takes more than it brings, from
-               the nodes. -->
-          <argLine>${test.jvm.options} ${test.jvm.c1}</argLine>
+          <argLine>@src/test/jvm.options</argLine>
           <excludedGroups>${test.excluded}</excludedGroups>
           <redirectTestOutputToFile>${test.logs.to-file}</redirectTestOutputToFile>
           <systemPropertyVariables>
             <test.tier>${test.tier}</test.tier>
             <test.build>${test.build}</test.build>
-            <logback.configurationFile>dev/memdi/logback.xml</logback.configurationFile>
-            <memdi.jar>${project.build.directory}/${project.build.finalName}.jar</memdi.jar>
-            <memdi.version>${project.version}</memdi.version>
-            <memdi.maven>${maven.home}</memdi.maven>
-            <memdi.repository>${settings.localRepository}</memdi.repository>
+            <test.jar>${project.build.directory}/${project.build.finalName}.jar</test.jar>
+            <test.version>${project.version}</test.version>
+            <test.maven>${maven.home}</test.maven>
+            <test.repository>${settings.localRepository}</test.repository>
           </systemPropertyVariables>
-          <properties>
-            <configurationParameters>${test.processes.parallel}</configurationParameters>
-          </properties>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
         </configuration>
         <executions>
@@ -1274,48 +1251,6 @@
     <!-- The archive, the Debian package and the start cache. -->
     <profile>
       <id>release</id>
-      <properties>
-        <packaging.skip>false</packaging.skip>
-      </properties>
-    </profile>
-    <!-- Everything: the linters, the long tests, all seeds and the packages. A skipped test fails. -->
-    <profile>
-      <id>full</id>
-      <properties>
-        <lint.skip>false</lint.skip>
-        <packaging.skip>false</packaging.skip>
-        <test.processes.parallel>${test.parallel}</test.processes.parallel>
-        <test.excluded>soak</test.excluded>
-        <test.tier>full</test.tier>
-        <test.jvm.compiler>-XX:TieredStopAtLevel=4</test.jvm.compiler>
-        <test.threads>2</test.threads>
-      </properties>
-    </profile>
-    <!-- One slice of the long tests, as slices.txt lists them: mvn verify -Dslice=3 -->
-    <profile>
-      <id>slice</id>
-      <activation>
-        <property>
-          <name>slice</name>
-        </property>
-      </activation>
-      <properties>
-        <start-cache.skip>false</start-cache.skip>
-        <test.excluded>soak</test.excluded>
-        <test.tier>full</test.tier>
-        <test.jvm.compiler>-XX:TieredStopAtLevel=4</test.jvm.compiler>
-        <test.threads>2</test.threads>
-      </properties>
-    </profile>
-    <!-- The first slice has the tests of the packages. -->
-    <profile>
-      <id>slice-of-packages</id>
-      <activation>
-        <property>
-          <name>slice</name>
-          <value>1</value>
-        </property>
-      </activation>
       <properties>
         <packaging.skip>false</packaging.skip>
       </properties>

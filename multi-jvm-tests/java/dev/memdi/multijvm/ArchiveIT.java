@@ -92,7 +92,7 @@ class ArchiveIT {
     ProcessBuilder memdi = new ProcessBuilder(home.resolve("memdi").toString(), "--version");
     memdi.environment().put("MEMDI_JAVA_HOME", System.getProperty("java.home"));
     memdi.environment().put("MEMDI_JAVA_OPTS", "-XX:AOTMode=on"); // fails if it does not fit
-    assertThat(TestCommand.run(memdi)).contains(System.getProperty("memdi.version"));
+    assertThat(TestCommand.run(memdi)).contains(System.getProperty("test.version"));
   }
 
   /** Unpacks the archive into a read-only folder. */

@@ -30,7 +30,7 @@ class LineEndsIT {
     Files.copy(MemdiProcess.JAR, target.resolve("memdi.jar"));
     TestCommand.run(
         HERE, List.of("cp", "-R", "" + MemdiProcess.JAR.resolveSibling("lib"), "" + target));
-    String version = System.getProperty("memdi.version");
+    String version = System.getProperty("test.version");
     assertThat(askForVersion(clone, "memdi")).contains(version);
 
     // The image has the jar and the libraries beside conf/.

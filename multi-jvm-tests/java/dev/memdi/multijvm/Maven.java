@@ -13,11 +13,11 @@ final class Maven {
   static final Path REPOSITORY =
       Path.of(
           System.getProperty(
-              "memdi.repository", System.getProperty("user.home") + "/.m2/repository"));
+              "test.repository", System.getProperty("user.home") + "/.m2/repository"));
 
-  static final Path HOME = Path.of(System.getProperty("memdi.maven", "/usr/share/maven"));
+  static final Path HOME = Path.of(System.getProperty("test.maven", "/usr/share/maven"));
 
-  static final String VERSION = System.getProperty("memdi.version");
+  static final String VERSION = System.getProperty("test.version");
 
   private static final Path PROGRAM = HOME.resolve("bin/mvn");
 

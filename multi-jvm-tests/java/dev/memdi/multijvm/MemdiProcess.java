@@ -10,7 +10,7 @@ import java.util.List;
 /** Runs {@code memdi} from the built jar, in its own JVM. */
 final class MemdiProcess {
   static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
-  static final Path JAR = Path.of(System.getProperty("memdi.jar", "target/memdi.jar"));
+  static final Path JAR = Path.of(System.getProperty("test.jar", "target/memdi.jar"));
 
   /** The options that {@code memdi} passes to every JVM. */
   static final String USUAL_OPTIONS = "@conf/jvm.options";

@@ -20,7 +20,7 @@ final class Packages {
 
   /** Packages of other versions may be left from earlier builds. */
   private static Path find(String name) {
-    Path file = TARGET.resolve(name.formatted(System.getProperty("memdi.version")));
+    Path file = TARGET.resolve(name.formatted(System.getProperty("test.version")));
     assertThat(file).as("a package that mvn package -Prelease makes").isRegularFile();
     return file.toAbsolutePath();
   }

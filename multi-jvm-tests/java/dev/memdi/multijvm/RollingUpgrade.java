@@ -61,7 +61,7 @@ final class RollingUpgrade {
         node.install(Optional.empty());
         clients.startAgain(node);
         cluster.awaitWhole();
-        assertThat(version(node)).isEqualTo(System.getProperty("memdi.version"));
+        assertThat(version(node)).isEqualTo(System.getProperty("test.version"));
 
         // Until the last round, each version leads a shard that has a follower of the other one.
         lead(0, node);

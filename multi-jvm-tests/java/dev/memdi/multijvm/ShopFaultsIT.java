@@ -77,8 +77,7 @@ class ShopFaultsIT {
         .forEach(cart -> clients.add(Thread.startVirtualThread(() -> shop(cart))));
     awaitProgress();
     int chosen = Math.floorMod(TestProfile.firstSeed(), 3);
-    // A slice has time for the death of only one node.
-    for (int node : System.getProperty("slice") == null ? List.of(0, 1, 2) : List.of(chosen)) {
+    for (int node = 0; node < 3; node++) {
       kill(node);
       awaitProgress();
       restart(node);

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /** memdi keeps its own rules. */
 @Tag("long")
+@Tag("ci")
 class ArchitectureTest {
   @TestFactory
   Stream<DynamicTest> mainCodeKeeps() {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Methods stay small enough to read. Files and packages have no limit, only one job. */
 @Tag("long")
+@Tag("ci")
 class SourceSizeTest {
   private static final int METHOD_LINES = 70;
 

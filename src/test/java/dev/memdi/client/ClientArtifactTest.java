@@ -31,6 +31,7 @@ import org.springframework.core.env.Environment;
 /** What client/pom.xml packs works with Java 21, and without anything of a node. */
 @Tag("cluster")
 @Tag("long")
+@Tag("ci")
 class ClientArtifactTest {
   private static final Path SOURCES = Path.of("src/main/java");
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@link RedisRecordingTest} has recorded from a real Redis. {@code own-replies.txt} has the rest.
  */
 @Tag("cluster")
+@Tag("ci")
 class RecordedRepliesTest {
   private static final Path OWN = Path.of("src/test/resources/dev/memdi/command/own-replies.txt");
   private static final String ARROW = " => ";

@@ -15,9 +15,9 @@ final class Seeds {
     return from(1, TestProfile.count(quick, full, full));
   }
 
-  /** Returns the seeds of this build, for tests that must pass with every seed. */
-  static LongStream any(int quick, int soak) {
-    return from(TestProfile.firstSeed(), TestProfile.count(quick, soak));
+  /** Returns the seeds of this run, for tests that must pass with every seed. Soaks vary them. */
+  static LongStream any(int quick, int full) {
+    return from(TestProfile.firstSeed(), TestProfile.count(quick, full, full));
   }
 
   /** Returns whether all {@link #fixed} seeds run, so that a test can demand rare events. */

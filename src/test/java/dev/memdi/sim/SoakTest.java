@@ -1,15 +1,18 @@
 package dev.memdi.sim;
 
 import dev.memdi.api.Durability;
+import dev.memdi.testing.TestProfile;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Simulations on every core for a given time: {@code mvn test -Psoak -Dsoak.minutes=60
@@ -17,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * kind at the end, and every minute how far it is.
  */
 @Tag("soak")
+@Timeout(value = 365, unit = TimeUnit.DAYS)
 class SoakTest {
   /** A seed's scenario is the one at that seed modulo their number. */
   private static final List<Scenario> ROTA =
@@ -32,7 +36,7 @@ class SoakTest {
           Scenario.threeNodes().lagging().beside(Durability.SYNC),
           Scenario.withSpares().onDisk().beside(Durability.MEMORY));
 
-  private static final long FIRST_SEED = Long.getLong("soak.seed", 1);
+  private static final long FIRST_SEED = Long.getLong("soak.seed", TestProfile.firstSeed());
   private static final long MAX_SEEDS = Long.getLong("soak.seeds", Long.MAX_VALUE);
 
   private final AtomicLong nextSeed = new AtomicLong(FIRST_SEED);
@@ -45,7 +49,7 @@ class SoakTest {
 
   @Test
   void everySeedPasses() throws InterruptedException {
-    Duration length = Duration.ofMinutes(Long.getLong("soak.minutes", 10));
+    Duration length = Duration.ofMinutes(Long.getLong("soak.minutes", 5));
     long until = System.nanoTime() + length.toNanos();
     Thread[] workers = new Thread[Runtime.getRuntime().availableProcessors()];
     for (int i = 0; i < workers.length; i++) {

@@ -9,8 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
@@ -65,6 +67,11 @@ public final class BuildSummary implements LauncherSessionListener {
     NOTES.add(line);
   }
 
+  /** Returns the lines that were added since the last call. */
+  public static List<String> takeNotes() {
+    return Stream.generate(NOTES::poll).takeWhile(Objects::nonNull).toList();
+  }
+
   @Override
   public void launcherSessionOpened(LauncherSession session) {
     session.getLauncher().registerTestExecutionListeners(counts);
@@ -82,7 +89,7 @@ public final class BuildSummary implements LauncherSessionListener {
             run.getTestsSucceededCount(),
             run.getTotalFailureCount(),
             run.getTestsSkippedCount() + run.getTestsAbortedCount(),
-            List.copyOf(NOTES));
+            takeNotes());
     try {
       Totals all = own.build().isEmpty() ? own : own.addTo(FILE);
       // Surefire sends System.err to a log. The stream stays open, since it is the process's own.

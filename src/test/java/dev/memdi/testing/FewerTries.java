@@ -7,8 +7,8 @@ import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
 /**
- * Gives each property of a class a tenth of its tries, except in the full profile. Add it with
- * {@code @AddLifecycleHook(FewerTries.class)}.
+ * Gives each property of a class a tenth of its tries in the quick tier, a fifth in a full run, and
+ * all in the soak. Add it with {@code @AddLifecycleHook(FewerTries.class)}.
  */
 public final class FewerTries implements AroundPropertyHook {
   private static final int JQWIK_DEFAULT = 1_000;
@@ -21,8 +21,8 @@ public final class FewerTries implements AroundPropertyHook {
   @Override
   public PropertyExecutionResult aroundProperty(
       PropertyLifecycleContext context, PropertyExecutor property) {
-    int full = context.attributes().tries().orElse(JQWIK_DEFAULT);
-    context.attributes().setTries(TestProfile.count(Math.ceilDiv(full, 10), full));
+    int all = context.attributes().tries().orElse(JQWIK_DEFAULT);
+    context.attributes().setTries(TestProfile.count(Math.ceilDiv(all, 10), all));
     return property.execute();
   }
 }

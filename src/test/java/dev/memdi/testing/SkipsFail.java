@@ -1,5 +1,6 @@
 package dev.memdi.testing;
 
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.platform.engine.TestExecutionResult;
@@ -8,7 +9,7 @@ import org.junit.platform.launcher.LauncherSessionListener;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
-/** Fails a run of the full profile if a test was disabled, or an assumption ended it. */
+/** Fails a full run or a soak if a test was disabled, or an assumption ended it. */
 public final class SkipsFail implements LauncherSessionListener, TestExecutionListener {
   private final boolean enabled;
   private final Queue<String> skipped = new ConcurrentLinkedQueue<>();
@@ -40,12 +41,17 @@ public final class SkipsFail implements LauncherSessionListener, TestExecutionLi
     }
   }
 
+  /** Returns each skipped test with the reason. */
+  public List<String> skipped() {
+    return List.copyOf(skipped);
+  }
+
   /** Throws here, because JUnit only logs the exceptions of a {@link TestExecutionListener}. */
   @Override
   public void launcherSessionClosed(LauncherSession session) {
     if (!skipped.isEmpty()) {
       throw new AssertionError(
-          "The full profile allows no skipped test. .ci/run installs the programs they need.\n"
+          "Only the quick tier may skip a test. .ci/run full installs the programs they need.\n"
               + String.join("\n", skipped));
     }
   }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which nodes open links to each other: with BoringSSL, where it can be loaded. */
+@Tag("ci")
 class LinkTrustTest {
   private static final TlsSettings SETTINGS = Settings.from(ConfigFactory.empty()).tls();
   private static final String NAME = SETTINGS.nodeName();

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("cluster")
 @SharesClusters
 @Tag("long")
+@Tag("ci")
 class RandomStateTest {
   @Test
   void stateHasEveryTypeAndUsesEveryWriteCommand() throws IOException {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /** What a connection retains is charged to it, whatever its commands were. */
 @Tag("cluster")
 @Tag("long")
+@Tag("ci")
 class ConnectionMemoryTest {
   /** The objects that a connection shares with the others. */
   private static final Set<String> SHARED =

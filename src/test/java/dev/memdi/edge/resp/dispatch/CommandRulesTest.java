@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 /** A rule of {@code ACL SETUSER} allows or forbids the command that it names, and no other. */
 @Tag("cluster")
 @SharesClusters
+@Tag("ci")
 class CommandRulesTest {
   private static final String DENIAL = "(?s).*(NOPERM|NOAUTH|ACL failure).*";
   private static final List<String> SCRIPT =

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag("cluster")
 @SharesClusters
 @Tag("long")
+@Tag("ci")
 class LongArgumentsTest {
   private static final String LONG = "?".repeat(5000);
 

@@ -1,0 +1,85 @@
+package dev.memdi.testing.suite;
+
+import static dev.memdi.testing.suite.TestClass.Kind.NODES;
+import static dev.memdi.testing.suite.TestClass.Kind.PROCESSES;
+import static dev.memdi.testing.suite.TestClass.Kind.REAL_TIME;
+import static dev.memdi.testing.suite.TestClass.Kind.VIRTUAL_TIME;
+
+import dev.memdi.testing.suite.TestClass.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * Runs classes in four lanes, each with one JVM at a time. Real nodes often wait, so two lanes of
+ * simulations at the lowest priority keep both cores busy.
+ *
+ * @param options for the JVMs of the tests
+ * @param logs the directory for the output of each class
+ * @param limit the time after which a class counts as hung
+ */
+record Run(List<String> options, Path logs, Duration limit) {
+  /** The kinds that each lane runs, in the order of its preference. */
+  private static final List<List<Kind>> LANES =
+      List.of(
+          List.of(PROCESSES, NODES, REAL_TIME),
+          List.of(REAL_TIME, NODES, PROCESSES),
+          List.of(VIRTUAL_TIME),
+          List.of(VIRTUAL_TIME));
+
+  /** Returns when the schedule is empty. The lanes report each result on their own threads. */
+  void execute(Schedule schedule, Consumer<Result> results)
+      throws IOException, InterruptedException, ExecutionException {
+    Files.createDirectories(logs);
+    List<Callable<Boolean>> lanes =
+        IntStream.range(0, LANES.size())
+            .<Callable<Boolean>>mapToObj(lane -> () -> work(lane, schedule, results))
+            .toList();
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      for (Future<Boolean> lane : threads.invokeAll(lanes)) {
+        lane.get();
+      }
+    }
+  }
+
+  Path logOf(String name) {
+    return logs.resolve(name + ".log");
+  }
+
+  private boolean work(int lane, Schedule schedule, Consumer<Result> results)
+      throws IOException, InterruptedException {
+    List<String> ofLane = new ArrayList<>(options);
+    ofLane.add("-Dtest.lane=" + lane);
+    Optional<TestClass> next = schedule.take(LANES.get(lane));
+    while (next.isPresent()) {
+      Path output = logs.resolve("lane-" + lane + ".log");
+      try (WorkerJvm jvm = new WorkerJvm(next.get().kind(), ofLane, output)) {
+        boolean isClean;
+        do {
+          TestClass test = next.get();
+          Result result =
+              jvm.run(test.name(), logOf(test.name()), limit, () -> schedule.mayStarve(test));
+          schedule.finish(test);
+          results.accept(result);
+          isClean = !result.hasFailed(); // a failed test may leave nodes, or keys in shared ones
+          next = schedule.take(LANES.get(lane));
+        } while (isClean && next.filter(jvm::canRun).isPresent());
+      } catch (IOException e) {
+        next.ifPresent(schedule::finish); // or an isolated class would wait for this lane
+        throw e;
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,90 @@
+package dev.memdi.testing.suite;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toSet;
+import static org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder.request;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.platform.engine.DiscoverySelector;
+import org.junit.platform.engine.TestTag;
+import org.junit.platform.engine.support.descriptor.ClassSource;
+import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.TestPlan;
+import org.junit.platform.launcher.core.LauncherFactory;
+
+/**
+ * A top-level test class, and what it needs of the machine.
+ *
+ * @param name the class's name below {@code dev.memdi}
+ * @param isolated whether no other class in real time may run beside it
+ * @param tags the tags of the class itself, without those of its methods
+ */
+record TestClass(String name, Kind kind, boolean isolated, Set<String> tags) {
+  static final String PREFIX = "dev.memdi.";
+
+  /** No test in these packages has a timeout in real time, unless it starts nodes. */
+  private static final Pattern WITHOUT_CLOCK =
+      Pattern.compile(
+          "(sim|store|table|leaderless|coordination|linearizability|search|command|lua|script|rdb"
+              + "|api|architecture|raft\\.core|placement\\.core|resharding\\.core)\\..*");
+
+  /** Classes of different kinds never share a JVM. */
+  enum Kind {
+    /** Cores and simulations. They get only the CPU time that the other kinds leave. */
+    VIRTUAL_TIME,
+    /** Actors, sockets and files, without nodes. */
+    REAL_TIME,
+    /** Nodes in the JVM of the tests. */
+    NODES,
+    /** Nodes in processes of their own. */
+    PROCESSES
+  }
+
+  /** Finds the classes in the order of their names. Nested classes are not listed. */
+  static List<TestClass> discover(List<? extends DiscoverySelector> selectors) {
+    TestPlan plan = LauncherFactory.create().discover(request().selectors(selectors).build());
+    return plan.getRoots().stream()
+        .flatMap(engine -> plan.getChildren(engine).stream())
+        .filter(test -> !typeOf(test).getName().contains("$"))
+        .collect(groupingBy(test -> typeOf(test).getName(), TreeMap::new, toSet()))
+        .values()
+        .stream()
+        .map(ofEachEngine -> of(plan, ofEachEngine))
+        .toList();
+  }
+
+  /** Returns whether the text is this class's name, with or without its package. */
+  boolean isNamed(String text) {
+    return ("." + PREFIX + name).endsWith("." + text);
+  }
+
+  private static TestClass of(TestPlan plan, Set<TestIdentifier> ofEachEngine) {
+    Class<?> type = typeOf(ofEachEngine.iterator().next());
+    String name = type.getName().substring(PREFIX.length());
+    Set<String> tags = tagsOf(ofEachEngine.stream());
+    if (name.endsWith("IT")) {
+      return new TestClass(name, Kind.PROCESSES, type.isAnnotationPresent(Isolated.class), tags);
+    }
+    // For the other kinds, @Isolated asks only for the JVM, which runs one class at a time anyway.
+    Stream<TestIdentifier> tests =
+        ofEachEngine.stream().flatMap(c -> plan.getDescendants(c).stream());
+    if (tagsOf(tests).contains("cluster")) {
+      return new TestClass(name, Kind.NODES, false, tags);
+    }
+    Kind kind = WITHOUT_CLOCK.matcher(name).matches() ? Kind.VIRTUAL_TIME : Kind.REAL_TIME;
+    return new TestClass(name, kind, false, tags);
+  }
+
+  private static Set<String> tagsOf(Stream<TestIdentifier> tests) {
+    return tests.flatMap(test -> test.getTags().stream()).map(TestTag::getName).collect(toSet());
+  }
+
+  private static Class<?> typeOf(TestIdentifier test) {
+    return ((ClassSource) test.getSource().orElseThrow()).getJavaClass();
+  }
+}
