@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
  * flight. Otherwise they pause after each request.
  */
 final class ClientThrottle {
-  private static final Duration HURRY = Duration.ofSeconds(1);
+  private static final Duration HURRY = Duration.ofMillis(250);
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   private volatile long hurriedAt = System.nanoTime();

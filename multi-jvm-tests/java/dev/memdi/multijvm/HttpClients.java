@@ -51,7 +51,6 @@ final class HttpClients implements AutoCloseable {
   private static final int TRIES_A_TROUBLED_NODE_ONCE_IN = 200;
   private static final int TRIES_A_STARTING_NODE_ONCE_IN = 10;
   private static final int OPERATIONS_PER_LEDGER_ENTRY = 5;
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration PAUSE_WHEN_ALL_ARE_DOWN = Duration.ofMillis(20);
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -223,7 +222,7 @@ final class HttpClients implements AutoCloseable {
 
   /** Sends one operation to this node, and records it in the history. */
   Outcome ask(Node node, Operation operation) throws IOException, InterruptedException {
-    return ask(node, operation, TIMEOUT);
+    return ask(node, operation, cluster.requestTimeout());
   }
 
   /** Sends an operation to a node, with this timeout. */

@@ -13,6 +13,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -47,6 +48,7 @@ final class RealCluster
   private Path logs = Path.of("");
   private int clusters;
   private boolean failed;
+  private Duration requestTimeout = Duration.ofSeconds(5);
   private String mainClass = "dev.memdi.Main";
   private Optional<String> triggerProperty = Optional.empty();
   private Optional<Disks> disks = Optional.empty();
@@ -107,6 +109,20 @@ final class RealCluster
         .with("pekko.cluster.failure-detector.heartbeat-interval", "500ms")
         .with("pekko.cluster.failure-detector.acceptable-heartbeat-pause", "2s")
         .with("pekko.cluster.unreachable-nodes-reaper-interval", "500ms");
+  }
+
+  /**
+   * For tests that demand no failed request: elections and {@link HttpClients} outwait the stalls
+   * of a busy machine. After a restart of all nodes, the first election waits as long.
+   */
+  RealCluster outwaitingStalls() {
+    requestTimeout = Duration.ofSeconds(25);
+    return with("memdi.raft.suspect-after.min", "10s").with("memdi.raft.suspect-after.max", "11s");
+  }
+
+  /** Returns the timeout of the requests of {@link HttpClients}. */
+  Duration requestTimeout() {
+    return requestTimeout;
   }
 
   /** Lets the balancer use a new node, and miss a silent one, after 6 seconds, not 30. */

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The process test of every run of CI: three nodes with disks are killed under load, and the
  * history is checked. It needs only a JDK.
  */
+@Tag("ci")
 @Tag("long")
 class SmokeIT {
   @RegisterExtension
