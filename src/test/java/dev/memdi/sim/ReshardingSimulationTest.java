@@ -35,8 +35,8 @@ class ReshardingSimulationTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void invariantsHoldUnderAllFaults(long seed) {
-    try (Simulation simulation = Simulation.withReshardings(seed, scenarioOf(seed))) {
-
+    // With the same first seed, InterruptedReshardingTest has the three scenarios before these.
+    try (Simulation simulation = Simulation.withReshardings(seed, scenarioOf(seed + 3))) {
       var _ = simulation.withTransactions(Checked.ALL).run();
     }
   }
