@@ -872,37 +872,6 @@
         </executions>
       </plugin>
 
-      <!-- The *IT classes of multi-jvm-tests. They start real node processes from the packed jar, with
-           the start cache if there is one. Maven runs only those that -Dit.test names. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <version>${surefire.version}</version>
-        <configuration>
-          <forkCount>1</forkCount>
-          <argLine>@src/test/jvm.options</argLine>
-          <excludedGroups>${test.excluded}</excludedGroups>
-          <redirectTestOutputToFile>${test.logs.to-file}</redirectTestOutputToFile>
-          <systemPropertyVariables>
-            <test.tier>${test.tier}</test.tier>
-            <test.build>${test.build}</test.build>
-            <test.jar>${project.build.directory}/${project.build.finalName}.jar</test.jar>
-            <test.version>${project.version}</test.version>
-            <test.maven>${maven.home}</test.maven>
-            <test.repository>${settings.localRepository}</test.repository>
-          </systemPropertyVariables>
-          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

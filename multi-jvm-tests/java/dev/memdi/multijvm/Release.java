@@ -55,6 +55,9 @@ public record Release(String version, String commit) {
   }
 
   private static Release of(String version) {
+    if (version.equals("last")) {
+      return ALL.getFirst();
+    }
     return ALL.stream()
         .filter(release -> release.version.equals(version))
         .findFirst()

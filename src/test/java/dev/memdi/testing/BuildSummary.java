@@ -20,8 +20,8 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /**
  * Prints the number of tests and the stale seeds of planted bugs when a JVM has run its tests. A
- * build has three such JVMs, which Maven counts apart. So each adds to the result of those before
- * it, and the last one prints that of the build.
+ * build has two such JVMs, which Maven counts apart. So the second adds to the result of the first,
+ * and prints that of the build.
  */
 public final class BuildSummary implements LauncherSessionListener {
   private static final Path FILE = Path.of("target", "test-summary.txt");

@@ -7,6 +7,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -34,7 +35,7 @@ final class Report {
    *
    * @param choices the options that repeat this run of it
    */
-  synchronized void add(Result result, String choices, Path log) {
+  synchronized void add(Result result, List<String> choices, Path log) {
     costs.merge(result.name(), result.cost(), Cost::plus);
     notes.addAll(result.notes());
     passed += result.passed();
@@ -42,11 +43,13 @@ final class Report {
     out.println((result.hasFailed() ? "FAILED " : "passed ") + line(result.name(), result.cost()));
     if (result.hasFailed()) {
       List<String> lines = new ArrayList<>();
-      lines.add("FAILED %s with %s; the log is %s".formatted(result.name(), choices, log));
+      lines.add(
+          "FAILED %s with %s; the log is %s"
+              .formatted(result.name(), String.join(" ", choices), log));
       result.failures().stream().limit(MAX_FAILURES_OF_A_CLASS).forEach(it -> lines.add("  " + it));
       lines.forEach(out::println);
       failures.addAll(lines);
-      toRepeat.add(result.name() + "\t" + choices);
+      toRepeat.add(result.name() + "\t" + String.join("\t", choices));
     }
   }
 
@@ -73,11 +76,12 @@ final class Report {
   }
 
   /** Returns the failed classes of the last run, by the options that repeat them. */
-  static Map<String, List<String>> failedIn(Path directory) throws IOException {
-    Map<String, List<String>> classes = new TreeMap<>();
+  static Map<List<String>, List<String>> failedIn(Path directory) throws IOException {
+    Map<List<String>, List<String>> classes = new LinkedHashMap<>();
     for (String line : Files.readAllLines(directory.resolve("failed"))) {
-      String[] cells = line.split("\t", 2);
-      classes.computeIfAbsent(cells[1], _ -> new ArrayList<>()).add(cells[0]);
+      List<String> cells = List.of(line.split("\t", -1));
+      List<String> choices = cells.subList(1, cells.size());
+      classes.computeIfAbsent(choices, _ -> new ArrayList<>()).add(cells.getFirst());
     }
     return classes;
   }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class RunTest {
   private static final String NESTED = "testing.suite.RunTest$";
+  private static final List<String> CHOICES = List.of("-Dtest.tier=full", "-Da=b c");
 
   @TempDir Path folder;
 
@@ -75,7 +76,7 @@ class RunTest {
     assertThat(Files.readString(folder.resolve("summary")))
         .contains("exit code 3", "fails(): java.lang.AssertionError: on purpose")
         .contains("a program is missing", "no test ran");
-    assertThat(Report.failedIn(folder).get("-Dchoice"))
+    assertThat(Report.failedIn(folder).get(CHOICES))
         .containsExactlyInAnyOrder(NESTED + "Crashes", NESTED + "Fails", NESTED + "Empty");
     assertThat(Cost.read(folder.resolve("times.tsv"))).hasSize(4);
     assertThat(folder.resolve(NESTED + "Passes.log")).hasContent("some output");
@@ -85,7 +86,7 @@ class RunTest {
   void hungClassFailsWithADumpOfItsThreads() throws Exception {
     assertThat(run(Duration.ofSeconds(3), "Hangs").hasPassed()).isFalse();
 
-    assertThat(Report.failedIn(folder)).isEqualTo(Map.of("-Dchoice", List.of(NESTED + "Hangs")));
+    assertThat(Report.failedIn(folder)).isEqualTo(Map.of(CHOICES, List.of(NESTED + "Hangs")));
     assertThat(folder.resolve(NESTED + "Hangs.log.threads")).content().contains("Worker.main");
   }
 
@@ -95,8 +96,8 @@ class RunTest {
             .map(name -> new TestClass(NESTED + name, Kind.REAL_TIME, false, Set.of()))
             .toList();
     Report report = new Report(new PrintStream(OutputStream.nullOutputStream()));
-    Run run = new Run(List.of("-Dtest.tier=full", "-Xms64m"), folder, limit);
-    run.execute(new Schedule(tests), result -> report.add(result, "-Dchoice", folder));
+    Run run = new Run(CHOICES, folder, limit);
+    run.execute(new Schedule(tests), result -> report.add(result, CHOICES, folder));
     report.finish(folder);
     return report;
   }

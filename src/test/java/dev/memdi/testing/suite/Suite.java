@@ -7,7 +7,6 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectPacka
 import dev.memdi.testing.suite.TestClass.Kind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Selects the test classes of a tier, and runs them to the end. Its arguments:
@@ -41,6 +41,10 @@ public final class Suite {
   private static final String FULL = "-Dtest.tier=full";
   private static final String SOAK = "-Dtest.tier=soak";
 
+  /** The system properties that tell the process tests about the build. */
+  private static final List<String> OF_BUILD =
+      List.of("test.jar", "test.version", "test.maven", "test.repository");
+
   private final List<TestClass> all = TestClass.discover(List.of(selectPackage("dev.memdi")));
   private final Report report = new Report(System.out);
   private final List<String> options;
@@ -54,19 +58,25 @@ public final class Suite {
         List.of(arguments).stream().collect(Collectors.partitioningBy(it -> it.startsWith("-D")));
     List<String> words = isOption.get(false);
     Suite suite = new Suite(isOption.get(true));
+    List<String> full = suite.choices(FULL);
     switch (words.getFirst()) {
-      case "ci" -> suite.runOnce(FULL, test -> test.tags().contains("ci"));
-      case "full" -> suite.runOnce(FULL, test -> !test.tags().contains("soak"));
+      case "ci" -> suite.runOnce(full, test -> test.tags().contains("ci"));
+      case "full" -> suite.runOnce(full, test -> !test.tags().contains("soak"));
       case "soak" -> suite.soak(Long.parseLong(words.get(2)), Path.of(words.get(1)));
       case "failed" -> suite.repeatFailures();
-      case "only" -> suite.runNamed(FULL, words.subList(1, words.size()));
+      case "only" -> suite.runNamed(full, words.subList(1, words.size()));
       default -> throw new IllegalArgumentException("unknown command: " + words.getFirst());
     }
     suite.report.finish(DIRECTORY);
     System.exit(suite.report.hasPassed() ? 0 : 1);
   }
 
-  private void runNamed(String choices, List<String> names) throws Exception {
+  /** Returns the options that decide what a test does. The user's come last, and so prevail. */
+  private List<String> choices(String... ofTier) {
+    return Stream.concat(Stream.of(ofTier), options.stream()).toList();
+  }
+
+  private void runNamed(List<String> choices, List<String> names) throws Exception {
     List<TestClass> named = new ArrayList<>();
     for (String name : names) {
       if (!named.addAll(all.stream().filter(test -> test.isNamed(name)).toList())) {
@@ -82,13 +92,13 @@ public final class Suite {
     }
   }
 
-  private void runOnce(String choices, Predicate<TestClass> wanted) throws Exception {
+  private void runOnce(List<String> choices, Predicate<TestClass> wanted) throws Exception {
     Comparator<TestClass> order = longestFirst(Cost.read(COMMITTED_TIMES));
     List<TestClass> classes = all.stream().filter(wanted).sorted(order).toList();
     if (classes.isEmpty()) {
       throw new IllegalStateException("No test class was found");
     }
-    run(choices, new Schedule(classes), _ -> {});
+    run(choices, new Schedule(classes), "logs", _ -> {});
   }
 
   /** Each round has a new seed and runs a class at most once. Running classes may finish late. */
@@ -99,9 +109,10 @@ public final class Suite {
       Schedule schedule = new Schedule(all.stream().sorted(leastRunFirst(costs)).toList());
       long left = Duration.between(Instant.now(), end).toMillis();
       CompletableFuture.delayedExecutor(left, TimeUnit.MILLISECONDS).execute(schedule::close);
-      String choices = SOAK + " -Dtest.seed=" + new Random().nextInt(2, 1_000_000_000);
-      System.out.println("A round of the soak: " + choices);
-      run(choices, schedule, result -> add(result, costs, ledger));
+      int seed = new Random().nextInt(2, 1_000_000_000);
+      System.out.println("The soak begins a round with seed " + seed);
+      List<String> choices = choices(SOAK, "-Dtest.seed=" + seed);
+      run(choices, schedule, "logs-" + seed, result -> add(result, costs, ledger));
     }
   }
 
@@ -114,17 +125,12 @@ public final class Suite {
     }
   }
 
-  /**
-   * Runs the classes of the schedule.
-   *
-   * @param choices the options that repeat a failure, separated by spaces
-   */
-  private void run(String choices, Schedule schedule, Consumer<Result> observer) throws Exception {
-    List<String> jvm = new ArrayList<>(List.of(choices.split(" ")));
-    jvm.addAll(options);
-    String seed = choices.contains(SOAK) ? choices.substring(choices.lastIndexOf('=') + 1) : "";
-    Duration limit = Duration.ofMinutes(jvm.contains(SOAK) ? 60 : 15);
-    Run run = new Run(jvm, Files.createDirectories(DIRECTORY.resolve("logs" + seed)), limit);
+  private void run(List<String> choices, Schedule schedule, String logs, Consumer<Result> observer)
+      throws Exception {
+    List<String> jvm = new ArrayList<>(choices);
+    OF_BUILD.forEach(key -> jvm.add("-D" + key + "=" + System.getProperty(key)));
+    Duration limit = Duration.ofMinutes(choices.contains(SOAK) ? 60 : 15);
+    Run run = new Run(jvm, DIRECTORY.resolve(logs), limit);
     run.execute(
         schedule,
         observer.andThen(result -> report.add(result, choices, run.logOf(result.name()))));
