@@ -55,7 +55,8 @@ class LuaComparisonTest {
       for (String[] example : LuaLanguageTest.examples()) {
         compare(redis, example[0], example[0], "run", differences);
       }
-      for (int i = 0; i < Integer.getInteger("test.seeds", 1000) && differences.size() < 20; i++) {
+      int seeds = Integer.getInteger("test.seeds", TestProfile.size(200, 1000));
+      for (int i = 0; i < seeds && differences.size() < 20; i++) {
         long seed = TestProfile.firstSeed() + i;
         RandomLua random = new RandomLua(seed);
         compare(redis, "seed " + seed, random.program(), "run", differences);

@@ -136,7 +136,7 @@ class ScriptComparisonTest {
             shard.call(text, call));
       }
       EncodedInputs inputs = new EncodedInputs(TestProfile.firstSeed());
-      for (int i = 0; i < 20_000 && differences.size() < 30; i++) {
+      for (int i = 0; i < TestProfile.size(4_000, 20_000) && differences.size() < 30; i++) {
         List<String> input = inputs.next();
         String text = input.get(0);
         compare(

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.memdi.Ports;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.RedisTools;
+import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -67,7 +67,7 @@ public final class RedisServer implements AutoCloseable {
             .redirectOutput(directory.resolve("log").toFile())
             .start();
     RedisServer server = new RedisServer(process, port);
-    server.awaitListening();
+    Await.that("the server listens", server::isListening);
     return server;
   }
 
@@ -89,18 +89,12 @@ public final class RedisServer implements AutoCloseable {
     return new RawRespClient(port);
   }
 
-  private void awaitListening() {
-    long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-    while (true) {
-      try (Socket socket = new Socket("127.0.0.1", port)) {
-        assertThat(socket.isConnected()).isTrue();
-        return;
-      } catch (IOException notYet) {
-        assertThat(process.isAlive() && System.nanoTime() < deadline)
-            .as("redis-server listens")
-            .isTrue();
-        Thread.onSpinWait();
-      }
+  private boolean isListening() {
+    try (Socket _ = new Socket("127.0.0.1", port)) {
+      return true;
+    } catch (IOException notYet) {
+      assertThat(process.isAlive()).as("the server runs").isTrue();
+      return false;
     }
   }
 
