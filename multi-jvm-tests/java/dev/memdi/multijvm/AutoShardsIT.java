@@ -34,7 +34,7 @@ class AutoShardsIT {
     long before = used(first);
     ReshardingCommands.awaitEnd(first, 1);
 
-    try (TimedClients clients = new TimedClients(CLUSTER.nodes(), keys)) {
+    try (SteadyClients clients = new SteadyClients(CLUSTER.nodes(), keys)) {
       Node fourth = CLUSTER.add("d");
       fourth.start();
 
