@@ -3,14 +3,19 @@ package dev.memdi.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.testing.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A node with a full disk acknowledges nothing, blocks no other node, and recovers. */
+/**
+ * A node's disk is full, or its fsyncs fail. The node acknowledges nothing, blocks no other node,
+ * and recovers without a restart. It must not trust a later fsync to make earlier data durable.
+ */
 @Tag("long")
-class FullDiskIT {
+class FailingDisksIT {
   private static final SmallDisks DISKS = new SmallDisks(8);
 
   @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(2).on(DISKS);
@@ -57,6 +62,39 @@ class FullDiskIT {
       HealthInvariant.checkWhatIsServed(others.getFirst());
 
       DISKS.makeSpace(node);
+      CLUSTER.awaitWhole();
+      clients.awaitProgressAt(CLUSTER.nodes());
+      clients.judge();
+    }
+    assertThat(node.isAlive() && node.pid() == pid).as("it was not started again").isTrue();
+  }
+
+  @Test
+  void aFollowersForcesFailForSomeTime() throws Exception {
+    Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
+    failUnderLoad(CLUSTER.without(leader).getFirst());
+  }
+
+  @Test
+  void theLeadersForcesFailForSomeTime() throws Exception {
+    failUnderLoad(CLUSTER.awaitLeader(0, CLUSTER.nodes()));
+  }
+
+  private static void failUnderLoad(Node node) throws Exception {
+    Strace.assumeThere(CLUSTER.logs());
+    List<Node> others = CLUSTER.without(node);
+    long pid = node.pid();
+    Path log = CLUSTER.logs().resolve("strace-%s.log".formatted(node));
+    int troubles = troubles(node);
+    try (HttpClients clients = HttpClients.start(CLUSTER)) {
+      try (Strace _ = Strace.failingForces(node, log)) {
+        Await.until(
+            "the failure of " + node, () -> Await.unless(troubles(node) > troubles, "it writes"));
+        CLUSTER.awaitLeader(0, others);
+        CLUSTER.awaitLeader(1, others);
+        clients.awaitProgressAt(others);
+      }
+      assertThat(Files.readString(log)).contains("EIO (Input/output error) (INJECTED)");
       CLUSTER.awaitWhole();
       clients.awaitProgressAt(CLUSTER.nodes());
       clients.judge();
