@@ -50,6 +50,7 @@ class KubernetesIT {
     Path jar = MemdiProcess.JAR.toAbsolutePath();
     Files.createSymbolicLink(folder.resolve("memdi.jar"), jar);
     Files.createSymbolicLink(folder.resolve("lib"), jar.resolveSibling("lib"));
+    Files.createSymbolicLink(folder.resolve("memdi.aot"), jar.resolveSibling("memdi.aot"));
     Files.createSymbolicLink(folder.resolve("conf"), Path.of("conf").toAbsolutePath());
     Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost\n");
   }
@@ -59,7 +60,7 @@ class KubernetesIT {
     for (Pod pod : pods) {
       pod.process().destroyForcibly().waitFor();
     }
-    for (String link : List.of("memdi.jar", "lib", "conf")) {
+    for (String link : List.of("memdi.jar", "lib", "memdi.aot", "conf")) {
       Files.delete(folder.resolve(link)); // JUnit warns of each that is left
     }
   }

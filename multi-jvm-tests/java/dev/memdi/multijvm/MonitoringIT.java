@@ -60,7 +60,7 @@ class MonitoringIT {
       Pattern.compile("\\b(?:up\\b|(?:memdi|jvm|process|system)_\\w+)(?:\\{[^}]*})?");
   private static final Pattern LABEL = Pattern.compile("\\{\\{ ?(?:\\$labels\\.)?(\\w+) ?}}");
   private static final String ARCHIVER_ADDRESS = "127.0.0.1:9381";
-  private static final List<String> LINKS = List.of("memdi.jar", "lib", "conf");
+  private static final List<String> LINKS = List.of("memdi.jar", "lib", "memdi.aot", "conf");
 
   private static final int http = Ports.free();
   private static final int resp = Ports.free();
@@ -77,6 +77,7 @@ class MonitoringIT {
     Path jar = MemdiProcess.JAR.toAbsolutePath();
     Files.createSymbolicLink(folder.resolve("memdi.jar"), jar);
     Files.createSymbolicLink(folder.resolve("lib"), jar.resolveSibling("lib"));
+    Files.createSymbolicLink(folder.resolve("memdi.aot"), jar.resolveSibling("memdi.aot"));
     Files.createSymbolicLink(folder.resolve("conf"), Path.of("conf").toAbsolutePath());
     Files.writeString(
         folder.resolve("node.conf"),
