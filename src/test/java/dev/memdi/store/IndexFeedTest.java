@@ -45,6 +45,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store and its indexers, with schedules that the test chooses. */
@@ -152,6 +153,25 @@ class IndexFeedTest {
     assertThat(lines(answers)).hasSize(50).allMatch(line -> line.endsWith("t x"));
     write(new Operation.Delete(Key.utf8("d:49"), Condition.ALWAYS));
     assertThat(search("@t:{x}")).hasSize(9);
+  }
+
+  /** The set of dirty keys holds 28 of these keys. More of them need a reconciliation. */
+  @ParameterizedTest(name = "{0} writes, {1} slices of the indexer, {2} writes")
+  @CsvSource({"10, 0, 10", "10, 0, 50", "50, 0, 10", "20, 0, 20", "10, 1, 50", "50, 1, 50"})
+  void searchSeesTheWritesOfUpdatesThatHaveWaitedTogether(int earlier, int slices, int later) {
+    create("i", "d:");
+    put("d:gone", "x");
+    settle();
+    fill(earlier);
+    store.pass(IndexFeed.INTERVAL.toMillis());
+    store.index(slices);
+
+    put("d:0", "y");
+    write(new Operation.Delete(Key.utf8("d:gone"), Condition.ALWAYS));
+    IntStream.range(1, later).forEach(i -> put("d:later" + i, "y"));
+
+    assertThat(search("@t:{y}")).hasSize(later);
+    assertThat(search("@t:{x}")).hasSize(earlier - 1);
   }
 
   @Test
