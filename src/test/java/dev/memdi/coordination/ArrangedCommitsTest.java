@@ -377,6 +377,34 @@ class ArrangedCommitsTest {
     assertThat(home.fetches).isEqualTo(1);
   }
 
+  /** No revision of a locked key shows that a replica lacks a key, or still has a deleted one. */
+  @ParameterizedTest(name = "the replica catches up: {0}")
+  @ValueSource(booleans = {false, true})
+  void aListingUsesAReplicaOnlyOnceItHasTheLockOfAllKeys(boolean catchesUp) {
+    write(1, Operation.Set.of(link(1), Bytes.EMPTY));
+    write(1, Operation.Set.of(link(2), Bytes.EMPTY));
+    shards.get(1).replicate(0);
+    write(1, Operation.Delete.of(link(1)));
+    write(1, Operation.Set.of(link(3), Bytes.EMPTY));
+    Stepped home = new Stepped(0);
+    home.replicas =
+        n -> {
+          if (catchesUp && isLocked(n)) {
+            shards.get(n).replicate(0);
+          }
+          return shards.get(n).atFollower();
+        };
+
+    home.add(1, script("list"));
+    home.run();
+
+    assertThat(home.answers)
+        .singleElement()
+        .asString()
+        .contains(List.of(link(2), link(3)).toString());
+    assertThat(home.fetches == 0).as("the run reads the replica").isEqualTo(catchesUp);
+  }
+
   @Test
   void aFlushOfSeveralPagesSurvivesItsCoordinatorAndItsShardsRestart() {
     shards =
@@ -579,13 +607,18 @@ class ArrangedCommitsTest {
   }
 
   /**
-   * Flushes and then sets a key, or counts links. Each of these reads depends on the one before.
+   * Flushes and then sets a key, lists the links, or counts them. Each read of that count depends
+   * on the one before.
    */
   private static Outcome followLinks(Step.Script script, ScriptKeys keys) {
     String kind = script.words().getFirst().utf8();
     if (kind.equals("flush")) {
       keys.flush(List.of(Bytes.EMPTY));
       return keys.run(new Step.Make(Operation.Set.of(A, Bytes.EMPTY)));
+    } else if (kind.equals("list")) {
+      String names = keys.names(Bytes.utf8("{"), Optional.empty(), 10).toString();
+      return new Outcome.Done(
+          new Result.Replied(ReplyValue.bulk(Bytes.utf8(names))), new Assurance.Linearizable());
     }
     for (int n = 0; ; n++) {
       if (!(keys.run(linkStep(kind, n, false))

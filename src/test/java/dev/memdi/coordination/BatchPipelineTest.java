@@ -56,7 +56,7 @@ class BatchPipelineTest implements CoordinatorHost {
           0,
           1,
           new CoordinatorLimits(32 << 20, Duration.ofSeconds(3)),
-          BatchPipelineTest::publish,
+          BatchPipelineTest::runScript,
           StoreRules.SOUND,
           this);
   private final Deque<Sent> inFlight = new ArrayDeque<>();
@@ -183,17 +183,56 @@ class BatchPipelineTest implements CoordinatorHost {
 
   @Test
   void largeMessagesOfScriptsEndThePipeline() {
-    var script = new Step.Script(List.of(Bytes.utf8("publish")), List.of(), 0, 0, 0);
-
-    IntStream.range(0, 6).forEach(_ -> add(steps(script)));
+    IntStream.range(0, 6).forEach(_ -> add(script("publish")));
 
     assertThat(inFlight).hasSize(2);
   }
 
-  private static Outcome publish(Step.Script script, ScriptKeys keys) {
-    keys.countSteps(1_500_000);
-    keys.afterCommit(() -> {});
-    return keys.run(RandomCalls.of("incr a"));
+  @Test
+  void requestIsNotRefusedBecauseOfAWriteThatNeverCommits() {
+    add("incr a");
+    add(script("oversized at 2"));
+    add("incr a");
+
+    shard.write(++sessions, steps(RandomCalls.of("set a 10")), millis, _ -> {});
+    deliverAll();
+
+    assertThat(numbers()).containsExactly(11L, 12L, 13L);
+  }
+
+  @Test
+  void requestIsRefusedOnceTheWriteThatCausesItHasCommitted() {
+    add("incr a");
+    add(script("oversized at 2"));
+    add("incr a");
+
+    deliverAll();
+
+    assertThat(answers.values())
+        .filteredOn(Outcome.Refused.class::isInstance)
+        .singleElement()
+        .asString()
+        .contains("TooLarge");
+    assertThat(numbers()).containsExactly(1L, 2L);
+  }
+
+  private static Operation.Steps script(String name) {
+    return steps(new Step.Script(List.of(Bytes.utf8(name)), List.of(), 0, 0, 0));
+  }
+
+  /** Each script increments a. One also publishes much, and the other's answer can be too large. */
+  private static Outcome runScript(Step.Script script, ScriptKeys keys) {
+    Outcome counted = keys.run(RandomCalls.of("incr a"));
+    if (script.words().getFirst().utf8().equals("publish")) {
+      keys.countSteps(1_500_000);
+      keys.afterCommit(() -> {});
+    } else if (counted
+            instanceof Outcome.Done(Result.Replied(ReplyValue.Int(long a)), var assurance)
+        && a == 2) {
+      var oversized = ReplyValue.bulk(Bytes.wrap(new byte[900 << 10]));
+      return new Outcome.Done(new Result.Replied(oversized), assurance);
+    }
+    return counted;
   }
 
   @Test
