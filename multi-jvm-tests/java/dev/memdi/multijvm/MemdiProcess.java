@@ -10,7 +10,10 @@ import java.util.List;
 /** Runs {@code memdi} from the built jar, in its own JVM. */
 final class MemdiProcess {
   static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
-  static final Path JAR = Path.of(System.getProperty("test.jar", "target/memdi.jar"));
+
+  /** Absolute, since the JVM ignores the start cache beside a relative class path. */
+  static final Path JAR =
+      Path.of(System.getProperty("test.jar", "target/memdi.jar")).toAbsolutePath();
 
   /** The options that {@code memdi} passes to every JVM. */
   static final String USUAL_OPTIONS = "@conf/jvm.options";
