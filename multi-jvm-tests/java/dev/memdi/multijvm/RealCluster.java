@@ -21,6 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -38,6 +40,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class RealCluster
     implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
   private static final List<String> FIRST_NODES = List.of("a", "b", "c");
+
+  /** A poll has up to three requests for each node, which take CPU time from starting nodes. */
+  private static final Duration BETWEEN_POLLS = Duration.ofMillis(100);
 
   private final Map<String, String> settings = new TreeMap<>();
   private final List<String> jvmOptions = new ArrayList<>();
@@ -117,6 +122,7 @@ final class RealCluster
    */
   RealCluster outwaitingStalls() {
     requestTimeout = Duration.ofSeconds(25);
+    with("memdi.requests.timeout", "25s"); // also limits the wait of a starting node for its users
     return with("memdi.raft.suspect-after.min", "10s").with("memdi.raft.suspect-after.max", "11s");
   }
 
@@ -367,7 +373,15 @@ final class RealCluster
    * belong to the current processes.
    */
   void awaitWhole() {
-    Await.until("a whole cluster of " + nodes, this::missing);
+    AtomicBoolean first = new AtomicBoolean(true);
+    Await.until(
+        "a whole cluster of " + nodes,
+        () -> {
+          if (!first.getAndSet(false)) {
+            LockSupport.parkNanos(BETWEEN_POLLS.toNanos());
+          }
+          return missing();
+        });
   }
 
   private Optional<String> missing() throws Exception {
