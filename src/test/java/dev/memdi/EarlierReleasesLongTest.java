@@ -8,11 +8,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Opens the samples of earlier releases that {@link EarlierReleasesTest} has no time for. */
 @Tag("cluster")
 @Tag("long")
+@Tag("ci")
 class EarlierReleasesLongTest {
   @TempDir private Path folder;
 
@@ -36,20 +38,25 @@ class EarlierReleasesLongTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"stopped.tar.zst", "killed.tar.zst"})
-  void firstDirectoriesOfFormat4AreOpened(String sample) throws Exception {
+  @CsvSource({"0.2.0, stopped", "0.2.0, killed", "0.3.0, stopped", "0.3.0, killed"})
+  void directoriesOfFormat4AreOpened(String release, String end) throws Exception {
     try (SampleCluster cluster = new SampleCluster(folder)) {
-      RedisTypeSamples.assertOpensWhole(cluster, "0.2.0", sample);
+      RedisTypeSamples.assertOpensWhole(cluster, release, end + ".tar.zst");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0.2.0", "0.3.0"})
+  void backupOfVersion5IsRestoredWithAllTypesAndScripts(String release) throws Exception {
+    try (SampleCluster cluster = new SampleCluster(folder)) {
+      RedisTypeSamples.assertRestoresBackup(cluster, release, "version-5.backup");
     }
   }
 
   @Test
-  void backupOfVersion5IsRestoredWithAllTypesAndScripts() throws Exception {
+  void firstArchiveIsRestored() throws Exception {
     try (SampleCluster cluster = new SampleCluster(folder)) {
-      cluster.start(1, RedisTypeSamples.SETTINGS);
-      cluster.restore("0.2.0/version-5.backup");
-
-      RedisTypeSamples.assertKeyspacesAreIn(cluster.node(0), "0.2.0");
+      RedisTypeSamples.assertRestoresArchive(cluster, "0.3.0");
     }
   }
 

@@ -22,14 +22,6 @@ class EarlierReleasesTest {
   @TempDir private Path folder;
 
   @Test
-  @Tag("long")
-  void directoriesOfKilledNodesOfTheLastReleaseAreOpened() throws Exception {
-    try (SampleCluster cluster = new SampleCluster(folder)) {
-      RedisTypeSamples.assertOpensWhole(cluster, "0.3.0", "killed.tar.zst");
-    }
-  }
-
-  @Test
   void backupOfVersion2IsRead() throws IOException {
     Map<Bytes, Bytes> found = new LinkedHashMap<>();
 

@@ -1,43 +1,51 @@
 package dev.memdi;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Keyspace;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Opens the samples of the last release that {@link EarlierReleasesTest} has no time for. */
+/** Opens the samples of the last release. */
 @Tag("cluster")
 @Tag("long")
+@Tag("ci")
 class LastReleaseLongTest {
-  private static final String RELEASE = "0.3.0";
+  private static final String RELEASE = "0.4.0";
 
   @TempDir private Path folder;
 
-  @Test
-  void directoriesOfStoppedNodesAreOpened() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"stopped.tar.zst", "killed.tar.zst"})
+  void directoriesAreOpened(String sample) throws Exception {
     try (SampleCluster cluster = new SampleCluster(folder)) {
-      RedisTypeSamples.assertOpensWhole(cluster, RELEASE, "stopped.tar.zst");
+      RedisTypeSamples.assertOpensWhole(cluster, RELEASE, sample);
+
+      assertThat(keyspace(cluster, "default").shards()).isEqualTo(1);
+      assertThat(keyspace(cluster, "default").isCreated()).as("as the upgrade notes say").isTrue();
+      assertThat(keyspace(cluster, "cache").shards()).as("after its resharding").isEqualTo(3);
     }
   }
 
   @Test
   void backupIsRestored() throws Exception {
     try (SampleCluster cluster = new SampleCluster(folder)) {
-      cluster.start(1, RedisTypeSamples.SETTINGS);
-      cluster.restore(RELEASE + "/version-5.backup");
-
-      RedisTypeSamples.assertKeyspacesAreIn(cluster.node(0), RELEASE);
+      RedisTypeSamples.assertRestoresBackup(cluster, RELEASE, "version-6.backup");
     }
   }
 
   @Test
   void archiveIsRestored() throws Exception {
     try (SampleCluster cluster = new SampleCluster(folder)) {
-      cluster.unpack(RELEASE + "/archive.tar.zst");
-      cluster.start(1, RedisTypeSamples.SETTINGS);
-      cluster.restore(cluster.file("archive").toString(), "--time", "latest");
-
-      RedisTypeSamples.assertKeyspacesAreIn(cluster.node(0), RELEASE);
+      RedisTypeSamples.assertRestoresArchive(cluster, RELEASE);
     }
+  }
+
+  private static Keyspace keyspace(SampleCluster cluster, String name) {
+    return cluster.node(1).routers().named(name).orElseThrow().keyspace();
   }
 }

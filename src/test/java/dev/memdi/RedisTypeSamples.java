@@ -1,6 +1,9 @@
 package dev.memdi;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.type.TypeReference;
@@ -11,6 +14,7 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.command.WireReply;
 import dev.memdi.edge.resp.RawRespClient;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -18,12 +22,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The contents of the samples of releases 0.2.0 and 0.3.0: each of Redis' types in five sizes and
- * two databases, a script and a function. They are in the default keyspace, in one in RocksDB, and
- * in one that evicts. 0.3.0 adds strings in pieces, and a user and settings in the catalog.
+ * The contents of the samples since release 0.2.0: each of Redis' types in five sizes and two
+ * databases, a script and a function. They are in the default keyspace, in one in RocksDB, and in
+ * one that evicts. 0.3.0 adds strings in pieces, and a user and settings in the catalog. 0.4.0 adds
+ * JSON documents, Bloom filters, search indexes and the {@link PersistenceSamples}.
  *
  * <p>{@code answers.json} has digests of that release's replies. They were taken from Python's
  * notation for the values, so this class uses it too.
@@ -33,6 +39,7 @@ final class RedisTypeSamples {
       ConfigFactory.parseString(
           "memdi { cluster.shards = 8, node.resp { enabled = on, port = 0 } }");
 
+  private static final String PASSWORD = "sample password";
   private static final String SCRIPT = "return redis.call('get', KEYS[1])";
 
   private record Question(String keyspace, String command) {}
@@ -54,8 +61,33 @@ final class RedisTypeSamples {
       throws Exception {
     cluster.unpack(release + "/" + sample);
     String users = cluster.file("users.conf").toString();
-    cluster.start(3, SETTINGS.withValue("memdi.access.file", ConfigValueFactory.fromAnyRef(users)));
+    cluster.start(
+        3,
+        settingsOf(release).withValue("memdi.access.file", ConfigValueFactory.fromAnyRef(users)));
     assertAnswers(cluster.node(1), "admin", answersOf(release));
+  }
+
+  /** Restores a backup into one new node, and checks it. */
+  static void assertRestoresBackup(SampleCluster cluster, String release, String backup)
+      throws Exception {
+    cluster.start(1, settingsOf(release));
+    cluster.restore(release + "/" + backup);
+    assertKeyspacesAreIn(cluster.node(0), release);
+  }
+
+  /** Restores the last point of the release's archive into one new node, and checks it. */
+  static void assertRestoresArchive(SampleCluster cluster, String release) throws Exception {
+    cluster.unpack(release + "/archive.tar.zst");
+    cluster.start(1, settingsOf(release));
+    cluster.restore(cluster.file("archive").toString(), "--time", "latest");
+    assertKeyspacesAreIn(cluster.node(0), release);
+  }
+
+  /** Each sample has its release's default for the shards. */
+  private static Config settingsOf(String release) {
+    return List.of("0.2.0", "0.3.0").contains(release)
+        ? SETTINGS
+        : SETTINGS.withValue("memdi.cluster.shards", ConfigValueFactory.fromAnyRef("auto"));
   }
 
   /** Checks a restored cluster. Backups and archives do not have the catalog. */
@@ -75,11 +107,15 @@ final class RedisTypeSamples {
   private static void assertAnswers(Memdi node, String user, Map<String, String> expected)
       throws Exception {
     Map<String, String> found = new TreeMap<>();
-    try (RawRespClient client = new RawRespClient(node.serveResp().orElseThrow().getPort())) {
-      assertThat(client.call("AUTH", user, "sample password")).isEqualTo("+OK");
+    int port = node.serveResp().orElseThrow().getPort();
+    try (RawRespClient client = new RawRespClient(port)) {
+      assertThat(client.call("AUTH", user, PASSWORD)).isEqualTo("+OK");
       RedisTypeSamples samples = new RedisTypeSamples(client);
       for (String keyspace : List.of("default", "archive", "cache")) {
         samples.answers(keyspace).forEach((name, answer) -> found.put(keyspace + name, answer));
+        if (expected.containsKey(keyspace + ": search")) {
+          found.put(keyspace + ": search", samples.searches());
+        }
       }
       OF_CATALOG.forEach((name, question) -> {
         if (expected.containsKey(name)) {
@@ -87,6 +123,11 @@ final class RedisTypeSamples {
           found.put(name, samples.read(question.command()));
         }
       });
+    }
+    if (expected.containsKey("journal")) {
+      String url = "memdi://%s:%s@127.0.0.1:%d".formatted(user, PASSWORD.replace(" ", "%20"), port);
+      List<String> stored = PersistenceSamples.read(url);
+      found.put("journal", stored.stream().map("'found %s'"::formatted).toList().toString());
     }
     for (var answer : found.entrySet()) {
       answer.setValue(sha1(answer.getValue()).substring(0, 10));
@@ -100,9 +141,11 @@ final class RedisTypeSamples {
     for (int database : List.of(0, 3)) {
       call("SELECT " + database);
       for (WireReply key : call("KEYS *").items()) {
-        answers.put(
-            " %d %s".formatted(database, key.text()),
-            tuple(value(key.text()), isOverADay(call(List.of("TTL", key.text())))));
+        if (!key.text().startsWith("pekko:")) {
+          answers.put(
+              " %d %s".formatted(database, key.text()),
+              tuple(value(key.text()), isOverADay(call(List.of("TTL", key.text())))));
+        }
       }
       answers.put(
           " %d: a field's TTL".formatted(database),
@@ -112,6 +155,34 @@ final class RedisTypeSamples {
         ": scripts", tuple(read("EVALSHA " + sha1(SCRIPT) + " 1 n"), read("FCALL answer 0")));
     answers.put(": eviction", read("CONFIG GET maxmemory-policy"));
     return answers;
+  }
+
+  /** Asks for text and numbers, for vectors, and through an alias for tags and places. */
+  private String searches() {
+    call("SELECT 0");
+    ByteBuffer taste = ByteBuffer.allocate(8).order(LITTLE_ENDIAN).putFloat(4.2f).putFloat(1);
+    String vector = new String(taste.array(), ISO_8859_1);
+    WireReply roasted = search("teas", "roast @price:[0 9]", "SORTBY", "price");
+    WireReply similar =
+        search(
+            "teas",
+            "*=>[KNN 2 @taste $v AS d]",
+            "PARAMS",
+            "2",
+            "v",
+            vector,
+            "SORTBY",
+            "d",
+            "DIALECT",
+            "2");
+    WireReply near = search("stores", "@city:{c1} @place:[8 50 60 km]");
+    return tuple(
+        notation(roasted), notation(similar), items(near).skip(1).sorted().toList().toString());
+  }
+
+  private WireReply search(String index, String query, String... options) {
+    Stream<String> command = Stream.of("FT.SEARCH", index, query, "NOCONTENT");
+    return call(Stream.concat(command, Stream.of(options)).toList());
   }
 
   private String value(String key) {
@@ -131,7 +202,16 @@ final class RedisTypeSamples {
               read("XRANGE " + key + " - +"),
               read("XPENDING " + key + " g"),
               read("XINFO GROUPS " + key));
-      default -> notation(call(List.of("GET", key))); // only these names have spaces
+      case "MBbloom--" ->
+          tuple(
+              read(
+                  IntStream.range(0, 1000)
+                      .mapToObj(Integer::toString)
+                      .collect(joining(" ", "BF.MEXISTS " + key + " ", ""))),
+              read("BF.CARD " + key));
+      // Only the names of these two types have spaces.
+      case "ReJSON-RL" -> notation(call(List.of("JSON.GET", key)));
+      default -> notation(call(List.of("GET", key)));
     };
   }
 
