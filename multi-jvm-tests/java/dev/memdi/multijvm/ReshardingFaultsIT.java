@@ -5,20 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.testing.Await;
+import dev.memdi.testing.TestProfile;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Nodes are killed in each phase of a resharding, and only started again. The resharding must end,
  * with all keys and exactly the acknowledged payments. The simulator covers each step of the
- * switch, which is too short to aim at.
+ * switch, which is too short to aim at. The victims change from phase to phase, and the soak has
+ * each victim in each phase.
  */
 @Tag("long")
-@Isolated("an election in the catalog would end the phase that a kill aims at")
 class ReshardingFaultsIT {
   /** Their copy takes some seconds at the lowest rate. */
   private static final NumberedKeys KEYS = new NumberedKeys(12_000, 1_000);
@@ -27,13 +28,13 @@ class ReshardingFaultsIT {
   static final RealCluster CLUSTER =
       RealCluster.direct(2)
           .withDefaultsOn(new PlainDisks())
-          .noticingSilence()
+          .with("memdi.requests.timeout", "30s")
           .balancingSoon()
           .with("memdi.cluster.leaders", "spread")
           .with("memdi.resharding.drop-after", "3s")
           .preparing(Node::serveResp);
 
-  enum Victim {
+  private enum Victim {
     DRIVER,
     COPIER,
     ALL
@@ -48,9 +49,13 @@ class ReshardingFaultsIT {
     CANCELLING
   }
 
+  static IntStream firstVictims() {
+    return IntStream.range(0, TestProfile.size(1, Victim.values().length));
+  }
+
   @ParameterizedTest
-  @EnumSource
-  void reshardingEndsWithExactSumsWhenNodesAreKilledInAnyPhase(Victim victim) throws Exception {
+  @MethodSource("firstVictims")
+  void reshardingEndsWithExactSumsWhenNodesAreKilledInAnyPhase(int firstVictim) throws Exception {
     Node node = CLUSTER.nodes().getFirst();
     try (RawRespClient redis = new RawRespClient(node.respPort())) {
       assertThat(redis.call("FLUSHALL")).isEqualTo("+OK");
@@ -58,6 +63,7 @@ class ReshardingFaultsIT {
     KEYS.write(node, 0);
     try (Payments payments = new Payments(CLUSTER.nodes())) {
       for (Phase phase : Phase.values()) {
+        Victim victim = Victim.values()[(firstVictim + phase.ordinal()) % Victim.values().length];
         payments.awaitProgress();
         int before = ReshardingCommands.status(node).path("shards").asInt();
         int target = before == 2 ? 3 : 2;
