@@ -16,6 +16,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
@@ -44,7 +45,7 @@ import redis.clients.jedis.exceptions.JedisException;
 
 /**
  * An archiver's process stores in a real S3 server, while transfers keep the sum of all accounts at
- * 0.
+ * 0. {@code ArchiveAgeTest} limits the age of the last point in virtual time.
  */
 @Tag("long")
 class ContinuousBackupIT {
@@ -52,9 +53,15 @@ class ContinuousBackupIT {
   private static final String COUNT = "transfers";
   private static final Pattern AGE = Pattern.compile("keyspace=\"default\".*} (.*)");
 
+  /** Leaves most of the CPU to the nodes. */
+  private static final Duration BETWEEN_TRANSFERS = Duration.ofMillis(30);
+
   @RegisterExtension
   static final RealCluster CLUSTER =
-      RealCluster.direct(8).withDefaultsOn(new PlainDisks()).preparing(Node::serveResp);
+      RealCluster.direct(8)
+          .withDefaultsOn(new PlainDisks())
+          .with("memdi.requests.timeout", "30s")
+          .preparing(Node::serveResp);
 
   private final int metrics = Ports.free();
   private final NavigableMap<Long, Long> acknowledged =
@@ -87,7 +94,7 @@ class ContinuousBackupIT {
 
   @Test
   void everyListedPointHasTheSumWhateverIsKilled() throws Exception {
-    Process archiver = startArchiver("--every", "2s");
+    Process archiver = startArchiver();
     awaitPoint();
 
     Node coordinator = CLUSTER.awaitLeader(0, CLUSTER.nodes());
@@ -97,13 +104,14 @@ class ContinuousBackupIT {
     CLUSTER.awaitWhole();
 
     kill(archiver);
-    archiver = startArchiver("--every", "2s");
+    archiver = startArchiver();
     awaitPoint();
 
     s3.kill();
     long outage = System.currentTimeMillis();
     Await.that("an age that shows the outage", () -> age() > 5);
     s3.restart();
+    long endOfOutage = System.currentTimeMillis();
     awaitPoint();
 
     CLUSTER.killAndStart(CLUSTER.nodes());
@@ -123,7 +131,7 @@ class ContinuousBackupIT {
     assertThat(points).hasSizeGreaterThanOrEqualTo(7);
     assertThat(points.stream().map(ContinuousBackupIT::millis))
         .as("points from the outage of the store were spooled")
-        .anyMatch(time -> time > outage && time < outage + 5_000);
+        .anyMatch(time -> time > outage && time < endOfOutage);
     long before = 0;
     for (String point : points) {
       long count = restoredCount(point);
@@ -134,12 +142,10 @@ class ContinuousBackupIT {
   }
 
   @Test
-  void withDefaultsAFlushCostsAtMostFifteenSeconds() throws Exception {
+  void restoreToTheTimeBeforeAFlushHasAllCoveredTransfers() throws Exception {
     var _ = startArchiver();
     awaitPoint();
-    long first = System.currentTimeMillis();
-    // The worst moment is just before a point.
-    Await.that("the time of the flush", () -> System.currentTimeMillis() - first > 18_000);
+    long covered = awaitPoint();
     working = false;
     transfers.join();
     long flushedAt = System.currentTimeMillis();
@@ -155,9 +161,7 @@ class ContinuousBackupIT {
                   .mapToLong(it -> it == null ? 0 : Long.parseLong(it))
                   .sum())
           .isZero();
-      assertThat(Long.parseLong(redis.get(COUNT)))
-          .isPositive()
-          .isGreaterThanOrEqualTo(acknowledged.floorEntry(flushedAt - 15_000).getValue());
+      assertThat(Long.parseLong(redis.get(COUNT))).isPositive().isGreaterThanOrEqualTo(covered);
     }
 
     Map<String, String> wrong = s3.environment();
@@ -181,6 +185,7 @@ class ContinuousBackupIT {
           var count = transaction.incr(COUNT);
           transaction.exec();
           acknowledged.put(System.currentTimeMillis(), count.get());
+          LockSupport.parkNanos(BETWEEN_TRANSFERS.toNanos());
         }
       } catch (JedisException e) {
         LockSupport.parkNanos(50_000_000); // its node may be down
@@ -192,14 +197,13 @@ class ContinuousBackupIT {
     return new Jedis("127.0.0.1", node.respPort(), timeoutMillis);
   }
 
-  private Process startArchiver(String... options) throws IOException {
+  private Process startArchiver() throws IOException {
     String nodes =
         CLUSTER.nodes().stream()
             .map(node -> node.url("/").toString())
             .collect(Collectors.joining(","));
     List<String> arguments =
-        new ArrayList<>(List.of("archive", target, "--at", nodes, "--metrics", "" + metrics));
-    arguments.addAll(List.of(options));
+        List.of("archive", target, "--at", nodes, "--metrics", "" + metrics, "--every", "2s");
     ProcessBuilder builder = MemdiProcess.of(List.of(), arguments);
     builder.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
     builder.environment().putAll(s3.environment());
@@ -230,12 +234,14 @@ class ContinuousBackupIT {
     }
   }
 
-  /** Waits for a further transfer, and for a point that has it. */
-  private void awaitPoint() {
+  /** Waits for a further transfer, and for a point that has it. Returns its count. */
+  private long awaitPoint() {
     Await.that("the archiver's metrics", () -> !Double.isNaN(age()));
     long now = System.currentTimeMillis();
     Await.that("a transfer", () -> acknowledged.lastKey() > now);
-    awaitCover(acknowledged.lastKey());
+    Map.Entry<Long, Long> last = acknowledged.lastEntry();
+    awaitCover(last.getKey());
+    return last.getValue();
   }
 
   private void awaitCover(long millis) {

@@ -9,19 +9,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 
-/** A machine or a link drops all packets. The nodes that are left serve all commands. */
+/**
+ * A machine or a link drops all packets. The nodes that are left serve all commands. {@code
+ * PrimarySimulationTest} limits the time of the recovery from a broken link.
+ */
 @Tag("long")
-@Isolated // it demands recovery within seconds
 class PartialOutageIT {
   private static final CuttableWiring WIRING = new CuttableWiring();
   private static final int TIMEOUT_MILLIS = 30_000;
@@ -29,13 +31,16 @@ class PartialOutageIT {
   /** Several times as long as Pekko takes to call a node unreachable. */
   private static final Duration LONG_CUT = Duration.ofSeconds(10);
 
-  /** A few seconds, and one request that waits for its timeout. */
-  private static final Duration RECOVERY = Duration.ofSeconds(15);
+  /** Leaves most of the CPU to the nodes during the cut. */
+  private static final Duration BETWEEN_ROUNDS = Duration.ofSeconds(1);
 
   @RegisterExtension
   static final RealCluster CLUSTER =
       RealCluster.through(WIRING, 4)
           .noticingSplits()
+          .with("memdi.raft.suspect-after.min", "3s")
+          .with("memdi.raft.suspect-after.max", "3500ms")
+          .with("memdi.requests.timeout", "20s")
           .on(new PlainDisks())
           .preparing(Node::serveResp);
 
@@ -100,6 +105,7 @@ class PartialOutageIT {
 
     long end = System.nanoTime() + LONG_CUT.toNanos();
     do {
+      LockSupport.parkNanos(BETWEEN_ROUNDS.toNanos());
       serveAllCommands(CLUSTER.nodes());
       for (Node node : CLUSTER.nodes()) {
         assertThat(node.send("GET", "/health/serving").statusCode()).isEqualTo(200);
@@ -187,9 +193,7 @@ class PartialOutageIT {
 
   /** Both ends must notice the broken link, also after one of them has restarted. */
   private static void awaitRelay() {
-    long start = System.nanoTime();
     var _ = Await.success("writes and messages at all nodes", PartialOutageIT::writeAndPublish);
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(RECOVERY);
   }
 
   /** A command that the cut has caught may fail, and a new subscriber may miss its message. */
