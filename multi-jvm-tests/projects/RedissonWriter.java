@@ -6,7 +6,7 @@ import org.redisson.config.Config;
 import org.redisson.config.ReadMode;
 import org.redisson.config.SentinelServersConfig;
 
-/** A writer of SentinelClientsIT, with Redisson 4. The arguments are LIST SECRET PORT... */
+/** A writer of SentinelWriters, with Redisson 4. The arguments are LIST SECRET PORT... */
 public final class RedissonWriter {
   private RedissonWriter() {}
 

@@ -10,8 +10,9 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FlowProducer, Queue, QueueEvents, Worker } from 'bullmq';
 
-const JOBS_BEFORE_AND_AFTER = 100;
+const JOBS_BEFORE_AND_AFTER = Number(process.env.BEFORE_AND_AFTER ?? 100);
 const MOST_WAITING = 40;
+const BETWEEN_ROUNDS_MILLIS = 400;
 const KINDS = {
   plain: {},
   delayed: { delay: 100 },
@@ -61,6 +62,7 @@ const producers = queues.map(async (queue) => {
     const flow = await flows.add(
       { name: 'parent', queueName: 'orders', data: { child: child.data }, children: [child] });
     added.push(flow.job.id, flow.children[0].job.id);
+    await sleep(BETWEEN_ROUNDS_MILLIS);
     await until(() => added.length - performed.length < MOST_WAITING);
   }
 });

@@ -13,7 +13,8 @@ import { RedisStore } from '@langchain/langgraph-checkpoint-redis/store';
 import { createClient } from 'redis';
 import { DIMENSIONS, WordCounts } from './embeddings.mjs';
 
-const UPDATES_BEFORE_AND_AFTER = 60;
+const UPDATES_BEFORE_AND_AFTER = Number(process.env.BEFORE_AND_AFTER ?? 60);
+const BETWEEN_UPDATES_MILLIS = 400;
 const NAMESPACE = ['memories', 'user-1'];
 const KEYS = ['food', 'drink', 'home', 'work', 'music', 'sport'];
 
@@ -31,6 +32,7 @@ async function update(key) {
     assert.deepEqual((await other.get(NAMESPACE, key))?.value, value);
     const [nearest] = await other.search(NAMESPACE, { query: value.text, limit: 1 });
     assert.deepEqual(nearest?.value, value);
+    await sleep(BETWEEN_UPDATES_MILLIS);
   }
   await Promise.all(stores.map((store) => store.close()));
 }

@@ -11,7 +11,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import Redlock from 'redlock';
 
-const LOCKS_BEFORE_AND_AFTER = 60;
+const LOCKS_BEFORE_AND_AFTER = Number(process.env.BEFORE_AND_AFTER ?? 60);
+const BETWEEN_LOCKS_MILLIS = 100;
 const ACCOUNTS = ['account:1', 'account:2', 'account:3'];
 const CHOICES = [[0], [0, 1], [1], [1, 2], [2], [2, 0]].map((some) => some.map((i) => ACCOUNTS[i]));
 // Longer than a test waits, so no lock ends by its TTL.
@@ -31,7 +32,7 @@ async function update(redis, account) {
 }
 
 async function compete(redis, first) {
-  const redlock = new Redlock([redis], { retryCount: -1, retryDelay: 20, retryJitter: 20 });
+  const redlock = new Redlock([redis], { retryCount: -1, retryDelay: 100, retryJitter: 100 });
   redlock.on('clientError', (error) => {
     console.error(error);
     process.exit(1);
@@ -44,6 +45,7 @@ async function compete(redis, first) {
     accounts.forEach((account) => held.delete(account));
     await lock.unlock();
     locks++;
+    await sleep(BETWEEN_LOCKS_MILLIS);
   }
 }
 

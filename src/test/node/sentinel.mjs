@@ -1,4 +1,4 @@
-// A writer of SentinelClientsIT, with ioredis: node sentinel.mjs LIST SECRET PORT...
+// A writer of SentinelWriters, with ioredis: node sentinel.mjs LIST SECRET PORT...
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
@@ -8,7 +8,7 @@ const redis = new Redis({
   name: 'mymaster',
   sentinels: ports.map((port) => ({ host: '127.0.0.1', port: Number(port) })),
   password: secret,
-  socketTimeout: 7000,
+  socketTimeout: 35_000,
   sentinelCommandTimeout: 1000,
 });
 
@@ -16,7 +16,7 @@ for (let number = 0; ; ) {
   try {
     await redis.rpush(list, number);
     console.log(number++);
-    await sleep(2);
+    await sleep(20);
   } catch (error) {
     console.log(`failed: ${error}`);
     await sleep(50);

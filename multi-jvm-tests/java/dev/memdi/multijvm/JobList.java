@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.testing.Await;
+import dev.memdi.testing.TestProfile;
 import java.io.UncheckedIOException;
 import java.net.SocketException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -24,21 +27,27 @@ import java.util.stream.Stream;
  * connects again, and resends the command that had no reply.
  */
 final class JobList {
+  private static final Duration SHORT_PAUSE = TestProfile.size(Duration.ofMillis(3), Duration.ZERO);
+  private static final Duration LONG_PAUSE = Duration.ofMillis(100);
+
   private final String key;
   private final int port;
+  private final String password;
   private final ExecutorService threads;
   private final List<Future<?>> clients = new ArrayList<>();
   private final Queue<String> popped = new ConcurrentLinkedQueue<>();
   private volatile boolean running = true;
+  private volatile Duration pause = SHORT_PAUSE;
   private int pushed; // only the producer uses it while it runs
 
   /** Starts the producer, which pushes {@code batch} jobs with each command. */
-  JobList(String key, int batch, int port, ExecutorService threads) {
+  JobList(String key, int batch, int port, String password, ExecutorService threads) {
     this.key = key;
     this.port = port;
+    this.password = password;
     this.threads = threads;
     repeat(
-        new RawRespClient(port),
+        connect(),
         () -> Stream.concat(Stream.of("LPUSH", key), jobs(pushed, pushed + batch)).toList(),
         reply -> {
           assertThat(reply).startsWith(":");
@@ -73,15 +82,23 @@ final class JobList {
               String reply = call(client, command.get());
               if (reply.equals("closed")) {
                 client.close();
-                client = new RawRespClient(port);
+                client = connect();
               } else {
                 then.accept(reply);
+                LockSupport.parkNanos(pause.toNanos());
               }
             }
           } finally {
             client.close();
           }
         }));
+  }
+
+  /** If the node closes the connection meanwhile, the next command notices that. */
+  private RawRespClient connect() {
+    RawRespClient client = new RawRespClient(port);
+    assertThat(call(client, List.of("AUTH", password))).isIn("+OK", "closed");
+    return client;
   }
 
   private static String call(RawRespClient client, List<String> command) {
@@ -93,7 +110,13 @@ final class JobList {
     }
   }
 
+  /** Leaves the CPU to a starting node, until the next {@link #awaitProgress}. */
+  void slowDown() {
+    pause = LONG_PAUSE;
+  }
+
   void awaitProgress() {
+    pause = SHORT_PAUSE;
     int enough = popped.size() + 50;
     Await.that(
         "pops from " + key,
@@ -107,7 +130,7 @@ final class JobList {
       client.get();
     }
     List<String> found = new ArrayList<>(popped);
-    try (RawRespClient client = new RawRespClient(port)) {
+    try (RawRespClient client = connect()) {
       client.exactly(List.of("LRANGE", key, "0", "-1")).items().forEach(j -> found.add(j.text()));
     }
     Set<String> distinct = new HashSet<>();

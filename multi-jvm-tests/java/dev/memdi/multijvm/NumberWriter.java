@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * acknowledged. So a number is in the list twice if a node has executed a push without a reply.
  */
 final class NumberWriter {
-  private static final Duration AFTER_SUCCESS = Duration.ofMillis(2);
+  private static final Duration AFTER_SUCCESS = Duration.ofMillis(20);
   private static final Duration AFTER_FAILURE = Duration.ofMillis(50);
 
   private final String name;

@@ -1,4 +1,4 @@
-# The jobs of QueuesIT. Run directly, it enqueues one job for each line of its input.
+# The jobs of SidekiqJobs. Run directly, it enqueues one job for each line of its input.
 require "sidekiq"
 
 class Note
@@ -11,6 +11,9 @@ end
 
 # By default, the scheduler would begin after 10 to 15 seconds.
 Sidekiq.options[:poll_interval_average] = 0.2
+
+# Above the nodes' timeout of requests. After its own timeout, the client sends a command again.
+Sidekiq.redis = { network_timeout: 60 }
 
 if __FILE__ == $PROGRAM_NAME
   $stdin.each_line(chomp: true) do |name|

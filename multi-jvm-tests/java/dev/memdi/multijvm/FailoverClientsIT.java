@@ -1,20 +1,24 @@
 package dev.memdi.multijvm;
 
+import static dev.memdi.multijvm.SentinelWriters.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.memdi.Ports;
 import dev.memdi.clients.NpmPrograms;
 import dev.memdi.command.WireReply;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.testing.Await;
+import dev.memdi.testing.TestProfile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -25,25 +29,40 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Behind HAProxy in round robin, three nodes give the answers of one Redis. */
+/**
+ * The two ways of docs/failover.md. Behind HAProxy in round robin, three nodes give the answers of
+ * one Redis. Its clients and Sentinel clients continue when their own node fails. {@code
+ * PrimarySimulationTest} limits the time of a failover.
+ */
 @Tag("long")
-class HaProxyIT {
+@TestMethodOrder(OrderAnnotation.class)
+class FailoverClientsIT {
   private static final CuttableWiring WIRING = new CuttableWiring();
+  private static final Map<Node, Integer> SENTINELS = new HashMap<>();
 
   @RegisterExtension
   static final RealCluster CLUSTER =
       RealCluster.through(WIRING, 8)
-          .noticingSilence()
+          .with("memdi.requests.timeout", "30s")
           .on(new PlainDisks())
-          .preparing(Node::serveResp);
+          .preparing(node -> {
+            SENTINELS.put(node, Ports.free());
+            node.serveResp();
+            node.set("memdi.node.sentinel.enabled", "on");
+            node.set("memdi.node.sentinel.port", SENTINELS.get(node));
+          });
 
   private final Queue<AutoCloseable> opened = new ConcurrentLinkedQueue<>();
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private int port;
+  private boolean hasPassword;
 
   /** One connection to each node, in the order of {@link RealCluster#nodes}. */
   private List<RawRespClient> three = List.of();
@@ -66,8 +85,7 @@ class HaProxyIT {
 
   @Test
   void socketIoAndBullMqCountAllTheirPeers() throws Exception {
-    assumeTrue(
-        NpmPrograms.install(), "there is no Node.js, or no package: see target/node/npm.log");
+    NpmPrograms.require();
     Path output = CLUSTER.logs().resolve("balancer.txt");
     Process program =
         NpmPrograms.node(List.of("balancer.mjs", Integer.toString(port)))
@@ -142,7 +160,7 @@ class HaProxyIT {
     subscribe(subscriber, "news");
     List<String> sent = new ArrayList<>();
 
-    for (int i = 0; i < 1500; i++) {
+    for (int i = 0; i < TestProfile.size(300, 1500); i++) {
       assertThat(at(i).call("PUBLISH", "news", "plain" + i)).isEqualTo(":1");
       sent.add(message("news", "plain" + i));
     }
@@ -158,8 +176,8 @@ class HaProxyIT {
   @Test
   void aClientIdNamesOneClientAtAllNodes() {
     List<RawRespClient> targets = connectToEach();
-    List<String> ids = targets.stream().map(HaProxyIT::id).toList();
-    assertThat(Stream.concat(ids.stream(), three.stream().map(HaProxyIT::id)))
+    List<String> ids = targets.stream().map(FailoverClientsIT::id).toList();
+    assertThat(Stream.concat(ids.stream(), three.stream().map(FailoverClientsIT::id)))
         .doesNotHaveDuplicates();
 
     for (int i = 0; i < 3; i++) {
@@ -191,11 +209,11 @@ class HaProxyIT {
     assertThat(at(1).call("CONFIG", "REWRITE")).isEqualTo("+OK");
     assertThat(at(2).call("ACL", "SETUSER", "app", "on", ">secret", "~*", "&*", "+@all"))
         .isEqualTo("+OK");
-    three.forEach(HaProxyIT::assertUserAndParameter);
+    three.forEach(FailoverClientsIT::assertUserAndParameter);
 
     CLUSTER.killAndStart(CLUSTER.nodes());
 
-    connectToEach().forEach(HaProxyIT::assertUserAndParameter);
+    connectToEach().forEach(FailoverClientsIT::assertUserAndParameter);
   }
 
   private static void assertUserAndParameter(RawRespClient client) {
@@ -244,23 +262,59 @@ class HaProxyIT {
     assertThat(at(index + 2).call("INCR", "orders")).startsWith(":");
   }
 
+  /** It runs last, since it leaves a password behind. */
   @Test
-  void aRollingRestartLosesAndDoublesNoPop() throws Exception {
+  @Order(Integer.MAX_VALUE)
+  void clientsContinueWhenTheirOwnNodeFailsAndARollingRestartDoublesNothing() throws Exception {
+    NpmPrograms.require();
+    assertThat(at(0).call("CONFIG", "SET", "requirepass", SECRET)).isEqualTo("+OK");
+    CLUSTER.nodes().forEach(node -> node.authenticate("default", SECRET));
+    hasPassword = true;
+    SentinelWriters writers = new SentinelWriters(CLUSTER, SENTINELS);
+    opened.add(writers);
+    writers.start();
+
+    writers.observe(
+        "cut",
+        true,
+        primary -> {
+          WIRING.isolate(primary);
+          writers.awaitWrites();
+          WIRING.heal();
+        });
+    writers.observe(
+        "kill",
+        true,
+        primary -> {
+          WIRING.kill(primary);
+          writers.awaitWrites();
+          WIRING.start(primary);
+        });
+    writers.observe("rolling restart", false, _ -> restartAllUnderPops(writers));
+  }
+
+  /** Stops the Sentinel clients' node whenever that has not had its turn. */
+  private void restartAllUnderPops(SentinelWriters writers) throws Exception {
+    CLUSTER.nodes().forEach(this::connectTo); // HAProxy has noticed the end of earlier faults
     // The workers of the first list wait for jobs. Those of the second have a backlog.
     List<JobList> lists =
-        List.of(new JobList("idle", 1, port, threads), new JobList("busy", 8, port, threads));
-
-    for (Node node : CLUSTER.nodes()) {
+        List.of(
+            new JobList("idle", 1, port, SECRET, threads),
+            new JobList("busy", 8, port, SECRET, threads));
+    List<Node> left = new ArrayList<>(CLUSTER.nodes());
+    while (!left.isEmpty()) {
+      Node next = left.remove(Math.max(0, left.indexOf(writers.primary())));
       for (JobList list : lists) {
-        list.addWorker(connectTo(node));
-        list.addWorker(connectTo(node));
-        list.awaitProgress();
+        list.addWorker(connectTo(next));
+        list.addWorker(connectTo(next));
       }
-      node.terminate();
-      node.start();
+      lists.forEach(JobList::awaitProgress);
+      next.terminate();
+      lists.forEach(JobList::slowDown);
+      next.start();
       CLUSTER.awaitWhole();
+      writers.awaitWrites();
     }
-
     for (JobList list : lists) {
       list.awaitProgress();
       list.stopAndAssertEachJobOnce();
@@ -288,6 +342,9 @@ class HaProxyIT {
         () -> {
           RawRespClient client = connect();
           try {
+            if (hasPassword) {
+              assertThat(client.call("AUTH", SECRET)).isEqualTo("+OK");
+            }
             assertThat(client.call("INFO", "server")).contains("tcp_port:" + node.respPort());
             assertThat(client.call("PING")).isEqualTo("+PONG");
             return client;

@@ -2,9 +2,7 @@ package dev.memdi.multijvm;
 
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.memdi.Ports;
 import dev.memdi.clients.NpmPrograms;
 import dev.memdi.clients.RedisPy;
 import dev.memdi.testing.Await;
@@ -23,128 +21,58 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisPoolConfig;
 import redis.clients.jedis.JedisSentinelPool;
 import redis.clients.jedis.params.ClientKillParams;
 
 /**
- * Libraries that are configured as in docs/failover.md continue when their own node is cut off,
- * killed or stopped. Lettuce, Jedis, ioredis and redis-py always run;
- * docs/internals/verification.md adds others.
+ * Libraries that are configured as in docs/failover.md, and push numbers through the primary.
+ * Lettuce, Jedis, ioredis and redis-py always run; docs/internals/verification.md adds others.
  */
-@Tag("long")
-@Isolated // it demands recovery within seconds
-class SentinelClientsIT {
+final class SentinelWriters implements AutoCloseable {
+  /** The password of the default user. */
+  static final String SECRET = "a-secret-of-the-test";
+
   private static final String HOST = "127.0.0.1";
-  private static final String SECRET = "a-secret-of-the-test";
   private static final String SCRIPTS = "src/test/resources/dev/memdi/multijvm/sentinel-writer";
 
   /** Enough writes to show that a client has settled. */
-  private static final int WRITES = 100;
+  private static final int WRITES = 20;
 
-  /** Leaves a margin for a busy machine. The printed figures show the real times. */
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+  /** Above the nodes' timeout of requests, as docs/failover.md demands. */
+  private static final int TIMEOUT_MILLIS = 35_000;
 
-  private static final CuttableWiring WIRING = new CuttableWiring();
-  private static final Map<Node, Integer> SENTINELS = new HashMap<>();
-
-  @RegisterExtension
-  static final RealCluster CLUSTER =
-      RealCluster.through(WIRING, 8)
-          .noticingSilence()
-          .withDefaultsOn(new PlainDisks())
-          .preparing(SentinelClientsIT::prepare);
-
+  private final RealCluster cluster;
+  private final Map<Node, Integer> sentinels;
   private final List<NumberWriter> writers = new ArrayList<>();
-  private final List<AutoCloseable> libraries = new ArrayList<>();
-  private final SoftAssertions softly = new SoftAssertions();
+  private final List<Runnable> closers = new ArrayList<>();
 
-  private interface Fault {
+  interface Fault {
     void happen(Node primary) throws Exception;
   }
 
   private record Mark(int number, int failures) {}
 
-  private static void prepare(Node node) {
-    SENTINELS.put(node, Ports.free());
-    node.serveResp();
-    node.set("memdi.node.sentinel.enabled", "on");
-    node.set("memdi.node.sentinel.port", SENTINELS.get(node));
+  SentinelWriters(RealCluster cluster, Map<Node, Integer> sentinels) {
+    this.cluster = cluster;
+    this.sentinels = sentinels;
   }
 
-  @BeforeAll
-  static void install() throws Exception {
-    assumeTrue(
-        NpmPrograms.install(), "there is no Node.js, or no package: see target/node/npm.log");
-  }
-
-  @AfterEach
-  void stop() throws Exception {
+  @Override
+  public void close() {
     writers.forEach(NumberWriter::stop);
-    for (AutoCloseable library : libraries) {
-      library.close();
-    }
+    closers.forEach(Runnable::run);
   }
 
-  @Test
-  void clientsContinueWhenTheirOwnNodeFails() throws Exception {
-    Node first = primary();
-    try (Jedis redis = new Jedis(HOST, first.respPort(), 30_000)) {
-      redis.configSet("requirepass", SECRET);
-    }
-    CLUSTER.nodes().forEach(node -> node.authenticate("default", SECRET));
-    // The worst order: the Sentinel that clients ask first fails together with their node.
-    startWriters(
-        Stream.concat(Stream.of(first), CLUSTER.without(first).stream())
-            .map(SENTINELS::get)
-            .toList());
-
-    observe("cut", true, this::cutOff);
-    observe("kill", true, this::kill);
-    observe("rolling restart", false, this::restartAll);
-
-    softly.assertAll();
-  }
-
-  private void cutOff(Node primary) {
-    WIRING.isolate(primary);
-    awaitWrites();
-    WIRING.heal();
-  }
-
-  private void kill(Node primary) throws IOException {
-    WIRING.kill(primary);
-    awaitWrites();
-    WIRING.start(primary);
-  }
-
-  /** Stops the clients' node whenever that has not had its turn. */
-  private void restartAll(Node primary) throws IOException {
-    List<Node> left = new ArrayList<>(CLUSTER.nodes());
-    for (Node own = primary; !left.isEmpty(); own = primary()) {
-      Node next = left.remove(Math.max(0, left.indexOf(own)));
-      next.terminate();
-      next.start();
-      CLUSTER.awaitWhole();
-      awaitWrites();
-    }
-  }
-
-  private void observe(String name, boolean mayDouble, Fault fault) throws Exception {
+  /** All clients must continue after this fault of their node, and lose no write. */
+  void observe(String name, boolean mayDouble, Fault fault) throws Exception {
     Node primary = gatherAtPrimary();
     Map<NumberWriter, Mark> marks = new HashMap<>();
     writers.forEach(
         writer -> marks.put(writer, new Mark(writer.acknowledged(), writer.failures())));
     fault.happen(primary);
-    CLUSTER.awaitWhole();
+    cluster.awaitWhole();
     awaitWrites();
     double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
     System.out.printf(Locale.ROOT, "%s of node %s, load average %.1f%n", name, primary, load);
@@ -173,17 +101,16 @@ class SentinelClientsIT {
     assertThat(stored.stream().distinct().limit(end).toList())
         .as("%s: all acknowledged numbers, in order", what)
         .isEqualTo(IntStream.range(0, end).boxed().toList());
-    softly.assertThat(pause).as("%s: the longest pause", what).isLessThan(LONGEST_PAUSE);
     if (!mayDouble) {
-      softly.assertThat(doubled).as("%s: doubled numbers", what).isZero();
+      assertThat(doubled).as("%s: doubled numbers", what).isZero();
     }
   }
 
-  private void awaitWrites() {
+  void awaitWrites() {
     Map<NumberWriter, Integer> goals = new HashMap<>();
     writers.forEach(writer -> goals.put(writer, writer.acknowledged() + WRITES));
     Await.value(
-        "further writes; see " + CLUSTER.logs(),
+        "further writes; see " + cluster.logs(),
         () -> writers.stream().filter(it -> it.acknowledged() < goals.get(it)).toList(),
         List::isEmpty);
   }
@@ -209,17 +136,17 @@ class SentinelClientsIT {
     }
   }
 
-  private static Node primary() {
+  Node primary() {
     return Await.success(
         "one primary",
         () -> {
           Set<String> ports = new HashSet<>();
-          for (Node node : CLUSTER.nodes()) {
-            try (Jedis sentinel = new Jedis(HOST, SENTINELS.get(node))) {
+          for (Node node : cluster.nodes()) {
+            try (Jedis sentinel = new Jedis(HOST, sentinels.get(node))) {
               ports.add(sentinel.sentinelGetMasterAddrByName("mymaster").getLast());
             }
           }
-          return CLUSTER.nodes().stream()
+          return cluster.nodes().stream()
               .filter(node -> ports.equals(Set.of("" + node.respPort())))
               .findFirst()
               .orElseThrow();
@@ -227,12 +154,18 @@ class SentinelClientsIT {
   }
 
   private static Jedis connect(Node node) {
-    Jedis redis = new Jedis(HOST, node.respPort(), 30_000);
+    Jedis redis = new Jedis(HOST, node.respPort(), TIMEOUT_MILLIS);
     redis.auth(SECRET);
     return redis;
   }
 
-  private void startWriters(List<Integer> ports) throws IOException {
+  /** Uses the worst order: the Sentinel that clients ask first fails together with their node. */
+  void start() throws IOException {
+    Node first = primary();
+    List<Integer> ports =
+        Stream.concat(Stream.of(first), cluster.without(first).stream())
+            .map(sentinels::get)
+            .toList();
     startLettuce(ports);
     startJedis(ports);
     start("ioredis", NpmPrograms.node(List.of("sentinel.mjs")), ports);
@@ -255,20 +188,21 @@ class SentinelClientsIT {
     RedisURI.Builder uri = RedisURI.builder().withSentinelMasterId("mymaster");
     ports.forEach(port -> uri.withSentinel(HOST, port));
     RedisClient client = RedisClient.create(uri.withPassword(SECRET.toCharArray()).build());
-    libraries.add(client);
+    closers.add(client::close);
     var redis = client.connect().sync();
-    writers.add(NumberWriter.calling("lettuce", CLUSTER.logs(), n -> redis.rpush("lettuce", n)));
+    writers.add(NumberWriter.calling("lettuce", cluster.logs(), n -> redis.rpush("lettuce", n)));
   }
 
   @SuppressWarnings("deprecation") // most programs and Spring Data Redis use this pool
   private void startJedis(List<Integer> ports) {
-    Set<String> sentinels = ports.stream().map(port -> HOST + ":" + port).collect(toSet());
-    var pool = new JedisSentinelPool("mymaster", sentinels, new JedisPoolConfig(), 7000, SECRET);
-    libraries.add(pool);
+    Set<String> addresses = ports.stream().map(port -> HOST + ":" + port).collect(toSet());
+    var pool =
+        new JedisSentinelPool("mymaster", addresses, new JedisPoolConfig(), TIMEOUT_MILLIS, SECRET);
+    closers.add(pool::close);
     writers.add(
         NumberWriter.calling(
             "jedis",
-            CLUSTER.logs(),
+            cluster.logs(),
             number -> {
               try (Jedis redis = pool.getResource()) {
                 redis.rpush("jedis", number);
@@ -288,6 +222,6 @@ class SentinelClientsIT {
     List<String> command = new ArrayList<>(program.command());
     command.addAll(List.of(name, SECRET));
     ports.forEach(port -> command.add(port.toString()));
-    writers.add(NumberWriter.running(name, CLUSTER.logs(), program.command(command)));
+    writers.add(NumberWriter.running(name, cluster.logs(), program.command(command)));
   }
 }

@@ -1,9 +1,8 @@
 package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.memdi.Ports;
+import com.google.protobuf.ByteString;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Operation;
@@ -11,7 +10,6 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
-import dev.memdi.clients.NpmPrograms;
 import dev.memdi.grpc.v1.WatchRequest;
 import dev.memdi.grpc.v1.WatchResponse;
 import dev.memdi.linearizability.CheckerRules;
@@ -19,6 +17,7 @@ import dev.memdi.linearizability.HistoryRecorder;
 import dev.memdi.linearizability.Linearizability;
 import dev.memdi.linearizability.Verdict;
 import dev.memdi.testing.Await;
+import dev.memdi.testing.TestProfile;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,28 +36,25 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import java.util.concurrent.locks.LockSupport;
 
-/** Clients that are generated from the .proto files use all nodes while a leader is killed. */
-@Tag("long")
-class GrpcClientsIT {
-  private static final int SHARDS = 3;
+/**
+ * Clients that are generated from the .proto files use all nodes while a leader is killed. Their
+ * history must be linearizable, and a resumed watch must miss nothing.
+ */
+final class GrpcClients implements KillWorkload {
+  private static final String PREFIX = "grpc";
   private static final int CLIENTS_PER_LANGUAGE = 2;
-  private static final int WRITES_PER_CLIENT_AND_NODE = 40;
+  private static final int WRITES_PER_CLIENT_AND_NODE = TestProfile.size(15, 40);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final Map<Node, Integer> PORTS = new ConcurrentHashMap<>();
 
-  @RegisterExtension
-  static final RealCluster CLUSTER =
-      RealCluster.direct(SHARDS)
-          .with("memdi.node.grpc.enabled", "on")
-          .preparing(node ->
-              node.set("memdi.node.grpc.port", PORTS.computeIfAbsent(node, _ -> Ports.free())));
+  /** Leaves most of the CPU to the nodes. */
+  private static final Duration BETWEEN_CALLS = Duration.ofMillis(20);
 
+  private final RealCluster cluster;
+  private final Map<Node, Integer> ports;
+  private final Node leader;
+  private final Future<?> firstWatch;
   private final HistoryRecorder recorder = HistoryRecorder.shared(System::nanoTime);
   private final AtomicLong operations = new AtomicLong();
   private final AtomicInteger processes = new AtomicInteger();
@@ -71,24 +67,12 @@ class GrpcClientsIT {
   /** A write as a watch reports it. A deletion has no value. */
   private record Change(String key, long revision, Optional<String> value) {}
 
-  @BeforeAll
-  static void install() throws Exception {
-    assumeTrue(
-        NpmPrograms.install(), "there is no Node.js, or no package: see target/node/npm.log");
-  }
-
-  @AfterEach
-  void stopClients() {
-    stopped = true;
-    clients.forEach(client -> client.caller.close());
-    watcher.close();
-  }
-
-  @Test
-  void historyIsLinearizableAndAResumedWatchMissesNothingWhenALeaderIsKilled() throws Exception {
-    Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
-    List<Node> others = CLUSTER.without(leader);
-    Future<?> firstWatch = watch(leader, "");
+  /** The watch begins at the leader that will be killed. */
+  GrpcClients(RealCluster cluster, Map<Node, Integer> ports, Node leader) throws Exception {
+    this.cluster = cluster;
+    this.ports = ports;
+    this.leader = leader;
+    firstWatch = watch(leader, "");
     Await.that("the start of the watch", () -> !watched.isEmpty() || firstWatch.isDone());
     if (firstWatch.isDone()) {
       firstWatch.get(); // throws the reason
@@ -97,13 +81,26 @@ class GrpcClientsIT {
       clients.add(new Client(new GrpcCaller.InJava()));
       clients.add(new Client(new GrpcCaller.InJavaScript()));
     }
-    awaitWritesOfEachClientAt(CLUSTER.nodes());
-    assertThat(CLUSTER.leads(leader, 0)).as("%s leads", leader).isTrue();
-    assertThat(firstWatch).isNotDone();
+  }
 
-    leader.kill();
-    for (int shard = 0; shard < SHARDS; shard++) {
-      CLUSTER.awaitLeader(shard, others);
+  @Override
+  public void close() {
+    stopped = true;
+    clients.forEach(client -> client.caller.close());
+    watcher.close();
+  }
+
+  @Override
+  public void awaitWork() throws Exception {
+    awaitWritesOfEachClientAt(cluster.nodes());
+    assertThat(firstWatch).isNotDone();
+  }
+
+  @Override
+  public void check() throws Exception {
+    List<Node> others = cluster.without(leader);
+    for (int shard = 0; shard < cluster.shards(); shard++) {
+      cluster.awaitLeader(shard, others);
     }
     awaitWritesOfEachClientAt(others);
 
@@ -147,10 +144,10 @@ class GrpcClientsIT {
 
   private void assertLinearizable() throws IOException {
     CheckerRules rules =
-        CheckerRules.STRICT.withShards(key -> HashSlot.shardOf(HashSlot.of(key), SHARDS));
+        CheckerRules.STRICT.withShards(key -> HashSlot.shardOf(HashSlot.of(key), cluster.shards()));
     Verdict verdict = Linearizability.check(recorder.history(), rules);
     if (!(verdict instanceof Verdict.Ok)) {
-      recorder.history().save(CLUSTER.logs().resolve("history"), verdict.toString());
+      recorder.history().save(cluster.logs().resolve("history"), verdict.toString());
     }
     assertThat(verdict.orFail().required()).isGreaterThanOrEqualTo(acknowledged.size());
   }
@@ -158,8 +155,12 @@ class GrpcClientsIT {
   private Future<?> watch(Node node, String token) {
     var responses =
         watcher
-            .stub(PORTS.get(node))
-            .watch(WatchRequest.newBuilder().setResumeToken(token).build());
+            .stub(ports.get(node))
+            .watch(
+                WatchRequest.newBuilder()
+                    .setPrefix(ByteString.copyFromUtf8(PREFIX))
+                    .setResumeToken(token)
+                    .build());
     return inThread(() -> {
       responses.forEachRemaining(watched::add);
       return null;
@@ -203,14 +204,14 @@ class GrpcClientsIT {
     }
 
     private Void run() throws IOException {
-      ClientOperations choices = new ClientOperations("grpc", random, operations);
-      List<Node> nodes = new ArrayList<>(CLUSTER.nodes());
+      ClientOperations choices = new ClientOperations(PREFIX, random, operations);
+      List<Node> nodes = new ArrayList<>(cluster.nodes());
       while (!stopped) {
         Node node = nodes.get(random.nextInt(nodes.size()));
         Operation operation = choices.next();
-        Request request = new Request(operation, CLUSTER.ack(), Consistency.LINEARIZABLE, TIMEOUT);
+        Request request = new Request(operation, cluster.ack(), Consistency.LINEARIZABLE, TIMEOUT);
         long call = recorder.invoked(processes.incrementAndGet(), request);
-        Outcome outcome = caller.ask(PORTS.get(node), operation);
+        Outcome outcome = caller.ask(ports.get(node), operation);
         recorder.completed(call, outcome);
         if (outcome instanceof Outcome.Done(Result result, var _)) {
           choices.learn(operation, result);
@@ -224,6 +225,7 @@ class GrpcClientsIT {
         } else if (node.isStopped()) {
           nodes.remove(node);
         }
+        LockSupport.parkNanos(BETWEEN_CALLS.toNanos());
       }
       return null;
     }
