@@ -2,7 +2,6 @@ package dev.memdi.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
@@ -49,8 +48,6 @@ class AuditTrailTest {
   void listen() {
     logger.iteratorForAppenders().forEachRemaining(console::add);
     appender.start();
-    logger.setLevel(Level.INFO);
-    logger.setAdditive(false);
     console.forEach(logger::detachAppender);
     logger.addAppender(appender);
   }
@@ -58,8 +55,6 @@ class AuditTrailTest {
   @AfterEach
   void leave() {
     logger.detachAppender(appender);
-    logger.setLevel(null);
-    logger.setAdditive(true);
     console.forEach(logger::addAppender);
   }
 
