@@ -15,7 +15,6 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Pekko's contracts of a journal and a snapshot store, embedded and through the client. */
 @Tag("cluster")
-@Tag("long")
 @SharesClusters
 class ClusterTckTest {
   private static final String PLUGINS =
@@ -42,16 +41,19 @@ class ClusterTckTest {
   }
 
   @TestFactory
+  @Tag("long")
   Stream<DynamicTest> remoteJournal() {
     return TckSuites.run(new Journal(remote()));
   }
 
   @TestFactory
+  @Tag("long")
   Stream<DynamicTest> embeddedSnapshotStore() {
     return TckSuites.run(new Snapshots(embedded()));
   }
 
   @TestFactory
+  @Tag("long")
   Stream<DynamicTest> remoteSnapshotStore() {
     return TckSuites.run(new Snapshots(remote()));
   }

@@ -37,7 +37,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Typed entities and queries, in an application whose configuration starts its node. */
 @Tag("cluster")
-@Tag("long")
 class PersistencePluginsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -177,6 +176,7 @@ class PersistencePluginsTest {
   }
 
   @Test
+  @Tag("long")
   void recoveryReadsManyEventsAndLargeOnes() {
     ActorRef<Notebook.Write> first = actors.spawn(Notebook.create("n"));
     write(first, IntStream.range(0, 600).mapToObj(i -> "-" + i).toArray(String[]::new));

@@ -6,11 +6,12 @@ import dev.memdi.Memdi;
 import dev.memdi.Ports;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.command.WireReply;
+import dev.memdi.testing.SharesClusters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** How searches behave on a connection. own-replies.txt has their options and errors. */
 @Tag("cluster")
-@Tag("long")
+@SharesClusters
 class SearchCommandsTest {
   private static RespNode nodes;
 
@@ -27,17 +28,11 @@ class SearchCommandsTest {
 
   @BeforeAll
   static void start() {
-    nodes = RespNode.start(3, "memdi.cluster.shards = 4");
-  }
-
-  @AfterAll
-  static void stop() {
-    nodes.close();
+    nodes = RespNode.sharedThree();
   }
 
   @BeforeEach
   void createIndex() {
-    assertThat(call("FLUSHALL")).isEqualTo("+OK");
     assertThat(call("FT.CREATE i PREFIX 2 a: b: SCHEMA t TAG CASESENSITIVE n NUMERIC"))
         .isEqualTo("+OK");
   }
@@ -91,6 +86,7 @@ class SearchCommandsTest {
   }
 
   @Test
+  @Tag("long")
   void aggregationReadsAllPagesOfAllShards() {
     // One shard has more matches than a page.
     client.call(
@@ -190,6 +186,42 @@ class SearchCommandsTest {
       assertThat(reader.call("FT.SEARCH", "alias", "*")).isEqualTo("[:1, b:1, [t, secret]]");
       assertThat(reader.call("FT.DROPINDEX", "i", "DD")).startsWith("-NOPERM");
     }
+  }
+
+  @Test
+  void deniedUserCreatesNoIndexInAnyShard() {
+    GuardedRespNode guarded = new GuardedRespNode(nodes.cluster().node(1));
+    try (RawRespClient shop = guarded.user("shop", "read,write default/a:")) {
+      assertThat(shop.call("FT.CREATE all SCHEMA t TAG".split(" "))).startsWith("-NOPERM");
+      assertThat(shop.call("FT.CREATE own PREFIX 1 a: SCHEMA t TAG".split(" "))).isEqualTo("+OK");
+    }
+    assertThat(call("FT._LIST")).isEqualTo("[i, own]");
+  }
+
+  @Test
+  void argumentsAreBoundedInSizeAndNumber() {
+    String large = " " + "x".repeat(800_000);
+    assertThat(call("FT.SEARCH i * RETURN 3" + large.repeat(3))).contains("over the limit");
+    assertThat(call("FT.SEARCH i * RETURN 4097" + numbered(4097, " f#"))).contains("4096");
+    assertThat(call("FT.SEARCH i * PARAMS 32770" + numbered(16_385, " p# v"))).contains("16384");
+    assertThat(call("FT.CREATE j PREFIX 4097" + numbered(4097, " #") + " SCHEMA t TAG"))
+        .contains("4096");
+  }
+
+  private static String numbered(int count, String pattern) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> pattern.replace("#", "" + i))
+        .collect(Collectors.joining());
+  }
+
+  @Test
+  void aggregationReadsDocumentsAboveTheBoundOfAReplyInPages() {
+    String filler = "f".repeat(900_000);
+    for (int n = 0; n < 6; n++) {
+      call("HSET a:{x}" + n + " filler " + filler);
+    }
+    assertThat(call("FT.AGGREGATE i * LOAD 1 filler GROUPBY 0 REDUCE COUNT 0 AS c"))
+        .isEqualTo("[:1, [c, 6]]");
   }
 
   @Test
