@@ -124,6 +124,12 @@ class GuardedAdministrationTest {
   }
 
   @Test
+  void userWhoMayOperateMayNotManageUsers() {
+    may("operate");
+    assertThat(isDenied(administration.execute(new AdminCommand.RemoveUser("bob")))).isTrue();
+  }
+
+  @Test
   void whatAnOperatorDidLastIsRecordedWithItsName() {
     may("operate");
     administration.removeNode("held");

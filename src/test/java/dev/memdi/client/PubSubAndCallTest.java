@@ -149,7 +149,6 @@ class PubSubAndCallTest {
 
   /** The listener blocks, which would stop the publisher if it ran on an event loop. */
   @Test
-  @Tag("long")
   void slowListenerLosesMessagesAndLearnsOfIt() throws Exception {
     Texts texts = Place.NODE.store().texts();
     CompletableFuture<Void> mayContinue = new CompletableFuture<>();

@@ -121,4 +121,11 @@ class LinkSilenceTest {
     pass(500);
     assertThat(channel.isOpen()).isTrue();
   }
+
+  @Test
+  void frameAboveTheLimitClosesTheLinkBeforeItsBytesArrive() {
+    channel.writeInbound(Unpooled.copyInt(5 << 20));
+
+    assertThat(channel.isOpen()).isFalse();
+  }
 }

@@ -222,4 +222,10 @@ class LuaLimitsTest {
                 }))
         .isEqualTo(IntStream.range(0, 200).mapToObj(n -> 100.0 * n + 100).toList());
   }
+
+  @Test
+  void stringOfAGibibyteIsRefusedWhateverTheMemory() {
+    assertThatThrownBy(() -> LuaRuns.state(SMALL).checkLength(LuaLimits.LARGEST_OBJECT))
+        .hasMessageContaining("1 GiB");
+  }
 }

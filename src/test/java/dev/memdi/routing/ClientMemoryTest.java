@@ -2,6 +2,7 @@ package dev.memdi.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.routing.memory.InputBudget;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -129,5 +130,23 @@ class ClientMemoryTest {
     first.release();
     assertThat(events).containsExactly("first", "second", "third");
     assertThat(memory.isTight()).isFalse();
+  }
+
+  @Test
+  void requestIsNotAdmittedWhileOthersFillTheInputBudget() {
+    InputBudget.Part other = memory.input().part();
+    other.holds(Runtime.getRuntime().maxMemory(), 1);
+    assertThat(memory.admits(memory.input().part(), 1 << 20)).isFalse();
+
+    other.holds(0);
+    assertThat(memory.admits(memory.input().part(), 1 << 20)).isTrue();
+  }
+
+  @Test
+  void largeRequestIsNotAdmittedWhileTheHeapIsNearlyFull() {
+    memory.guard().collected(95, 100, true);
+
+    assertThat(memory.admits(memory.input().part(), 1 << 20)).isFalse();
+    assertThat(memory.admits(memory.input().part(), 1 << 10)).isTrue();
   }
 }

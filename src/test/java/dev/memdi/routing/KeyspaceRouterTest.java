@@ -379,4 +379,18 @@ class KeyspaceRouterTest {
   private static Outcome done(Result result) {
     return new Outcome.Done(result, new Assurance.Acknowledged(Ack.QUORUM));
   }
+
+  @Test
+  void queueForTheNewShardsIsBounded() {
+    submit(set("a"));
+    old.only().refuse(merged.asSuccessor());
+    Operation.Set large = Operation.Set.of(Key.utf8("a"), Bytes.wrap(new byte[1 << 20]));
+    for (int i = 0; i < 70; i++) {
+      submit(large);
+    }
+
+    assertThat(outcomes)
+        .containsOnly(
+            new Outcome.Refused(new Refusal.Busy("this node's queue for the new shards")));
+  }
 }

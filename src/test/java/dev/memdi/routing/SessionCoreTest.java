@@ -33,6 +33,7 @@ import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.routing.memory.HeapGuard;
+import dev.memdi.routing.memory.WriteBudget;
 import dev.memdi.search.shard.IndexCodec;
 import dev.memdi.search.shard.IndexRequest;
 import java.time.Duration;
@@ -827,5 +828,30 @@ class SessionCoreTest {
 
     assertThat(told).containsExactly("first", "again");
     assertThat(core.isEmpty()).isTrue();
+  }
+
+  private static Request writeOf(int bytes) {
+    Operation set = Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[bytes]));
+    return new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMinutes(1));
+  }
+
+  @Test
+  void largeWriteIsRefusedWhileOtherShardsHoldTheMemoryForWrites() {
+    assertThat(memory.writes().tryAcquire(memory.memoryForRequests())).isTrue();
+
+    assertThat(core.add(new Submission(writeOf(100_000), _ -> {}), 0)).contains(WriteBudget.FULL);
+    assertThat(core.add(new Submission(writeOf(100), _ -> {}), 0)).isEmpty();
+  }
+
+  @Test
+  void backlogBehindAFullWindowIsBounded() {
+    Backlog backlog = new Backlog(core, memory, new ManualClock());
+    List<Outcome> outcomes = new ArrayList<>();
+    Request write = writeOf(50_000).patiently();
+    for (int i = 0; i < 800; i++) { // more than the window and the backlog hold together
+      backlog.add(new Submission(write, outcomes::add));
+    }
+
+    assertThat(outcomes).containsOnly(new Outcome.Refused(ClientMemory.FULL));
   }
 }

@@ -223,4 +223,15 @@ class KeyspaceScriptsTest implements ScriptKeys {
     assertThat(send("FUNCTION", "RESTORE", dump)).isEqualTo("OK");
     assertThat(send("FCALL", "f", "0")).isEqualTo("y");
   }
+
+  @Test
+  void flushInATransactionNeedsItsCommand() {
+    List<Bytes> all = List.of(Bytes.EMPTY);
+    var flush = new Step.Script(List.of(Bytes.utf8("FLUSHALL")), List.of(), 0, now, 1);
+
+    Outcome outcome =
+        scripts.run(flush.with(new Step.Script.Allowed(all, all, all, "- flushall ")), this);
+
+    assertThat(outcome.toString()).contains("NOPERM");
+  }
 }

@@ -44,13 +44,25 @@ class UserChangesTest {
 
   /** Writes users without any check, as memdi 0.3 did. */
   private void store(int users) {
+    store(users, MANY_PATTERNS);
+  }
+
+  private void store(int users, List<String> patterns) {
     List<String> rules = new ArrayList<>(List.of("on"));
-    rules.addAll(MANY_PATTERNS);
+    rules.addAll(patterns);
     var entry = UserEntries.entry(new UserFeed.Stored("1", rules)).toBytes();
     for (int i = 0; i < users; i++) {
       var set = Operation.Set.of(UserEntries.keyOf("old" + i), entry);
       router.submit(ClusterCatalog.request(set, TIMEOUT), _ -> {});
     }
+  }
+
+  @Test
+  void numberOfUsersIsBounded() {
+    store(UserRules.MAX_USERS, List.of());
+
+    assertThat(change("more", List.of("on")).toString()).contains("delete one first");
+    assertThat(change("old0", List.of("off"))).isInstanceOf(Verdict.Accepted.class);
   }
 
   @Test

@@ -20,6 +20,7 @@ import dev.memdi.grpc.v1.KeyValueGrpc;
 import dev.memdi.grpc.v1.SetRequest;
 import dev.memdi.grpc.v1.SetResponse;
 import dev.memdi.grpc.v1.WatchResponse;
+import dev.memdi.routing.memory.HeapGuard;
 import dev.memdi.testing.Await;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -210,6 +211,18 @@ class GrpcServerTest extends GrpcEdgeFixture {
     writes.getFirst().answer.complete(SetResponse.getDefaultInstance());
     roundTrip();
     write(CallOptions.DEFAULT, valueOf(100_000));
+  }
+
+  @Test
+  void largeRequestIsRefusedWhileTheHeapIsNearlyFull() {
+    HeapGuard guard = backend(settings()).memory().guard();
+    guard.collected(95, 100, true);
+    try {
+      new RawCall(client, SET, valueOf(100_000))
+          .isRefused(Code.RESOURCE_EXHAUSTED, "the memory for requests");
+    } finally {
+      guard.collected(0, 100, true);
+    }
   }
 
   @Test

@@ -69,6 +69,7 @@ public class HttpAuthenticationTest extends HttpEdgeFixture {
     get("/kv/orders:1", "Authorization", SHOP).is(200);
     get("/kv/orders:1", "Authorization", "bearer s1").is(200);
     assertThat(get("/kv?prefix=", "Authorization", SHOP).is(200).text()).contains("orders:1");
+    get("/databases", "Authorization", SHOP).is(200); // without the count of the internal keys
   }
 
   @Test

@@ -79,13 +79,14 @@ class AnnouncedWritesTest {
     "SET other v, false",
     "DEL s:1, true",
     "DEL other, false",
+    "UNLINK s:1, false",
     "MSET other s:1, false",
     "EVAL return 1 s:1, true",
     "EVAL return 1 other, false"
   })
   void writeIsPendingAndChargedOnlyIfItsUserMayWriteTheKey(String write, boolean announced)
       throws Exception {
-    access.with("shop", "secret", "read", "write default/s:");
+    access.withRules("shop", "secret", "on nopass %R~* %W~s:* +@all -unlink");
     assertThat(shop.call("AUTH", "shop", "secret")).isEqualTo("+OK");
     shop.write("PING\r\nGET held\r\n");
     assertThat(shop.read()).isEqualTo("+PONG");

@@ -307,6 +307,18 @@ class MemdiCommandsTest {
   }
 
   @Test
+  void sessionOfAnUnlimitedUserEndsWhenThatUserIsLimited() {
+    node.access()
+        .with("shop", "secret of shop", "read,write", "publish,subscribe", "status,operate,manage");
+    SessionTicket ticket = ticket(client);
+    assertThat(increment(client, ticket, 1)).isInstanceOf(ClientAnswer.class);
+
+    node.access().with("shop", "secret of shop", "read,write default/orders:");
+
+    assertThat(increment(client, ticket, 2)).isEqualTo(new UnknownSession(7, false));
+  }
+
+  @Test
   void userWatchesOnlyWhatItMayRead() {
     int shard = HashSlot.shardOf(HashSlot.of(KEY), 4);
     ChangesQuestion present = new ChangesQuestion(shard, ChangesQuestion.UNKNOWN, Bytes.EMPTY, 0);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharesClusters;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,18 @@ class PermissionsTest {
     for (String answer : answers) {
       assertThat(client.read()).isEqualTo(answer);
     }
+  }
+
+  private static void setRules(String user, String rules) {
+    node.access().withRules(user, "secret", "on nopass " + rules);
+  }
+
+  /** A client of a new user with the rules of {@code ACL SETUSER}. */
+  private static RawRespClient ruled(String user, String rules) {
+    setRules(user, rules);
+    RawRespClient client = node.stranger();
+    assertThat(client.call("AUTH", user, "secret")).isEqualTo("+OK");
+    return client;
   }
 
   private static String denied(String what) {
@@ -82,6 +95,16 @@ class PermissionsTest {
       node.access().with("shop", "secret of shop", "read,write default/{a:}");
       assertThat(shop.call("EXEC"))
           .isEqualTo("[+OK, " + denied("write default/b{a:}1; it may write default/{a:}") + ", x]");
+    }
+  }
+
+  @Test
+  void execDoesNotRunACommandThatTheUserHasLostSinceMulti() {
+    try (RawRespClient shop = ruled("shop", "~* +@all")) {
+      shop.write("MULTI\r\nDEL a:1\r\nGET a:1\r\n");
+      assertAnswers(shop, "+OK", "+QUEUED", "+QUEUED");
+      setRules("shop", "~* +@all -del");
+      assertThat(shop.call("EXEC")).startsWith("[-NOPERM ").endsWith("'del' command, 1]");
     }
   }
 
@@ -179,8 +202,126 @@ class PermissionsTest {
           .contains("redis_version", "maxmemory_policy", "role:master")
           .doesNotContain("connected_clients", "used_memory", "db0");
       assertThat(monitor.call("INFO")).contains("connected_clients", "used_memory", "db0");
+      assertThat(shop.call("INFO", "stats")).doesNotContain("total_commands_processed");
+      assertThat(monitor.call("INFO", "stats")).contains("total_commands_processed");
       assertThat(shop.call("CONFIG", "GET", "*")).contains("databases").doesNotContain("port");
       assertThat(monitor.call("CONFIG", "GET", "*")).contains("databases", "port");
+    }
+  }
+
+  @Test
+  void commandThatAsksTheLeaderNeedsItsKey() {
+    try (RawRespClient shop = node.user("shop", "read,write default/a:")) {
+      shop.write("MULTI\r\nOBJECT IDLETIME b:1\r\nDISCARD\r\n");
+      assertAnswers(shop, "+OK", denied("read default/b:1; it may read default/a:"), "+OK");
+    }
+  }
+
+  @Test
+  void monitorShowsOnlyTheArgumentsThatItsUserMaySee() {
+    try (RawRespClient viewer = node.user("viewer", "status", "read default/a:", "subscribe news");
+        RawRespClient ruled = ruled("ruled", "~* &* +monitor");
+        RawRespClient admin = node.admin()) {
+      assertThat(List.of(viewer.call("MONITOR"), ruled.call("MONITOR"))).containsOnly("+OK");
+      for (String command : List.of("SET a:1 shown", "PUBLISH news shown")) {
+        admin.call(command.split(" "));
+        assertThat(viewer.read()).contains("shown");
+      }
+      for (String command :
+          List.of(
+              "SET b:1 hidden", "ECHO hidden", "PUBLISH other hidden", "PUBSUB NUMSUB hidden")) {
+        admin.call(command.split(" "));
+        assertThat(viewer.read()).contains("redacted").doesNotContain("hidden");
+      }
+
+      node.access().with("viewer", "secret of viewer", "read");
+      admin.call("PING");
+      assertThat(viewer.read()).isEqualTo("closed");
+    }
+  }
+
+  @Test
+  void trackingClientDropsItsCacheWhenItsUserChanges() {
+    try (RawRespClient shop = node.user("shop", "read")) {
+      shop.call("HELLO", "3");
+      assertThat(shop.call("CLIENT", "TRACKING", "ON")).isEqualTo("+OK");
+      assertThat(shop.call("GET", "a:1")).isEqualTo("1");
+
+      node.access().with("shop", "secret of shop", "read default/b:");
+
+      assertThat(shop.read()).isEqualTo("[invalidate, [a:1]]");
+    }
+  }
+
+  private static String eval(RawRespClient client, String call) {
+    return client.call("EVAL", "return redis.call(" + call + ")", "0");
+  }
+
+  @Test
+  void scriptSeesOnlyTheChannelsOfItsUser() {
+    try (RawRespClient listener = node.admin();
+        RawRespClient knownToScripts = RespNode.sharedOne().raw(0);
+        RawRespClient shop = node.user("shop", "read,write", "subscribe news");
+        RawRespClient deaf = node.user("deaf", "read,write");
+        RawRespClient ruled = ruled("ruled", "~* &news +@all")) {
+      for (String channel : List.of("news", "other")) {
+        listener.call("SUBSCRIBE", channel);
+        knownToScripts.call("SUBSCRIBE", channel);
+      }
+
+      assertThat(eval(shop, "'pubsub', 'channels'")).isEqualTo("[news]");
+      assertThat(eval(shop, "'pubsub', 'numsub', 'other'")).contains("ACL failure");
+      assertThat(eval(deaf, "'pubsub', 'channels'")).contains("ACL failure");
+      assertThat(
+              List.of(
+                  eval(ruled, "'pubsub', 'numsub', 'news', 'other'"),
+                  ruled.call("PUBSUB", "NUMSUB", "news", "other")))
+          .containsOnly("[news, :1, other, :0]");
+    }
+  }
+
+  @Test
+  void scriptLearnsNothingAboutKeysThatItsUserMayNotRead() {
+    try (RawRespClient shop = node.user("shop", "read,write default/a:");
+        RawRespClient blind = node.user("blind", "write");
+        RawRespClient admin = node.admin()) {
+      assertThat(eval(blind, "'dbsize'")).contains("ACL failure");
+      assertThat(eval(shop, "'memory', 'stats'")).contains("ACL failure");
+      assertThat(eval(admin, "'info', 'memory'")).contains("used_memory");
+      assertThat(eval(shop, "'info', 'memory'")).doesNotContain("used_memory");
+    }
+  }
+
+  @Test
+  void nobodyPublishesOnTheChannelOfSentinel() {
+    try (RawRespClient admin = node.admin()) {
+      assertThat(admin.call("PUBLISH", "+switch-master", "x")).contains("only memdi publishes");
+      assertThat(eval(admin, "'publish', '+switch-master', 'x'")).contains("only memdi publishes");
+    }
+  }
+
+  @Test
+  void slowLogShowsTheArgumentsOfAnAdministrativeCommandOnlyToWhoMayRunIt() {
+    try (RawRespClient ruled = ruled("ruled", "~* &* +@all -client|kill");
+        RawRespClient admin = node.admin()) {
+      admin.call("CONFIG", "SET", "slowlog-log-slower-than", "0");
+      admin.call("CLIENT", "KILL", "ID", "987654321");
+
+      assertThat(admin.call("SLOWLOG", "GET")).contains("987654321");
+      assertThat(ruled.call("SLOWLOG", "GET")).contains("KILL").doesNotContain("987654321");
+    }
+  }
+
+  @Test
+  void ruleForOneCommandDoesNotAdmitAnAnonymousJavaClient() {
+    RespNode real = RespNode.sharedOne();
+    try (RawRespClient admin = real.raw(0)) {
+      assertThat(admin.call("ACL SETUSER default reset on nopass +ping".split(" ")))
+          .isEqualTo("+OK");
+    }
+    try (RawRespClient anonymous = real.raw(0)) {
+      assertThat(anonymous.call("PING")).isEqualTo("+PONG");
+      assertThat(anonymous.call("MEMDI", "HELLO", "1")).startsWith("-NOAUTH");
     }
   }
 }

@@ -1,9 +1,11 @@
 package dev.memdi.routing.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
+import dev.memdi.access.CommandPermissions;
 import dev.memdi.access.Grant;
 import dev.memdi.access.Grants;
 import dev.memdi.access.Origin;
@@ -17,6 +19,8 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Copies;
+import dev.memdi.api.Database;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.ElementQuery;
@@ -26,6 +30,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteNumber;
 import dev.memdi.api.codec.FreezeChange;
@@ -33,10 +38,17 @@ import dev.memdi.command.PlainShard;
 import dev.memdi.command.control.ControlRequest;
 import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.config.Limits;
+import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.raft.core.log.LogPosition;
+import dev.memdi.routing.BlockingCall;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.PlainRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.search.GatherRules;
+import dev.memdi.routing.search.IndexReads;
+import dev.memdi.search.shard.IndexCodec;
+import dev.memdi.search.shard.IndexRequest;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,6 +60,7 @@ import org.junit.jupiter.api.Test;
 
 class GuardedRouterTest {
   private final List<String> recorded = new ArrayList<>();
+  private final List<IndexRequest.Body> askedOfIndexes = new ArrayList<>();
   private boolean includesWrites;
   private int level = ClusterView.Node.LATEST;
   private Step.Script.Allowed ofScript;
@@ -63,10 +76,18 @@ class GuardedRouterTest {
             }
 
             @Override
+            public void copies(
+                Key key, List<String> voters, int needed, Duration t, Consumer<Copies> whenDone) {
+              whenDone.accept(new Copies(1, List.of()));
+            }
+
+            @Override
             public void submit(Request request, Consumer<Outcome> whenDone) {
               if (request.operation() instanceof Operation.Exec exec) {
                 ofScript = ((Step.Script) exec.steps().steps().getFirst()).allowed();
                 whenDone.accept(new Outcome.Unknown("no scripts run here"));
+              } else if (request.operation() instanceof Operation.Fetch fetch) {
+                askedOfIndexes.add(IndexCodec.readRequest(fetch).body());
               } else if (request.operation() instanceof Operation.ReadEach) {
                 whenDone.accept(new Outcome.Unknown("the guard has passed it"));
               } else {
@@ -95,6 +116,12 @@ class GuardedRouterTest {
 
   private static User user(String... grants) {
     return new User("shop", List.of(), new Grants(Stream.of(grants).map(Grant::parse).toList()));
+  }
+
+  /** A user with all keys, and with all commands but one. */
+  private static User without(String command) {
+    var commands = new CommandPermissions("- " + command + " ");
+    return new User("shop", List.of(), new Grants(List.of(Grant.parse("read,write")), commands));
   }
 
   private static Limits limits(int key, int value) {
@@ -298,12 +325,168 @@ class GuardedRouterTest {
     assertThat(recorded).contains("copy-shard default/0 DENIED", "copy-shard default/0 DONE");
   }
 
+  @Test
+  void userWithoutGetSeesNoValueByAnyPath() {
+    Key key = Key.utf8("orders:1");
+    submit(set("orders:1"));
+    user = without("get");
+    Refusal denied = Refusal.Invalid.denied(user.lacksCommand("get"));
+
+    assertThat(router.refuseRead(key)).contains(denied);
+    assertThat(router.refuseAll(Bytes.EMPTY)).contains(denied);
+    assertThat(router.glance(0, Consistency.LOCAL).read(new Operation.Get(key)))
+        .isEqualTo(new Outcome.Refused(denied));
+    List<Object> events = new ArrayList<>();
+    router.changes(0, Bytes.EMPTY, 1, changes -> events.addAll(changes.events()));
+    assertThat(events).isEmpty();
+    assertThat(isAskedForCopies("orders:1")).isFalse();
+  }
+
+  @Test
+  void quorumReadNeedsThePermissionToItsKey() {
+    assertThat(isAskedForCopies("orders:1")).isTrue();
+    assertThat(isAskedForCopies("carts:1")).isFalse();
+  }
+
+  private boolean isAskedForCopies(String key) {
+    List<Copies> answers = new ArrayList<>();
+    router.copies(Key.utf8(key), List.of("a"), 1, Duration.ofSeconds(1), answers::add);
+    return answers.equals(List.of(new Copies(1, List.of())));
+  }
+
+  @Test
+  void raisingRevisionsNeedsAllKeysAndTheCommandRestore() {
+    List<Boolean> refused = new ArrayList<>();
+    for (User each : List.of(user, without("restore"), without("get"))) {
+      user = each;
+      router.raise(0, new Revision(9), Duration.ofSeconds(1), no -> refused.add(no.isPresent()));
+    }
+    assertThat(refused).containsExactly(true, true, false);
+  }
+
+  @Test
+  void searchNeedsItsCommand() {
+    user = without("ft.search");
+
+    assertThatThrownBy(this::indexReads).hasMessageContaining(user.lacksCommand("ft.search"));
+  }
+
+  @Test
+  void noQueryOfALimitedUserRunsBeforeThePrefixesOfItsIndexAreKnown() {
+    var _ = indexReads().tagValues(Bytes.utf8("index"), Bytes.utf8("field"));
+
+    assertThat(askedOfIndexes).containsExactly(new IndexRequest.Info());
+  }
+
+  private IndexReads indexReads() {
+    return router.indexReads(
+        "ft.search",
+        new IndexReads.Options(
+            Duration.ofSeconds(1),
+            1 << 20,
+            1 << 20,
+            new ClientMemory(1 << 20, Runnable::run),
+            () -> false,
+            new ManualClock(),
+            Runnable::run,
+            (_, _) -> {},
+            GatherRules.SOUND));
+  }
+
+  @Test
+  void snapshotForNamesNeedsThePermissionToOperateUnlessTheEdgeChecksCommands() {
+    List<ShardCopy.Opening> answers = new ArrayList<>();
+    router.copyForNames(0, answers::add);
+    router.ofCheckedCommands().copyForNames(0, answers::add);
+
+    assertThat(answers)
+        .hasExactlyElementsOfTypes(ShardCopy.Opening.Refused.class, ShardCopy.Opening.Opened.class);
+    assertThat(router.lists(Key.utf8("orders:1"))).isTrue();
+    assertThat(router.lists(Key.utf8("carts:1"))).isFalse();
+  }
+
+  @Test
+  void keyOfAnotherDatabaseCannotBeSpelledOut() {
+    user = User.ANYBODY;
+
+    assertThat(submit(new Operation.Get(Database.key(1, Bytes.utf8("k")))))
+        .isEqualTo(new Outcome.Refused(Database.RESERVED));
+  }
+
+  @Test
+  void blockingCallNeedsItsKeyAndItsCommandAndAKeyWithinTheLimit() {
+    assertThat(block("BLPOP carts:1 0")).asString().contains("may not", "carts:1");
+    user = without("blpop");
+    assertThat(block("BLPOP k 0"))
+        .isEqualTo(new Outcome.Refused(Refusal.Invalid.denied(user.lacksCommand("blpop"))));
+    user = User.ANYBODY;
+    limits = limits(4, 8);
+    assertThat(block("BLPOP 12345 0"))
+        .isEqualTo(new Outcome.Refused(new Refusal.TooLarge("the key", 5, 4)));
+  }
+
+  private Outcome block(String command) {
+    List<Outcome> outcomes = new ArrayList<>();
+    router.block(
+        new BlockingCall(
+            (Step.Call) stepOf(command),
+            Ack.QUORUM,
+            Consistency.LINEARIZABLE,
+            Duration.ofSeconds(1),
+            outcomes::add));
+    return outcomes.getFirst();
+  }
+
+  private static Step stepOf(String command) {
+    return ((Operation.Steps) PlainShard.operation(command)).steps().getFirst();
+  }
+
+  private static Step.Script script(String command, String... keys) {
+    List<Bytes> words = Stream.of(command.split(" ")).map(Bytes::utf8).toList();
+    return new Step.Script(words, Stream.of(keys).map(Key::utf8).toList(), 0, 0, 0);
+  }
+
+  @Test
+  void scriptNeedsItsKeysAndAChangeOfScriptsNeedsAllKeys() {
+    assertThat(router.refuse(List.of(script("EVAL s 1 orders:1", "orders:1")))).isEmpty();
+    assertThat(router.refuse(List.of(script("EVAL s 1 carts:1", "carts:1")))).isPresent();
+    for (String grant : List.of("read", "write")) {
+      user = user(grant);
+      assertThat(router.refuse(List.of(script("FUNCTION FLUSH")))).as(grant).isPresent();
+    }
+    assertThat(router.refuse(List.of(script("EVAL_RO s 0")))).isPresent();
+  }
+
+  @Test
+  void plainSetsPassUncheckedOnlyIfNoCheckWouldRefuseThem() {
+    limits = limits(12, 4);
+    GuardedRouter all = router.allDatabases();
+    assertThat(all.unguardedFor(sets(Bytes.utf8("orders:1"), 4))).isNotNull();
+
+    assertThat(all.unguardedFor(sets(Bytes.utf8("orders:1"), 5))).isNull();
+    assertThat(all.unguardedFor(sets(Bytes.utf8("orders:123456"), 4))).isNull();
+    assertThat(all.unguardedFor(sets(Bytes.utf8("carts:1"), 4))).isNull();
+    assertThat(router.unguardedFor(sets(Bytes.utf8("orders:1"), 4))).isNull();
+    user = without("set");
+    assertThat(all.unguardedFor(sets(Bytes.utf8("orders:1"), 4))).isNull();
+    user = User.ANYBODY;
+    assertThat(all.unguardedFor(sets(Database.prefix(1), 4))).isNull();
+  }
+
+  private static PlainSets sets(Bytes name, int valueLength) {
+    PlainSets sets = new PlainSets(name.concat(Bytes.wrap(new byte[valueLength])).array(), 1);
+    sets.add(0, name.length(), name.length(), valueLength);
+    return sets;
+  }
+
   /** Every step that names a key. */
   private static List<Step> stepsOn(Key key) {
     Key other = Key.utf8("k");
     Step delete = new Step.Make(Operation.Delete.of(key));
     return List.of(
         delete,
+        stepOf("LPOP " + key),
+        script("EVAL s 1 " + key, key.toString()),
         new Step.Look(key),
         new Step.Peek(key),
         new Step.Inspect(new Operation.Elements(key, CollectionType.SET, new ElementQuery.Size())),
@@ -328,6 +511,9 @@ class GuardedRouterTest {
         new ArrayList<>(
             List.of(
                 new Operation.Get(key),
+                PlainShard.operation("LINDEX 12345 0"),
+                new Operation.Exec(
+                    new Operation.Steps(List.of(), List.of(new Step.Look(key))), false),
                 new Operation.GetMany(List.of(Key.utf8("1234"), key)),
                 new Operation.ReadEach(List.of(new Operation.Contains(key))),
                 new Operation.Increment(key, 1),
@@ -355,6 +541,9 @@ class GuardedRouterTest {
             new Step.Make(Operation.Set.of(key, nine)),
             new Step.Make(new Operation.Append(key, nine)),
             new Step.Splice(key, 0, nine),
+            stepOf("RPUSH k 123456789"),
+            script("EVAL 123456789 0"),
+            onHash(new ElementEdit.Restore(0, true, List.of(Element.named(nine)))),
             onHash(new ElementEdit.Put(List.of(new Element(Bytes.EMPTY, nine)), true)),
             onHash(new ElementEdit.Put(List.of(Element.named(nine)), true)),
             onHash(new ElementEdit.Increase(nine, 1)),

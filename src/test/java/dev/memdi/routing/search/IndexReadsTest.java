@@ -146,6 +146,23 @@ class IndexReadsTest {
   }
 
   @Test
+  void copiesOfTheQueryForAllShardsCountAsTheCommandsMemory() {
+    memory = 100_000;
+    assertThatThrownBy(() -> search("x".repeat(30_000)))
+        .hasMessageContaining(Refusal.TooLarge.MEMORY);
+    assertThat(requests).isZero();
+  }
+
+  @Test
+  void searchEndsAtTheFirstAnswerThatExceedsTheCommandsMemory() {
+    memory = 5000;
+    isSlow = submission -> submission.shard() > 0;
+    SearchOptions all = parse("* LIMIT 0 1000");
+
+    assertThat(reads().search(INDEX, all.search(), 0)).isCompletedExceptionally();
+  }
+
+  @Test
   void largeSearchesTakeTurnsWhileOtherRequestsPass() {
     for (CompletableFuture<Hits> next : startThreeLargeSearches()) {
       assertThat(search("* LIMIT 0 1")).containsExactly(0);

@@ -91,9 +91,8 @@ class ShardIndexTest {
   }
 
   @Test
-  @Tag("long")
   void oneLongWordDoesNotKeepALargeDocumentOnTheHeap() {
-    docs.put("a", "tea ".repeat(200_000) + "x".repeat(33_000));
+    docs.put("a", "tea ".repeat(100_000) + "x".repeat(33_000));
     assertThat(docs.index.bytes()).isLessThan(1000);
     assertThat(docs.index.lastError()).contains("32 KiB");
   }
@@ -130,7 +129,6 @@ class ShardIndexTest {
   }
 
   @Test
-  @Tag("long")
   void documentWithTooManyWordsFailsAloneUntilItIsReplaced() {
     docs.put("a", "tea");
     docs.put("b", "tea");

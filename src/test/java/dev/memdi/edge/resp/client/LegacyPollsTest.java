@@ -111,4 +111,20 @@ class LegacyPollsTest {
       assertThat(keyspace.reads).hasValue(1);
     }
   }
+
+  @Test
+  void pollOfAUserWhoLostThePermissionGetsNoChange() {
+    SplitKeyspace keyspace = new SplitKeyspace(1);
+    long waiting = poll(keyspace, poll(keyspace, 0).next()).next();
+    long unread = poll(keyspace, 0).next();
+    keyspace.reads.set(0);
+
+    for (long from : List.of(waiting, unread)) {
+      CompletableFuture<Changes> page = new CompletableFuture<>();
+      ChangesQuestion question = new ChangesQuestion(0, 0, Bytes.EMPTY, from);
+      polls.poll(new LegacyPolls.Poll(1, keyspace, question, () -> false, page::complete));
+      assertThat(page.orTimeout(30, TimeUnit.SECONDS).join().events()).isEmpty();
+    }
+    assertThat(keyspace.reads).hasValue(0);
+  }
 }

@@ -168,4 +168,32 @@ class RequestQueueTest {
     assertThat(inbox.shouldRead(true)).isTrue();
     assertThat(ofAll).hasValue(0);
   }
+
+  @Test
+  void slowReaderHasItsOwnLimitForUnparsedInput() {
+    Settings small =
+        Settings.from(
+            ConfigFactory.parseString(
+                    """
+                    memdi.node.resp.in-flight-bytes = 1KiB
+                    memdi.limits { value = 1KiB, session-pending-bytes = 8KiB }
+                    """)
+                .withFallback(ConfigFactory.load()));
+    RequestQueue slow =
+        new RequestQueue(small, small::limits, ofAll, budget, budget, guard, () -> false);
+
+    slow.append(pings(1000));
+    assertThat(slow.shouldRead(false)).isTrue();
+    slow.append(pings(1000));
+    assertThat(slow.shouldRead(false)).isFalse();
+  }
+
+  @Test
+  void longPipelineIsDroppedWhileOthersHoldTheMemoryOfAll() {
+    var _ = uploading();
+
+    inbox.append(pings(5000));
+
+    assertThat(inbox.protocolError()).isPresent();
+  }
 }

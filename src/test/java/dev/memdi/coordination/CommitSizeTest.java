@@ -1,0 +1,19 @@
+package dev.memdi.coordination;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.memdi.api.WriteBounds;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class CommitSizeTest {
+  @Test
+  void partsOfACommitMustFitIntoOneMessage() {
+    WriteBounds bounds = new WriteBounds(1000, 10_000, 1 << 30, WriteBounds.Room.FREE);
+    CommitSize size =
+        new CommitSize(new CoordinatorLimits(10_000, Duration.ofSeconds(1)), bounds, 0);
+    size.add(10_000);
+
+    assertThatThrownBy(() -> size.add(1)).isInstanceOf(CommitSize.Exceeded.class);
+  }
+}

@@ -1,0 +1,33 @@
+package dev.memdi.edge.http.route;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.codec.DecodeBudget;
+import dev.memdi.config.Limits;
+import org.junit.jupiter.api.Test;
+
+class JsonTest {
+  @Test
+  void bodyWithWideTextNeedsMemoryForItsCopies() {
+    Json.checkHeap(Bytes.utf8("e".repeat(200)), 1000);
+
+    assertThatThrownBy(() -> Json.checkHeap(Bytes.utf8("é".repeat(100)), 1000))
+        .isInstanceOf(Rejection.class);
+  }
+
+  @Test
+  void stringAboveTheLimitOfAValueIsNotDecoded() {
+    Bytes body = Bytes.utf8("{\"value\": \"" + "x".repeat(2 << 20) + "\"}");
+    Limits limits = new Limits(32, 1024, 3, 5, 4 << 20, 1 << 30);
+
+    assertThatThrownBy(() ->
+            Json.read(
+                body, new DecodeBudget(1 << 30, _ -> new IllegalStateException(), _ -> {}), limits))
+        .isInstanceOfSatisfying(
+            Rejection.class,
+            rejection ->
+                assertThat(rejection.problem()).isEqualTo(Problem.tooLong("the value", 1024)));
+  }
+}
