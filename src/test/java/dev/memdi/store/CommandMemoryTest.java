@@ -11,6 +11,7 @@ import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.PlainShard;
 import dev.memdi.command.registry.DataCommands;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -205,5 +206,17 @@ class CommandMemoryTest {
       first.endTurn();
     }
     other.join();
+  }
+
+  @Test
+  void copyUnderTheOldLimitsMustFitIntoOneOperation() {
+    PlainShard old = new PlainShard();
+    old.useOldLimits();
+    String push = "RPUSH list " + "x".repeat(1 << 20);
+    for (int i = 0; i < 33; i++) {
+      old.run(push);
+    }
+
+    assertThat(old.run("COPY list copy")).contains("the answer", "over the limit");
   }
 }

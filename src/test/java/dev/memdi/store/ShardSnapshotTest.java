@@ -10,10 +10,12 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.command.RandomCalls;
+import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -229,5 +231,22 @@ class ShardSnapshotTest {
         .isInstanceOf(MalformedBytesException.class)
         .hasMessageContaining(message);
     assertThat(assembler.next()).isEqualTo(next);
+  }
+
+  @Test
+  void snapshotKeepsTheCursorsOfOnlyItsLatestPages() throws ReflectiveOperationException {
+    SnapshotPages pages = (SnapshotPages) field(shard.capture(64), "pages");
+    long position = 0;
+    for (int page = 0; page < 20; page++) {
+      position = pages.at(position, 1, 0).next();
+    }
+
+    assertThat((Map<?, ?>) field(pages, "cursors")).hasSize(8);
+  }
+
+  private static Object field(Object of, String name) throws ReflectiveOperationException {
+    Field field = of.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(of);
   }
 }

@@ -220,13 +220,18 @@ public class HttpAuthenticationTest extends HttpEdgeFixture {
   }
 
   @Test
-  void theSameSecretIsCheckedOnceForAConnection() throws IOException {
+  void theSameSecretIsCheckedOnceForAConnectionUntilItsUserChanges() throws IOException {
     try (RawHttpClient client = connection()) {
       for (int i = 0; i < 3; i++) {
         client.send(request("GET /kv/orders%3A1", SHOP));
         assertThat(client.answer().status()).startsWith("HTTP/1.1 404");
       }
       assertThat(access.authentications()).isEqualTo(1);
+
+      access.with("shop", "s1", "read");
+      client.send(request("GET /kv/orders%3A1", SHOP));
+      assertThat(client.answer().status()).startsWith("HTTP/1.1 404");
+      assertThat(access.authentications()).isEqualTo(2);
     }
   }
 

@@ -97,7 +97,7 @@ class MemoryBoundsTest {
   @CsvSource({
     "SET k LARGE, APPEND k LARGE",
     "JSON.SET k $ {\"a\":\"LARGE\"}, JSON.MERGE k $ {\"b\":\"LARGE\"}",
-    "DEL k, SETBIT k 1000000 1",
+    "DEL k, SETBIT k 100000000 1",
     "DEL k, XADD k * a LARGE b LARGE",
     "JSON.SET k $ [\"LARGE\"], JSON.ARRAPPEND k $ \"LARGE\"",
     "'JSON.SET k $ [0,0]', JSON.SET k $[*] \"LARGE\"",
@@ -190,9 +190,10 @@ class MemoryBoundsTest {
   }
 
   @Test
-  void textOfADocumentCountsAsTheCommandsMemory() {
+  void textOfADocumentIsBoundedByTheAnswerAndTheCommandsMemory() {
     call("JSON.SET k $ [" + "0,".repeat(999) + "0]");
 
+    assertThat(call("JSON.GET k INDENT " + "x".repeat(300)).startsWith("-ERR the answer")).isTrue();
     assertThat(call("JSON.GET k INDENT " + "x".repeat(3000))).contains("the command's memory");
   }
 
