@@ -34,7 +34,7 @@ import java.util.concurrent.locks.LockSupport;
  *
  * <ul>
  *   <li>{@code work} waits for more writes in each keyspace.
- *   <li>{@code features KEYSPACE} uses each feature of the client once. All nodes must be up.
+ *   <li>{@code features KEYSPACE PREFIX} uses each feature once, with new keys. All nodes must be up.
  *   <li>{@code check} stops writing, and reads every acknowledged write.
  * </ul>
  */
@@ -49,10 +49,13 @@ final class ReleasedClient {
   /** Leaves most of the CPU to the nodes. */
   private static final Duration BETWEEN_WRITES = Duration.ofMillis(25);
 
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(3);
+
   private final List<String> nodes;
   private final MemdiClient client;
   private final List<Writer> writers = new ArrayList<>();
   private volatile boolean stopped;
+  private volatile boolean awaited;
 
   private ReleasedClient(List<String> nodes) {
     this.nodes = nodes;
@@ -77,7 +80,7 @@ final class ReleasedClient {
       String[] words = line.split(" ");
       switch (words[0]) {
         case "work" -> work();
-        case "features" -> features(words[1]);
+        case "features" -> features(words[1], words[2]);
         case "check" -> check();
         default -> throw new IllegalArgumentException(line);
       }
@@ -87,9 +90,12 @@ final class ReleasedClient {
 
   private void work() throws InterruptedException {
     writers.forEach(writer -> writer.progress.drainPermits());
+    awaited = true;
+    writers.forEach(writer -> LockSupport.unpark(writer.thread));
     for (Writer writer : writers) {
       writer.progress.acquire(PROGRESS);
     }
+    awaited = false;
   }
 
   private void check() throws InterruptedException {
@@ -101,28 +107,27 @@ final class ReleasedClient {
     }
   }
 
-  private void features(String created) throws InterruptedException {
+  private void features(String created, String prefix) throws InterruptedException {
     for (String keyspace : List.of("default", "orders", created)) {
       KeyValues store = client.keyspace(keyspace).within(PATIENCE);
-      String prefix = created + "/";
       values(store, prefix);
       collections(store.texts(), store.texts(), prefix);
       watchAndLock(store.texts(), prefix);
     }
-    leaderless(created);
+    leaderless(prefix);
   }
 
   /** A client stays with the node of its URL, so each node writes and the next one reads. */
-  private void leaderless(String round) {
+  private void leaderless(String prefix) {
     for (int i = 0; i < nodes.size(); i++) {
       try (MemdiClient one = MemdiClient.connect("memdi://" + nodes.get(i));
           MemdiClient next = MemdiClient.connect("memdi://" + nodes.get((i + 1) % nodes.size()))) {
         for (String keyspace : LEADERLESS) {
           Texts writer = one.keyspace(keyspace).within(PATIENCE).with(Ack.ALL).texts();
           Texts reader = next.keyspace(keyspace).within(PATIENCE).texts();
-          collections(writer, reader, round + "/" + i + "/");
-          writer.increment(round + "/nodes", 1);
-          expect(keyspace, Optional.of("" + (i + 1)), reader.get(round + "/nodes"));
+          collections(writer, reader, prefix + i + "/");
+          writer.increment(prefix + "nodes", 1);
+          expect(keyspace, Optional.of("" + (i + 1)), reader.get(prefix + "nodes"));
         }
       }
     }
@@ -189,6 +194,7 @@ final class ReleasedClient {
 
     private void run() {
       for (long i = 1; !stopped; i++) {
+        long begun = System.nanoTime();
         String key = "client/" + i;
         if (WITH_LEADERS.contains(keyspace)) {
           expect("the counter of " + keyspace, i, store.texts().increment("client/counter", 1));
@@ -197,8 +203,15 @@ final class ReleasedClient {
           acknowledged.add(key);
           progress.release();
         }
-        LockSupport.parkNanos(BETWEEN_WRITES.toNanos());
+        pause(System.nanoTime() - begun);
       }
+    }
+
+    /** Slow nodes get longer pauses, or the writers would take all their time. */
+    private void pause(long writeNanos) {
+      boolean hurries = awaited && progress.availablePermits() < PROGRESS;
+      long more = hurries ? 0 : Math.min(4 * writeNanos, LONGEST_PAUSE.toNanos());
+      LockSupport.parkNanos(BETWEEN_WRITES.toNanos() + more);
     }
 
     /** The client does not retry a leaderless write whose node stops. */

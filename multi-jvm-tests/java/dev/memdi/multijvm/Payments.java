@@ -29,8 +29,15 @@ final class Payments implements AutoCloseable {
   private final List<Payer> payers = new ArrayList<>();
   private final ScheduledExecutorService threads;
   private final Queue<String> faults = new ConcurrentLinkedQueue<>();
+  private final Duration longestExtraPause;
 
   Payments(List<Node> nodes) {
+    this(nodes, Duration.ZERO);
+  }
+
+  /** Clients that pause longer after a slow payment, unless the test waits for their progress. */
+  Payments(List<Node> nodes, Duration longestExtraPause) {
+    this.longestExtraPause = longestExtraPause;
     for (Node node : nodes) {
       payers.add(new Payer(node, "{a}near-" + node, "{a}near-" + node));
       payers.add(new Payer(node, "{a}far-" + node, "{b}far-" + node));
@@ -39,19 +46,17 @@ final class Payments implements AutoCloseable {
     for (Payer payer : payers) {
       var _ =
           threads.scheduleWithFixedDelay(
-              payer::pay, 0, BETWEEN_PAYMENTS.toMillis(), TimeUnit.MILLISECONDS);
+              payer::payIfDue, 0, BETWEEN_PAYMENTS.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 
   /** Waits for further payments of each client. */
   void awaitProgress() {
-    List<Integer> before = payers.stream().map(payer -> payer.done.size()).toList();
-    for (int i = 0; i < payers.size(); i++) {
-      Payer payer = payers.get(i);
-      int wanted = before.get(i) + PROGRESS;
+    payers.forEach(payer -> payer.wanted = payer.done.size() + PROGRESS);
+    for (Payer payer : payers) {
       Await.until(
           "payments at " + payer.node,
-          () -> Await.unless(payer.done.size() >= wanted, payer.lastReplies));
+          () -> Await.unless(payer.done.size() >= payer.wanted, payer.lastReplies));
     }
   }
 
@@ -74,6 +79,8 @@ final class Payments implements AutoCloseable {
     private final Queue<String> done = new ConcurrentLinkedQueue<>();
     private final Queue<String> refused = new ConcurrentLinkedQueue<>();
     private volatile String lastReplies = "no reply";
+    private volatile int wanted;
+    private long due = System.nanoTime();
     private int sent;
 
     /** The names of its keys start with {@code account} or with {@code shop}. */
@@ -83,7 +90,16 @@ final class Payments implements AutoCloseable {
       this.shop = shop;
     }
 
-    void pay() {
+    void payIfDue() {
+      long begun = System.nanoTime();
+      if (begun - due >= 0 || done.size() < wanted) {
+        pay();
+        long ended = System.nanoTime();
+        due = ended + Math.min(6 * (ended - begun), longestExtraPause.toNanos());
+      }
+    }
+
+    private void pay() {
       sent++;
       String id = Integer.toString(sent);
       try {

@@ -23,7 +23,7 @@ class ReshardingReleasedClientsIT {
     Node node = CLUSTER.nodes().getFirst();
     List<Process> clients = new ArrayList<>();
     try {
-      for (Release release : List.of(Release.V0_1_0, Release.V0_2_0, Release.V0_3_0)) {
+      for (Release release : Release.ALL) {
         release.build();
         clients.add(release.client(SOURCE, List.of("127.0.0.1:" + node.respPort())).start());
       }

@@ -3,10 +3,15 @@ package dev.memdi.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.command.WireReply;
+import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import redis.clients.jedis.Jedis;
@@ -15,10 +20,12 @@ import redis.clients.jedis.exceptions.JedisDataException;
 /**
  * Three nodes of an earlier release are upgraded to this build, one after the other and under load.
  * HTTP clients, {@link Payments} and a program with the Java client of that release work all the
- * time.
+ * time. At the end, the shards are merged into one, and all data is checked.
  */
 final class RollingUpgrade {
   private static final Path TYPES = Path.of("multi-jvm-tests/projects/ReleasedTypes.java");
+  private static final int PATIENCE_MILLIS = 60_000;
+  private static final String CREATE_INDEX = "FT.CREATE shops PREFIX 1 shop: SCHEMA city TAG";
 
   private final Release release;
   private final RealCluster cluster;
@@ -26,10 +33,17 @@ final class RollingUpgrade {
   /** Whether the release has all of Redis' types, and transactions over several shards. */
   private final boolean hasAllTypes;
 
+  /** Whether the release has search, documents and resharding. */
+  private final boolean hasSearch;
+
+  /** The keys that the search index must have. */
+  private final List<String> shops = new ArrayList<>();
+
   RollingUpgrade(Release release, RealCluster cluster) {
     this.release = release;
     this.cluster = cluster;
     this.hasAllTypes = !release.equals(Release.V0_1_0);
+    this.hasSearch = !List.of(Release.V0_1_0, Release.V0_2_0, Release.V0_3_0).contains(release);
   }
 
   static RealCluster clusterOf(Release release) {
@@ -37,6 +51,8 @@ final class RollingUpgrade {
             ? RealCluster.withEarlierDefault()
             : RealCluster.direct(2))
         .on(new PlainDisks())
+        .outwaitingStalls()
+        .with("memdi.requests.timeout", "25s")
         .with("memdi.keyspaces", "[{name=default},{name=presence,mode=leaderless,durability=sync}]")
         .preparing(node -> {
           node.install(Optional.of(release));
@@ -48,46 +64,75 @@ final class RollingUpgrade {
     List<Node> nodes = cluster.nodes();
     create(nodes.getFirst(), "orders", "shards=1");
     create(nodes.getFirst(), "carts", "mode=leaderless&durability=sync&copies=3");
+    UpgradedSessions sessions = new UpgradedSessions(nodes);
     try (Application application = new Application();
         HttpClients clients = HttpClients.start(cluster);
-        Payments payments = new Payments(nodes)) {
+        Payments payments = new Payments(nodes, Duration.ofSeconds(3))) {
       application.ask("work");
+      if (hasAllTypes) {
+        sessions.openUnused(nodes.getFirst());
+      }
       for (Node node : nodes) {
-        assertThat(version(node)).isEqualTo(release.version());
-        node.terminate();
-        clients.awaitProgress();
-        application.ask("work");
-
-        node.install(Optional.empty());
-        clients.startAgain(node);
-        cluster.awaitWhole();
-        assertThat(version(node)).isEqualTo(System.getProperty("test.version"));
-
-        // Until the last round, each version leads a shard that has a follower of the other one.
-        lead(0, node);
-        lead(1, nodes.getLast());
-        clients.awaitProgressAt(List.of(node));
-        // The catalog works between the versions, whichever of them takes the order.
-        String created = "after-" + node;
-        create(node == nodes.getFirst() ? node : nodes.getLast(), created, "shards=1");
-        application.ask("features " + created);
-        boolean allNodesHaveTypes = hasAllTypes || node == nodes.getLast();
-        useSeveralShards(node, allNodesHaveTypes);
-        useDocuments(node, node == nodes.getLast());
-        if (release.equals(Release.V0_3_0) && node == nodes.getFirst()) {
-          importDocumentTooEarly();
-        }
-        if (allNodesHaveTypes) {
+        upgrade(node, application, clients);
+        useFeatures(node, application);
+        if (hasAllTypes || node == nodes.getLast()) {
           payments.awaitProgress();
         }
         if (hasAllTypes) {
+          sessions.openAndUseAll(node);
           TestCommand.run(release.client(TYPES, addresses()));
         }
       }
+      // The check of their history assumes a fixed number of shards.
+      clients.stop();
+      mergeShards();
+      payments.awaitProgress();
+      application.ask("features after-" + nodes.getLast() + " merged/");
       application.ask("check");
       payments.judge();
       clients.judge();
       assertThat(clients.troubles()).isEmpty();
+    }
+  }
+
+  private void upgrade(Node node, Application application, HttpClients clients) throws Exception {
+    assertThat(version(node)).isEqualTo(release.version());
+    node.terminate();
+    clients.awaitProgress();
+    application.ask("work");
+
+    node.install(Optional.empty());
+    clients.startAgain(node);
+    cluster.awaitWhole();
+    assertThat(version(node)).isEqualTo(System.getProperty("test.version"));
+
+    // Until the last round, each version leads a shard that has a follower of the other one.
+    lead(0, node);
+    lead(1, cluster.nodes().getLast());
+    clients.awaitProgressAt(List.of(node));
+  }
+
+  /** What the release has works at once. All else is refused until the last node is upgraded. */
+  private void useFeatures(Node upgraded, Application application) throws Exception {
+    Node last = cluster.nodes().getLast();
+    boolean isFirst = upgraded == cluster.nodes().getFirst();
+    // The catalog works between the versions, whichever of them takes the order.
+    String created = "after-" + upgraded;
+    create(isFirst ? upgraded : last, created, "shards=1");
+    application.ask("features %1$s %1$s/".formatted(created));
+    useSeveralShards(upgraded, hasAllTypes || upgraded == last);
+    useDocuments(upgraded, hasSearch || upgraded == last);
+    if (hasSearch || upgraded == last) {
+      useSearch(upgraded);
+    } else {
+      searchTooEarly(upgraded, last);
+      reshardTooEarly(upgraded, last);
+    }
+    if (isFirst && release.equals(Release.V0_3_0)) {
+      importDocumentTooEarly();
+    }
+    if (isFirst && hasSearch) {
+      reshardingWaits(upgraded, last);
     }
   }
 
@@ -97,7 +142,7 @@ final class RollingUpgrade {
 
   /** Transactions and backups span shards as soon as no node of 0.1.0 is left. */
   private void useSeveralShards(Node node, boolean upgraded) {
-    try (Jedis redis = new Jedis("127.0.0.1", node.respPort())) {
+    try (Jedis redis = new Jedis("127.0.0.1", node.respPort(), PATIENCE_MILLIS)) {
       redis.mset("{a}from", "1", "{b}to", "2");
       if (upgraded) {
         Await.success("the level of transactions", () -> redis.rename("{a}from", "{b}to"));
@@ -121,7 +166,7 @@ final class RollingUpgrade {
   /** A script logs only its effects, so no check of a command's log entry guards older nodes. */
   private static void useDocuments(Node node, boolean upgraded) {
     String script = "return redis.call('JSON.SET', KEYS[1], '$', '[]')";
-    try (Jedis redis = new Jedis("127.0.0.1", node.respPort())) {
+    try (Jedis redis = new Jedis("127.0.0.1", node.respPort(), PATIENCE_MILLIS)) {
       for (String key : List.of("{a}document", "{b}document")) {
         if (upgraded) {
           Await.success("the level of documents", () -> redis.eval(script, 1, key));
@@ -144,13 +189,92 @@ final class RollingUpgrade {
     }
   }
 
+  /** {@link #useSearch} could not create its index if one of these commands had left a trace. */
+  private static void searchTooEarly(Node upgraded, Node old) {
+    assertThat(call(upgraded, CREATE_INDEX))
+        .startsWith("-")
+        .contains("without search indexes: upgrade all nodes first");
+    assertThat(call(old, CREATE_INDEX)).startsWith("-ERR unknown command");
+  }
+
+  /** Adds a shop to each of two shards. The first call also creates the index. */
+  private void useSearch(Node node) {
+    if (shops.isEmpty()) {
+      Await.value("the level of search", () -> call(node, CREATE_INDEX), "+OK"::equals);
+    }
+    for (String tag : List.of("{a}", "{b}")) {
+      String shop = "shop:" + tag + node;
+      assertThat(call(node, "HSET " + shop + " city Bonn")).isEqualTo(":1");
+      shops.add(shop);
+    }
+    assertShopsAreFound();
+  }
+
+  private void assertShopsAreFound() {
+    for (Node node : cluster.nodes()) {
+      try (RawRespClient client = new RawRespClient(node.respPort())) {
+        WireReply found =
+            client.exactly(List.of("FT.SEARCH", "shops", "@city:{Bonn}", "NOCONTENT"));
+        assertThat(found.items().stream().skip(1).map(WireReply::text))
+            .as("%s at %s", found, node)
+            .containsExactlyInAnyOrderElementsOf(shops);
+      }
+    }
+  }
+
+  private static String call(Node node, String command) {
+    try (RawRespClient client = new RawRespClient(node.respPort())) {
+      return client.call(command.split(" "));
+    }
+  }
+
+  private void reshardTooEarly(Node upgraded, Node old) throws Exception {
+    String[] merge = {"keyspace", "reshard", "default", "--shards", "1"};
+    Commands.Said said = Commands.memdi(upgraded, merge);
+    assertThat(said.text()).contains("without resharding: upgrade all nodes first");
+    assertThat(said.exitCode()).isNotZero();
+    said = Commands.memdi(old, merge);
+    assertThat(said.exitCode()).as(said.text()).isNotZero();
+    assertIsNotResharded(upgraded);
+  }
+
+  /** Both versions can reshard, but they don't do it together. */
+  private void reshardingWaits(Node upgraded, Node old) throws Exception {
+    ReshardingCommands.command(upgraded, "reshard", "--shards", "1");
+    ReshardingCommands.await(
+        upgraded,
+        "the reason for waiting",
+        status -> status.path("obstacle").asText().contains("finish the upgrade"));
+    ReshardingCommands.command(old, "reshard", "--cancel");
+    ReshardingCommands.await(
+        upgraded, "the cancellation", status -> status.path("phase").asText().equals("idle"));
+    assertIsNotResharded(upgraded);
+  }
+
+  private void assertIsNotResharded(Node node) throws Exception {
+    JsonNode status = ReshardingCommands.status(node);
+    assertThat(status.path("phase").asText()).as("%s", status).isEqualTo("idle");
+    assertThat(status.path("shards").asInt()).as("%s", status).isEqualTo(cluster.shards());
+  }
+
+  /** The upgrade notes recommend this for three nodes. */
+  private void mergeShards() {
+    ReshardingCommands.command(cluster.nodes().getLast(), "reshard", "--shards", "1", "--wait");
+    for (Node node : cluster.nodes()) {
+      ReshardingCommands.await(
+          node, "one shard at " + node, status -> status.path("shards").asInt() == 1);
+    }
+    assertShopsAreFound();
+    assertThat(call(cluster.nodes().getFirst(), "JSON.GET {b}document")).isEqualTo("[]");
+  }
+
   private static String version(Node node) throws Exception {
     return node.status().path("version").asText();
   }
 
   /** Retries the order: the catalog of a ready node of 0.1.0 may not have a leader yet. */
   private void create(Node node, String keyspace, String settings) {
-    String command = "/cluster/keyspaces/%s?timeout=10s&%s".formatted(keyspace, settings);
+    String command = "/cluster/keyspaces/%s?timeout=25s&%s".formatted(keyspace, settings);
     awaitStatus(node, "PUT", command, 202);
     for (Node each : cluster.nodes()) {
       awaitStatus(each, "GET", "/kv/missing?keyspace=" + keyspace, 404);

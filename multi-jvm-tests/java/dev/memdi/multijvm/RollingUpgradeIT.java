@@ -7,8 +7,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A {@link RollingUpgrade} from the last release. */
 @Tag("long")
+@Tag("ci")
 class RollingUpgradeIT {
-  private static final Release RELEASE = Release.V0_3_0;
+  private static final Release RELEASE = Release.V0_4_0;
 
   @RegisterExtension static final RealCluster CLUSTER = RollingUpgrade.clusterOf(RELEASE);
 

@@ -22,36 +22,31 @@ import dev.memdi.edge.resp.RawRespClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Uses the Java client's protocol directly, since a client hides that its session was rejected. */
-@Tag("long")
-class SessionUpgradeIT {
-  @RegisterExtension static final RealCluster CLUSTER = RollingUpgrade.clusterOf(Release.V0_2_0);
+/**
+ * Sessions that nodes of both versions open during an upgrade. It uses the Java client's protocol
+ * directly, since a client hides that its session was rejected.
+ */
+final class UpgradedSessions {
+  private final List<Node> nodes;
+  private final List<SessionTicket> sessions = new ArrayList<>();
 
-  @BeforeAll
-  static void buildRelease() throws Exception {
-    Release.V0_2_0.build();
+  UpgradedSessions(List<Node> nodes) {
+    this.nodes = nodes;
   }
 
-  @Test
-  void eachNodeAcceptsEachSessionThroughoutAnUpgrade() throws Exception {
-    List<SessionTicket> sessions = new ArrayList<>(List.of(open(CLUSTER.nodes().getFirst())));
-    for (Node node : CLUSTER.nodes()) {
-      node.terminate();
-      node.install(Optional.empty());
-      node.start();
-      CLUSTER.awaitWhole();
-      sessions.add(open(node));
+  /** Opens one more session. Each node must accept each session, and apply its write once. */
+  void openAndUseAll(Node node) throws Exception {
+    sessions.add(open(node));
 
-      CLUSTER.nodes().forEach(asked -> sessions.forEach(session -> sendFirstWrite(asked, session)));
+    nodes.forEach(asked -> sessions.forEach(session -> sendFirstWrite(asked, session)));
 
-      assertThat(node.send("GET", "/kv/count").body()).isEqualTo(String.valueOf(sessions.size()));
-    }
+    assertThat(node.send("GET", "/kv/count").body()).isEqualTo(String.valueOf(sessions.size()));
+  }
+
+  /** Opens a session that has no write before the first node is upgraded. */
+  void openUnused(Node node) {
+    sessions.add(open(node));
   }
 
   private static SessionTicket open(Node node) {

@@ -5,10 +5,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A {@link RollingUpgrade} from release 0.1.0, which skips the releases after it. */
+/** A {@link RollingUpgrade} from release 0.3.0, with its default of eight shards. */
 @Tag("long")
-class SkippingUpgradeIT {
-  private static final Release RELEASE = Release.V0_1_0;
+class UpgradeFrom030IT {
+  private static final Release RELEASE = Release.V0_3_0;
 
   @RegisterExtension static final RealCluster CLUSTER = RollingUpgrade.clusterOf(RELEASE);
 

@@ -5,9 +5,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A {@link RollingUpgrade} from the release before the last one. */
+/** A {@link RollingUpgrade} from release 0.2.0. */
 @Tag("long")
-class SkippingOneReleaseIT {
+class UpgradeFrom020IT {
   private static final Release RELEASE = Release.V0_2_0;
 
   @RegisterExtension static final RealCluster CLUSTER = RollingUpgrade.clusterOf(RELEASE);
