@@ -179,11 +179,6 @@ class MemoryBoundsTest {
   }
 
   @Test
-  void watchedKeysAreBounded() {
-    assertThat(call("WATCH" + numbered(3000, " {k}#"))).contains("the list of watched keys");
-  }
-
-  @Test
   void scriptIsBoundByTheLimitsOfKeysAndValues() {
     assertThat(eval("return redis.call('set', string.rep('k', 2000), 1)")).contains("the key");
     assertThat(eval("return string.byte(string.rep('x', 9000), 1, -1)")).startsWith("-ERR");

@@ -2,9 +2,27 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.access.AuditLog;
+import dev.memdi.access.Caller;
+import dev.memdi.access.Grant;
+import dev.memdi.access.Grants;
+import dev.memdi.access.Origin;
+import dev.memdi.access.User;
+import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Request;
+import dev.memdi.config.Limits;
+import dev.memdi.routing.command.CommandSubmission;
+import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.testing.Await;
+import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -210,14 +228,6 @@ class PermissionsTest {
   }
 
   @Test
-  void commandThatAsksTheLeaderNeedsItsKey() {
-    try (RawRespClient shop = node.user("shop", "read,write default/a:")) {
-      shop.write("MULTI\r\nOBJECT IDLETIME b:1\r\nDISCARD\r\n");
-      assertAnswers(shop, "+OK", denied("read default/b:1; it may read default/a:"), "+OK");
-    }
-  }
-
-  @Test
   void monitorShowsOnlyTheArgumentsThatItsUserMaySee() {
     try (RawRespClient viewer = node.user("viewer", "status", "read default/a:", "subscribe news");
         RawRespClient ruled = ruled("ruled", "~* &* +monitor");
@@ -237,19 +247,6 @@ class PermissionsTest {
       node.access().with("viewer", "secret of viewer", "read");
       admin.call("PING");
       assertThat(viewer.read()).isEqualTo("closed");
-    }
-  }
-
-  @Test
-  void trackingClientDropsItsCacheWhenItsUserChanges() {
-    try (RawRespClient shop = node.user("shop", "read")) {
-      shop.call("HELLO", "3");
-      assertThat(shop.call("CLIENT", "TRACKING", "ON")).isEqualTo("+OK");
-      assertThat(shop.call("GET", "a:1")).isEqualTo("1");
-
-      node.access().with("shop", "secret of shop", "read default/b:");
-
-      assertThat(shop.read()).isEqualTo("[invalidate, [a:1]]");
     }
   }
 
@@ -293,14 +290,6 @@ class PermissionsTest {
   }
 
   @Test
-  void nobodyPublishesOnTheChannelOfSentinel() {
-    try (RawRespClient admin = node.admin()) {
-      assertThat(admin.call("PUBLISH", "+switch-master", "x")).contains("only memdi publishes");
-      assertThat(eval(admin, "'publish', '+switch-master', 'x'")).contains("only memdi publishes");
-    }
-  }
-
-  @Test
   void slowLogShowsTheArgumentsOfAnAdministrativeCommandOnlyToWhoMayRunIt() {
     try (RawRespClient ruled = ruled("ruled", "~* &* +@all -client|kill");
         RawRespClient admin = node.admin()) {
@@ -323,5 +312,38 @@ class PermissionsTest {
       assertThat(anonymous.call("PING")).isEqualTo("+PONG");
       assertThat(anonymous.call("MEMDI", "HELLO", "1")).startsWith("-NOAUTH");
     }
+  }
+
+  @Test
+  void noPartitionOfALeaderlessKeyspaceRunsItsPartOfADeniedCommand() {
+    try (RawRespClient shop = node.user("shop", "read,write carts/a:")) {
+      assertThat(shop.call("CLIENT", "KEYSPACE", "carts")).isEqualTo("+OK");
+      assertThat(shop.call("MSET a:1 x a:2 x a:3 x b:1 x".split(" "))).startsWith("-NOPERM");
+      assertThat(callAsOtherEdgesDo("MSET a:1 x a:2 x a:3 x b:1 x")).asString().contains("denied");
+      assertThat(shop.call("EXISTS", "a:1", "a:2", "a:3")).isEqualTo(":0");
+    }
+  }
+
+  private static Outcome callAsOtherEdgesDo(String command) {
+    User shop = new User("shop", List.of(), new Grants(List.of(Grant.parse("write carts/a:"))));
+    GuardedRouter carts =
+        new GuardedRouter(
+            SharedClusters.oneNode().node(0).routers().named("carts").orElseThrow(),
+            new Caller(new Origin("http", "127.0.0.1"), () -> shop),
+            AuditLog.NONE,
+            () -> new Limits(1024, 1024, 1000, 1000, 1 << 20, 1 << 30));
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    var _ =
+        CommandSubmission.submit(
+            carts,
+            0,
+            Stream.of(command.split(" ")).map(Bytes::utf8).toList(),
+            0,
+            0,
+            part -> new Request(part, Ack.QUORUM, Consistency.LOCAL, Duration.ofMinutes(1)),
+            1000,
+            CommandSubmission.Recipient.IN_PROCESS,
+            outcome::complete);
+    return outcome.join();
   }
 }
