@@ -11,10 +11,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes that come and go for good. */
+@Tag("cluster")
 @Tag("long")
-class MembershipIT {
+class JoinAndRemovalTest {
   @RegisterExtension
-  static final RealCluster CLUSTER = RealCluster.direct(2).with("memdi.cluster.replicas", 5);
+  static final RealCluster CLUSTER =
+      RealCluster.direct(2)
+          .balancingSoon()
+          .outwaitingStalls()
+          .with("memdi.cluster.replicas", 5)
+          .preparing(EmbeddedNode::embed);
 
   @Test
   void newNodeGetsReplicasAndRemovedNodeHandsItsReplicasOver() throws Exception {
