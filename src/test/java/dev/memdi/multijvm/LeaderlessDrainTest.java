@@ -9,14 +9,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The keys of a leaderless keyspace with one replica move from node to node. */
+@Tag("cluster")
 @Tag("long")
-class AssignmentMovesIT {
+class LeaderlessDrainTest {
   private static final int KEYS = 200; // some in each partition
 
   @RegisterExtension
   static final RealCluster CLUSTER =
       RealCluster.direct(1)
-          .with("memdi.keyspaces", "[{name=default},{name=carts,mode=leaderless,copies=1}]");
+          .balancingSoon()
+          .with("memdi.keyspaces", "[{name=default},{name=carts,mode=leaderless,copies=1}]")
+          .preparing(EmbeddedNode::embed);
 
   @Test
   void drainedNodeGivesItsKeysToTheOthers() throws Exception {
