@@ -10,13 +10,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A machine does not answer at all, and nothing proves that it is dead. */
+@Tag("cluster")
 @Tag("long")
-class GoneNodeIT {
-  private static final CuttableWiring WIRING = new CuttableWiring();
+class GoneNodeTest {
 
   @RegisterExtension
   static final RealCluster CLUSTER =
-      RealCluster.through(WIRING, 2).noticingSplits().on(new PlainDisks());
+      RealCluster.direct(2)
+          .noticingSplits()
+          .on(new PlainDisks())
+          .preparing(EmbeddedNode::embedWithGates);
 
   @Test
   void anOperatorRemovesASilentNodeThoughItIsNeeded() throws Exception {
@@ -24,7 +27,7 @@ class GoneNodeIT {
     Node restarted = CLUSTER.nodes().get(1);
     Node silent = CLUSTER.nodes().getLast();
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
-      WIRING.isolate(silent);
+      EmbeddedNode.isolate(silent, CLUSTER.nodes());
       restarted.kill();
       Await.until(
           "a refusal to remove " + silent,
@@ -44,7 +47,7 @@ class GoneNodeIT {
             return Await.unless(status == 404, "status " + status);
           });
 
-      WIRING.heal(); // it was alive
+      EmbeddedNode.heal(silent, CLUSTER.nodes()); // it was alive
       silent.awaitEnd();
       silent.start();
       CLUSTER.awaitWhole();
