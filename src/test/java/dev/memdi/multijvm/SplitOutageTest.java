@@ -17,9 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Three nodes with disks are stopped one after the other. They return apart, or without their data.
  */
+@Tag("cluster")
 @Tag("long")
-class SplitOutageIT {
-  private static final Path LOGS = Path.of("target", "multi-jvm", "SplitOutageIT");
+class SplitOutageTest {
+  private static final Path LOGS = Path.of("target", "multi-jvm", "SplitOutageTest");
 
   private final List<Node> nodes = new ArrayList<>();
 
@@ -36,7 +37,7 @@ class SplitOutageIT {
     List.of("a", "b", "c").forEach(this::add);
     start(nodes);
     awaitMembers(nodes);
-    nodes.forEach(SplitOutageIT::awaitCopy);
+    nodes.forEach(SplitOutageTest::awaitCopy);
     nodes.forEach(Node::terminate);
 
     List<Node> max = nodes.subList(0, 2);
@@ -75,7 +76,7 @@ class SplitOutageIT {
     List.of("a", "b", "c").forEach(this::add);
     start(nodes);
     awaitMembers(nodes);
-    nodes.forEach(SplitOutageIT::awaitCopy);
+    nodes.forEach(SplitOutageTest::awaitCopy);
     Node.killAtOnce(nodes);
     for (String name : List.of("b", "c")) {
       Files.move(data.resolve(name), data.resolve(name + "-lost"));
@@ -107,6 +108,7 @@ class SplitOutageIT {
     String address = "127.0.0.1:" + Ports.free();
     Map<String, String> settings = Map.of("memdi.cluster.expect", "3");
     Node node = new Node(name, address, List.of(), settings, "dev.memdi.Main", List.of(), LOGS);
+    EmbeddedNode.embed(node);
     node.keepIn(data.resolve(name));
     nodes.add(node);
   }
