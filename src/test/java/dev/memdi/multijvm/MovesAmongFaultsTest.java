@@ -16,13 +16,15 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * An operator moves replicas between four nodes while clients read and write. At first no node
  * fails. Then nodes are cut off and killed, one at a time.
  */
+@Tag("cluster")
 @Tag("long")
-class MovesIT {
-  private static final CuttableWiring WIRING = new CuttableWiring("d");
+class MovesAmongFaultsTest {
   private static final int SHARDS = 2;
   private static final int FAULTS = 4;
 
-  @RegisterExtension static final RealCluster CLUSTER = RealCluster.through(WIRING, SHARDS);
+  @RegisterExtension
+  static final RealCluster CLUSTER =
+      RealCluster.direct(SHARDS).preparing(EmbeddedNode::embedWithGates);
 
   private final SplittableRandom random = new SplittableRandom(1);
 
@@ -58,9 +60,9 @@ class MovesIT {
       Node node = CLUSTER.nodes().get(random.nextInt(CLUSTER.nodes().size()));
       List<Node> others = CLUSTER.without(node);
       if (fault % 2 == 0) {
-        WIRING.isolate(node);
+        EmbeddedNode.isolate(node, others);
         clients.awaitProgressAt(others);
-        WIRING.heal();
+        EmbeddedNode.heal(node, others);
       } else {
         node.kill();
         clients.awaitProgressAt(others);
