@@ -173,7 +173,7 @@ class ClientMemoryIT {
               "0");
       List<String> jvm = List.of("-Xmx256m", "-XX:-UseSerialGC", "-XX:+UseG1GC");
       nodes.add(new Node("n" + i, seeds.get(i), seeds, settings, "dev.memdi.Main", jvm, logs));
-      nodes.getLast().set("memdi.cluster.shards", ShardChoice.SHARDS);
+      nodes.getLast().set("memdi.cluster.shards", ShardChoice.USUALLY_ONE.shards());
     }
     Node.startAtOnce(nodes);
     for (Node node : nodes) {

@@ -41,7 +41,7 @@ class FullMemoryIT {
             "memdi.cluster.replicas",
             "1",
             "memdi.cluster.shards",
-            Integer.toString(ShardChoice.SHARDS),
+            Integer.toString(ShardChoice.USUALLY_ONE.shards()),
             "memdi.cluster.durability",
             "async");
     Node node =

@@ -1,33 +1,107 @@
 package dev.memdi.multijvm;
 
-import java.nio.file.Path;
-import java.util.Map;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.multijvm.HeavyCommands.Trial;
+import dev.memdi.testing.TestProfile;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** No command ends one of three nodes with small heaps, also if it comes through all at once. */
 @Tag("long")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class HeavyClusterIT {
-  /** The seed chooses one of that many commands. {@code -Dheavy.stride=1} tries all. */
-  private static final int STRIDE =
-      Integer.getInteger("heavy.stride", System.getProperty("slice") == null ? 8 : 24);
+  /** Eight seeds of the soak try the whole table. {@code -Dheavy.stride=1} does so with one. */
+  private static final int STRIDE = Integer.getInteger("heavy.stride", 8);
 
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  private Path folder;
+  /** Two such values are just below a threshold. */
+  private static final List<Integer> HALVES =
+      TestProfile.size(
+          List.of(10_500_000, 5_400_000, 3_350_000),
+          List.of(10_500_000, 8_000_000, 5_400_000, 3_350_000, 2_400_000));
 
+  @RegisterExtension
+  static final SmallHeaps cluster = SmallHeaps.onDisk(3, ShardChoice.USUALLY_EIGHT.shards());
+
+  @Order(1)
   @Test
-  void largeReadThatIsForwardedEndsNoNode() throws Exception {
-    try (SmallHeaps cluster = new SmallHeaps(3, Map.of(), folder)) {
-      new HeavyCommands(cluster).runWhenFull("hpttl");
+  void sizesThatASmallHeapCannotHoldAreRefused() {
+    String value = "v".repeat(16 << 20);
+    for (int node = 0; node < 3; node++) {
+      try (RawRespClient client = cluster.client(node)) {
+        assertThat(client.call("SET", "k", "v".repeat(100_000_000))).contains("memdi.limits.value");
+        assertThat(client.call("MSET", "a", value, "b", value, "c", value))
+            .contains("memdi.limits.message");
+        assertThat(client.call("SET", "k", value)).isEqualTo("+OK");
+        String read = client.call("GET", "k");
+        assertThat(read.equals(value)).as("the reply %.200s", read).isTrue();
+        assertThat(client.call("MGET", "k", "k", "k")).contains("over the limit");
+      }
     }
   }
 
+  @Order(2)
   @Test
-  void noCommandEndsANode() throws Exception {
-    try (SmallHeaps cluster = new SmallHeaps(3, Map.of(), folder)) {
-      new HeavyCommands(cluster).run(STRIDE);
+  void largestWritesEndNoNode() throws Exception {
+    String value = SmallHeaps.randomText(16_000_000);
+    for (SmallHeaps.Fill fill : List.of(SmallHeaps.Fill.TWO_THIRDS, SmallHeaps.Fill.FULL)) {
+      cluster.fill(fill);
+      assertThat(write(3, _ -> new String[] {"MSET", "{t}1", value, "{t}2", value}))
+          .allMatch(reply -> reply.contains("memdi.limits.") || reply.contains("try again"));
+      write(6, i -> new String[] {"SET", "k" + i, value});
+      for (int bytes : new int[] {16_000_000, 6_800_000}) {
+        write(3, i -> new String[] {"SADD", "k" + i, value.substring(0, bytes)});
+        write(3, i -> new String[] {"ZINCRBY", "k" + i, "1", value.substring(0, bytes)});
+      }
+      for (int bytes : HALVES) {
+        String part = value.substring(0, bytes);
+        write(3, i -> new String[] {"MSET", "{" + i + "}1", part, "{" + i + "}2", part});
+        write(3, i -> new String[] {"MSET", "a" + i, part, "b" + i, part});
+      }
     }
+  }
+
+  /** Its attempts have no timeout, like the writes that return popped elements. */
+  @Test
+  void blockingCommandWithMostArgumentsIsRefused() throws Exception {
+    List<String> arguments = new ArrayList<>(List.of("BZMPOP", "1", "1", "k", "MIN"));
+    arguments.addAll(Collections.nCopies(580_000, "x"));
+    cluster.fill(SmallHeaps.Fill.FULL);
+
+    assertThat(write(3, _ -> arguments.toArray(String[]::new)))
+        .allMatch(reply -> reply.contains("over the limit"));
+  }
+
+  static List<Trial> trials() throws IOException {
+    return HeavyCommands.ofCluster(STRIDE);
+  }
+
+  /** Runs last, since commands leave users, indexes and parameters behind. */
+  @Order(Integer.MAX_VALUE)
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("trials")
+  void noCommandEndsANode(Trial trial) throws Exception {
+    HeavyCommands.run(cluster, trial);
+  }
+
+  private static List<String> write(int clients, IntFunction<String[]> request) throws Exception {
+    List<String> replies =
+        SmallHeaps.atOnce(clients, i -> cluster.send(i, request.apply(i), false));
+    System.out.println(replies);
+    cluster.assertAlive(request.apply(0)[0] + " " + request.apply(0)[1]);
+    cluster.emptyDatabase();
+    return replies;
   }
 }

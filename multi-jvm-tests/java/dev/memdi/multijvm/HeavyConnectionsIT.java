@@ -12,43 +12,46 @@ import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Many connections, or heavy ones, do not end a node with a small heap. */
+/**
+ * Many connections, or heavy ones, do not end a node with a small heap. The tests whose requests
+ * must pass the heap guard run before those that fill the heap.
+ */
 @Tag("long")
-@Execution(ExecutionMode.SAME_THREAD)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class HeavyConnectionsIT {
-  private final int sentinelPort = Ports.free();
+  private static final int SENTINEL_PORT = Ports.free();
+
+  @RegisterExtension
+  static final SmallHeaps cluster =
+      SmallHeaps.onDisk(1, ShardChoice.USUALLY_EIGHT.shards())
+          .with("memdi.node.sentinel.enabled", "on")
+          .with("memdi.node.sentinel.port", SENTINEL_PORT);
+
   private final List<RawRespClient> clients = new ArrayList<>();
-  private SmallHeaps cluster;
   private Node node;
 
   @BeforeEach
-  void start(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
-    Map<String, String> sentinel =
-        Map.of("memdi.node.sentinel.enabled", "on", "memdi.node.sentinel.port", "" + sentinelPort);
-    cluster = new SmallHeaps(1, sentinel, folder);
+  void findNode() {
     node = cluster.nodes.getFirst();
   }
 
   @AfterEach
-  void stop() throws IOException {
+  void closeClients() {
     clients.forEach(RawRespClient::close);
-    cluster.close();
   }
 
   /** Opens connections that stay open, unless the node closes them. */
@@ -79,19 +82,20 @@ class HeavyConnectionsIT {
 
       connect(
           4500,
-          sentinelPort,
+          SENTINEL_PORT,
           (_, client) -> {
             assertThat(client.call("CLIENT", "SETNAME", text)).startsWith("-");
             client.call("CLIENT", "SETINFO", "LIB-NAME", text);
             IntStream.range(0, 64).forEach(i -> client.send("SUBSCRIBE", i + "c".repeat(250)));
           });
       disconnect("names and subscriptions");
-      for (int port : List.of(sentinelPort, node.respPort())) {
+      for (int port : List.of(SENTINEL_PORT, node.respPort())) {
         connect(4500, port, (_, client) -> client.write("*2\r\n$4\r\nAUTH\r\n$16001\r\n" + text));
       }
 
       assertThat(user.call("ECHO", text.repeat(64))).hasSize(64 * text.length());
       disconnect("incomplete requests");
+      assertThat(user.call("CONFIG", "SET", "requirepass", "")).isEqualTo("+OK");
     }
   }
 
@@ -124,6 +128,7 @@ class HeavyConnectionsIT {
     }
   }
 
+  @Order(1)
   @Test
   void reportsBehindAWriteAreBuiltAsTheClientReads() throws Exception {
     cluster.fill(SmallHeaps.Fill.TWO_THIRDS);
@@ -145,6 +150,7 @@ class HeavyConnectionsIT {
   void heapGuardClosesTheHeaviestConnections() throws Exception {
     cluster.fill(SmallHeaps.Fill.FULL);
     String text = "x".repeat(15_000);
+    long closed = node.metric("memdi_heap_guard_disconnects_total");
     try (RawRespClient modest = cluster.client(0)) {
       connect(
           9000,
@@ -155,7 +161,7 @@ class HeavyConnectionsIT {
           });
 
       assertThat(modest.call("PING")).isEqualTo("+PONG");
-      assertThat(node.metric("memdi_heap_guard_disconnects_total")).isPositive();
+      assertThat(node.metric("memdi_heap_guard_disconnects_total")).isGreaterThan(closed);
       assertThat(node.said()).contains("the heap is nearly full");
       disconnect("many small connections");
       Await.until(
@@ -167,6 +173,7 @@ class HeavyConnectionsIT {
   /**
    * These writes can't wait for a reservation, and the queue of each shard would hold two of them.
    */
+  @Order(2)
   @Test
   void largeWritesOfJavaAndHttpClientsAreBoundedTogether() throws Exception {
     cluster.fill(SmallHeaps.Fill.TWO_THIRDS);
@@ -179,6 +186,7 @@ class HeavyConnectionsIT {
     assertThat(results).containsAnyOf("done", "200", "201", "204");
   }
 
+  @Order(3)
   @Test
   void jsonWithWideTextIsRefusedIfItsCopiesDoNotFit() throws Exception {
     cluster.fill(SmallHeaps.Fill.FULL);

@@ -68,7 +68,7 @@ class LargeMessagesIT {
     for (int i = 0; i < 3; i++) {
       List<String> jvm = List.of("-Xmx" + heapMb + "m", "-XX:-UseSerialGC", "-XX:+UseG1GC");
       Node node = new Node("n" + i, seeds.get(i), seeds, settings, "dev.memdi.Main", jvm, logs);
-      node.set("memdi.cluster.shards", ShardChoice.SHARDS);
+      node.set("memdi.cluster.shards", ShardChoice.USUALLY_ONE.shards());
       node.set("memdi.node.resp.enabled", "on");
       node.set("memdi.node.resp.port", ports.get(i));
       node.keepIn(logs.resolve("data" + i));
@@ -120,22 +120,6 @@ class LargeMessagesIT {
       run(1, "spread", client -> expect(client.call("SET", key, LARGE), "+OK"));
       run(200, "spread", client -> expect(client.call("GET", key), LARGE));
       run(200, "spread", client -> expect(client.call("GETEX", key, "EX", "999"), LARGE));
-    }
-  }
-
-  @Test
-  void sizesThatASmallHeapCannotHoldAreRefused() throws Exception {
-    startWithSmallHeaps();
-    String value = "v".repeat(16 << 20);
-    for (int port : ports) {
-      try (RawRespClient client = new RawRespClient(port)) {
-        assertThat(client.call("SET", "k", "v".repeat(100_000_000))).contains("memdi.limits.value");
-        assertThat(client.call("MSET", "a", value, "b", value, "c", value))
-            .contains("memdi.limits.message");
-        expect(client.call("SET", "k", value), "+OK");
-        expect(client.call("GET", "k"), value);
-        assertThat(client.call("MGET", "k", "k", "k")).contains("over the limit");
-      }
     }
   }
 
@@ -272,7 +256,8 @@ class LargeMessagesIT {
 
   private Optional<String> leadersHaveGathered() throws Exception {
     for (Node node : nodes) {
-      if (node.metric("memdi_raft_role{keyspace=\"default\"") == ShardChoice.SHARDS * 4) {
+      if (node.metric("memdi_raft_role{keyspace=\"default\"")
+          == ShardChoice.USUALLY_ONE.shards() * 4) {
         return Optional.empty();
       }
     }

@@ -3,13 +3,16 @@ package dev.memdi.multijvm;
 import dev.memdi.testing.TestProfile;
 
 /**
- * Gives nodes with small heaps one shard or eight, by the seed of the build or {@code
- * -Dtest.shards=N}. One shard has the larger snapshots and histories, and eight have transactions.
+ * Gives the nodes of a test class one shard or eight. One shard has the larger snapshots and
+ * histories, and eight have transactions. Each class names its usual number, so that one run has
+ * both. Every other pair of seeds swaps them, and {@code -Dtest.shards=N} sets it for all classes.
  */
-final class ShardChoice {
-  /** The lowest bit of the seed chooses the event loops. */
-  static final int SHARDS =
-      Integer.getInteger("test.shards", (TestProfile.firstSeed() & 2) == 0 ? 1 : 8);
+enum ShardChoice {
+  USUALLY_ONE,
+  USUALLY_EIGHT;
 
-  private ShardChoice() {}
+  int shards() {
+    boolean swapped = (TestProfile.firstSeed() & 2) != 0; // the lowest bit chooses the event loops
+    return Integer.getInteger("test.shards", (this == USUALLY_ONE) == swapped ? 8 : 1);
+  }
 }

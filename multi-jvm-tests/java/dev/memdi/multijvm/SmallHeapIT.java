@@ -2,14 +2,13 @@ package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.Ports;
+import dev.memdi.api.HashSlot;
+import dev.memdi.api.Key;
 import dev.memdi.edge.resp.RawRespClient;
-import dev.memdi.testing.Await;
-import java.nio.file.Path;
+import dev.memdi.testing.TestProfile;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -17,66 +16,37 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node with a heap of 256 MiB does large commands or refuses them, and lives on. */
 @Tag("long")
-@Isolated("without spare CPU time, a full collection takes nearly the default timeout")
-@Execution(ExecutionMode.SAME_THREAD)
 class SmallHeapIT {
   private static final int BATCH = 10_000;
+  private static final int SHARDS = 8;
 
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  private static Path logs;
+  @RegisterExtension static final SmallHeaps cluster = SmallHeaps.inMemory(1, SHARDS);
 
-  private static Node node;
   private RawRespClient client;
 
-  @BeforeAll
-  static void createNode() throws Exception {
-    String seed = "127.0.0.1:" + Ports.free();
-    List<String> jvm = List.of("-Xmx256m", "-XX:-UseSerialGC", "-XX:+UseG1GC");
-    Map<String, String> alone = Map.of("memdi.cluster.expect", "1", "memdi.cluster.shards", "8");
-    node = new Node("n", seed, List.of(seed), alone, "dev.memdi.Main", jvm, logs);
-    node.serveResp();
-    node.start();
-  }
-
   @BeforeEach
-  void connect() throws Exception {
-    if (!node.isAlive()) { // then an earlier test has failed
-      node.start();
-    }
-    Await.until("the node to be ready", () -> Await.unless(node.isReady(), "it is not"));
-    client = new RawRespClient(node.respPort());
+  void connect() {
+    client = cluster.client(0);
   }
 
   @AfterEach
-  void lives() throws Exception {
+  void lives() {
     client.close();
-    assertThat(node.said()).doesNotContain("OutOfMemoryError");
-    try (RawRespClient last = new RawRespClient(node.respPort())) {
+    try (RawRespClient last = cluster.client(0)) {
       assertThat(last.call("FLUSHALL")).isEqualTo("+OK");
       assertThat(last.call("SET", "other", "v")).isEqualTo("+OK");
     }
-  }
-
-  @AfterAll
-  static void stop() {
-    node.kill();
   }
 
   @ParameterizedTest(name = "{0}")
@@ -85,11 +55,10 @@ class SmallHeapIT {
       textBlock =
           """
           RPUSH | 1 | LRANGE k 0 -1; SORT k STORE {k}2; SORT k BY nosort GET # GET #; LREM k 0 7; LPOP k 4000000; LTRIM k 5 9
-          SADD  | 1 | SMEMBERS k; SUNIONSTORE {k}2 k; SUNIONSTORE far k; SRANDMEMBER k -1099511627776; SRANDMEMBER k 600000; SPOP k 300000; SPOP k 4000000
-          HSET  | 2 | HGETALL k; HKEYS k; HRANDFIELD k -600000 WITHVALUES; HSCAN k 0 COUNT 5000000
           ZADD  | 2 | ZRANGE k 0 -1 WITHSCORES; ZUNIONSTORE {k}2 1 k; ZUNIONSTORE far 1 k; ZDIFF 1 k; ZPOPMIN k 300000; ZREMRANGEBYRANK k 1 -2
           """)
   void aCollectionGrowsUntilMemoryIsFull(String add, int argumentsEach, String commands) {
+    cluster.fill(TestProfile.size(SmallHeaps.Fill.TWO_THIRDS, SmallHeaps.Fill.EMPTY));
     String reply = "";
     for (int size = 0; !reply.startsWith("-") && size < 20_000_000; size += BATCH) {
       int from = size;
@@ -104,22 +73,37 @@ class SmallHeapIT {
     }
   }
 
+  @Tag("soak")
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          SADD  | 1 | SMEMBERS k; SUNIONSTORE {k}2 k; SUNIONSTORE far k; SRANDMEMBER k -1099511627776; SRANDMEMBER k 600000; SPOP k 300000; SPOP k 4000000
+          HSET  | 2 | HGETALL k; HKEYS k; HRANDFIELD k -600000 WITHVALUES; HSCAN k 0 COUNT 5000000
+          """)
+  void anUnorderedCollectionGrowsUntilMemoryIsFull(String add, int argumentsEach, String commands) {
+    aCollectionGrowsUntilMemoryIsFull(add, argumentsEach, commands);
+  }
+
   @Test
   void largeReadsOfAllShardsTakeTurns() throws Exception {
     List<Callable<String>> reads = new ArrayList<>();
-    for (int key = 0; key < 12; key++) {
+    for (int set = 0; set < TestProfile.size(6, 12); set++) {
+      String key = keyIn(set % SHARDS, "s" + set);
       for (int size = 0; size < 400_000; size += BATCH) {
         int from = size;
-        assertThat(call("SADD s" + key, BATCH, i -> Integer.toString(from + i)))
+        assertThat(call("SADD " + key, BATCH, i -> Integer.toString(from + i)))
             .isEqualTo(":" + BATCH);
       }
-      String[] arguments = {key % 2 == 0 ? "SMEMBERS" : "SUNION", "s" + key};
+      String[] arguments = {set % 2 == 0 ? "SMEMBERS" : "SUNION", key};
       reads.add(() -> {
-        try (RawRespClient other = new RawRespClient(node.respPort())) {
+        try (RawRespClient other = cluster.client(0)) {
           return other.call(arguments);
         }
       });
     }
+    cluster.fill(SmallHeaps.Fill.FULL);
 
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (Future<String> reply : threads.invokeAll(reads)) {
@@ -136,8 +120,7 @@ class SmallHeapIT {
       int from = size;
       assertThat(call("SADD k", 500, i -> "%01000d".formatted(from + i))).isEqualTo(":500");
     }
-    List<RawRespClient> all =
-        IntStream.range(0, clients).mapToObj(_ -> new RawRespClient(node.respPort())).toList();
+    List<RawRespClient> all = IntStream.range(0, clients).mapToObj(_ -> cluster.client(0)).toList();
     try {
       all.forEach(each -> each.call("PING"));
       IntStream.range(0, clients).forEach(i -> all.get(i).send("COPY", "k", prefix + i));
@@ -187,7 +170,7 @@ class SmallHeapIT {
     client.pipeline(List.of(List.of("MULTI"), List.of("SET", "k", "2")));
     assertThat(client.call("EXEC")).isEqualTo("[+OK]");
 
-    for (int arguments : new int[] {200_000, 500_000, 1_000_000}) {
+    for (int arguments : TestProfile.size(List.of(500_000), List.of(200_000, 500_000, 1_000_000))) {
       for (String start : List.of("MSET", "MGET", "DEL", "SADD s", "RPUSH l", "WATCH")) {
         worksOrNamesItsLimit(start + " " + arguments, call(start, arguments, i -> "w" + i));
       }
@@ -198,11 +181,20 @@ class SmallHeapIT {
 
   @Test
   void scriptsWithAMillionCalls() {
-    for (String call :
-        List.of("'get','k'", "'incr','k'", "'set',i,i", "'hset',i,i,i", "'rpush','l',i")) {
+    List<String> calls =
+        List.of("'incr','k'", "'set',i,i", "'rpush','l',i", "'get','k'", "'hset',i,i,i");
+    for (String call : calls.subList(0, TestProfile.size(3, calls.size()))) {
       String script = "for i=1,1000000 do redis.call(" + call + ") end";
       worksOrNamesItsLimit(script, client.call("EVAL", script, "0"));
     }
+  }
+
+  private static String keyIn(int shard, String prefix) {
+    return IntStream.iterate(0, n -> n + 1)
+        .mapToObj(n -> prefix + "." + n)
+        .filter(key -> HashSlot.shardOf(HashSlot.of(Key.utf8(key)), SHARDS) == shard)
+        .findFirst()
+        .orElseThrow();
   }
 
   private String call(String start, int further, IntFunction<String> argument) {
