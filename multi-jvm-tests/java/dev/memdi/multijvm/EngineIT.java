@@ -4,41 +4,97 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.testing.Await;
 import java.io.IOException;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Nodes with RocksDB are killed, restarted and damaged. */
+/** Nodes with RocksDB have full disks and damaged files, and restart with much data. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
 class EngineIT {
-  @RegisterExtension
-  static final RealCluster CLUSTER =
-      RealCluster.direct(2).noticingSilence().on(new PlainDisks()).inRocksDb();
+  private static final int DISK_MEBIBYTES = 128;
+  private static final SmallDisks DISKS = new SmallDisks(DISK_MEBIBYTES);
+
+  @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(2).on(DISKS).inRocksDb();
 
   @Test
-  void acknowledgedWritesSurviveKillsOfALeaderAndOfAllNodes() throws Exception {
-    Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
-    List<String> members = CLUSTER.members(leader);
+  void nearlyFullDisksRefuseNewDataAndContinueWithReadsAndDeletes() throws Exception {
+    Node first = CLUSTER.nodes().getFirst();
+    ColdKeys kept = ColdKeys.write(first, "kept", 100);
+    ColdKeys deleted = ColdKeys.write(first, "deleted", 50);
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
       RocksStores.awaitFlushes(clients, CLUSTER.nodes(), CLUSTER.shards());
-      clients.continueWithout(leader);
-      RocksStores.awaitFlushes(clients, CLUSTER.without(leader), CLUSTER.shards());
-      clients.continueWith(leader);
+      for (Node node : CLUSTER.nodes()) {
+        DISKS.fillUpTo(node, (DISK_MEBIBYTES << 20) / 20);
+      }
+      awaitStatusOfNewKey(first, 507);
 
+      kept.check(first);
+      for (int i = 0; i < deleted.count(); i++) {
+        String key = "/kv/" + deleted.key(i);
+        assertThat(first.send("DELETE", key).statusCode()).isBetween(200, 204);
+        assertThat(first.send("GET", key).statusCode()).isEqualTo(404);
+      }
       RocksStores.awaitFlushes(clients, CLUSTER.nodes(), CLUSTER.shards());
-      CLUSTER.killAndStart(CLUSTER.nodes());
+
+      for (Node node : CLUSTER.nodes()) {
+        DISKS.makeSpace(node);
+      }
+      awaitStatusOfNewKey(first, 201);
       clients.awaitProgress();
       clients.judge();
     }
-    assertThat(CLUSTER.members(leader)).as("no replica was damaged").isEqualTo(members);
+  }
+
+  private static void awaitStatusOfNewKey(Node node, int status) {
+    Await.until(
+        "status " + status + " for a new key",
+        () -> {
+          HttpResponse<String> answer =
+              node.send("PUT", "/kv/new-" + System.nanoTime(), BodyPublishers.ofString("value"));
+          return Await.unless(answer.statusCode() == status, answer + answer.body());
+        });
   }
 
   @Test
+  void leaderWithoutOneFreeByteLosesNothingAndRecovers() throws Exception {
+    Node node = CLUSTER.awaitLeader(0, CLUSTER.nodes());
+    List<Node> others = CLUSTER.without(node);
+    List<String> members = CLUSTER.members(node);
+    ColdKeys cold = ColdKeys.write(node, "cold", 100);
+    try (HttpClients clients = HttpClients.start(CLUSTER)) {
+      RocksStores.awaitFlushes(clients, List.of(node), CLUSTER.shards());
+      DISKS.fill(node);
+      Await.until(
+          "the end of the room of " + node,
+          () -> {
+            clients.hurry();
+            return Await.unless(node.said().contains("No space left on device"), "it writes");
+          });
+      RocksStores.awaitFlushes(clients, others, CLUSTER.shards());
+      cold.check(others.getFirst());
+
+      DISKS.makeSpace(node);
+      CLUSTER.awaitWhole();
+      RocksStores.awaitFlushes(clients, List.of(node), CLUSTER.shards());
+      clients.judge();
+    }
+    assertThat(cold.checkReplicaOf(node)).as("failed reads").isZero();
+    assertThat(CLUSTER.members(node)).as("no replica was damaged").isEqualTo(members);
+  }
+
+  @Test
+  @Order(1) // the middle of each large file must hold its keys
   void damagedStoreIsQuarantinedAndRefilledAndNoReadMissesAKey() throws Exception {
     Node node = CLUSTER.awaitLeader(0, CLUSTER.nodes());
     ColdKeys cold = ColdKeys.write(node, "damaged", 300);
@@ -98,6 +154,7 @@ class EngineIT {
   }
 
   @Test
+  @Order(Integer.MAX_VALUE) // its data would slow the other tests
   void restartDoesNotReadTheData() throws Exception {
     Node node = CLUSTER.nodes().getFirst();
     long without = bytesReadByRestart(node);

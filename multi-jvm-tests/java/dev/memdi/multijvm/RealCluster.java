@@ -172,10 +172,10 @@ final class RealCluster
     return this;
   }
 
-  /** Keeps the default keyspace in RocksDB. Its replicas flush every 60 entries. */
+  /** Keeps the default keyspace in RocksDB. Its replicas flush often. */
   RealCluster inRocksDb() {
     return with("memdi.keyspaces", RocksStores.KEYSPACES)
-        .with("memdi.raft.snapshot.log-entries", 60);
+        .with("memdi.raft.snapshot.log-entries", RocksStores.ENTRIES_PER_FLUSH);
   }
 
   /** Lets the nodes acknowledge a write before it is on disk ({@code async}). */

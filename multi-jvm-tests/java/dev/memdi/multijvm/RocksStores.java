@@ -14,6 +14,9 @@ final class RocksStores {
   /** The value of {@code memdi.keyspaces} that puts the default keyspace into RocksDB. */
   static final String KEYSPACES = "[{name=default,engine=rocksdb}]";
 
+  /** So few that a test sees many flushes. */
+  static final int ENTRIES_PER_FLUSH = 60;
+
   private RocksStores() {}
 
   /** The files that hold a node's rows. */
