@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Clients of leaderless keyspaces, one for each node and keyspace. They write new keys and delete
- * some of them with {@code ack=disk}, until their nodes end.
+ * some of them with {@code ack=disk}, until they or their nodes end.
  */
 final class DiskWriters {
   private final class Writer implements Runnable {
@@ -29,7 +29,7 @@ final class DiskWriters {
     @Override
     public void run() {
       try {
-        for (int i = 0; ; i++) {
+        for (int i = 0; !ended; i++) {
           pace.pause();
           String key = prefix + node + "-" + i;
           boolean deletes = i % 3 == 0;
@@ -53,6 +53,7 @@ final class DiskWriters {
   private final ClientThrottle pace = new ClientThrottle();
   private final List<Writer> writers = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
+  private volatile boolean ended;
 
   private DiskWriters() {}
 
@@ -87,8 +88,9 @@ final class DiskWriters {
     }
   }
 
-  /** To be called when the nodes have ended. */
+  /** Lets the clients finish their current writes, and stops them. */
   void end() throws InterruptedException {
+    ended = true;
     for (Thread thread : threads) {
       thread.join();
     }

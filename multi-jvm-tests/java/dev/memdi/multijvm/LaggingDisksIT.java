@@ -3,6 +3,7 @@ package dev.memdi.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.testing.Await;
+import dev.memdi.testing.TestProfile;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -14,10 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Nodes that acknowledge writes before they are on disk. */
+/** Nodes that acknowledge writes before they are on disk, in keyspaces with and without leaders. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
 class LaggingDisksIT {
+  private static final List<String> LEADERLESS = List.of("sync", "async");
+  private static final int LEADERLESS_WRITES = TestProfile.size(40, 150);
+
   /** Logs long enough that nothing is compacted: no node needs more than a tail. */
   @RegisterExtension
   static final RealCluster CLUSTER =
@@ -25,15 +29,20 @@ class LaggingDisksIT {
           .noticingSilence()
           .on(new PlainDisks())
           .lagging()
+          .with(
+              "memdi.keyspaces",
+              "[{name=default},{name=sync,mode=leaderless,durability=sync},"
+                  + "{name=async,mode=leaderless,durability=async}]")
           .with("memdi.raft.snapshot.log-bytes", "64MiB")
           .with("memdi.raft.snapshot.log-entries", 1_000_000);
 
   @Test
   @Order(1)
-  void oneAfterTheOtherIsKilledAndComesBackWithItsOwnLog() throws Exception {
+  void killedNodeComesBackWithItsOwnLog() throws Exception {
     List<String> before = CLUSTER.members(CLUSTER.nodes().getFirst());
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
-      for (Node node : CLUSTER.nodes()) {
+      Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
+      for (Node node : TestProfile.size(List.of(leader), CLUSTER.nodes())) {
         node.kill();
         clients.awaitProgress();
 
@@ -58,6 +67,9 @@ class LaggingDisksIT {
 
   private static void stopAllGracefully() throws Exception {
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
+      for (String keyspace : LEADERLESS) {
+        awaitSuccess(CLUSTER.nodes().getLast(), "PUT", "/kv/stopped?ack=one&keyspace=" + keyspace);
+      }
       Node.terminateAtOnce(CLUSTER.nodes());
       Node.startAtOnce(CLUSTER.nodes());
       awaitWholeAndComplete();
@@ -67,10 +79,25 @@ class LaggingDisksIT {
     for (Node node : CLUSTER.nodes()) {
       assertThat(node.said()).doesNotContain("lost its majority");
     }
+    for (String keyspace : LEADERLESS) {
+      awaitSuccess(CLUSTER.nodes().getFirst(), "GET", "/kv/stopped?read=one&keyspace=" + keyspace);
+    }
+  }
+
+  private static void awaitSuccess(Node node, String method, String target) {
+    Await.until(
+        method + " " + target,
+        () -> {
+          HttpResponse<String> answer = node.send(method, target);
+          return Await.unless(answer.statusCode() < 300, answer + answer.body());
+        });
   }
 
   private static void killAllAndLetThemContinue(Node first) throws Exception {
+    DiskWriters writers = DiskWriters.start(CLUSTER.nodes(), LEADERLESS, "");
+    writers.await(LEADERLESS_WRITES);
     Node.killAtOnce(CLUSTER.nodes());
+    writers.end();
     Node.startAtOnce(CLUSTER.nodes());
     awaitLostMajority();
     assertThat(first.isReady()).isFalse();
@@ -82,6 +109,7 @@ class LaggingDisksIT {
     continueWithALoss(first);
     awaitWholeAndComplete();
     assertThat(first.send("GET", "/kv/kept?timeout=20s").statusCode()).isEqualTo(200);
+    assertThat(writers.wrongAt(CLUSTER.nodes())).as("leaderless writes with ack=disk").isEmpty();
     long lossy = 0;
     for (Node node : CLUSTER.nodes()) {
       lossy += node.metric("memdi_raft_lossy_elections_total");
