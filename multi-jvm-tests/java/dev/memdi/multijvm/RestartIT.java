@@ -7,14 +7,18 @@ import dev.memdi.testing.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Nodes without disks are killed or stopped while clients work, and return without data. A planned
  * stop must cost clients nothing but a moment. {@link SmokeIT} kills nodes with disks.
  */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
 class RestartIT {
   private static final int WRITERS = 8;
@@ -23,7 +27,7 @@ class RestartIT {
   /** How long a stopping node waits for a request in flight; see its HTTP edge. */
   private static final Duration PATIENCE = Duration.ofMillis(200);
 
-  @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(3);
+  @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(3).outwaitingStalls();
 
   @Test
   void aKilledLeaderIsReplacedAndTakenInAgain() throws Exception {
@@ -32,6 +36,7 @@ class RestartIT {
   }
 
   @Test
+  @Tag("soak")
   void aKilledFollowerIsNotMissedAndTakenInAgain() throws Exception {
     Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
     killUnderLoad(CLUSTER.without(leader).getFirst());
@@ -62,6 +67,7 @@ class RestartIT {
   }
 
   @Test
+  @Order(Integer.MAX_VALUE) // it leaves a node stopped
   void requestsOfKeptConnectionsAreAnsweredAndTheirEndIsTold() throws Exception {
     Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
     List<KeepAliveWriter> writers =
@@ -94,7 +100,6 @@ class RestartIT {
         .as("and answered to the last: " + ends(writers))
         .allMatch(writer -> writer.unansweredSentAt().isEmpty() || isLate(writer));
     nothingAcknowledgedIsLost(writers, CLUSTER.without(leader).getFirst());
-    leader.start();
   }
 
   /** Whether the writer was descheduled for longer than the node waits, and so may be too late. */
