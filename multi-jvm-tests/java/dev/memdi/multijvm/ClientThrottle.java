@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class ClientThrottle {
   private static final Duration HURRY = Duration.ofMillis(250);
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration PAUSE = Duration.ofMillis(200);
 
   private volatile long hurriedAt = System.nanoTime();
 

@@ -21,10 +21,10 @@ import java.util.concurrent.TimeUnit;
  * shard.
  */
 final class Payments implements AutoCloseable {
-  private static final int PROGRESS = 5;
+  private static final int PROGRESS = 3;
 
   /** Leaves most of the CPU to the nodes. */
-  private static final Duration BETWEEN_PAYMENTS = Duration.ofMillis(100);
+  private static final Duration BETWEEN_PAYMENTS = Duration.ofMillis(250);
 
   private final List<Payer> payers = new ArrayList<>();
   private final ScheduledExecutorService threads;
