@@ -97,11 +97,17 @@ public abstract class RandomComparison {
         8);
   }
 
+  /** Outside the soak, takes a fifth of the seeds, and more only while a command is missing. */
   protected void compare(String settings, int seeds) throws IOException {
     try (RespNode node = RespNode.start(1, settings);
         RedisServer redis =
             needsRedis8() ? RedisServer.start8(directory) : RedisServer.start(directory)) {
-      assertThat(compare(node, redis, 0, seeds, false)).containsAll(covered());
+      int least = TestProfile.count(2, seeds);
+      Set<String> succeeded = compare(node, redis, recordedSeeds(), least, false);
+      for (int i = least; i < seeds && !succeeded.containsAll(covered()); i++) {
+        succeeded.addAll(compare(node, redis, recordedSeeds() + i, 1, false));
+      }
+      assertThat(succeeded).containsAll(covered());
     }
   }
 
@@ -111,7 +117,8 @@ public abstract class RandomComparison {
    * @param grouped whether to send pipelines, and transactions over several shards
    */
   Set<String> compare(RespNode node, RedisServer redis, int first, int seeds, boolean grouped) {
-    return compare(node, () -> List.of(node.raw(0)), redis, first, seeds, grouped);
+    return compare(
+        node, () -> List.of(node.raw(0)), redis, first, seeds, COMMANDS_PER_SEED, grouped);
   }
 
   /** Sends each command, or each group, on the next one of several {@code clients}. */
@@ -121,22 +128,23 @@ public abstract class RandomComparison {
       RedisServer redis,
       int first,
       int seeds,
+      int commands,
       boolean grouped) {
     Set<String> succeeded = new HashSet<>();
     for (int i = first; i < first + Integer.getInteger("test.seeds", seeds); i++) {
       try (Server ours = new Server(clients.get(), node.raw(0), 2 + i % 2);
           Server theirs = new Server(redis.raw(), redis.raw(), 2 + i % 2)) {
-        compare(TestProfile.firstSeed() + i, grouped, ours, theirs, succeeded);
+        compare(TestProfile.firstSeed() + i, commands, grouped, ours, theirs, succeeded);
       }
     }
     return succeeded;
   }
 
   private void compare(
-      long seed, boolean grouped, Server ours, Server theirs, Set<String> succeeded) {
+      long seed, int commands, boolean grouped, Server ours, Server theirs, Set<String> succeeded) {
     Random random = new Random(seed * 0x9E3779B97F4A7C15L);
     List<String> sent = new ArrayList<>();
-    while (sent.size() < COMMANDS_PER_SEED) {
+    while (sent.size() < commands) {
       List<List<String>> group =
           Stream.generate(() -> next(random)).limit(grouped ? 1 + random.nextInt(8) : 1).toList();
       boolean atomic = grouped && random.nextInt(3) > 0;
@@ -180,10 +188,15 @@ public abstract class RandomComparison {
         .map(type -> (RandomComparison) ReflectionSupport.newInstance(type));
   }
 
-  /** Sends the same commands in every run. A type with more commands gets more seeds. */
+  /** The first seeds are recorded. A type with more commands gets more of them. */
+  private int recordedSeeds() {
+    return (needsRedis8() ? 8 : 2) + covered().size() / 8;
+  }
+
+  /** Sends the same commands in every run. */
   Transcript play(Supplier<RawRespClient> clients) {
     Transcript transcript = new Transcript(toString());
-    for (int seed = 1; seed <= (needsRedis8() ? 8 : 2) + covered().size() / 8; seed++) {
+    for (int seed = 1; seed <= recordedSeeds(); seed++) {
       Random random = new Random(seed * 0x9E3779B97F4A7C15L);
       try (Server server = new Server(clients.get(), clients.get(), 2 + seed % 2)) {
         for (int i = 0; i < COMMANDS_PER_SEED; i++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.edge.resp.RespNode;
 import dev.memdi.edge.resp.dispatch.RedisServer;
+import dev.memdi.testing.TestProfile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -33,7 +34,7 @@ class Redis8ComparisonTest extends RandomComparison {
   void answersAsRedisDoesOverSeveralShards(@TempDir Path directory) throws IOException {
     try (RedisServer redis = RedisServer.start8(directory);
         RespNode node = RespNode.start(1, "memdi.cluster.shards = 8")) {
-      assertThat(compare(node, redis, 0, 4, true)).contains("msetex");
+      assertThat(compare(node, redis, 0, TestProfile.size(2, 4), true)).contains("msetex");
     }
   }
 

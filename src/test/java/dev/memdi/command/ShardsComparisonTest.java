@@ -21,6 +21,7 @@ import dev.memdi.edge.resp.dispatch.RedisServer;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Router;
 import dev.memdi.testing.Await;
+import dev.memdi.testing.TestProfile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,6 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ShardsComparisonTest {
   private static final String SHARDS = "memdi.cluster.shards = 8\n";
+
+  private static final int COMMANDS = TestProfile.size(120, RandomComparison.COMMANDS_PER_SEED);
 
   @TempDir private Path directory;
 
@@ -116,7 +119,8 @@ class ShardsComparisonTest {
           types.stream()
               .map(type ->
                   () ->
-                      assertThat(type.compare(node, clients, redis, first, seeds, grouped))
+                      assertThat(
+                              type.compare(node, clients, redis, first, seeds, COMMANDS, grouped))
                           .isNotEmpty()));
     }
   }
