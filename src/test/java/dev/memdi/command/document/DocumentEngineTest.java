@@ -29,7 +29,8 @@ class DocumentEngineTest {
         """;
     try (RespNode node = RespNode.start(1, settings.replace("%s", directory.toString()));
         RawRespClient client = node.raw(0)) {
-      for (long seed = TestProfile.firstSeed(); seed < TestProfile.firstSeed() + 10; seed++) {
+      for (int i = 0; i < TestProfile.size(2, 10); i++) {
+        long seed = TestProfile.firstSeed() + i;
         Random random = RandomJson.seeded(seed);
         DocumentPropertyTest.compare(
             seed, 5000, command -> send(client, command, random.nextBoolean()));

@@ -8,6 +8,7 @@ import dev.memdi.command.bloom.BloomCommands;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.RespNode;
 import dev.memdi.edge.resp.dispatch.RedisServer;
+import dev.memdi.testing.SharesClusters;
 import dev.memdi.testing.TestProfile;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("cluster")
 @Tag("long")
+@SharesClusters
 class KvrocksRepliesTest {
   private static final Pattern PLACEHOLDER = Pattern.compile("<(\\w+)>");
   private static final String REVERSED = "JSON.(NUM.*|ARRAPPEND|ARRINSERT|ARRPOP|ARRTRIM)";
@@ -94,10 +96,10 @@ class KvrocksRepliesTest {
   @Test
   void repliesAndEffectsEqualThoseOfKvrocks(@TempDir Path directory) throws Exception {
     try (RedisServer kvrocks = RedisServer.startKvrocks(directory);
-        RespNode node = RespNode.start(1);
+        RespNode node = RespNode.sharedOne();
         RawRespClient theirs = kvrocks.raw();
         RawRespClient ours = node.raw(0)) {
-      for (int i = 0; i < Integer.getInteger("test.seeds", 3000); i++) {
+      for (int i = 0; i < Integer.getInteger("test.seeds", TestProfile.size(600, 3000)); i++) {
         compare(ours, theirs, "JSON.SET k $ <object>; " + any(ON_DOCUMENTS) + "; JSON.GET k");
         compare(ours, theirs, any(ON_FILTERS));
       }

@@ -70,7 +70,7 @@ class LoweredLimitsTest {
   @AutoClose private final RespNode generous = RespNode.start(1, "memdi.limits.key = 64KiB");
 
   static LongStream seeds() {
-    return LongStream.range(0, 4).map(i -> TestProfile.firstSeed() + i);
+    return LongStream.range(0, TestProfile.size(1, 4)).map(i -> TestProfile.firstSeed() + i);
   }
 
   @ParameterizedTest

@@ -19,11 +19,12 @@ import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
+import dev.memdi.testing.TestProfile;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
@@ -41,9 +42,10 @@ class RespHistoriesTest {
 
   @Test
   void pipelinesAndTransactionsAreLinearizableThoughLeadersDie() throws Exception {
+    Random random = new Random(TestProfile.firstSeed());
     try (RespNode nodes = RespNode.start(3);
-        RecordedClients clients = new RecordedClients(() -> any(nodes))) {
-      for (int batch = 0; batch < 3; batch++) {
+        RecordedClients clients = new RecordedClients(() -> any(nodes, random))) {
+      for (int batch = 0; batch < TestProfile.size(2, 3); batch++) {
         clients.awaitProgress(PROGRESS);
         int leader = nodes.cluster().leaderOf(Key.utf8("k" + batch));
         nodes.kill(leader);
@@ -55,9 +57,9 @@ class RespHistoriesTest {
     }
   }
 
-  private static int any(RespNode nodes) {
+  private static int any(RespNode nodes, Random random) {
     while (true) {
-      int node = ThreadLocalRandom.current().nextInt(nodes.cluster().size());
+      int node = random.nextInt(nodes.cluster().size());
       if (nodes.serves(node)) {
         return nodes.port(node);
       }
