@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.edge.resp.RespNode;
 import dev.memdi.testing.Await;
+import dev.memdi.testing.SharesClusters;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,17 +24,13 @@ import redis.clients.jedis.csc.CacheFactory;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("cluster")
 @Tag("long")
+@SharesClusters
 class ClientCachesTest {
   private static RespNode nodes;
 
   @BeforeAll
   static void start() {
-    nodes = RespNode.start(3);
-  }
-
-  @AfterAll
-  static void stop() {
-    nodes.close();
+    nodes = RespNode.sharedThree();
   }
 
   @Test

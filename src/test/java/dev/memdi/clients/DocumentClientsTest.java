@@ -3,13 +3,11 @@ package dev.memdi.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.RespNode;
+import dev.memdi.testing.SharesClusters;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,24 +23,13 @@ import redis.clients.jedis.json.Path2;
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("cluster")
 @Tag("long")
+@SharesClusters
 class DocumentClientsTest {
   private static RespNode nodes;
 
   @BeforeAll
   static void start() {
-    nodes = RespNode.start(3);
-  }
-
-  @AfterAll
-  static void stop() {
-    nodes.close();
-  }
-
-  @BeforeEach
-  void flush() {
-    try (RawRespClient client = nodes.raw(0)) {
-      assertThat(client.call("FLUSHALL")).isEqualTo("+OK");
-    }
+    nodes = RespNode.sharedThree();
   }
 
   @ParameterizedTest

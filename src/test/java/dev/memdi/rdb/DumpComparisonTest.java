@@ -7,6 +7,7 @@ import dev.memdi.command.WireReply;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.RespNode;
 import dev.memdi.edge.resp.dispatch.RedisServer;
+import dev.memdi.testing.SharesClusters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Exchanges values and files with a real Redis. */
 @Tag("cluster")
 @Tag("long")
+@SharesClusters
 class DumpComparisonTest {
   private static final String LIBRARY =
       "#!lua name=greeter\nredis.register_function('hi', function() return 1 end)";
@@ -32,7 +34,7 @@ class DumpComparisonTest {
 
   @Test
   void valuesGoToMemdiAndBack() throws IOException {
-    try (RespNode node = RespNode.start(1, "");
+    try (RespNode node = RespNode.sharedOne();
         RedisServer redis = RedisServer.start(directory);
         RawRespClient ours = node.raw(0);
         RawRespClient theirs = redis.raw()) {

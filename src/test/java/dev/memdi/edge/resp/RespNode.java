@@ -76,7 +76,7 @@ public final class RespNode implements AutoCloseable {
   }
 
   /** The three nodes of {@link SharedClusters}. Other tests use the same servers. */
-  static RespNode sharedThree() {
+  public static RespNode sharedThree() {
     ClientCluster shared = SharedClusters.threeNodes();
     RespNode nodes = new RespNode(shared.nodes(), SocketFactory.getDefault(), false);
     shared.relays().forEach(relay -> nodes.add(relay.target()));

@@ -9,7 +9,7 @@ import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.RedisTools;
 import dev.memdi.edge.resp.RespNode;
 import dev.memdi.edge.resp.dispatch.RedisServer;
-import dev.memdi.testing.SharedClusters;
+import dev.memdi.testing.SharesClusters;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
 @Tag("long")
+@SharesClusters
 class KeyspaceEventsTest {
   private static final String ALL = "__key*__:*";
 
@@ -103,7 +104,7 @@ class KeyspaceEventsTest {
   @Test
   void eachNodePublishesTheEventsOfRedis() throws Exception {
     assumeTrue(RedisTools.isInstalled("redis-server"), "there is no redis-server here");
-    try (RespNode nodes = RespNode.start(3, SharedClusters.STEADY);
+    try (RespNode nodes = RespNode.sharedThree();
         RedisServer redis = RedisServer.start(directory);
         RawRespClient theirs = redis.raw();
         RawRespClient one = nodes.raw(0);
@@ -129,7 +130,7 @@ class KeyspaceEventsTest {
 
   @Test
   void expiriesAndChangesThroughOtherEdgesArePublished() {
-    try (RespNode nodes = RespNode.start(3, SharedClusters.STEADY);
+    try (RespNode nodes = RespNode.sharedThree();
         RawRespClient listener = nodes.raw(0);
         RawRespClient writer = nodes.raw(1)) {
       listen(listener, "Ex$");
