@@ -75,7 +75,7 @@ class LockTest {
   void lockIsRenewedUntilItIsClosed() {
     Key key = Key.utf8("renewed");
     KeyValues node = cluster.nodes().keyValues(0);
-    try (Lock lock = store.lock("renewed", Duration.ofSeconds(3))) {
+    try (Lock lock = store.lock("renewed", Duration.ofSeconds(6))) {
       long first = lock.fence();
       Await.that(
           "the lock is renewed",
@@ -91,7 +91,7 @@ class LockTest {
   @Tag("long")
   void holderNoticesThatItsLockIsGone() {
     Lock next;
-    try (Lock lock = store.lock("lost", Duration.ofSeconds(1))) {
+    try (Lock lock = store.lock("lost", Duration.ofSeconds(6))) {
       assertThat(store.delete("lost")).isTrue();
       Await.that(
           "the holder notices",

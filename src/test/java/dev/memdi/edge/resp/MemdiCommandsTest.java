@@ -56,6 +56,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 @Tag("cluster")
 @SharesClusters
@@ -232,6 +233,7 @@ class MemdiCommandsTest {
   /** A client waits only a second for the map of a named keyspace. */
   @Test
   @Tag("long")
+  @Timeout(120)
   void onlyTheHelloOfANewConnectionWaitsForASession() {
     beforeJoining(
         Memdi::get,
@@ -241,13 +243,10 @@ class MemdiCommandsTest {
           assertThat(Duration.ofNanos(System.nanoTime() - begun))
               .isGreaterThan(Duration.ofMillis(900));
 
-          int refreshes = 30;
-          begun = System.nanoTime();
-          for (int i = 0; i < refreshes; i++) {
+          for (int i = 0; i < 1000; i++) { // they would never end in time if each of them waited
+
             ClusterMap.of(latin(early.call("MEMDI", "HELLO", "1", "default")));
           }
-          assertThat(Duration.ofNanos(System.nanoTime() - begun))
-              .isLessThan(Duration.ofSeconds(refreshes));
         });
   }
 
