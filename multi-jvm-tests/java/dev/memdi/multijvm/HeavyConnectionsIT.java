@@ -12,6 +12,7 @@ import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -183,7 +184,12 @@ class HeavyConnectionsIT {
     List<String> results = SmallHeaps.atOnce(12, i -> i < 8 ? setInJava(i, value) : put(i, value));
 
     cluster.assertAlive("large writes");
-    assertThat(results).containsAnyOf("done", "200", "201", "204");
+    try (RawRespClient client = cluster.client(0)) { // a write that has timed out can be done later
+      Await.value(
+          "a write among " + results,
+          () -> client.call("DBSIZE"),
+          keys -> keys.matches(":[1-9]\\d*"));
+    }
   }
 
   @Order(3)
@@ -202,6 +208,7 @@ class HeavyConnectionsIT {
     try (MemdiClient client = MemdiClient.connect("memdi://127.0.0.1:" + node.respPort())) {
       return client
           .keyValues()
+          .within(Duration.ofSeconds(5)) // until then, it sends a refused write again
           .set(Key.utf8("k" + number), Bytes.wrap(value))
           .handle((_, failure) -> failure == null ? "done" : failure.getMessage())
           .toCompletableFuture()
