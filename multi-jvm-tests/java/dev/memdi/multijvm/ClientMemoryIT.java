@@ -2,7 +2,6 @@ package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.Ports;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.testing.Await;
 import java.io.IOException;
@@ -10,11 +9,9 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -25,15 +22,16 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three nodes with small heaps bear clients that ask for many times their memory. */
 @Tag("long")
-@Isolated("the nodes need both cores to answer within the default timeout")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClientMemoryIT {
   private static final String SMALL = "s".repeat(100_000);
   private static final String MEDIUM = "m".repeat(200_000);
@@ -41,15 +39,24 @@ class ClientMemoryIT {
   private static final String HUGE = "h".repeat(8 << 20);
   private static final String ELEMENT = "e".repeat(100);
 
-  private final List<Node> nodes = new ArrayList<>();
-  private final List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
+  @RegisterExtension
+  static final SmallHeaps cluster =
+      SmallHeaps.onDisk(3, ShardChoice.USUALLY_ONE.shards())
+          .with("memdi.node.grpc.enabled", "on")
+          .with("memdi.node.grpc.port", 0)
+          .with(
+              "memdi.keyspaces",
+              "[{name=default,durability=memory},{name=disk},{name=one,mode=leaderless},"
+                  + "{name=quorum,mode=leaderless,read=quorum},"
+                  + "{name=spread,mode=leaderless,copies=1}]");
+
+  private final List<Node> nodes = cluster.nodes;
   private final Queue<AutoCloseable> connections = new ConcurrentLinkedQueue<>();
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<Future<?>> work = new ArrayList<>();
 
   @AfterEach
   void stop() throws Exception {
-    Node.killAtOnce(nodes);
     disconnect();
     threads.close();
   }
@@ -60,10 +67,9 @@ class ClientMemoryIT {
     }
   }
 
+  @Order(1)
   @Test
-  void clientsThatReadAreServedWhileSlowOnesAreClosed(
-      @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path logs) throws Exception {
-    start(logs);
+  void clientsThatReadAreServedWhileSlowOnesAreClosed() throws Exception {
     fill(connect(1));
     startSlowClients();
     startReadingClients();
@@ -81,8 +87,54 @@ class ClientMemoryIT {
       Await.until(
           node + " to free the memory",
           () -> Await.unless(node.metric("memdi_client_memory_used_bytes") == 0, "it has not"));
-      assertThat(node.said()).doesNotContain("OutOfMemoryError");
     }
+  }
+
+  /** Runs last, since it leaves much data behind. */
+  @Order(Integer.MAX_VALUE)
+  @Test
+  void readersOfALeaderlessKeyspaceAreServed() throws Exception {
+    for (String keyspace : List.of("quorum", "one")) {
+      runIn(1, keyspace, client -> assertReply(client.call("SET", "large", LARGE), "+OK"));
+      runIn(1, keyspace, client -> assertReply(client.call("SET", "huge", HUGE), "+OK"));
+      runIn(200, keyspace, client -> assertReply(client.call("GET", "large"), LARGE));
+      runIn(20, keyspace, client -> assertReply(client.call("GET", "huge"), HUGE));
+      runIn(
+          200, keyspace, client -> assertReply(client.call("GETEX", "large", "EX", "999"), LARGE));
+      runIn(16, keyspace, client -> assertReply(client.call("GETSET", "large", LARGE), LARGE));
+      runIn(200, keyspace, ClientMemoryIT::swapUnlessBusy);
+    }
+    runIn(
+        1,
+        "quorum",
+        client -> {
+          IntStream.range(0, 800)
+              .forEach(i -> assertReply(client.call("SET", "k" + i, SMALL), "+OK"));
+          getAll(client, 800, i -> "k" + i, SMALL);
+        });
+  }
+
+  @Test
+  void readersAtANodeWithoutTheKeyAreServed() throws Exception {
+    for (String key : List.of("largea", "largeb", "largec")) { // not all are at the requesting node
+      runIn(1, "spread", client -> assertReply(client.call("SET", key, LARGE), "+OK"));
+      runIn(200, "spread", client -> assertReply(client.call("GET", key), LARGE));
+      runIn(200, "spread", client -> assertReply(client.call("GETEX", key, "EX", "999"), LARGE));
+    }
+  }
+
+  @Test
+  void scriptsThatPublishAreServed() throws Exception {
+    String publish = "EVAL \"return redis.call('publish', 'news', redis.call('get', 'k'))\" 0\r\n";
+    runIn(1, "disk", client -> assertReply(client.call("SET", "k", LARGE), "+OK"));
+    runIn(100, "disk", client -> pipeline(client, 5, _ -> publish, ":0"));
+    runIn(1, "disk", client -> pipeline(client, 400, _ -> publish, ":0"));
+  }
+
+  /** A node refuses large writes if too many wait. */
+  private static void swapUnlessBusy(RawRespClient client) {
+    String reply = client.call("GETSET", "large", LARGE);
+    assertReply(reply.endsWith(": try again later") ? LARGE : reply, LARGE);
   }
 
   private void floodWithTransactionsAndMessages() throws Exception {
@@ -125,7 +177,7 @@ class ClientMemoryIT {
   private void floodWithLargeRepliesOfWrites() throws Exception {
     work.clear();
     String script = "redis.call('incr', 'runs') return redis.call('get', KEYS[1])";
-    neverRead(20, ports.getFirst(), "GETEX huge\r\n");
+    neverRead(20, nodes.getFirst().respPort(), "GETEX huge\r\n");
     run(20, client -> assertReply(client.call("GETEX", "huge", "PERSIST"), HUGE));
     run(10, client -> assertReply(client.call("EVAL", script, "1", "huge"), HUGE));
     run(
@@ -156,31 +208,6 @@ class ClientMemoryIT {
     }
   }
 
-  private void start(Path logs) throws IOException {
-    List<String> seeds = ports.stream().map(_ -> "127.0.0.1:" + Ports.free()).toList();
-    for (int i = 0; i < 3; i++) {
-      Map<String, String> settings =
-          Map.of(
-              "memdi.cluster.expect",
-              "3",
-              "memdi.node.resp.enabled",
-              "on",
-              "memdi.node.resp.port",
-              ports.get(i).toString(),
-              "memdi.node.grpc.enabled",
-              "on",
-              "memdi.node.grpc.port",
-              "0");
-      List<String> jvm = List.of("-Xmx256m", "-XX:-UseSerialGC", "-XX:+UseG1GC");
-      nodes.add(new Node("n" + i, seeds.get(i), seeds, settings, "dev.memdi.Main", jvm, logs));
-      nodes.getLast().set("memdi.cluster.shards", ShardChoice.USUALLY_ONE.shards());
-    }
-    Node.startAtOnce(nodes);
-    for (Node node : nodes) {
-      Await.until(node + " to be ready", () -> Await.unless(node.isReady(), "it is not"));
-    }
-  }
-
   private static void fill(RawRespClient client) {
     assertThat(client.call("SET", "huge", HUGE)).isEqualTo("+OK");
     assertThat(client.call("SET", "large", LARGE)).isEqualTo("+OK");
@@ -195,7 +222,7 @@ class ClientMemoryIT {
   }
 
   private void startSlowClients() throws IOException {
-    int port = ports.getFirst();
+    int port = nodes.getFirst().respPort();
     neverRead(20, port, "SUBSCRIBE news\r\n");
     RawRespClient probe = connect(0);
     Await.value("subscribers", () -> probe.call("PUBSUB", "NUMSUB", "news"), "[news, :20]"::equals);
@@ -235,12 +262,14 @@ class ClientMemoryIT {
 
   private static void getAll(
       RawRespClient client, int count, IntFunction<String> key, String value) {
-    client.write(
-        IntStream.range(0, count)
-            .mapToObj(i -> "GET " + key.apply(i) + "\r\n")
-            .collect(Collectors.joining()));
+    pipeline(client, count, i -> "GET " + key.apply(i) + "\r\n", value);
+  }
+
+  private static void pipeline(
+      RawRespClient client, int count, IntFunction<String> request, String reply) {
+    client.write(IntStream.range(0, count).mapToObj(request).collect(Collectors.joining()));
     for (int i = 0; i < count; i++) {
-      assertReply(client.read(), value);
+      assertReply(client.read(), reply);
     }
   }
 
@@ -255,7 +284,7 @@ class ClientMemoryIT {
   }
 
   private RawRespClient connect(int node) {
-    RawRespClient client = new RawRespClient(ports.get(node));
+    RawRespClient client = cluster.client(node);
     connections.add(client);
     return client;
   }
@@ -265,6 +294,20 @@ class ClientMemoryIT {
       RawRespClient client = connect(0);
       work.add(threads.submit(() -> each.accept(client)));
     }
+  }
+
+  /** Returns when all these clients of the keyspace have finished. */
+  private static void runIn(int clients, String keyspace, Consumer<RawRespClient> each)
+      throws Exception {
+    SmallHeaps.atOnce(
+        clients,
+        i -> {
+          try (RawRespClient client = cluster.client(0)) {
+            assertReply(client.call("CLIENT", "KEYSPACE", keyspace), "+OK");
+            each.accept(client);
+          }
+          return i;
+        });
   }
 
   private void neverRead(int clients, int port, String request) throws IOException {

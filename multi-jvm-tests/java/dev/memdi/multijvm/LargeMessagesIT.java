@@ -3,7 +3,6 @@ package dev.memdi.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.MemdiClient;
-import dev.memdi.Ports;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.edge.resp.RawRespClient;
@@ -14,30 +13,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
-/**
- * Three nodes send each other large values: many with small heaps, and huge ones with large heaps.
- */
+/** Three nodes with large heaps send each other huge values. */
 @Tag("long")
-@Isolated("no node may miss a heartbeat")
 class LargeMessagesIT {
-  private static final String SMALL = "s".repeat(100_000);
-  private static final String LARGE = "l".repeat(1 << 20);
   private static final String HUGE = "h".repeat(8 << 20);
 
   /** Five values exceed a frame of the transport. The real sizes are 100 and 5000000. */
@@ -45,37 +33,21 @@ class LargeMessagesIT {
 
   private static final int ELEMENTS = Integer.getInteger("large.elements", 40_000);
 
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  private Path logs;
+  @RegisterExtension
+  static final RealCluster cluster =
+      RealCluster.direct(ShardChoice.USUALLY_ONE.shards())
+          .withDefaultsOn(new PlainDisks())
+          .withJvmOptions("-Xmx" + (200 + 55 * VALUE_MB) + "m", "-XX:-UseSerialGC", "-XX:+UseG1GC")
+          .with(
+              "memdi.keyspaces",
+              "[{name=default},{name=cache,durability=memory,shards=1},{name=one,mode=leaderless}]")
+          .with("memdi.requests.timeout", "60s")
+          .with("memdi.raft.suspect-after.min", "8s")
+          .with("memdi.raft.suspect-after.max", "9s")
+          .preparing(Node::serveResp);
 
-  private final List<Node> nodes = new ArrayList<>();
-  private final List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
-
-  private void startWithSmallHeaps() throws Exception {
-    start(
-        256,
-        Map.of(
-            "memdi.requests.timeout",
-            "60s", // scripts queue while 500 MiB are sent
-            "memdi.keyspaces",
-            "[{name=default},{name=one,mode=leaderless},"
-                + "{name=quorum,mode=leaderless,read=quorum},"
-                + "{name=spread,mode=leaderless,copies=1}]"));
-  }
-
-  private void start(int heapMb, Map<String, String> settings) throws Exception {
-    List<String> seeds = ports.stream().map(_ -> "127.0.0.1:" + Ports.free()).toList();
-    for (int i = 0; i < 3; i++) {
-      List<String> jvm = List.of("-Xmx" + heapMb + "m", "-XX:-UseSerialGC", "-XX:+UseG1GC");
-      Node node = new Node("n" + i, seeds.get(i), seeds, settings, "dev.memdi.Main", jvm, logs);
-      node.set("memdi.cluster.shards", ShardChoice.USUALLY_ONE.shards());
-      node.set("memdi.node.resp.enabled", "on");
-      node.set("memdi.node.resp.port", ports.get(i));
-      node.keepIn(logs.resolve("data" + i));
-      nodes.add(node);
-    }
-    startAll(nodes);
-  }
+  private List<Node> nodes = List.of();
+  private String keyspace = "default";
 
   private static void startAll(List<Node> nodes) throws Exception {
     Node.startAtOnce(nodes);
@@ -84,48 +56,24 @@ class LargeMessagesIT {
     }
   }
 
+  @BeforeEach
+  void awaitPrimary() {
+    nodes = cluster.nodes();
+    Await.until("one node to lead all shards", this::leadersHaveGathered);
+  }
+
   @AfterEach
-  void stop() throws Exception {
-    Node.killAtOnce(nodes);
+  void empty() throws IOException {
     for (Node node : nodes) {
       assertThat(node.said().contains("OutOfMemoryError")).as("%s ran out", node).isFalse();
     }
-  }
-
-  @Test
-  void readersOfALeaderlessKeyspaceAreServed() throws Exception {
-    startWithSmallHeaps();
-    for (String keyspace : List.of("quorum", "one")) {
-      run(1, keyspace, client -> expect(client.call("SET", "large", LARGE), "+OK"));
-      run(1, keyspace, client -> expect(client.call("SET", "huge", HUGE), "+OK"));
-      run(200, keyspace, client -> expect(client.call("GET", "large"), LARGE));
-      run(20, keyspace, client -> expect(client.call("GET", "huge"), HUGE));
-      run(200, keyspace, client -> expect(client.call("GETEX", "large", "EX", "999"), LARGE));
-      run(16, keyspace, client -> expect(client.call("GETSET", "large", LARGE), LARGE));
-      run(200, keyspace, LargeMessagesIT::swapUnlessBusy);
-    }
-    run(
-        1,
-        "quorum",
-        client -> {
-          IntStream.range(0, 800).forEach(i -> expect(client.call("SET", "k" + i, SMALL), "+OK"));
-          pipeline(client, 800, i -> "GET k" + i + "\r\n", SMALL);
-        });
-  }
-
-  @Test
-  void readersAtANodeWithoutTheKeyAreServed() throws Exception {
-    startWithSmallHeaps();
-    for (String key : List.of("largea", "largeb", "largec")) { // not all are at the requesting node
-      run(1, "spread", client -> expect(client.call("SET", key, LARGE), "+OK"));
-      run(200, "spread", client -> expect(client.call("GET", key), LARGE));
-      run(200, "spread", client -> expect(client.call("GETEX", key, "EX", "999"), LARGE));
-    }
+    keyspace = "default";
+    at(0, "FLUSHALL", client -> expect(client.call("FLUSHALL"), "+OK"));
   }
 
   @Test
   void hugeValuesOnDiskPassEveryNodeAndSurviveARestart() throws Exception {
-    long elections = startWithLargeHeaps("sync");
+    long elections = elections();
     String value = hugeValue();
     for (int i = 0; i < 3; i++) {
       String key = "k" + i;
@@ -149,18 +97,19 @@ class LargeMessagesIT {
 
   @Test
   void hugeListPassesEveryNode() throws Exception {
-    long elections = startWithLargeHeaps("memory");
+    long elections = elections();
+    keyspace = "cache";
     readHugeList();
     assertThat(elections()).isEqualTo(elections);
   }
 
   @Test
-  void hugeValuesPassOtherProtocolsAndBackups() throws Exception {
-    startWithLargeHeaps("memory");
-    useOtherProtocols(hugeValue());
-    run(
-        1,
-        "one",
+  void hugeValuesPassOtherProtocolsAndBackups(@TempDir Path folder) throws Exception {
+    useOtherProtocols(hugeValue(), folder);
+    keyspace = "one";
+    at(
+        0,
+        "HSET",
         client ->
             assertThat(client.call("HSET", "k", "a", HUGE, "b", HUGE, "c", HUGE, "d", HUGE))
                 .contains("memdi.limits.session-pending-bytes"));
@@ -168,17 +117,6 @@ class LargeMessagesIT {
 
   private static String hugeValue() {
     return "0123456789".repeat(VALUE_MB * 100_000);
-  }
-
-  /** Returns the number of elections until one node led all shards. */
-  private long startWithLargeHeaps(String durability) throws Exception {
-    start(
-        200 + 55 * VALUE_MB,
-        Map.of(
-            "memdi.keyspaces",
-            "[{name=default,durability=" + durability + "},{name=one,mode=leaderless}]"));
-    Await.until("one node to lead all shards", this::leadersHaveGathered);
-    return elections();
   }
 
   private void readHugeList() {
@@ -211,13 +149,13 @@ class LargeMessagesIT {
         client -> expectBulks(client, "LPOP l " + ELEMENTS, head, ELEMENTS, element));
   }
 
-  private void useOtherProtocols(String value) throws Exception {
+  private void useOtherProtocols(String value, Path folder) throws Exception {
     int follower = (primary() + 1) % 3;
     Node node = nodes.get(follower);
     assertThat(node.send("PUT", "/kv/http", BodyPublishers.ofString(value)).statusCode())
         .isEqualTo(201);
     expect(node.send("GET", "/kv/http").body(), value);
-    try (MemdiClient client = MemdiClient.connect("memdi://127.0.0.1:" + ports.get(follower))) {
+    try (MemdiClient client = MemdiClient.connect("memdi://127.0.0.1:" + node.respPort())) {
       Key key = Key.utf8("http");
       client.keyValues().set(key, Bytes.utf8(value)).toCompletableFuture().get();
       expect(
@@ -226,7 +164,7 @@ class LargeMessagesIT {
     }
     String script = "EVAL \"return redis.call('mget', 'http', 'http', 'http')\" 1 http";
     at(follower, "EVAL", client -> expectBulks(client, script, "*3\r\n", 3, value));
-    String file = logs.resolve("backup").toString();
+    String file = folder.resolve("backup").toString();
     at(follower, "HSET", client -> expect(client.call("HSET", "h", "a", value), ":1"));
     assertThat(Commands.memdi(node, "backup", file).exitCode()).isZero();
     at(follower, "DEL", client -> expect(client.call("DEL", "http", "h"), ":2"));
@@ -256,8 +194,8 @@ class LargeMessagesIT {
 
   private Optional<String> leadersHaveGathered() throws Exception {
     for (Node node : nodes) {
-      if (node.metric("memdi_raft_role{keyspace=\"default\"")
-          == ShardChoice.USUALLY_ONE.shards() * 4) {
+      if (node.metric("memdi_raft_role{keyspace=\"default\"") == cluster.shards() * 4L
+          && node.metric("memdi_raft_role{keyspace=\"cache\"") == 4) {
         return Optional.empty();
       }
     }
@@ -265,8 +203,9 @@ class LargeMessagesIT {
   }
 
   private int primary() {
-    try (RawRespClient client = new RawRespClient(ports.getFirst())) {
+    try (RawRespClient client = new RawRespClient(nodes.getFirst().respPort())) {
       String address = client.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster");
+      List<Integer> ports = nodes.stream().map(Node::respPort).toList();
       return ports.indexOf(Integer.valueOf(address.replaceAll(".* |]", "")));
     }
   }
@@ -282,7 +221,8 @@ class LargeMessagesIT {
   /** Prints the time that a step takes, for the manual. */
   private void at(int node, String what, Consumer<RawRespClient> step) {
     long begin = System.nanoTime();
-    try (RawRespClient client = new RawRespClient(ports.get(node % 3))) {
+    try (RawRespClient client = new RawRespClient(nodes.get(node % 3).respPort())) {
+      expect(client.call("CLIENT", "KEYSPACE", keyspace), "+OK");
       step.accept(client);
     }
     System.out.printf(
@@ -305,44 +245,7 @@ class LargeMessagesIT {
         .isTrue();
   }
 
-  @Test
-  void scriptsThatPublishAreServed() throws Exception {
-    startWithSmallHeaps();
-    String publish = "EVAL \"return redis.call('publish', 'news', redis.call('get', 'k'))\" 0\r\n";
-    run(1, "default", client -> expect(client.call("SET", "k", LARGE), "+OK"));
-    run(100, "default", client -> pipeline(client, 5, _ -> publish, ":0"));
-    run(1, "default", client -> pipeline(client, 400, _ -> publish, ":0"));
-  }
-
-  /** A node refuses large writes if too many wait. */
-  private static void swapUnlessBusy(RawRespClient client) {
-    String reply = client.call("GETSET", "large", LARGE);
-    expect(reply.endsWith(": try again later") ? LARGE : reply, LARGE);
-  }
-
-  private static void pipeline(
-      RawRespClient client, int count, IntFunction<String> request, String reply) {
-    client.write(String.join("", IntStream.range(0, count).mapToObj(request).toList()));
-    IntStream.range(0, count).forEach(_ -> expect(client.read(), reply));
-  }
-
   private static void expect(String reply, String expected) {
     assertThat(reply.equals(expected)).as("the reply %.200s", reply).isTrue();
-  }
-
-  private void run(int clients, String keyspace, Consumer<RawRespClient> each) throws Exception {
-    Callable<Void> one =
-        () -> {
-          try (RawRespClient client = new RawRespClient(ports.getFirst())) {
-            expect(client.call("CLIENT", "KEYSPACE", keyspace), "+OK");
-            each.accept(client);
-          }
-          return null;
-        };
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (Future<Void> done : threads.invokeAll(Collections.nCopies(clients, one))) {
-        done.get();
-      }
-    }
   }
 }
