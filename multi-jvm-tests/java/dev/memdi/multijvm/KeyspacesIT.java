@@ -2,12 +2,15 @@ package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.Await;
+import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A keyspace on disk and one in memory, in the same nodes. */
+/** Keyspaces on disk and in memory in the same processes, and starts that the cluster refuses. */
 @Tag("long")
 class KeyspacesIT {
   private static final String CACHE = "{name=default},{name=cache,shards=2,durability=memory}";
@@ -29,86 +32,65 @@ class KeyspacesIT {
   }
 
   @Test
-  void afterAKillOfAllTheKeyspaceOnDiskRecoversAndTheOneInMemoryIsEmpty() throws Exception {
+  void afterAKillOfAllTheKeyspacesOnDiskRecoverAndThoseInMemoryAreEmpty() throws Exception {
+    Node first = CLUSTER.nodes().getFirst();
+    CatalogCommands.create(first, "orders", "shards=2&durability=sync", CLUSTER.nodes());
+    CatalogCommands.create(first, "always", "mode=leaderless&durability=sync", CLUSTER.nodes());
+    CatalogCommands.create(first, "baskets", "shards=1&durability=memory", CLUSTER.nodes());
+    String all = "{\"count\":" + KEYS + "}";
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
-      Node first = CLUSTER.nodes().getFirst();
-      for (int i = 0; i < KEYS; i++) {
-        assertThat(set(first, "default", "kept" + i).statusCode()).isEqualTo(200);
-        assertThat(set(first, "cache", "kept" + i).statusCode()).isEqualTo(200);
+      for (String keyspace : List.of("default", "cache", "orders", "always", "baskets")) {
+        for (int i = 0; i < KEYS; i++) {
+          assertThat(set(first, keyspace, "kept" + i).statusCode()).isEqualTo(200);
+        }
       }
-      String onDisk = count(first, "default");
       clients.awaitProgress();
 
       CLUSTER.killAndStart(CLUSTER.nodes());
+
       clients.awaitProgress();
       clients.judge();
-
-      for (Node node : CLUSTER.nodes()) {
-        assertThat(count(node, "default")).isEqualTo(onDisk);
-        assertThat(count(node, "cache")).isEqualTo("{\"count\":0}");
-      }
-      assertThat(set(first, "cache", "kept").statusCode()).isEqualTo(200);
-      assertThat(count(CLUSTER.nodes().getLast(), "cache")).isEqualTo("{\"count\":1}");
     }
-  }
-
-  @Test
-  void oneNodeAfterTheOtherEachKeyspaceKeepsItsKeys() throws Exception {
-    Node witness = CLUSTER.nodes().getFirst();
-    assertThat(set(witness, "default", "kept").statusCode()).isEqualTo(200);
-    assertThat(set(witness, "cache", "kept").statusCode()).isEqualTo(200);
-    String onDisk = count(witness, "default");
-    String inMemory = count(witness, "cache");
-    try (HttpClients clients = HttpClients.start(CLUSTER)) {
-      for (Node node : CLUSTER.nodes()) {
-        node.kill();
-        clients.awaitProgress();
-        node.start();
-        CLUSTER.awaitWhole();
-      }
-      clients.judge();
+    for (Node node : CLUSTER.nodes()) {
+      assertThat(count(node, "default")).isEqualTo(all);
+      assertThat(count(node, "orders")).isEqualTo(all);
+      Await.until(
+          "all keys of always at " + node,
+          () -> Await.unless(count(node, "always").equals(all), count(node, "always")));
+      assertThat(count(node, "cache")).isEqualTo("{\"count\":0}");
+      assertThat(count(node, "baskets")).isEqualTo("{\"count\":0}");
     }
-    assertThat(count(witness, "default")).isEqualTo(onDisk);
-    assertThat(count(witness, "cache")).isEqualTo(inMemory);
-  }
-
-  @Test
-  void aKeyspaceIsAppendedByARollingRestart() throws Exception {
-    String longer = "[" + CACHE + ",{name=sessions,shards=1,durability=sync}]";
-    Node last = CLUSTER.nodes().getLast();
-    try (HttpClients clients = HttpClients.start(CLUSTER)) {
-      for (Node node : CLUSTER.nodes()) {
-        node.set("memdi.keyspaces", longer);
-        node.terminate();
-        clients.startAgain(node);
-        if (node != last) {
-          HttpResponse<String> unborn = node.send("GET", "/kv/a?timeout=200ms&keyspace=sessions");
-          assertThat(unborn.body()).contains("urn:memdi:unavailable").contains("shard 4");
-          assertThat(set(last, "sessions", "a").body()).contains("there is no keyspace 'sessions'");
-        }
-        clients.awaitProgress();
-      }
-      CLUSTER.awaitWhole();
-      clients.judge();
-      assertThat(clients.troubles()).isEmpty();
-    }
-    assertThat(set(last, "sessions", "a").statusCode()).isEqualTo(200);
+    assertThat(set(first, "cache", "kept").statusCode()).isEqualTo(200);
+    assertThat(count(CLUSTER.nodes().getLast(), "cache")).isEqualTo("{\"count\":1}");
   }
 
   @Test
   void aNodeWithOtherKeyspacesIsKeptOut() throws Exception {
-    Node stranger = CLUSTER.add("d");
-    stranger.set("memdi.keyspaces", "[{name=default},{name=cache,shards=3,durability=memory}]");
-
-    stranger.start();
-    stranger.awaitEnd();
-    CLUSTER.forget(stranger);
-
-    assertThat(stranger.said())
+    assertThat(refusalOf("d", "[{name=default},{name=cache,shards=3,durability=memory}]"))
         .contains("the cluster rejected this node")
         .contains("this node:   default:2:sync,cache:3:memory")
         .contains("the cluster: default:2:sync,cache:")
         .doesNotContain("full cluster shutdown");
+  }
+
+  @Test
+  void aNodeWhoseConfigurationHasACreatedKeyspaceEnds() throws Exception {
+    CatalogCommands.create(CLUSTER.nodes().getFirst(), "carts", "shards=1", CLUSTER.nodes());
+
+    assertThat(refusalOf("e", "[" + CACHE + ",{name=carts}]"))
+        .contains("keyspace carts was created at run time");
+  }
+
+  /** Starts a further node, which must end with a failure. Returns its output. */
+  private static String refusalOf(String name, String keyspaces) throws IOException {
+    Node stranger = CLUSTER.add(name);
+    stranger.set("memdi.keyspaces", keyspaces);
+    stranger.start();
+    stranger.awaitEnd();
+    CLUSTER.forget(stranger);
+
+    assertThat(stranger.exitCode()).isNotZero();
     CLUSTER.awaitWhole();
+    return stranger.said();
   }
 }

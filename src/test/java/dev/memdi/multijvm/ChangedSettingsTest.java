@@ -8,13 +8,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** An operator changes settings while the nodes run. */
+/** An operator changes settings while the nodes run, and when they restart. */
+@Tag("cluster")
 @Tag("long")
-class LiveSettingsIT {
+class ChangedSettingsTest {
   private static final String LARGEST = "/cluster/settings/memdi.limits.value";
   private static final String TIMEOUT = "/cluster/settings/memdi.requests.timeout";
+  private static final String KEYSPACES = "memdi.keyspaces";
+  private static final String KEY = "/kv/alice?timeout=20s&keyspace=carts";
 
-  @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(1);
+  @RegisterExtension
+  static final RealCluster CLUSTER = RealCluster.direct(1).preparing(EmbeddedNode::embed);
 
   @Test
   void settingAppliesToAllNodesAndSurvivesARestartUntilItIsReset() throws Exception {
@@ -44,6 +48,28 @@ class LiveSettingsIT {
     CatalogCommands.delete(last, LARGEST);
     CLUSTER.nodes().forEach(node -> awaitAnswerToLargeValue(node, 200));
     assertThat(last.send("DELETE", LARGEST).statusCode()).isEqualTo(404);
+  }
+
+  @Test
+  void firstNodeOfARollingRestartEndsIfItsConfigurationHasACreatedKeyspace() throws Exception {
+    Node first = CLUSTER.nodes().getFirst();
+    Node other = CLUSTER.nodes().getLast();
+    CatalogCommands.create(first, "carts", "mode=leader", CLUSTER.nodes());
+    assertThat(first.send("PUT", KEY, BodyPublishers.ofString("apples")).statusCode())
+        .isEqualTo(201);
+
+    first.set(KEYSPACES, "[{name=default},{name=carts}]");
+    first.terminate();
+    first.start();
+    first.awaitEnd();
+
+    assertThat(first.said()).contains("keyspace carts was created at run time");
+    assertThat(other.send("GET", KEY).body()).isEqualTo("apples");
+
+    first.set(KEYSPACES, "[{name=default}]");
+    first.start();
+    CLUSTER.awaitWhole();
+    assertThat(first.send("GET", KEY).body()).isEqualTo("apples");
   }
 
   private static int put(Node node, String target, String value) throws Exception {

@@ -26,9 +26,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Keyspaces are created and dropped while clients read and write, and while nodes are away. */
+@Tag("cluster")
 @Tag("long")
-class CreatedKeyspacesIT {
-  @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(1).on(new PlainDisks());
+class CreatedKeyspaceRestartsTest {
+  @RegisterExtension
+  static final RealCluster CLUSTER =
+      RealCluster.direct(1).on(new PlainDisks()).preparing(EmbeddedNode::embed);
 
   private static void create(Node node, String name, String settings) {
     CatalogCommands.create(node, name, settings, CLUSTER.nodes());
