@@ -17,13 +17,16 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Two of the three nodes with the catalog are lost, and are found again later. They have a keyspace
  * that was created while the third one was away.
  */
+@Tag("cluster")
 @Tag("long")
-class CatalogRebuildIT {
+class CatalogRebuildTest {
   private static final String SETTINGS = "/cluster/settings";
   private static final String VALUE = SETTINGS + "/memdi.limits.value";
   private static final String TIMEOUT = SETTINGS + "/memdi.requests.timeout";
 
-  @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(1).on(new PlainDisks());
+  @RegisterExtension
+  static final RealCluster CLUSTER =
+      RealCluster.direct(1).on(new PlainDisks()).preparing(EmbeddedNode::embed);
 
   @Test
   void itIsRebuiltFromACopyAndNodesThatAreFoundLaterKeepTheirDataAndFollow() throws Exception {
