@@ -3,6 +3,7 @@ package dev.memdi.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Ports;
+import dev.memdi.config.Address;
 import dev.memdi.testing.Await;
 import dev.memdi.tls.TestCertificates;
 import java.io.IOException;
@@ -13,29 +14,38 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes and clients use TLS while all certificates are replaced, and then their CA. */
+@Tag("cluster")
 @Tag("long")
-class CertificateRotationIT {
+class CertificateRotationTest {
   private static final TestCertificates USED = TestCertificates.create();
   private static final TestCertificates NEXT = TestCertificates.create();
   private static final int REDIS_PORT = Ports.free();
+  private static final Set<Integer> LINK_PORTS = new TreeSet<>();
   private static final String TAKEN = "new connections use the changed certificates";
 
   @RegisterExtension
   static final RealCluster CLUSTER =
       RealCluster.direct(3)
+          .outwaitingStalls()
+          .with("memdi.requests.timeout", "25s")
           .with("memdi.tls.cert-file", USED.file("node.crt"))
           .with("memdi.tls.key-file", USED.file("node.key"))
           .with("memdi.tls.ca-file", USED.file("ca.crt"))
           .with("memdi.tls.reload-every", "200ms")
           .withTls(USED.clientOfBoth(NEXT))
-          .preparing(CertificateRotationIT::openRedisPort);
+          .preparing(CertificateRotationTest::prepare);
 
-  private static void openRedisPort(Node node) {
+  private static void prepare(Node node) {
+    EmbeddedNode.embed(node);
+    int link = Ports.free();
+    LINK_PORTS.add(link);
+    node.set("memdi.cluster.link.port", link);
     if (node.name().equals("c")) {
       node.set("memdi.node.resp.enabled", "on");
       node.set("memdi.node.resp.port", REDIS_PORT);
@@ -77,6 +87,14 @@ class CertificateRotationIT {
     }
   }
 
+  private static Set<String> connectionsBetweenNodes() throws IOException {
+    Set<Integer> ports = new TreeSet<>(LINK_PORTS);
+    for (Node node : CLUSTER.nodes()) {
+      ports.add(Address.parse(EmbeddedNode.address(node)).orElseThrow().port());
+    }
+    return NodeConnections.at(ports);
+  }
+
   private static Path joined(Path one, Path other) throws IOException {
     Path both = Files.createTempDirectory("memdi-both").resolve("ca.crt");
     return Files.writeString(both, Files.readString(one) + Files.readString(other));
@@ -86,7 +104,7 @@ class CertificateRotationIT {
   void noRequestFailsAndNoConnectionBetweenNodesIsLost() throws Exception {
     RedisWriter writer = RedisWriter.start(USED.clientOfBoth(NEXT), REDIS_PORT);
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
-      Set<String> before = NodeConnections.of(CLUSTER.nodes());
+      Set<String> before = connectionsBetweenNodes();
       assertThat(before).hasSizeGreaterThan(10);
 
       USED.authority()
@@ -102,7 +120,7 @@ class CertificateRotationIT {
       replace(NEXT.file("ca.crt"));
       serves(clients);
 
-      assertThat(NodeConnections.of(CLUSTER.nodes())).containsAll(before);
+      assertThat(connectionsBetweenNodes()).containsAll(before);
       clients.judge();
       assertThat(clients.troubles()).isEmpty();
       writer.stop();
