@@ -2,11 +2,8 @@ package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.Ports;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -23,24 +20,27 @@ import redis.clients.jedis.Protocol;
  * Clients write through the followers, and read at the leader as soon as they have their answers.
  * The proxies between the nodes let such a read overtake the follower's acknowledgement.
  */
+@Tag("cluster")
 @Tag("long")
-class FollowerAnswersIT {
+class RealFollowerAnswersTest {
   private static final int ROUNDS = 300;
   private static final String KEYSPACES =
       "[{name=default},{name=async,shards=1,durability=async},{name=memory,shards=1,durability=memory}]";
-  private static final Map<Node, Integer> PORTS = new HashMap<>();
+  private static final ProxiedWiring WIRING = new ProxiedWiring();
 
   @RegisterExtension
   static final RealCluster CLUSTER =
-      RealCluster.through(new CuttableWiring(), 1)
+      RealCluster.through(WIRING, 1)
+          .outwaitingStalls()
+          .with("memdi.requests.timeout", "25s")
           .on(new PlainDisks())
           .with("memdi.keyspaces", KEYSPACES)
-          .preparing(FollowerAnswersIT::prepare);
+          .preparing(RealFollowerAnswersTest::prepare);
 
   private static void prepare(Node node) {
-    PORTS.put(node, Ports.free());
-    node.set("memdi.node.resp.enabled", "on");
-    node.set("memdi.node.resp.port", PORTS.get(node));
+    EmbeddedNode.embed(node);
+    WIRING.prepare(node);
+    node.serveResp();
   }
 
   @ParameterizedTest
@@ -107,7 +107,7 @@ class FollowerAnswersIT {
   }
 
   private static Jedis connect(Node node, String keyspace) {
-    Jedis redis = new Jedis("127.0.0.1", PORTS.get(node), 30_000);
+    Jedis redis = new Jedis("127.0.0.1", node.respPort(), 30_000);
     redis.sendCommand(Protocol.Command.CLIENT, "KEYSPACE", keyspace);
     return redis;
   }
