@@ -14,18 +14,19 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Leaderless keyspaces on nodes that live and do not hear each other. Each test has keys of its
  * own.
  */
+@Tag("cluster")
 @Tag("long")
-class LeaderlessSplitIT {
-  private static final CuttableWiring WIRING = new CuttableWiring();
+class LeaderlessSplitTest {
 
   @RegisterExtension
   static final RealCluster CLUSTER =
-      RealCluster.through(WIRING, 1)
+      RealCluster.direct(1)
           .noticingSplits()
           .with(
               "memdi.keyspaces",
               "[{name=default},{name=last,mode=leaderless},"
-                  + "{name=siblings,mode=leaderless,merge=siblings}]");
+                  + "{name=siblings,mode=leaderless,merge=siblings}]")
+          .preparing(EmbeddedNode::embedWithGates);
 
   /** Enough for keys of each kind in several partitions. */
   private static final int KEYS = 4;
@@ -46,15 +47,15 @@ class LeaderlessSplitIT {
     writeBefore("late");
     awaitMerged(nodes);
 
-    nodes.forEach(WIRING::isolate);
+    nodes.forEach(node -> EmbeddedNode.isolate(node, nodes));
     writeAtEach(nodes, "early"); // while they still take each other for reachable
     awaitAlone(nodes);
     writeAtEach(nodes, "late");
     for (Node node : nodes) {
-      differences(node, "one").ifPresent(LeaderlessSplitIT::fail);
+      differences(node, "one").ifPresent(LeaderlessSplitTest::fail);
     }
 
-    WIRING.heal();
+    nodes.forEach(node -> EmbeddedNode.heal(node, nodes));
     awaitMerged(nodes);
   }
 
@@ -67,10 +68,10 @@ class LeaderlessSplitIT {
     writeBefore("when-it-is-back");
     awaitMerged(nodes);
 
-    nodes.forEach(WIRING::isolate);
+    nodes.forEach(node -> EmbeddedNode.isolate(node, nodes));
     killed.kill();
     writeAtEach(others, "while-it-is-down");
-    WIRING.heal();
+    others.forEach(node -> EmbeddedNode.heal(node, nodes));
     awaitMerged(others);
 
     killed.start();
@@ -160,7 +161,7 @@ class LeaderlessSplitIT {
     Await.until(
         "answers of " + node,
         () -> {
-          differences(node, read).ifPresent(LeaderlessSplitIT::fail);
+          differences(node, read).ifPresent(LeaderlessSplitTest::fail);
           return Optional.empty();
         });
   }
