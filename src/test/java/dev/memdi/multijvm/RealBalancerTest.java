@@ -16,8 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The cluster moves its replicas by itself, without any operator's command. */
+@Tag("cluster")
 @Tag("long")
-class BalancerIT {
+class RealBalancerTest {
   private static final int SHARDS = 4;
 
   /** Far more than what two nodes may differ by. */
@@ -26,8 +27,10 @@ class BalancerIT {
   @RegisterExtension
   static final RealCluster CLUSTER =
       RealCluster.direct(SHARDS)
+          .outwaitingStalls()
           .balancingSoon()
-          .with("memdi.placement.replace-in-memory-after", "10s");
+          .with("memdi.placement.replace-in-memory-after", "10s")
+          .preparing(EmbeddedNode::embed);
 
   @Test
   void aNewNodeGetsItsShareAndADeadOneIsReplacedAndARestartMovesNothing() throws Exception {
