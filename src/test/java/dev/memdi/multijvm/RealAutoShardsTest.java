@@ -7,20 +7,25 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A cluster with {@code shards = auto} begins with one shard, and grows without a command. */
+@Tag("cluster")
 @Tag("long")
-class AutoShardsIT {
+class RealAutoShardsTest {
   private static final long MEMORY = 192 << 20;
 
   @RegisterExtension
   static final RealCluster CLUSTER =
       RealCluster.direct(1)
+          .outwaitingStalls()
+          .with("memdi.requests.timeout", "25s")
           .balancingSoon()
           .with("memdi.cluster.shards", "auto")
           .with("memdi.limits.memory", MEMORY)
           .with("memdi.resharding.grow-after", "2s")
           .with("memdi.resharding.drop-after", "2s")
-          .withJvmOptions("-Xmx512m")
-          .preparing(Node::serveResp);
+          .preparing(node -> {
+            EmbeddedNode.embed(node);
+            node.serveResp();
+          });
 
   @Test
   void dataSpreadsWhenThreeNodesAtAThirdOfTheirMemoryGetAFourth() throws Exception {
