@@ -1,8 +1,10 @@
 package dev.memdi.multijvm;
 
+import static dev.memdi.multijvm.Commands.memdi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.multijvm.Commands.Said;
 import dev.memdi.testing.Await;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -17,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A removed node's replicas move to other nodes before it leaves. */
+/** A removed node's replicas move to other nodes before it leaves. Each test replaces one node. */
 @Tag("long")
 class RemovalIT {
   private static final int SHARDS = 3;
@@ -58,10 +60,78 @@ class RemovalIT {
             String operations = witness.send("GET", "/cluster/operations").body();
             return Await.unless(
                 operations.contains("\"leave\",\"target\":\"%s\"".formatted(removed))
-                    && operations.split("\"remove-node\"", -1).length == 2,
+                    && operations.split(removalOf(removed), -1).length == 2,
                 operations);
           });
     }
+  }
+
+  @Test
+  void commandsDrainANodeToANewOneAndRemoveIt() throws Exception {
+    Node old = CLUSTER.awaitLeader(0, CLUSTER.nodes());
+    Await.until(
+        "the reason why no other node can take the replica",
+        () -> {
+          Said full = memdi(old, "drain", old.name());
+          return Await.unless(
+              full.exitCode() == 0
+                  && full.text()
+                      .startsWith("%d of %d shards still have %s".formatted(SHARDS, SHARDS, old))
+                  && full.text().contains("shard 0 keeps its replica on " + old),
+              full.text());
+        });
+
+    Node spare = CLUSTER.add("e");
+    spare.start();
+    Await.until(
+        "a spare node",
+        () -> Await.unless(spare.isReady(), spare.status().path("readiness").asText()));
+    Said drained = memdi(spare, "drain", old.name(), "--wait");
+    assertThat(drained.exitCode()).as(drained.text()).isZero();
+    assertThat(drained.text()).endsWith(old + " has no replica any more.\n");
+    awaitText(spare, "(?s)NODE .*\n%s +drained .* 0 +0\n.*".formatted(old), "nodes");
+    awaitText(spare, "(?s)SHARD .*\n0 +default +[a-e] [^\n]*\\be\\b.*", "shards");
+
+    Node leader = CLUSTER.awaitLeader(0, CLUSTER.without(old));
+    Said stopped = memdi(spare, "stop", leader.name());
+    assertThat(stopped.text()).startsWith(leader + " transfers its leaderships and stops\n");
+    leader.awaitEnd();
+    assertThat(leader.exitCode()).isZero();
+    leader.start();
+    Await.until("its return", () -> Await.unless(leader.isReady(), "it is not ready"));
+
+    Await.until(
+        "the command to remove " + old,
+        () -> { // refused while the shard seems to have no leader
+          Said removed = memdi(spare, "remove", old.name());
+          return Await.unless(removed.exitCode() == 0, removed.toString());
+        });
+    old.awaitEnd();
+    CLUSTER.forget(old);
+    assertThat(old.exitCode()).isZero();
+    Await.until(
+        "the removal in the catalog",
+        () -> {
+          String operations = spare.send("GET", "/cluster/operations").body();
+          return Await.unless(operations.contains(removalOf(old)), operations);
+        });
+    assertThat(memdi(spare, "operations").text())
+        .containsSubsequence("drain-node", "move-replica", "stop-node", "remove-node");
+  }
+
+  /** A table shows one moment, and lacks what a busy node did not report in time. */
+  private static void awaitText(Node node, String expected, String command) {
+    Await.until(
+        command,
+        () -> {
+          Said said = memdi(node, command);
+          return Await.unless(said.text().matches(expected), said.toString());
+        });
+  }
+
+  /** Returns a part of the node's removal in the list of operations. */
+  private static String removalOf(Node node) {
+    return "\"remove-node\",\"target\":\"%s\"".formatted(node);
   }
 
   /** Retries the command while the catalog does not respond, as the error message advises. */

@@ -186,7 +186,7 @@ class ClusterCommandsTest {
 
   /**
    * It may have a replica of the cluster's catalog, which can't move before the others have been in
-   * the cluster for half a minute: {@code OperatorCommandsIT} waits for the end of a drain.
+   * the cluster for half a minute: {@code RemovalIT} waits for the end of a drain.
    */
   @Test
   void aNodeWithoutReplicasIsDrainedAndBack() throws Exception {
