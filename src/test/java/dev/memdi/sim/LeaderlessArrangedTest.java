@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
+import dev.memdi.api.Consistency;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.TestValues;
 import dev.memdi.leaderless.core.version.Version;
@@ -18,6 +23,7 @@ import dev.memdi.sim.engine.LinkProfile;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -86,6 +92,34 @@ class LeaderlessArrangedTest {
       assertThat(cluster.checks().states().values())
           .allMatch(
               state -> keys.stream().allMatch(key -> state.get(key).equals(TestValues.ABSENT)));
+    }
+  }
+
+  /** A restarted node forwards writes to a complete one, or queues them if it knows of none. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void requestsThatWaitForSilentNodesAreBounded(boolean forwards) {
+    try (LeaderlessCluster cluster = new LeaderlessCluster(LeaderlessRun.of(2).checkedAtItsEnd())) {
+      World world = cluster.world();
+      SimNode node = world.nodes().getFirst();
+      world.run(Duration.ofSeconds(2));
+      cluster.split(Set.of(forwards ? world.nodes().getLast() : node));
+      cluster.restart(node);
+      world.run(Duration.ofSeconds(2));
+      world.network().split(Set.of(node));
+      Bytes value = Bytes.wrap(new byte[300_000]); // four exceed the largest answer
+      Operation set = new Operation.Set(KEY, value, Expiry.NEVER, Condition.ABSENT);
+      Request request =
+          new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5));
+      List<Outcome> outcomes = new ArrayList<>();
+      for (int i = 0; i < 5; i++) {
+        cluster.replica(node).submit(new Partition.Submit(request, outcomes::add));
+      }
+      world.run(Duration.ofMillis(100));
+
+      assertThat(outcomes)
+          .containsExactly(
+              new Outcome.Refused(new Refusal.Busy("the queue for nodes that have not answered")));
     }
   }
 

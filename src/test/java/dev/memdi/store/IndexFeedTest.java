@@ -60,6 +60,7 @@ class IndexFeedTest {
   private int reconciliations;
   private boolean breaks;
   private long now;
+  private long answerBytes = StoreBounds.DEFAULT.answerBytes();
   private long sequence = 1_000_000;
   private TestStore store = store(Optional.empty());
 
@@ -86,7 +87,7 @@ class IndexFeedTest {
         };
     return new TestStore(
             StoreRules.SOUND,
-            StoreBounds.DEFAULT.withHistoryBytes(0),
+            StoreBounds.DEFAULT.withHistoryBytes(0).withAnswerLimit(() -> answerBytes),
             engine,
             KeyspaceUse.unlimited(),
             AnswerDelivery.DIRECT,
@@ -261,6 +262,26 @@ class IndexFeedTest {
     store.index(ALL);
     assertThat(store.answers().getLast()).endsWith("TooLarge");
     assertThat(search("*")).hasSize(50);
+  }
+
+  @Test
+  void answerOverTheLimitOfTheStoreIsRefused() {
+    create("i", "d:");
+    fill(50);
+    answerBytes = 256;
+    ask("i", query("*"));
+    store.index(ALL);
+    assertThat(store.answers().getLast()).isEqualTo(sequence + " TooLarge");
+  }
+
+  @Test
+  void searchIsRefusedWhileTooManyWaitForTheIndexer() {
+    create("i", "d:");
+    assertThat(answers()).isEmpty();
+    for (int i = 0; i <= 16_384; i++) {
+      ask("i", new IndexRequest.Info());
+    }
+    assertThat(store.answers()).containsExactly(sequence + " Busy");
   }
 
   @Test

@@ -3,13 +3,17 @@ package dev.memdi.edge.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Refusal;
+import dev.memdi.config.Settings;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.ShardCopy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -118,6 +122,35 @@ class MemoryBoundsTest {
 
     repeat(100, "SET b#" + name + " v");
     assertThat(call("KEYS *").replace(name, "")).contains("use SCAN");
+  }
+
+  /** Without a coordinator, the connection itself collects the replies. */
+  @Test
+  void listsOfKeysAreBoundedInALeaderlessTransaction() {
+    String name = "k".repeat(1000);
+    call("CLIENT KEYSPACE carts");
+    assertThat(call("MSET" + numbered(100, " #" + name + " v"))).isEqualTo("+OK");
+    call("MULTI");
+    repeat(3, "KEYS *");
+
+    assertThat(call("EXEC").replace(name, "")).matches("\\[(\\[[\\d, ]+], ){2}-ERR the answer .*");
+    assertThat(call("FLUSHALL")).isEqualTo("+OK");
+  }
+
+  /** Requests get at least a quarter of the heap, so the test takes most of that away. */
+  @Test
+  void keysOfACommandMustFitIntoTheMemoryForRequests() {
+    ActorSystem<?> system = node.cluster().node(0).system();
+    ClientMemory memory = ClientMemory.of(system, Settings.from(system.settings().config()));
+    LongSupplier free = (LongSupplier) RetainedHeap.field(memory, "freeForData");
+    memory.besideData(() -> (64 << 10) - Runtime.getRuntime().maxMemory() / 4);
+    try {
+      assertThat(call("EXISTS" + numbered(256, " {k}#"))).isEqualTo(":0");
+      assertThat(call("EXISTS" + numbered(257, " {k}#"))).startsWith("-ERR the command's memory");
+      assertThat(call("MSET" + numbered(200, " {k}# v"))).as("values are no keys").isEqualTo("+OK");
+    } finally {
+      memory.besideData(free);
+    }
   }
 
   @Test

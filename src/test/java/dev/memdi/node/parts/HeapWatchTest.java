@@ -1,13 +1,18 @@
 package dev.memdi.node.parts;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Clock;
+import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.config.Settings;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.memory.HeapGuard;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -18,18 +23,17 @@ class HeapWatchTest {
   @SuppressWarnings("UnusedVariable") // so that the compiler keeps the allocation
   private static volatile byte[] garbage;
 
-  private HeapGuard guard;
-
   /** One reading of a concurrent collection refuses no request yet. */
-  @BeforeEach
-  void pretendThatTheHeapIsFull() {
+  private static HeapGuard nearlyFullGuard() {
     ActorSystem<?> system = SharedClusters.oneNode().node(0).system();
-    guard = ClientMemory.of(system, Settings.from(system.settings().config())).guard();
+    HeapGuard guard = ClientMemory.of(system, Settings.from(system.settings().config())).guard();
     guard.collected(91, 100, false);
+    return guard;
   }
 
   @Test
   void fullCollectionEndsTheNearlyFullState() {
+    HeapGuard guard = nearlyFullGuard();
     System.gc();
 
     Await.that("a reading", () -> !guard.isNearlyFull());
@@ -37,6 +41,7 @@ class HeapWatchTest {
 
   @Test
   void youngCollectionEndsTheNearlyFullState() {
+    HeapGuard guard = nearlyFullGuard();
     Await.that(
         "a reading",
         () -> {
@@ -45,5 +50,34 @@ class HeapWatchTest {
           }
           return !guard.isNearlyFull();
         });
+  }
+
+  /** A node asks only with a concurrent collector, which the JVM of the tests lacks. */
+  @Test
+  void messageIsReceivedOnlyIfItsCopiesFitIntoTheHeap() throws ReflectiveOperationException {
+    Clock backwards = // so that the watch rests, and starts no collection
+        new Clock() {
+          private long nanos;
+
+          @Override
+          public long nanos() {
+            return nanos--;
+          }
+
+          @Override
+          public long epochMillis() {
+            return 0;
+          }
+        };
+    Constructor<HeapWatch> constructor =
+        HeapWatch.class.getDeclaredConstructor(HeapGuard.class, Clock.class);
+    constructor.setAccessible(true);
+    HeapWatch watch = constructor.newInstance(new HeapGuard(), backwards);
+    Method fits = HeapWatch.class.getDeclaredMethod("hasMemoryForCopies", long.class);
+    fits.setAccessible(true);
+    long share = Runtime.getRuntime().maxMemory() / (MessageCopies.AT_ONCE + 1);
+
+    assertThat(fits.invoke(watch, 1L << 20)).isEqualTo(true);
+    assertThat(fits.invoke(watch, share + 1)).isEqualTo(false);
   }
 }
