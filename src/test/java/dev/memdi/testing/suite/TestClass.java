@@ -15,6 +15,7 @@ import org.junit.platform.engine.TestTag;
 import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
+import org.junit.platform.launcher.core.LauncherConfig;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 /**
@@ -27,11 +28,15 @@ import org.junit.platform.launcher.core.LauncherFactory;
 record TestClass(String name, Kind kind, boolean isolated, Set<String> tags) {
   static final String PREFIX = "dev.memdi.";
 
-  /** No test in these packages has a timeout in real time, unless it starts nodes. */
+  /** Tests in these packages have no timeout in real time, unless they start nodes. */
   private static final Pattern WITHOUT_CLOCK =
       Pattern.compile(
           "(sim|store|table|leaderless|coordination|linearizability|search|command|lua|script|rdb"
               + "|api|architecture|raft\\.core|placement\\.core|resharding\\.core)\\..*");
+
+  /** The exceptions in these packages: they wait for actors, threads or another program. */
+  private static final Pattern WITH_CLOCK =
+      Pattern.compile(".*(Comparison|Recording|LogReplay|StaleLog|Glob|OtherJvmDeterminism)Test");
 
   /** Classes of different kinds never share a JVM. */
   enum Kind {
@@ -47,7 +52,9 @@ record TestClass(String name, Kind kind, boolean isolated, Set<String> tags) {
 
   /** Finds the classes in the order of their names. Nested classes are not listed. */
   static List<TestClass> discover(List<? extends DiscoverySelector> selectors) {
-    TestPlan plan = LauncherFactory.create().discover(request().selectors(selectors).build());
+    LauncherConfig plain =
+        LauncherConfig.builder().enableLauncherSessionListenerAutoRegistration(false).build();
+    TestPlan plan = LauncherFactory.create(plain).discover(request().selectors(selectors).build());
     return plan.getRoots().stream()
         .flatMap(engine -> plan.getChildren(engine).stream())
         .filter(test -> !typeOf(test).getName().contains("$"))
@@ -76,8 +83,8 @@ record TestClass(String name, Kind kind, boolean isolated, Set<String> tags) {
     if (tagsOf(tests).contains("cluster")) {
       return new TestClass(name, Kind.NODES, false, tags);
     }
-    Kind kind = WITHOUT_CLOCK.matcher(name).matches() ? Kind.VIRTUAL_TIME : Kind.REAL_TIME;
-    return new TestClass(name, kind, false, tags);
+    boolean virtual = WITHOUT_CLOCK.matcher(name).matches() && !WITH_CLOCK.matcher(name).matches();
+    return new TestClass(name, virtual ? Kind.VIRTUAL_TIME : Kind.REAL_TIME, false, tags);
   }
 
   private static Set<String> tagsOf(Stream<TestIdentifier> tests) {
