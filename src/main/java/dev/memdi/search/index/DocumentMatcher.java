@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.function.DoubleBinaryOperator;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.search.DocIdSetIterator;
-import org.junit.jupiter.api.Test;
 
 /**
  * A condition within one segment. Documents are passed in ascending order, and each is tested at
