@@ -19,7 +19,8 @@ for (const client of [ioredis, nodeRedis]) {
 await nodeRedis.connect();
 
 for await (const key of createInterface({ input: process.stdin })) {
-  const reads = [ioredis, nodeRedis].map((client) => client.get(key).catch((error) => `${error}`));
-  console.log((await Promise.all(reads)).join(' '));
+  const failed = (error) => `failed: ${error}`;
+  const reads = [ioredis, nodeRedis].map((client) => client.get(key).catch(failed));
+  console.log((await Promise.all(reads)).join('\t'));
 }
 process.exit(0);

@@ -10,6 +10,7 @@ import dev.memdi.testing.Await;
 import dev.memdi.testing.TestProfile;
 import io.lettuce.core.ReadFrom;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.lettuce.core.codec.StringCodec;
@@ -199,21 +200,17 @@ class ClientLibrariesIT {
         var lettuce = MasterReplica.connect(client, StringCodec.UTF8, uri.build())) {
       lettuce.setReadFrom(ReadFrom.REPLICA);
       for (int i = 0; i < 20; i++) {
-        readAfterWrite(lettuce.sync(), javaScript);
+        assertThat(readsAfterWrite(lettuce.sync(), javaScript)).as("all have read").isTrue();
       }
-      assertAllReadAtReplicaPorts(primary);
+      assertThat(readOnlyAtReplicaPorts(primary)).as("all read at replica ports").isTrue();
 
       // each library must leave a node, whichever replica it has chosen
       for (Node node : CLUSTER.without(primary)) {
         node.kill();
         Node current = awaitAgreement();
-        Await.success(
+        Await.that(
             "reads without node " + node,
-            () -> {
-              readAfterWrite(lettuce.sync(), javaScript);
-              assertAllReadAtReplicaPorts(current);
-              return true;
-            });
+            () -> readsAfterWrite(lettuce.sync(), javaScript) && readOnlyAtReplicaPorts(current));
         node.start();
         CLUSTER.awaitWhole();
         var _ = awaitAgreement();
@@ -223,27 +220,32 @@ class ClientLibrariesIT {
     }
   }
 
-  private void readAfterWrite(RedisCommands<String, String> lettuce, Process javaScript) {
+  /** Returns false if a client has lost its connection. Fails if one reads an old value. */
+  private boolean readsAfterWrite(RedisCommands<String, String> lettuce, Process javaScript) {
     String value = "" + ++writes;
-    lettuce.set("k", value);
-    assertThat(lettuce.get("k")).isEqualTo(value);
     try {
+      lettuce.set("k", value);
+      assertThat(lettuce.get("k")).isEqualTo(value);
       javaScript.outputWriter(UTF_8).append("k\n").flush();
-      assertThat(javaScript.inputReader(UTF_8).readLine()).isEqualTo(value + " " + value);
+      List<String> reads = List.of(javaScript.inputReader(UTF_8).readLine().split("\t", 2));
+      assertThat(reads).allMatch(read -> read.equals(value) || read.startsWith("failed: "));
+      return reads.equals(List.of(value, value));
+    } catch (RedisException e) {
+      return false;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private void assertAllReadAtReplicaPorts(Node primary) {
+  private boolean readOnlyAtReplicaPorts(Node primary) {
     try (Jedis redis = new Jedis(HOST, primary.respPort(), 30_000)) {
       List<String> readers =
           redis.clientList().lines().filter(line -> line.contains(" cmd=get ")).toList();
-      assertThat(readers)
-          .allMatch(line ->
-              REPLICAS.values().stream()
-                  .anyMatch(port -> line.contains("laddr=" + HOST + ":" + port)));
-      LIBRARIES.forEach(name -> assertThat(readers).anyMatch(it -> it.contains(" name=" + name)));
+      List<String> ports =
+          REPLICAS.values().stream().map(port -> "laddr=" + HOST + ":" + port).toList();
+      return readers.stream().allMatch(line -> ports.stream().anyMatch(line::contains))
+          && LIBRARIES.stream()
+              .allMatch(name -> readers.stream().anyMatch(it -> it.contains(" name=" + name)));
     }
   }
 
