@@ -76,7 +76,7 @@ record Run(List<String> options, Path logs, Duration limit) {
           next = schedule.take(LANES.get(lane));
         } while (isClean && next.filter(jvm::canRun).isPresent());
       } catch (IOException e) {
-        next.ifPresent(schedule::finish); // or an isolated class would wait for this lane
+        next.ifPresent(schedule::finish); // or simulations would count as starved for ever
         throw e;
       }
     }

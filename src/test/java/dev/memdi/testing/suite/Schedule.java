@@ -1,45 +1,42 @@
 package dev.memdi.testing.suite;
 
+import static java.util.Comparator.comparingInt;
+
 import dev.memdi.testing.suite.TestClass.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 
-/** Hands the classes of a run to its lanes, in the given order within each kind. */
+/** Hands the classes of a run to its lanes. */
 final class Schedule {
   private final List<TestClass> waiting;
+  private final ToIntFunction<TestClass> rank;
   private final List<TestClass> inRealTime = new ArrayList<>();
 
-  Schedule(List<TestClass> classes) {
-    waiting = new ArrayList<>(classes);
+  /**
+   * @param classes in the order for classes of the same rank and kind
+   * @param rank a lower rank goes first, whichever kind a lane prefers
+   */
+  Schedule(List<TestClass> classes, ToIntFunction<TestClass> rank) {
+    this.waiting = new ArrayList<>(classes);
+    this.rank = rank;
   }
 
-  /**
-   * Takes the next class of the first of these kinds that has one. Waits while an isolated class
-   * runs. If it takes an isolated class, it waits until that is the only one in real time.
-   */
-  synchronized Optional<TestClass> take(List<Kind> kinds) throws InterruptedException {
-    while (!kinds.contains(Kind.VIRTUAL_TIME)
-        && inRealTime.stream().anyMatch(TestClass::isolated)) {
-      wait();
-    }
+  /** Takes the next class of these kinds, and prefers the earlier kinds. */
+  synchronized Optional<TestClass> take(List<Kind> kinds) {
     Optional<TestClass> next =
-        kinds.stream().flatMap(kind -> waiting.stream().filter(c -> c.kind() == kind)).findFirst();
-    if (next.isPresent()) {
-      waiting.remove(next.get());
-      if (next.get().kind() != Kind.VIRTUAL_TIME) {
-        inRealTime.add(next.get());
-      }
-      while (next.get().isolated() && inRealTime.size() > 1) {
-        wait();
-      }
-    }
+        waiting.stream()
+            .filter(test -> kinds.contains(test.kind()))
+            .sorted(comparingInt(rank).thenComparingInt(test -> kinds.indexOf(test.kind())))
+            .findFirst();
+    next.ifPresent(waiting::remove);
+    next.filter(test -> test.kind() != Kind.VIRTUAL_TIME).ifPresent(inRealTime::add);
     return next;
   }
 
   synchronized void finish(TestClass test) {
     inRealTime.remove(test);
-    notifyAll();
   }
 
   /** Returns whether classes in real time may leave this class without CPU time. */

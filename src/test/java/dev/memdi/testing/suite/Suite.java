@@ -1,7 +1,7 @@
 package dev.memdi.testing.suite;
 
 import static java.util.Comparator.comparingDouble;
-import static java.util.Comparator.comparingInt;
+import static java.util.function.Predicate.not;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectPackage;
 
 import dev.memdi.testing.suite.TestClass.Kind;
@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -98,7 +99,17 @@ public final class Suite {
     if (classes.isEmpty()) {
       throw new IllegalStateException("No test class was found");
     }
-    run(choices, new Schedule(classes), "logs", _ -> {});
+    List<TestClass> together = classes.stream().filter(not(TestClass::isolated)).toList();
+    run(choices, new Schedule(together, _ -> 0), "logs", _ -> {});
+    runIsolated(choices, classes, "logs", _ -> {}); // last, when the linters have ended too
+  }
+
+  private void runIsolated(
+      List<String> choices, List<TestClass> classes, String logs, Consumer<Result> observer)
+      throws Exception {
+    for (TestClass test : classes.stream().filter(TestClass::isolated).toList()) {
+      run(choices, new Schedule(List.of(test), _ -> 0), logs, observer);
+    }
   }
 
   /** Each round has a new seed and runs a class at most once. Running classes may finish late. */
@@ -106,13 +117,16 @@ public final class Suite {
     Instant end = Instant.now().plus(Duration.ofMinutes(minutes));
     Map<String, Cost> costs = Cost.read(ledger);
     while (Instant.now().isBefore(end)) {
-      Schedule schedule = new Schedule(all.stream().sorted(leastRunFirst(costs)).toList());
+      Schedule schedule =
+          leastRunFirst(all.stream().filter(not(TestClass::isolated)).toList(), costs);
       long left = Duration.between(Instant.now(), end).toMillis();
       CompletableFuture.delayedExecutor(left, TimeUnit.MILLISECONDS).execute(schedule::close);
       int seed = new Random().nextInt(2, 1_000_000_000);
       System.out.println("The soak begins a round with seed " + seed);
       List<String> choices = choices(SOAK, "-Dtest.seed=" + seed);
-      run(choices, schedule, "logs-" + seed, result -> add(result, costs, ledger));
+      Consumer<Result> toLedger = result -> add(result, costs, ledger);
+      runIsolated(choices, all, "logs-" + seed, toLedger);
+      run(choices, schedule, "logs-" + seed, toLedger);
     }
   }
 
@@ -129,6 +143,9 @@ public final class Suite {
       throws Exception {
     List<String> jvm = new ArrayList<>(choices);
     OF_BUILD.forEach(key -> jvm.add("-D" + key + "=" + System.getProperty(key)));
+    if (choices.contains(SOAK)) {
+      jvm.add(WorkerJvm.NO_TIMEOUTS); // they are meant for the usual sizes
+    }
     Duration limit = Duration.ofMinutes(choices.contains(SOAK) ? 60 : 15);
     Run run = new Run(jvm, DIRECTORY.resolve(logs), limit);
     run.execute(
@@ -145,9 +162,11 @@ public final class Suite {
     });
   }
 
-  static Comparator<TestClass> leastRunFirst(Map<String, Cost> costs) {
-    return Comparator.comparing(
-        test -> costs.getOrDefault(test.name(), Cost.NONE),
-        comparingInt(Cost::runs).thenComparingDouble(Cost::cpuSeconds));
+  static Schedule leastRunFirst(List<TestClass> classes, Map<String, Cost> costs) {
+    Map<String, Cost> before = Map.copyOf(costs);
+    Function<TestClass, Cost> cost = test -> before.getOrDefault(test.name(), Cost.NONE);
+    return new Schedule(
+        classes.stream().sorted(comparingDouble(test -> cost.apply(test).cpuSeconds())).toList(),
+        test -> cost.apply(test).runs());
   }
 }

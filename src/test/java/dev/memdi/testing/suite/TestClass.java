@@ -22,7 +22,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * A top-level test class, and what it needs of the machine.
  *
  * @param name the class's name below {@code dev.memdi}
- * @param isolated whether no other class in real time may run beside it
+ * @param isolated whether the class needs an idle machine
  * @param tags the tags of the class itself, without those of its methods
  */
 record TestClass(String name, Kind kind, boolean isolated, Set<String> tags) {

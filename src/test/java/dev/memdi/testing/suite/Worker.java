@@ -58,11 +58,8 @@ public final class Worker {
   }
 
   private static Result run(Launcher launcher, String name) throws IOException {
-    // The suite has its own timeout, which knows when a JVM gets no CPU time.
     LauncherDiscoveryRequestBuilder request =
-        request()
-            .selectors(selectClass(TestClass.PREFIX + name))
-            .configurationParameter("junit.jupiter.execution.timeout.mode", "disabled");
+        request().selectors(selectClass(TestClass.PREFIX + name));
     if (!TestProfile.isSoak()) {
       request.filters(TagFilter.excludeTags("soak"));
     }

@@ -24,6 +24,9 @@ import java.util.stream.Stream;
 final class WorkerJvm implements AutoCloseable {
   private static final Path PROGRAMS = Path.of(System.getProperty("java.home"), "bin");
 
+  /** Leaves only the limit of {@link #run}. JUnit's timeouts also count while a JVM is starved. */
+  static final String NO_TIMEOUTS = "-Djunit.jupiter.execution.timeout.mode=disabled";
+
   private final Kind kind;
   private final Path output;
   private final ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -48,7 +51,7 @@ final class WorkerJvm implements AutoCloseable {
     command.addAll(List.of(PROGRAMS.resolve("java").toString(), "@src/test/jvm.options"));
     command.addAll(
         switch (kind) {
-          case VIRTUAL_TIME -> List.of("-Xms2g", "-XX:TieredStopAtLevel=4");
+          case VIRTUAL_TIME -> List.of("-Xms2g", "-XX:TieredStopAtLevel=4", NO_TIMEOUTS);
           case REAL_TIME, NODES, PROCESSES -> List.of("-Xms1g");
         });
     command.addAll(options);
