@@ -20,24 +20,15 @@ import java.util.TreeMap;
 final class CuttableWiring implements Wiring {
   private static final String SELF = "127.0.0.1";
 
-  private final List<String> later;
   private final List<String> nodes = new ArrayList<>();
   private final Map<String, Integer> ports = new TreeMap<>();
   private final Map<String, Integer> linkPorts = new TreeMap<>();
   private final List<CuttableProxy> wires = new ArrayList<>();
   private Path folder = Path.of("");
 
-  /**
-   * @param later the names of nodes that are added to the first ones
-   */
-  CuttableWiring(String... later) {
-    this.later = List.of(later);
-  }
-
   @Override
   public void open(List<String> names, Path where) throws IOException {
     nodes.addAll(names);
-    nodes.addAll(later);
     folder = where;
     for (String from : nodes) {
       ports.put(from, Ports.free());

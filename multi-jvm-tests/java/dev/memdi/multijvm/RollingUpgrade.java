@@ -52,7 +52,6 @@ final class RollingUpgrade {
             : RealCluster.direct(2))
         .on(new PlainDisks())
         .outwaitingStalls()
-        .with("memdi.requests.timeout", "25s")
         .with("memdi.keyspaces", "[{name=default},{name=presence,mode=leaderless,durability=sync}]")
         .preparing(node -> {
           node.install(Optional.of(release));

@@ -33,7 +33,6 @@ class CertificateRotationTest {
   static final RealCluster CLUSTER =
       RealCluster.direct(3)
           .outwaitingStalls()
-          .with("memdi.requests.timeout", "25s")
           .with("memdi.tls.cert-file", USED.file("node.crt"))
           .with("memdi.tls.key-file", USED.file("node.key"))
           .with("memdi.tls.ca-file", USED.file("ca.crt"))

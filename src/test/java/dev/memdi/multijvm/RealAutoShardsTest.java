@@ -16,7 +16,6 @@ class RealAutoShardsTest {
   static final RealCluster CLUSTER =
       RealCluster.direct(1)
           .outwaitingStalls()
-          .with("memdi.requests.timeout", "25s")
           .balancingSoon()
           .with("memdi.cluster.shards", "auto")
           .with("memdi.limits.memory", MEMORY)

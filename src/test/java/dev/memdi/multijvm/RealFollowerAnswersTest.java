@@ -32,7 +32,6 @@ class RealFollowerAnswersTest {
   static final RealCluster CLUSTER =
       RealCluster.through(WIRING, 1)
           .outwaitingStalls()
-          .with("memdi.requests.timeout", "25s")
           .on(new PlainDisks())
           .with("memdi.keyspaces", KEYSPACES)
           .preparing(RealFollowerAnswersTest::prepare);
