@@ -72,21 +72,25 @@ class RealBalancerTest {
     Node spare = CLUSTER.add("e");
     spare.start();
     Await.until("a spare node", () -> Await.unless(spare.isReady(), "it is not ready"));
-    Await.until(
-        "the operations at " + spare,
-        () -> {
-          String known = spare.send("GET", "/cluster/operations").body();
-          return Await.unless(known.contains("from b to"), known);
-        });
+    awaitOperation(spare, "from b to");
     long before = replacements(spare);
     for (Node node : CLUSTER.without(spare)) {
       node.terminate();
+      // The catalog records a departure only if it sees the node absent.
+      awaitOperation(spare, "\"action\":\"leave\",\"target\":\"" + node + "\"");
       node.start();
       Await.until("the return of " + node, () -> Await.unless(node.isReady(), "it is not ready"));
     }
-    String operations = spare.send("GET", "/cluster/operations").body();
-    assertThat(operations).contains("leave");
     assertThat(replacements(spare)).isEqualTo(before);
+  }
+
+  private static void awaitOperation(Node node, String text) {
+    Await.until(
+        text + " among the operations at " + node,
+        () -> {
+          String known = node.send("GET", "/cluster/operations").body();
+          return Await.unless(known.contains(text), known);
+        });
   }
 
   private static long replacements(Node node) throws Exception {
