@@ -116,7 +116,7 @@ class ClientLibrariesIT {
   private void startWorkloads(int round, Node primary) throws Exception {
     List<Node> others = CLUSTER.without(primary);
     Path logs = Files.createDirectory(CLUSTER.logs().resolve("round-" + round));
-    workloads.add(new QueueClients("" + round, others));
+    workloads.add(new QueuePrograms("" + round, others));
     workloads.add(
         new NpmWorkload("langgraph-updates.mjs", "\\d+ updates, no duplicate", others, logs));
     if (round == 0) {

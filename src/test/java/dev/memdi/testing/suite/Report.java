@@ -35,7 +35,7 @@ final class Report {
    *
    * @param choices the options that repeat this run of it
    */
-  synchronized void add(Result result, List<String> choices, Path log) {
+  synchronized void add(ClassResult result, List<String> choices, Path log) {
     costs.merge(result.name(), result.cost(), Cost::plus);
     notes.addAll(result.notes());
     passed += result.passed();

@@ -38,13 +38,13 @@ record Run(List<String> options, Path logs, Duration limit) {
           List.of(VIRTUAL_TIME),
           List.of(VIRTUAL_TIME));
 
-  /** Returns when the schedule is empty. The lanes report each result on their own threads. */
-  void execute(Schedule schedule, Consumer<Result> results)
+  /** Returns when the queue is empty. The lanes report each result on their own threads. */
+  void execute(ClassQueue queue, Consumer<ClassResult> results)
       throws IOException, InterruptedException, ExecutionException {
     Files.createDirectories(logs);
     List<Callable<Boolean>> lanes =
         IntStream.range(0, LANES.size())
-            .<Callable<Boolean>>mapToObj(lane -> () -> work(lane, schedule, results))
+            .<Callable<Boolean>>mapToObj(lane -> () -> work(lane, queue, results))
             .toList();
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       for (Future<Boolean> lane : threads.invokeAll(lanes)) {
@@ -57,26 +57,26 @@ record Run(List<String> options, Path logs, Duration limit) {
     return logs.resolve(name + ".log");
   }
 
-  private boolean work(int lane, Schedule schedule, Consumer<Result> results)
+  private boolean work(int lane, ClassQueue queue, Consumer<ClassResult> results)
       throws IOException, InterruptedException {
     List<String> ofLane = new ArrayList<>(options);
     ofLane.add("-Dtest.lane=" + lane);
-    Optional<TestClass> next = schedule.take(LANES.get(lane));
+    Optional<TestClass> next = queue.take(LANES.get(lane));
     while (next.isPresent()) {
       Path output = logs.resolve("lane-" + lane + ".log");
       try (WorkerJvm jvm = new WorkerJvm(next.get().kind(), ofLane, output)) {
         boolean isClean;
         do {
           TestClass test = next.get();
-          Result result =
-              jvm.run(test.name(), logOf(test.name()), limit, () -> schedule.mayStarve(test));
-          schedule.finish(test);
+          ClassResult result =
+              jvm.run(test.name(), logOf(test.name()), limit, () -> queue.mayStarve(test));
+          queue.finish(test);
           results.accept(result);
           isClean = !result.hasFailed(); // a failed test may leave nodes, or keys in shared ones
-          next = schedule.take(LANES.get(lane));
+          next = queue.take(LANES.get(lane));
         } while (isClean && next.filter(jvm::canRun).isPresent());
       } catch (IOException e) {
-        next.ifPresent(schedule::finish); // or simulations would count as starved for ever
+        next.ifPresent(queue::finish); // or simulations would count as starved for ever
         throw e;
       }
     }

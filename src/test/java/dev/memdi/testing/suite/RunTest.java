@@ -97,7 +97,7 @@ class RunTest {
             .toList();
     Report report = new Report(new PrintStream(OutputStream.nullOutputStream()));
     Run run = new Run(CHOICES, folder, limit);
-    run.execute(new Schedule(tests, _ -> 0), result -> report.add(result, CHOICES, folder));
+    run.execute(new ClassQueue(tests, _ -> 0), result -> report.add(result, CHOICES, folder));
     report.finish(folder);
     return report;
   }

@@ -100,15 +100,15 @@ public final class Suite {
       throw new IllegalStateException("No test class was found");
     }
     List<TestClass> together = classes.stream().filter(not(TestClass::isolated)).toList();
-    run(choices, new Schedule(together, _ -> 0), "logs", _ -> {});
+    run(choices, new ClassQueue(together, _ -> 0), "logs", _ -> {});
     runIsolated(choices, classes, "logs", _ -> {}); // last, when the linters have ended too
   }
 
   private void runIsolated(
-      List<String> choices, List<TestClass> classes, String logs, Consumer<Result> observer)
+      List<String> choices, List<TestClass> classes, String logs, Consumer<ClassResult> observer)
       throws Exception {
     for (TestClass test : classes.stream().filter(TestClass::isolated).toList()) {
-      run(choices, new Schedule(List.of(test), _ -> 0), logs, observer);
+      run(choices, new ClassQueue(List.of(test), _ -> 0), logs, observer);
     }
   }
 
@@ -117,20 +117,20 @@ public final class Suite {
     Instant end = Instant.now().plus(Duration.ofMinutes(minutes));
     Map<String, Cost> costs = Cost.read(ledger);
     while (Instant.now().isBefore(end)) {
-      Schedule schedule =
+      ClassQueue queue =
           leastRunFirst(all.stream().filter(not(TestClass::isolated)).toList(), costs);
       long left = Duration.between(Instant.now(), end).toMillis();
-      CompletableFuture.delayedExecutor(left, TimeUnit.MILLISECONDS).execute(schedule::close);
+      CompletableFuture.delayedExecutor(left, TimeUnit.MILLISECONDS).execute(queue::close);
       int seed = new Random().nextInt(2, 1_000_000_000);
       System.out.println("The soak begins a round with seed " + seed);
       List<String> choices = choices(SOAK, "-Dtest.seed=" + seed);
-      Consumer<Result> toLedger = result -> add(result, costs, ledger);
+      Consumer<ClassResult> toLedger = result -> add(result, costs, ledger);
       runIsolated(choices, all, "logs-" + seed, toLedger);
-      run(choices, schedule, "logs-" + seed, toLedger);
+      run(choices, queue, "logs-" + seed, toLedger);
     }
   }
 
-  private static synchronized void add(Result result, Map<String, Cost> costs, Path ledger) {
+  private static synchronized void add(ClassResult result, Map<String, Cost> costs, Path ledger) {
     costs.merge(result.name(), result.cost(), Cost::plus);
     try {
       Cost.write(costs, ledger);
@@ -139,7 +139,8 @@ public final class Suite {
     }
   }
 
-  private void run(List<String> choices, Schedule schedule, String logs, Consumer<Result> observer)
+  private void run(
+      List<String> choices, ClassQueue queue, String logs, Consumer<ClassResult> observer)
       throws Exception {
     List<String> jvm = new ArrayList<>(choices);
     OF_BUILD.forEach(key -> jvm.add("-D" + key + "=" + System.getProperty(key)));
@@ -149,8 +150,7 @@ public final class Suite {
     Duration limit = Duration.ofMinutes(choices.contains(SOAK) ? 60 : 15);
     Run run = new Run(jvm, DIRECTORY.resolve(logs), limit);
     run.execute(
-        schedule,
-        observer.andThen(result -> report.add(result, choices, run.logOf(result.name()))));
+        queue, observer.andThen(result -> report.add(result, choices, run.logOf(result.name()))));
   }
 
   /** A class without a known time may be long. A starved class's own time is its CPU time. */
@@ -162,10 +162,10 @@ public final class Suite {
     });
   }
 
-  static Schedule leastRunFirst(List<TestClass> classes, Map<String, Cost> costs) {
+  static ClassQueue leastRunFirst(List<TestClass> classes, Map<String, Cost> costs) {
     Map<String, Cost> before = Map.copyOf(costs);
     Function<TestClass, Cost> cost = test -> before.getOrDefault(test.name(), Cost.NONE);
-    return new Schedule(
+    return new ClassQueue(
         classes.stream().sorted(comparingDouble(test -> cost.apply(test).cpuSeconds())).toList(),
         test -> cost.apply(test).runs());
   }

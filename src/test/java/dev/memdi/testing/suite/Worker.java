@@ -57,7 +57,7 @@ public final class Worker {
     }
   }
 
-  private static Result run(Launcher launcher, String name) throws IOException {
+  private static ClassResult run(Launcher launcher, String name) throws IOException {
     LauncherDiscoveryRequestBuilder request =
         request().selectors(selectClass(TestClass.PREFIX + name));
     if (!TestProfile.isSoak()) {
@@ -80,7 +80,7 @@ public final class Worker {
     if (passed == 0 && failures.isEmpty()) {
       failures.add("no test ran");
     }
-    return new Result(name, passed, failures, BuildSummary.takeNotes(), cost);
+    return new ClassResult(name, passed, failures, BuildSummary.takeNotes(), cost);
   }
 
   /** Writes the whole failure to the class's log, and returns its beginning. */

@@ -82,9 +82,9 @@ final class WorkerJvm implements AutoCloseable {
    *
    * @param starved while this holds, time does not count against the limit
    */
-  Result run(String name, Path log, Duration limit, BooleanSupplier starved)
+  ClassResult run(String name, Path log, Duration limit, BooleanSupplier starved)
       throws IOException, InterruptedException {
-    FutureTask<Result> result = new FutureTask<>(() -> ask(name, log));
+    FutureTask<ClassResult> result = new FutureTask<>(() -> ask(name, log));
     Thread.startVirtualThread(result);
     long counted = 0;
     long seconds = 0;
@@ -103,15 +103,15 @@ final class WorkerJvm implements AutoCloseable {
             ? "no result after %d s; the threads are in %s".formatted(seconds, dumpThreads(log))
             : "the JVM ended with exit code %d; see %s".formatted(process.exitValue(), output);
     kill();
-    return Result.broken(name, reason, seconds);
+    return ClassResult.broken(name, reason, seconds);
   }
 
-  private Result ask(String name, Path log) throws Exception {
+  private ClassResult ask(String name, Path log) throws Exception {
     Connection worker = connection.get();
     worker.requests().writeUTF(name);
     worker.requests().writeUTF(log.toString());
     worker.requests().flush();
-    return (Result) worker.results().readObject();
+    return (ClassResult) worker.results().readObject();
   }
 
   /** Dumps the threads of this JVM and of the nodes that it has started, and returns the file. */

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 /** Hands the classes of a run to its lanes. */
-final class Schedule {
+final class ClassQueue {
   private final List<TestClass> waiting;
   private final ToIntFunction<TestClass> rank;
   private final List<TestClass> inRealTime = new ArrayList<>();
@@ -18,7 +18,7 @@ final class Schedule {
    * @param classes in the order for classes of the same rank and kind
    * @param rank a lower rank goes first, whichever kind a lane prefers
    */
-  Schedule(List<TestClass> classes, ToIntFunction<TestClass> rank) {
+  ClassQueue(List<TestClass> classes, ToIntFunction<TestClass> rank) {
     this.waiting = new ArrayList<>(classes);
     this.rank = rank;
   }

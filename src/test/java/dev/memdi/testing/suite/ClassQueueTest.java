@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class ScheduleTest {
+class ClassQueueTest {
   private final TestClass a = new TestClass("a", NODES, false, Set.of());
   private final TestClass b = new TestClass("b", NODES, false, Set.of());
   private final TestClass process = new TestClass("process", PROCESSES, false, Set.of());
@@ -18,24 +18,24 @@ class ScheduleTest {
 
   @Test
   void laneTakesItsPreferredKindFirstAndEachClassOnce() {
-    Schedule schedule = new Schedule(List.of(a, b, simulation, process), _ -> 0);
+    ClassQueue queue = new ClassQueue(List.of(a, b, simulation, process), _ -> 0);
 
     for (TestClass expected : List.of(process, a, b)) {
-      assertThat(schedule.take(List.of(PROCESSES, NODES))).contains(expected);
+      assertThat(queue.take(List.of(PROCESSES, NODES))).contains(expected);
     }
-    assertThat(schedule.take(List.of(PROCESSES, NODES))).isEmpty();
+    assertThat(queue.take(List.of(PROCESSES, NODES))).isEmpty();
   }
 
   @Test
   void simulationMayStarveOnlyWhileAClassInRealTimeRuns() {
-    Schedule schedule = new Schedule(List.of(a, simulation), _ -> 0);
-    assertThat(schedule.take(List.of(VIRTUAL_TIME))).contains(simulation);
-    assertThat(schedule.take(List.of(NODES))).contains(a);
-    assertThat(schedule.mayStarve(simulation)).isTrue();
-    assertThat(schedule.mayStarve(a)).isFalse();
+    ClassQueue queue = new ClassQueue(List.of(a, simulation), _ -> 0);
+    assertThat(queue.take(List.of(VIRTUAL_TIME))).contains(simulation);
+    assertThat(queue.take(List.of(NODES))).contains(a);
+    assertThat(queue.mayStarve(simulation)).isTrue();
+    assertThat(queue.mayStarve(a)).isFalse();
 
-    schedule.finish(a);
-    assertThat(schedule.mayStarve(simulation)).isFalse();
+    queue.finish(a);
+    assertThat(queue.mayStarve(simulation)).isFalse();
   }
 
   @Test
@@ -43,10 +43,10 @@ class ScheduleTest {
     Map<String, Cost> costs =
         Map.of(
             "a", new Cost(1, 9, 9, 0), "b", new Cost(1, 5, 5, 0), "process", new Cost(2, 1, 1, 0));
-    Schedule schedule = Suite.leastRunFirst(List.of(a, b, process), costs);
+    ClassQueue queue = Suite.leastRunFirst(List.of(a, b, process), costs);
 
     for (TestClass expected : List.of(b, a, process)) {
-      assertThat(schedule.take(List.of(PROCESSES, NODES))).contains(expected);
+      assertThat(queue.take(List.of(PROCESSES, NODES))).contains(expected);
     }
   }
 }

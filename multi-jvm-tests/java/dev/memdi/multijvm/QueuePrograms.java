@@ -26,7 +26,7 @@ import redis.clients.jedis.params.XReadGroupParams;
  * Producers and blocking consumers of a list and a stream, at nodes that stay alive. No
  * acknowledged element may be lost, or handed out twice.
  */
-final class QueueClients implements KillWorkload {
+final class QueuePrograms implements KillWorkload {
   private static final int BEFORE_AND_AFTER = TestProfile.size(60, 300);
 
   /** Leaves most of the CPU to the nodes. */
@@ -42,7 +42,7 @@ final class QueueClients implements KillWorkload {
   private int atKill;
 
   /** Both keys have the hash tag {@code tag}. */
-  QueueClients(String tag, List<Node> nodes) {
+  QueuePrograms(String tag, List<Node> nodes) {
     String list = "list{" + tag + "}";
     String stream = "stream{" + tag + "}";
     connect(nodes.getFirst()).xgroupCreate(stream, "g", new StreamEntryID(), true);
