@@ -18,13 +18,17 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes with large heaps send each other huge values. */
 @Tag("long")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LargeMessagesIT {
   private static final String HUGE = "h".repeat(8 << 20);
 
@@ -71,6 +75,8 @@ class LargeMessagesIT {
     at(0, "FLUSHALL", client -> expect(client.call("FLUSHALL"), "+OK"));
   }
 
+  /** Runs last: after the restart, the catalog's leader may move while elections are counted. */
+  @Order(Integer.MAX_VALUE)
   @Test
   void hugeValuesOnDiskPassEveryNodeAndSurviveARestart() throws Exception {
     long elections = elections();
