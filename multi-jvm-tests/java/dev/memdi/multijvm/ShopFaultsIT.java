@@ -35,7 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three processes of {@code examples/shop} run sharded entities and a projection. Clients add items
- * with unique names, while each node is killed in turn, one is frozen, and then all are killed.
+ * with unique names, while one node is killed, another is frozen, and then all are killed. The soak
+ * kills each in turn.
  */
 @Tag("long")
 class ShopFaultsIT {
@@ -77,7 +78,7 @@ class ShopFaultsIT {
         .forEach(cart -> clients.add(Thread.startVirtualThread(() -> shop(cart))));
     awaitProgress();
     int chosen = Math.floorMod(TestProfile.firstSeed(), 3);
-    for (int node = 0; node < 3; node++) {
+    for (int node : TestProfile.size(List.of((chosen + 2) % 3), List.of(0, 1, 2))) {
       kill(node);
       awaitProgress();
       restart(node);
