@@ -3,7 +3,6 @@ package dev.memdi.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.testing.Await;
-import dev.memdi.testing.TestProfile;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,10 +26,7 @@ class AssignedDisksIT {
               "[{name=default},{name=sync,mode=leaderless,durability=sync,copies=3},"
                   + "{name=async,mode=leaderless,durability=async,copies=3}]");
 
-  /**
-   * All nodes are killed while replicas move: to a new node, and in the soak also away from a
-   * drained one.
-   */
+  /** All nodes are killed while replicas move: to a new node, and away from a drained one. */
   @Test
   void nothingIsLostWhenAllNodesAreKilledWhileCopiesMove() throws Exception {
     DiskWriters first = DiskWriters.start(CLUSTER.nodes(), KEYSPACES, "first-");
@@ -50,9 +46,7 @@ class AssignedDisksIT {
     second.await(ENOUGH);
     CatalogCommands.drain(joined, drained);
     second.await(ENOUGH);
-    if (TestProfile.isSoak()) {
-      killAndStartAll();
-    }
+    killAndStartAll();
     second.end();
     Await.until(
         "the end of the drain",

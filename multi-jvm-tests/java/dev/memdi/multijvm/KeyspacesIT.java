@@ -37,6 +37,8 @@ class KeyspacesIT {
     CatalogCommands.create(first, "orders", "shards=2&durability=sync", CLUSTER.nodes());
     CatalogCommands.create(first, "always", "mode=leaderless&durability=sync", CLUSTER.nodes());
     CatalogCommands.create(first, "baskets", "shards=1&durability=memory", CLUSTER.nodes());
+    CatalogCommands.create(first, "brief", "shards=1&durability=sync", CLUSTER.nodes());
+    assertThat(set(first, "brief", "kept").statusCode()).isEqualTo(200);
     String all = "{\"count\":" + KEYS + "}";
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
       for (String keyspace : List.of("default", "cache", "orders", "always", "baskets")) {
@@ -46,6 +48,7 @@ class KeyspacesIT {
       }
       clients.awaitProgress();
 
+      CatalogCommands.delete(first, "/cluster/keyspaces/brief");
       CLUSTER.killAndStart(CLUSTER.nodes());
 
       clients.awaitProgress();
@@ -57,6 +60,9 @@ class KeyspacesIT {
       Await.until(
           "all keys of always at " + node,
           () -> Await.unless(count(node, "always").equals(all), count(node, "always")));
+      Await.until(
+          "the drop at " + node,
+          () -> Await.unless(count(node, "brief").contains("no-such-keyspace"), "it is there"));
       assertThat(count(node, "cache")).isEqualTo("{\"count\":0}");
       assertThat(count(node, "baskets")).isEqualTo("{\"count\":0}");
     }

@@ -36,7 +36,6 @@ class RestartIT {
   }
 
   @Test
-  @Tag("soak")
   void aKilledFollowerIsNotMissedAndTakenInAgain() throws Exception {
     Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
     killUnderLoad(CLUSTER.without(leader).getFirst());

@@ -56,6 +56,8 @@ class SmallHeapIT {
           """
           RPUSH | 1 | LRANGE k 0 -1; SORT k STORE {k}2; SORT k BY nosort GET # GET #; LREM k 0 7; LPOP k 4000000; LTRIM k 5 9
           ZADD  | 2 | ZRANGE k 0 -1 WITHSCORES; ZUNIONSTORE {k}2 1 k; ZUNIONSTORE far 1 k; ZDIFF 1 k; ZPOPMIN k 300000; ZREMRANGEBYRANK k 1 -2
+          SADD  | 1 | SMEMBERS k; SUNIONSTORE {k}2 k; SUNIONSTORE far k; SRANDMEMBER k -1099511627776; SRANDMEMBER k 600000; SPOP k 300000; SPOP k 4000000
+          HSET  | 2 | HGETALL k; HKEYS k; HRANDFIELD k -600000 WITHVALUES; HSCAN k 0 COUNT 5000000
           """)
   void aCollectionGrowsUntilMemoryIsFull(String add, int argumentsEach, String commands) {
     cluster.fill(TestProfile.size(SmallHeaps.Fill.TWO_THIRDS, SmallHeaps.Fill.EMPTY));
@@ -71,19 +73,6 @@ class SmallHeapIT {
         ("COPY k {k}2; COPY k far; DUMP k; " + commands + "; RENAME k far").split("; ", -1)) {
       worksOrNamesItsLimit(line, client.call(line.split(" ")));
     }
-  }
-
-  @Tag("soak")
-  @ParameterizedTest(name = "{0}")
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          SADD  | 1 | SMEMBERS k; SUNIONSTORE {k}2 k; SUNIONSTORE far k; SRANDMEMBER k -1099511627776; SRANDMEMBER k 600000; SPOP k 300000; SPOP k 4000000
-          HSET  | 2 | HGETALL k; HKEYS k; HRANDFIELD k -600000 WITHVALUES; HSCAN k 0 COUNT 5000000
-          """)
-  void anUnorderedCollectionGrowsUntilMemoryIsFull(String add, int argumentsEach, String commands) {
-    aCollectionGrowsUntilMemoryIsFull(add, argumentsEach, commands);
   }
 
   @Test
