@@ -69,7 +69,7 @@ class CommitModelTest {
   @CsvSource({"ALL, 3", "COUNTS, 3", "NOTHING, 3", "ALL, 1", "COUNTS, 1", "NOTHING, 1"})
   void invariantsHold(Checked checked, int shards) {
     long first = Long.getLong("model.seed", TestProfile.firstSeed());
-    int seeds = Integer.getInteger("model.seeds", TestProfile.count(3, 300));
+    int seeds = Integer.getInteger("model.seeds", TestProfile.count(3, 30, 300));
     Map<String, Integer> done = new TreeMap<>();
     for (long seed = first; seed < first + seeds; seed++) {
       try {

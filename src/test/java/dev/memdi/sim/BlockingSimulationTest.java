@@ -41,7 +41,7 @@ class BlockingSimulationTest {
   private static final Scenario SEVERAL_SHARDS = Scenario.threeNodes().ofShards(3);
 
   static LongStream seeds() {
-    return Seeds.any(1, 3);
+    return Seeds.any(1, 1, 3);
   }
 
   static LongStream fewSeeds() {

@@ -35,7 +35,7 @@ class CatalogSimulationTest {
   private final TreeMap<String, Cluster.Life> commands = new TreeMap<>();
 
   static LongStream seeds() {
-    return Seeds.fixed(1, 12);
+    return Seeds.fixed(1, 4, 12);
   }
 
   @ParameterizedTest(name = "seed {0}")

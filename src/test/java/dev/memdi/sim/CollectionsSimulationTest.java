@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CollectionsSimulationTest {
 
   static LongStream seeds() {
-    return Seeds.fixed(1, 12);
+    return Seeds.fixed(1, 3, 12);
   }
 
   @ParameterizedTest(name = "seed {0}")

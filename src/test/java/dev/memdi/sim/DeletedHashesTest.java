@@ -37,7 +37,7 @@ class DeletedHashesTest {
   }
 
   static LongStream seeds() {
-    return Seeds.fixed(1, 4);
+    return Seeds.fixed(1, 1, 4);
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -61,7 +61,7 @@ class DeletedHashesTest {
   @ParameterizedTest
   @EnumSource(names = {"SYNC", "ASYNC"})
   void disksHaveIt(Durability durability) {
-    Seeds.fixed(1, 2).forEach(seed -> play(run(seed).on(new LeaderlessDisks(durability))));
+    Seeds.fixed(1, 1, 2).forEach(seed -> play(run(seed).on(new LeaderlessDisks(durability))));
   }
 
   @Test

@@ -23,7 +23,7 @@ class LargeAnswersSimulationTest {
           """);
 
   static LongStream seeds() {
-    return Seeds.any(1, 10);
+    return Seeds.any(1, 3, 10);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -33,8 +33,8 @@ class LeaderlessDiskTest {
 
   static Stream<Arguments> runs() {
     return Stream.concat(
-        Seeds.fixed(1, 4).mapToObj(seed -> Arguments.of(seed, Durability.SYNC)),
-        Seeds.fixed(1, 3).mapToObj(seed -> Arguments.of(seed, Durability.ASYNC)));
+        Seeds.fixed(1, 2, 4).mapToObj(seed -> Arguments.of(seed, Durability.SYNC)),
+        Seeds.fixed(1, 1, 3).mapToObj(seed -> Arguments.of(seed, Durability.ASYNC)));
   }
 
   /** Any node may lose power at any time, also all at once. Disks fail, and are full. */

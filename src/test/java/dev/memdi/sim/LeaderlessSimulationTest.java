@@ -37,7 +37,7 @@ class LeaderlessSimulationTest {
       };
 
   static LongStream seeds() {
-    return Seeds.fixed(1, 8);
+    return Seeds.fixed(1, 3, 8);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -57,7 +57,7 @@ class PrimarySimulationTest {
           });
 
   static LongStream seeds() {
-    return Seeds.any(1, 20);
+    return Seeds.any(1, 4, 20);
   }
 
   static Stream<Arguments> clusters() {

@@ -12,12 +12,22 @@ final class Seeds {
 
   /** Returns the same seeds in every build, for tests that need certain events to happen. */
   static LongStream fixed(int quick, int full) {
-    return from(1, TestProfile.count(quick, full, full));
+    return fixed(quick, full, full);
+  }
+
+  /** Returns fixed seeds, of which a full run takes only the first. */
+  static LongStream fixed(int quick, int full, int soak) {
+    return from(1, TestProfile.count(quick, full, soak));
   }
 
   /** Returns the seeds of this run, for tests that must pass with every seed. Soaks vary them. */
   static LongStream any(int quick, int full) {
-    return from(TestProfile.firstSeed(), TestProfile.count(quick, full, full));
+    return any(quick, full, full);
+  }
+
+  /** Returns the seeds of this run, and more of them in a soak. */
+  static LongStream any(int quick, int full, int soak) {
+    return from(TestProfile.firstSeed(), TestProfile.count(quick, full, soak));
   }
 
   /** Returns whether all {@link #fixed} seeds run, so that a test can demand rare events. */
