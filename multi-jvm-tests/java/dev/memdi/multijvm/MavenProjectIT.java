@@ -23,6 +23,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("long")
 class MavenProjectIT {
+  private static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1";
+
   @TempDir private Path folder;
 
   /** Removes the repository here, because JUnit would warn of its links to outside the folder. */
@@ -42,7 +44,7 @@ class MavenProjectIT {
         "compile",
         "org.codehaus.mojo:exec-maven-plugin:3.6.4:exec",
         "-Dexec.executable=" + MemdiProcess.JAVA,
-        "-Dexec.args=" + tls + " -cp %classpath example.Counter",
+        "-Dexec.args=%s %s -cp %%classpath example.Counter".formatted(SHORT_LIVED, tls),
         "-Dexec.outputFile=" + folder.resolve("said"));
 
     assertThat(folder.resolve("said"))
@@ -84,9 +86,10 @@ class MavenProjectIT {
   private void assertCacheWorks(Path project) throws Exception {
     maven(project, "package");
 
+    String java = MemdiProcess.JAVA.toString();
     assertThat(
             TestCommand.run(
-                project, List.of(MemdiProcess.JAVA.toString(), "-jar", "target/spring-boot-1.jar")))
+                project, List.of(java, SHORT_LIVED, "-jar", "target/spring-boot-1.jar")))
         .contains("read over HTTP: 1", "counted by two nodes: 2")
         .contains("tea: 1, then 1\n", "tea has changed: 2, then 2\n")
         .contains("all have changed: 4, milk: 5\n", "tea has a time to live: true\n")
@@ -111,7 +114,7 @@ class MavenProjectIT {
           "org.codehaus.mojo:exec-maven-plugin:3.6.4:exec",
           "-Dboot.version=" + boot,
           "-Dexec.executable=" + MemdiProcess.JAVA,
-          "-Dexec.args=-XX:TieredStopAtLevel=1 -cp %classpath example/Applications.java"
+          "-Dexec.args=%s -cp %%classpath example/Applications.java".formatted(SHORT_LIVED)
               + " memdi://127.0.0.1:%d memdi://127.0.0.1:%d".formatted(port, Ports.free()),
           "-Dexec.outputFile=" + folder.resolve("said"));
 

@@ -27,6 +27,16 @@ final class WorkerJvm implements AutoCloseable {
   /** Leaves only the limit of {@link #run}. JUnit's timeouts also count while a JVM is starved. */
   static final String NO_TIMEOUTS = "-Djunit.jupiter.execution.timeout.mode=disabled";
 
+  /** With the default inlining, the optimising compiler takes 40 % of a simulation's CPU time. */
+  private static final List<String> FOR_SIMULATIONS =
+      List.of(
+          "-Xms2g",
+          "-XX:TieredStopAtLevel=4",
+          "-XX:FreqInlineSize=100",
+          "-XX:InlineSmallCode=500",
+          "-XX:MaxInlineLevel=6",
+          NO_TIMEOUTS);
+
   private final Kind kind;
   private final Path output;
   private final ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -51,7 +61,7 @@ final class WorkerJvm implements AutoCloseable {
     command.addAll(List.of(PROGRAMS.resolve("java").toString(), "@src/test/jvm.options"));
     command.addAll(
         switch (kind) {
-          case VIRTUAL_TIME -> List.of("-Xms2g", "-XX:TieredStopAtLevel=4", NO_TIMEOUTS);
+          case VIRTUAL_TIME -> FOR_SIMULATIONS;
           case REAL_TIME, NODES, PROCESSES -> List.of("-Xms1g");
         });
     command.addAll(options);
