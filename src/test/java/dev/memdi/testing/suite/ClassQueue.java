@@ -23,11 +23,12 @@ final class ClassQueue {
     this.rank = rank;
   }
 
-  /** Takes the next class of these kinds, and prefers the earlier kinds. */
-  synchronized Optional<TestClass> take(List<Kind> kinds) {
+  /** Takes the next class of the lane's kinds, and prefers its earlier kinds. */
+  synchronized Optional<TestClass> take(Lane lane) {
+    List<Kind> kinds = lane.kinds();
     Optional<TestClass> next =
         waiting.stream()
-            .filter(test -> kinds.contains(test.kind()))
+            .filter(test -> kinds.contains(test.kind()) && lane.accepts().test(test))
             .sorted(comparingInt(rank).thenComparingInt(test -> kinds.indexOf(test.kind())))
             .findFirst();
     next.ifPresent(waiting::remove);

@@ -21,16 +21,28 @@ class ClassQueueTest {
     ClassQueue queue = new ClassQueue(List.of(a, b, simulation, process), _ -> 0);
 
     for (TestClass expected : List.of(process, a, b)) {
-      assertThat(queue.take(List.of(PROCESSES, NODES))).contains(expected);
+      assertThat(queue.take(Lane.of(PROCESSES, NODES))).contains(expected);
     }
-    assertThat(queue.take(List.of(PROCESSES, NODES))).isEmpty();
+    assertThat(queue.take(Lane.of(PROCESSES, NODES))).isEmpty();
+  }
+
+  @Test
+  void thirdLaneInRealTimeTakesOnlyClassesThatMostlyWait() {
+    Map<String, Cost> costs =
+        Map.of(
+            "a", new Cost(1, 9, 8, 0), "b", new Cost(1, 9, 1, 0), "process", new Cost(1, 9, 1, 3));
+    Lane third = Lane.forTwoCores(costs).get(2);
+    ClassQueue queue = new ClassQueue(List.of(process, a, b, simulation), _ -> 0);
+
+    assertThat(queue.take(third)).contains(b);
+    assertThat(queue.take(third)).isEmpty();
   }
 
   @Test
   void simulationMayStarveOnlyWhileAClassInRealTimeRuns() {
     ClassQueue queue = new ClassQueue(List.of(a, simulation), _ -> 0);
-    assertThat(queue.take(List.of(VIRTUAL_TIME))).contains(simulation);
-    assertThat(queue.take(List.of(NODES))).contains(a);
+    assertThat(queue.take(Lane.of(VIRTUAL_TIME))).contains(simulation);
+    assertThat(queue.take(Lane.of(NODES))).contains(a);
     assertThat(queue.mayStarve(simulation)).isTrue();
     assertThat(queue.mayStarve(a)).isFalse();
 
@@ -46,7 +58,7 @@ class ClassQueueTest {
     ClassQueue queue = Suite.leastRunFirst(List.of(a, b, process), costs);
 
     for (TestClass expected : List.of(b, a, process)) {
-      assertThat(queue.take(List.of(PROCESSES, NODES))).contains(expected);
+      assertThat(queue.take(Lane.of(PROCESSES, NODES))).contains(expected);
     }
   }
 }

@@ -30,6 +30,10 @@ record Cost(int runs, double seconds, double cpuSeconds, int starts) implements 
         starts + other.starts);
   }
 
+  boolean isMostlyWaiting() {
+    return seconds >= 5 && cpuSeconds < 0.4 * seconds;
+  }
+
   /** Reads the cost of each class. A missing file is an empty table. */
   static Map<String, Cost> read(Path table) throws IOException {
     Map<String, Cost> costs = new TreeMap<>();

@@ -1,11 +1,5 @@
 package dev.memdi.testing.suite;
 
-import static dev.memdi.testing.suite.TestClass.Kind.NODES;
-import static dev.memdi.testing.suite.TestClass.Kind.PROCESSES;
-import static dev.memdi.testing.suite.TestClass.Kind.REAL_TIME;
-import static dev.memdi.testing.suite.TestClass.Kind.VIRTUAL_TIME;
-
-import dev.memdi.testing.suite.TestClass.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,32 +16,23 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Runs classes in four lanes, each with one JVM at a time. Real nodes often wait, so two lanes of
- * simulations at the lowest priority keep both cores busy.
+ * Runs classes in lanes, each with one JVM at a time.
  *
  * @param options for the JVMs of the tests
  * @param logs the directory for the output of each class
  * @param limit the time after which a class counts as hung
  */
-record Run(List<String> options, Path logs, Duration limit) {
-  /** The kinds that each lane runs, in the order of its preference. */
-  private static final List<List<Kind>> LANES =
-      List.of(
-          List.of(PROCESSES, NODES, REAL_TIME),
-          List.of(REAL_TIME, NODES, PROCESSES),
-          List.of(VIRTUAL_TIME),
-          List.of(VIRTUAL_TIME));
-
+record Run(List<Lane> lanes, List<String> options, Path logs, Duration limit) {
   /** Returns when the queue is empty. The lanes report each result on their own threads. */
   void execute(ClassQueue queue, Consumer<ClassResult> results)
       throws IOException, InterruptedException, ExecutionException {
     Files.createDirectories(logs);
-    List<Callable<Boolean>> lanes =
-        IntStream.range(0, LANES.size())
+    List<Callable<Boolean>> tasks =
+        IntStream.range(0, lanes.size())
             .<Callable<Boolean>>mapToObj(lane -> () -> work(lane, queue, results))
             .toList();
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
-      for (Future<Boolean> lane : threads.invokeAll(lanes)) {
+      for (Future<Boolean> lane : threads.invokeAll(tasks)) {
         lane.get();
       }
     }
@@ -61,7 +46,7 @@ record Run(List<String> options, Path logs, Duration limit) {
       throws IOException, InterruptedException {
     List<String> ofLane = new ArrayList<>(options);
     ofLane.add("-Dtest.lane=" + lane);
-    Optional<TestClass> next = queue.take(LANES.get(lane));
+    Optional<TestClass> next = queue.take(lanes.get(lane));
     while (next.isPresent()) {
       Path output = logs.resolve("lane-" + lane + ".log");
       try (WorkerJvm jvm = new WorkerJvm(next.get().kind(), ofLane, output)) {
@@ -73,7 +58,7 @@ record Run(List<String> options, Path logs, Duration limit) {
           queue.finish(test);
           results.accept(result);
           isClean = !result.hasFailed(); // a failed test may leave nodes, or keys in shared ones
-          next = queue.take(LANES.get(lane));
+          next = queue.take(lanes.get(lane));
         } while (isClean && next.filter(jvm::canRun).isPresent());
       } catch (IOException e) {
         next.ifPresent(queue::finish); // or simulations would count as starved for ever

@@ -96,7 +96,7 @@ class RunTest {
             .map(name -> new TestClass(NESTED + name, Kind.REAL_TIME, false, Set.of()))
             .toList();
     Report report = new Report(new PrintStream(OutputStream.nullOutputStream()));
-    Run run = new Run(CHOICES, folder, limit);
+    Run run = new Run(Lane.forTwoCores(Map.of()), CHOICES, folder, limit);
     run.execute(new ClassQueue(tests, _ -> 0), result -> report.add(result, CHOICES, folder));
     report.finish(folder);
     return report;

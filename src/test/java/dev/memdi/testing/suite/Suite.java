@@ -148,7 +148,8 @@ public final class Suite {
       jvm.add(WorkerJvm.NO_TIMEOUTS); // they are meant for the usual sizes
     }
     Duration limit = Duration.ofMinutes(choices.contains(SOAK) ? 60 : 15);
-    Run run = new Run(jvm, DIRECTORY.resolve(logs), limit);
+    Run run =
+        new Run(Lane.forTwoCores(Cost.read(COMMITTED_TIMES)), jvm, DIRECTORY.resolve(logs), limit);
     run.execute(
         queue, observer.andThen(result -> report.add(result, choices, run.logOf(result.name()))));
   }
