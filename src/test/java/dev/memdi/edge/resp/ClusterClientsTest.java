@@ -143,15 +143,21 @@ class ClusterClientsTest {
 
   private static void lettuceFollows(RespNode nodes) {
     // A refresh that meets the kill waits for this timeout. It must end before commands give up.
-    RedisURI seed = RedisURI.create("127.0.0.1", nodes.port(0));
-    seed.setTimeout(Duration.ofSeconds(10));
-    RedisClusterClient client = RedisClusterClient.create(seed);
+    // Lettuce gives discovered nodes its default timeout, so it may refresh only from these seeds.
+    List<RedisURI> seeds = new ArrayList<>();
+    for (int node = 0; node < 3; node++) {
+      RedisURI seed = RedisURI.create("127.0.0.1", nodes.port(node));
+      seed.setTimeout(Duration.ofSeconds(10));
+      seeds.add(seed);
+    }
+    RedisClusterClient client = RedisClusterClient.create(seeds);
     client.setOptions(
         ClusterClientOptions.builder()
             .maxRedirects(20)
             .timeoutOptions(TimeoutOptions.enabled(RedisURI.DEFAULT_TIMEOUT_DURATION))
             .topologyRefreshOptions(
                 ClusterTopologyRefreshOptions.builder()
+                    .dynamicRefreshSources(false)
                     .enablePeriodicRefresh(Duration.ofSeconds(1))
                     .build())
             .build());
