@@ -25,8 +25,7 @@ import org.apache.pekko.persistence.testkit.ProcessingSuccess;
 import org.apache.pekko.persistence.testkit.javadsl.PersistenceTestKit;
 import org.apache.pekko.persistence.testkit.javadsl.SnapshotTestKit;
 import org.apache.pekko.persistence.typed.PublishedEvent;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The log alone, on a journal in memory; its changes are words, their sum is the list of them. */
@@ -41,9 +40,6 @@ class DurableLogTest {
           .withFallback(PersistenceTestKitPlugin.config())
           .withFallback(PersistenceTestKitSnapshotPlugin.config());
 
-  private static final ActorTestKit KIT = ActorTestKit.create(CONFIG);
-  private static final PersistenceTestKit JOURNAL = PersistenceTestKit.create(KIT.system());
-  private static final SnapshotTestKit SNAPSHOTS = SnapshotTestKit.create(KIT.system());
   private static final DurableLog.Plugins PLUGINS =
       new DurableLog.Plugins(
           PersistenceTestKitPlugin.PluginId(), PersistenceTestKitSnapshotPlugin.PluginId());
@@ -75,33 +71,32 @@ class DurableLogTest {
         }
       };
 
-  private final TestProbe<DurableLog.Reply> replies = KIT.createTestProbe(DurableLog.Reply.class);
+  /** Each test has its own journal, which may still write after the actors have stopped. */
+  private final ActorTestKit kit = ActorTestKit.create(CONFIG);
+
+  private final PersistenceTestKit journal = PersistenceTestKit.create(kit.system());
+  private final SnapshotTestKit snapshots = SnapshotTestKit.create(kit.system());
+  private final TestProbe<DurableLog.Reply> replies = kit.createTestProbe(DurableLog.Reply.class);
 
   @SuppressWarnings({"unchecked", "rawtypes"})
   private final TestProbe<DurableLog.Recovered<List<String>>> recovered =
-      (TestProbe) KIT.createTestProbe(DurableLog.Recovered.class);
+      (TestProbe) kit.createTestProbe(DurableLog.Recovered.class);
 
   private final TestProbe<DurableLog.Unreadable> unreadable =
-      KIT.createTestProbe(DurableLog.Unreadable.class);
+      kit.createTestProbe(DurableLog.Unreadable.class);
 
-  @BeforeEach
-  void forget() {
-    JOURNAL.clearAll();
-    SNAPSHOTS.clearAll();
-  }
-
-  @AfterAll
-  static void shutDown() {
-    KIT.shutdownTestKit();
+  @AfterEach
+  void shutDown() {
+    kit.shutdownTestKit();
   }
 
   private ActorRef<DurableLog.Command<String>> start() {
-    return KIT.spawn(
+    return kit.spawn(
         DurableLog.create(NAME, PLUGINS, WORDS, recovered.getRef(), unreadable.getRef()));
   }
 
   private void stop(ActorRef<DurableLog.Command<String>> log) {
-    KIT.stop(log);
+    kit.stop(log);
   }
 
   private void append(ActorRef<DurableLog.Command<String>> log, long ticket, String... words) {
@@ -141,7 +136,7 @@ class DurableLogTest {
   @Test
   void savedSnapshotLeavesTheHeapWhileOldEventsAreDeleted() {
     CompletableFuture<Void> mayDelete = new CompletableFuture<>();
-    JOURNAL.withPolicy((_, operation) -> {
+    journal.withPolicy((_, operation) -> {
       if (operation instanceof DeleteEvents) {
         mayDelete.join();
       }
@@ -149,7 +144,7 @@ class DurableLogTest {
     });
     String name = "memdi/n1/released/0";
     ActorRef<DurableLog.Command<String>> log =
-        KIT.spawn(DurableLog.create(name, PLUGINS, WORDS, recovered.getRef(), unreadable.getRef()));
+        kit.spawn(DurableLog.create(name, PLUGINS, WORDS, recovered.getRef(), unreadable.getRef()));
     recovered.receiveMessage();
     try {
       WeakReference<List<String>> head = saveUnreferenced(log);
@@ -164,16 +159,16 @@ class DurableLogTest {
             return head.get() == null;
           });
     } finally {
-      JOURNAL.resetPolicy();
+      journal.resetPolicy();
       mayDelete.complete(null);
     }
     stop(log);
   }
 
   /** The store of the test kit keeps the object itself, in a queue and in a map. */
-  private static void forgetSnapshot(String name) {
-    SNAPSHOTS.expectNextPersisted(name, SNAPSHOTS.persistedInStorage(name).getFirst().second());
-    SNAPSHOTS.clearAll();
+  private void forgetSnapshot(String name) {
+    snapshots.expectNextPersisted(name, snapshots.persistedInStorage(name).getFirst().second());
+    snapshots.clearAll();
   }
 
   private WeakReference<List<String>> saveUnreferenced(ActorRef<DurableLog.Command<String>> log) {
@@ -185,8 +180,8 @@ class DurableLogTest {
   @Test
   void publishesNothingToTheEventStreamOfTheSystem() {
     record Marker() {}
-    TestProbe<Object> published = KIT.createTestProbe(Object.class);
-    ActorRef<EventStream.Command> stream = KIT.system().eventStream();
+    TestProbe<Object> published = kit.createTestProbe(Object.class);
+    ActorRef<EventStream.Command> stream = kit.system().eventStream();
     stream.tell(new EventStream.Subscribe<>(PublishedEvent.class, published.getRef().narrow()));
     stream.tell(new EventStream.Subscribe<>(Marker.class, published.getRef().narrow()));
     ActorRef<DurableLog.Command<String>> log = start();
@@ -233,7 +228,7 @@ class DurableLogTest {
     assertThat(found.state()).containsExactly("sum of all", "c");
     assertThat(found.chunks().orElseThrow().chunk(0)).isEqualTo(Bytes.utf8("image"));
     // gone, but for those behind the snapshot
-    assertThat(JOURNAL.persistedInStorage(NAME)).containsExactly("c");
+    assertThat(journal.persistedInStorage(NAME)).containsExactly("c");
   }
 
   @Test
@@ -252,7 +247,7 @@ class DurableLogTest {
     assertThat(replies.receiveSeveralMessages(2))
         .containsExactly(new DurableLog.Done(4), new DurableLog.Done(5));
     replies.awaitAssert(
-        () -> assertThat(JOURNAL.persistedInStorage(NAME)).containsExactly("ab", "c", "d"));
+        () -> assertThat(journal.persistedInStorage(NAME)).containsExactly("ab", "c", "d"));
     stop(log);
     start();
     assertThat(recovered.receiveMessage().state()).containsExactly("sum of all", "ab", "c", "d");
@@ -268,18 +263,18 @@ class DurableLogTest {
 
     log.tell(new DurableLog.Refresh<>());
 
-    replies.awaitAssert(() -> assertThat(JOURNAL.persistedInStorage(NAME)).containsExactly("anew"));
+    replies.awaitAssert(() -> assertThat(journal.persistedInStorage(NAME)).containsExactly("anew"));
     append(log, 2, "b");
     replies.receiveMessage();
     retains(Long.MAX_VALUE);
     log.tell(new DurableLog.Refresh<>()); // the owner of a log with other events sees to it
     append(log, 3, "c");
     replies.receiveMessage();
-    assertThat(JOURNAL.persistedInStorage(NAME)).containsExactly("anew", "b", "c");
+    assertThat(journal.persistedInStorage(NAME)).containsExactly("anew", "b", "c");
   }
 
-  private static void retains(long bytes) {
-    RetainedSegments.tell(Map.of(NAME, bytes), KIT.system().classicSystem());
+  private void retains(long bytes) {
+    RetainedSegments.tell(Map.of(NAME, bytes), kit.system().classicSystem());
   }
 
   @Test
@@ -301,7 +296,7 @@ class DurableLogTest {
   void whileASnapshotIsWrittenTheLogContinues() {
     ActorRef<DurableLog.Command<String>> log = start();
     recovered.receiveMessage();
-    SNAPSHOTS.failNextPersisted(NAME, new IOException("no space left"));
+    snapshots.failNextPersisted(NAME, new IOException("no space left"));
     keep(log, 1, "a", List.of("never"));
     append(log, 2, "b");
 
@@ -317,7 +312,7 @@ class DurableLogTest {
   void failedSnapshotIsReported() {
     ActorRef<DurableLog.Command<String>> log = start();
     recovered.receiveMessage();
-    SNAPSHOTS.failNextPersisted(NAME, new IOException("no space left"));
+    snapshots.failNextPersisted(NAME, new IOException("no space left"));
 
     keep(log, 1, "a", List.of("never"));
 
@@ -330,8 +325,8 @@ class DurableLogTest {
   void aFailureToWriteEndsTheLogAndConfirmsNothing() {
     ActorRef<DurableLog.Command<String>> log = start();
     recovered.receiveMessage();
-    TestProbe<Void> watcher = KIT.createTestProbe();
-    JOURNAL.failNextPersisted(NAME, new IOException("no space left"));
+    TestProbe<Void> watcher = kit.createTestProbe();
+    journal.failNextPersisted(NAME, new IOException("no space left"));
 
     append(log, 1, "a");
 
@@ -344,11 +339,11 @@ class DurableLogTest {
 
   @Test
   void unreadableEventIsReportedAndStopsTheLog() {
-    JOURNAL.failNextRead(NAME, new IOException("a damaged record"));
+    journal.failNextRead(NAME, new IOException("a damaged record"));
 
     ActorRef<DurableLog.Command<String>> log = start();
 
     assertThat(unreadable.receiveMessage().cause()).hasMessageContaining("a damaged record");
-    KIT.<Void>createTestProbe().expectTerminated(log);
+    kit.<Void>createTestProbe().expectTerminated(log);
   }
 }

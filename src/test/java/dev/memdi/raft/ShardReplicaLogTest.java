@@ -21,17 +21,13 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.persistence.testkit.javadsl.PersistenceTestKit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A replica with a log: restarts, and failures of the log. */
 @Tag("long")
 class ShardReplicaLogTest {
-  private static final ActorTestKit KIT = ActorTestKit.create(MemoryLog.CONFIG);
-  private static final PersistenceTestKit JOURNAL = PersistenceTestKit.create(KIT.system());
   private static final ShardBootstrap.InitialVoters ALONE = Stage.initialVoters(Stage.SELF);
 
   /** An earlier run of this node. */
@@ -45,26 +41,20 @@ class ShardReplicaLogTest {
   private static final Duration ALMOST_THE_PAUSE = Duration.ofMillis(950);
   private static final Duration A_LITTLE = Duration.ofMillis(100);
 
-  private Optional<LoneReplica> started = Optional.empty();
+  /** Each test has its own journal, which may still write after the actors have stopped. */
+  private final ActorTestKit kit = ActorTestKit.create(MemoryLog.CONFIG);
 
-  @BeforeEach
-  void forget() {
-    JOURNAL.clearAll();
-  }
+  private final PersistenceTestKit journal = PersistenceTestKit.create(kit.system());
+  private Optional<LoneReplica> started = Optional.empty();
 
   @AfterEach
   void stop() {
     started.ifPresent(LoneReplica::stop);
-    JOURNAL.resetPolicy();
-  }
-
-  @AfterAll
-  static void shutDown() {
-    KIT.shutdownTestKit();
+    kit.shutdownTestKit();
   }
 
   private LoneReplica replica() {
-    LoneReplica replica = new LoneReplica(KIT, Optional.of(MemoryLog.PLUGINS));
+    LoneReplica replica = new LoneReplica(kit, Optional.of(MemoryLog.PLUGINS));
     started = Optional.of(replica);
     return replica;
   }
@@ -78,12 +68,12 @@ class ShardReplicaLogTest {
     return replica;
   }
 
-  private static List<DurableChange> persisted() {
-    return MemoryLog.persisted(JOURNAL, LoneReplica.LOG);
+  private List<DurableChange> persisted() {
+    return MemoryLog.persisted(journal, LoneReplica.LOG);
   }
 
-  private static void earlier(DurableChange... changes) {
-    MemoryLog.hold(JOURNAL, LoneReplica.LOG, changes);
+  private void earlier(DurableChange... changes) {
+    MemoryLog.hold(journal, LoneReplica.LOG, changes);
   }
 
   private static ShardReplica.Dismiss dismiss(
@@ -132,7 +122,7 @@ class ShardReplicaLogTest {
   @Test
   void aFailingWriteSuspendsItUntilItComesBackWithWhatIsDurable() {
     LoneReplica replica = created();
-    JOURNAL.failNextPersisted(LoneReplica.LOG, new IOException("no space left"));
+    journal.failNextPersisted(LoneReplica.LOG, new IOException("no space left"));
 
     replica.replicator().tell(new Replicator.BeginTerm(0, true));
 
@@ -170,7 +160,7 @@ class ShardReplicaLogTest {
   void bootstrapThatCouldNotBeWrittenDidNotHappen() {
     LoneReplica replica = replica();
     replica.awaitBlank();
-    JOURNAL.failNextPersisted(LoneReplica.LOG, new IOException("no space left"));
+    journal.failNextPersisted(LoneReplica.LOG, new IOException("no space left"));
 
     replica.ref.tell(declare(1, ALONE));
 
@@ -186,7 +176,7 @@ class ShardReplicaLogTest {
   @Test
   void aLogThatCannotBeReadForAWhileIsTriedAgain() {
     earlier(CREATED_EARLIER);
-    JOURNAL.failNextRead(LoneReplica.LOG, new IOException("a disk that is not there"));
+    journal.failNextRead(LoneReplica.LOG, new IOException("a disk that is not there"));
     LoneReplica replica = replica();
 
     replica.await(LoneReplica.Suspended.class);
@@ -224,10 +214,10 @@ class ShardReplicaLogTest {
   @Test
   void damagedLogOfThisRunIsReplacedUnderAnotherIdentity() {
     LoneReplica replica = created();
-    JOURNAL.failNextPersisted(LoneReplica.LOG, new IOException("no space left"));
+    journal.failNextPersisted(LoneReplica.LOG, new IOException("no space left"));
     replica.replicator().tell(new Replicator.BeginTerm(0, true));
     replica.await(LeaderChange.noReplica(0)::equals, Duration.ZERO);
-    JOURNAL.failNextRead(
+    journal.failNextRead(
         LoneReplica.LOG, new IncompleteLogException("a gap", new IOException("a hole")));
 
     replica.awaitBlank();

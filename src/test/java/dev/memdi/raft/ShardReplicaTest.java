@@ -23,9 +23,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.persistence.testkit.ProcessingSuccess;
 import org.apache.pekko.persistence.testkit.WriteEvents;
 import org.apache.pekko.persistence.testkit.javadsl.PersistenceTestKit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,38 +31,35 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a replica comes to be, in memory and on disk. */
 class ShardReplicaTest {
-  private static final ActorTestKit KIT = ActorTestKit.create(MemoryLog.CONFIG);
-  private static final PersistenceTestKit JOURNAL = PersistenceTestKit.create(KIT.system());
   private static final ShardBootstrap.InitialVoters ALL =
       Stage.initialVoters(Stage.SELF, Stage.OTHER, Stage.THIRD);
 
   private static final NodeId FOURTH = new NodeId("d", 4);
 
+  /** Each test has its own journal, which may still write after the actors have stopped. */
+  private final ActorTestKit kit = ActorTestKit.create(MemoryLog.CONFIG);
+
+  private final PersistenceTestKit journal = PersistenceTestKit.create(kit.system());
   private Optional<LoneReplica> started = Optional.empty();
 
-  @BeforeEach
-  void forget() {
-    JOURNAL.clearAll();
+  private void stop() {
+    started.ifPresent(LoneReplica::stop);
+    started = Optional.empty();
+    journal.resetPolicy();
   }
 
   @AfterEach
-  void stop() {
-    started.ifPresent(LoneReplica::stop);
-    started = Optional.empty();
-    JOURNAL.resetPolicy();
-  }
-
-  @AfterAll
-  static void shutDown() {
-    KIT.shutdownTestKit();
+  void shutDown() {
+    stop();
+    kit.shutdownTestKit();
   }
 
   private LoneReplica inMemory() {
-    return start(new LoneReplica(KIT, Optional.empty()));
+    return start(new LoneReplica(kit, Optional.empty()));
   }
 
   private LoneReplica onDisk() {
-    return start(new LoneReplica(KIT, Optional.of(MemoryLog.PLUGINS)));
+    return start(new LoneReplica(kit, Optional.of(MemoryLog.PLUGINS)));
   }
 
   private LoneReplica start(LoneReplica replica) {
@@ -73,13 +68,13 @@ class ShardReplicaTest {
     return replica;
   }
 
-  private static List<DurableChange> persisted() {
-    return MemoryLog.persisted(JOURNAL, LoneReplica.LOG);
+  private List<DurableChange> persisted() {
+    return MemoryLog.persisted(journal, LoneReplica.LOG);
   }
 
   @Test
   void blankReplicaAnswersAtOnceThatItHasNoData() {
-    TestProbe<Changes> pieces = KIT.createTestProbe();
+    TestProbe<Changes> pieces = kit.createTestProbe();
 
     inMemory().tell(new ShardReplica.ReadChanges(Bytes.EMPTY, 5, pieces.getRef()));
 
@@ -153,7 +148,7 @@ class ShardReplicaTest {
     LoneReplica replica = onDisk();
     replica.awaitBlank();
     CountDownLatch disk = new CountDownLatch(1);
-    JOURNAL.withPolicy((id, operation) -> {
+    journal.withPolicy((id, operation) -> {
       if (operation instanceof WriteEvents) {
         await(disk);
       }
@@ -215,7 +210,7 @@ class ShardReplicaTest {
     replica.tell(hears(new ShardBootstrap.Message.Exists(LoneReplica.ballot(0), others)));
 
     assertFoundsNone(replica);
-    JOURNAL.expectNextPersisted(LoneReplica.LOG, LogEvent.of(new DurableChange.Discarded()));
+    journal.expectNextPersisted(LoneReplica.LOG, LogEvent.of(new DurableChange.Discarded()));
     LoneReplica restarted = onDisk();
     restarted.awaitBlank();
     assertFoundsNone(restarted);
