@@ -14,6 +14,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 
@@ -22,13 +27,15 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * HTTP clients, {@link Payments} and a program with the Java client of that release work all the
  * time. At the end, the shards are merged into one, and all data is checked.
  */
-final class RollingUpgrade {
+@Tag("long")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class RollingUpgrade {
   private static final Path TYPES = Path.of("multi-jvm-tests/projects/ReleasedTypes.java");
   private static final int PATIENCE_MILLIS = 60_000;
   private static final String CREATE_INDEX = "FT.CREATE shops PREFIX 1 shop: SCHEMA city TAG";
 
   private final Release release;
-  private final RealCluster cluster;
+  @RegisterExtension final RealCluster cluster;
 
   /** Whether the release has all of Redis' types, and transactions over several shards. */
   private final boolean hasAllTypes;
@@ -39,14 +46,14 @@ final class RollingUpgrade {
   /** The keys that the search index must have. */
   private final List<String> shops = new ArrayList<>();
 
-  RollingUpgrade(Release release, RealCluster cluster) {
+  RollingUpgrade(Release release) {
     this.release = release;
-    this.cluster = cluster;
+    this.cluster = clusterOf(release);
     this.hasAllTypes = !release.equals(Release.V0_1_0);
     this.hasSearch = !List.of(Release.V0_1_0, Release.V0_2_0, Release.V0_3_0).contains(release);
   }
 
-  static RealCluster clusterOf(Release release) {
+  private static RealCluster clusterOf(Release release) {
     return (release.equals(Release.V0_3_0)
             ? RealCluster.withEarlierDefault()
             : RealCluster.direct(2))
@@ -59,7 +66,13 @@ final class RollingUpgrade {
         });
   }
 
-  void run() throws Exception {
+  @BeforeAll
+  void buildRelease() throws Exception {
+    release.build();
+  }
+
+  @Test
+  void upgradeLosesNoWriteAndFailsNoClientOfTheRelease() throws Exception {
     List<Node> nodes = cluster.nodes();
     create(nodes.getFirst(), "orders", "shards=1");
     create(nodes.getFirst(), "carts", "mode=leaderless&durability=sync&copies=3");

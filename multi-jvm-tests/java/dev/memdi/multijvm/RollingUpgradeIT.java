@@ -1,25 +1,11 @@
 package dev.memdi.multijvm;
 
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A {@link RollingUpgrade} from the last release. */
-@Tag("long")
 @Tag("ci")
-class RollingUpgradeIT {
-  private static final Release RELEASE = Release.V0_4_0;
-
-  @RegisterExtension static final RealCluster CLUSTER = RollingUpgrade.clusterOf(RELEASE);
-
-  @BeforeAll
-  static void buildRelease() throws Exception {
-    RELEASE.build();
-  }
-
-  @Test
-  void upgradeLosesNoWriteAndFailsNoClientOfTheRelease() throws Exception {
-    new RollingUpgrade(RELEASE, CLUSTER).run();
+class RollingUpgradeIT extends RollingUpgrade {
+  RollingUpgradeIT() {
+    super(Release.V0_4_0);
   }
 }
