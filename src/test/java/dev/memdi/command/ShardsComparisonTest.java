@@ -126,7 +126,7 @@ class ShardsComparisonTest {
   }
 
   /** Strings, TTLs, and keys of all types that move between shards. */
-  private static final class AnyKeys extends RandomComparison {
+  static final class AnyKeys extends RandomComparison {
     @Override
     protected List<String> next(Random random) {
       String a = any(random, "a", "b", "c", "d", "e");
