@@ -202,7 +202,8 @@ class ClientLibrariesIT {
       for (int i = 0; i < 20; i++) {
         assertThat(readsAfterWrite(lettuce.sync(), javaScript)).as("all have read").isTrue();
       }
-      assertThat(readOnlyAtReplicaPorts(primary)).as("all read at replica ports").isTrue();
+      // CLIENT LIST leaves out a node that answers late.
+      Await.that("reads at replica ports", () -> readOnlyAtReplicaPorts(primary));
 
       // each library must leave a node, whichever replica it has chosen
       for (Node node : CLUSTER.without(primary)) {

@@ -49,7 +49,7 @@ final class GrpcClients implements KillWorkload {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /** Leaves most of the CPU to the nodes. */
-  private static final Duration BETWEEN_CALLS = Duration.ofMillis(20);
+  private static final Duration BETWEEN_CALLS = Duration.ofMillis(TestProfile.size(20, 0));
 
   private final RealCluster cluster;
   private final Map<Node, Integer> ports;

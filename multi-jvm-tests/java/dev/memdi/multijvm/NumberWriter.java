@@ -3,6 +3,7 @@ package dev.memdi.multijvm;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 
+import dev.memdi.testing.TestProfile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,7 +20,7 @@ import java.util.function.Consumer;
  * acknowledged. So a number is in the list twice if a node has executed a push without a reply.
  */
 final class NumberWriter {
-  private static final Duration AFTER_SUCCESS = Duration.ofMillis(20);
+  private static final Duration AFTER_SUCCESS = Duration.ofMillis(TestProfile.size(20, 2));
   private static final Duration AFTER_FAILURE = Duration.ofMillis(50);
 
   private final String name;

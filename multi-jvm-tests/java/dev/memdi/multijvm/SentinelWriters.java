@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.clients.NpmPrograms;
 import dev.memdi.clients.RedisPy;
 import dev.memdi.testing.Await;
+import dev.memdi.testing.TestProfile;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import java.io.IOException;
@@ -38,7 +39,7 @@ final class SentinelWriters implements AutoCloseable {
   private static final String SCRIPTS = "src/test/resources/dev/memdi/multijvm/sentinel-writer";
 
   /** Enough writes to show that a client has settled. */
-  private static final int WRITES = 20;
+  private static final int WRITES = TestProfile.size(20, 100);
 
   /** Above the nodes' timeout of requests, as docs/failover.md demands. */
   private static final int TIMEOUT_MILLIS = 35_000;
@@ -122,8 +123,10 @@ final class SentinelWriters implements AutoCloseable {
       Node primary = primary();
       try (Jedis redis = connect(primary)) {
         List<String> pushing =
-            redis.clientList().lines().filter(line -> line.contains(" cmd=rpush ")).toList();
-        assertThat(pushing).hasSizeGreaterThanOrEqualTo(writers.size());
+            Await.value(
+                "a connection of each writer", // the list leaves out a node that answers late
+                () -> redis.clientList().lines().filter(it -> it.contains(" cmd=rpush ")).toList(),
+                found -> found.size() >= writers.size());
         String there = " laddr=%s:%d ".formatted(HOST, primary.respPort());
         List<String> strays = pushing.stream().filter(line -> !line.contains(there)).toList();
         if (strays.isEmpty()) {
