@@ -5,18 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
+import dev.memdi.api.Consistency;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.Allowance;
+import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.sim.engine.LinkProfile;
 import dev.memdi.sim.engine.PacketFate;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -80,6 +86,40 @@ class DigestReadsTest {
       long before = world.network().count(PacketFate.SENT);
       read(cluster, nodes.get(0));
       assertThat(world.network().count(PacketFate.SENT) - before).as("messages").isEqualTo(2);
+    }
+  }
+
+  /** The rounds end with a late replica, with a prompt one, and with a late one again. */
+  @Test
+  void onlyAFewLargeReadsWaitWithoutAReservation() {
+    try (LeaderlessCluster cluster = new LeaderlessCluster(LeaderlessRun.of(2).checkedAtItsEnd())) {
+      World world = cluster.world();
+      SimNode reader = world.nodes().getFirst();
+      List<SimNode> others = world.nodes().subList(1, 3);
+      Request get =
+          new Request(
+              new Operation.Get(KEY), Ack.QUORUM, Consistency.QUORUM, Duration.ofSeconds(5));
+      world.run(Duration.ofSeconds(2));
+      set(cluster, reader, "v".repeat(100_000));
+      world.run(Duration.ofSeconds(2));
+      world.nodes().forEach(node -> read(cluster, node));
+
+      for (boolean isLate : List.of(true, false, true)) {
+        world.run(Duration.ofSeconds(2));
+        others.forEach(SimNode::pause);
+        List<Outcome> outcomes = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+          cluster.replica(reader).submit(new Partition.Submit(get, outcomes::add, true));
+        }
+        world.run(Duration.ofMillis(10));
+
+        assertThat(outcomes).allMatch(outcome -> Allowance.excess(outcome) != null);
+        assertThat(200 - outcomes.size()).as("reads that wait with 100 kB").isBetween(40, 44);
+        world.run(isLate ? Duration.ofMillis(100) : Duration.ZERO);
+        others.forEach(SimNode::resume);
+        world.run(Duration.ofSeconds(1));
+        assertThat(outcomes).hasSize(200);
+      }
     }
   }
 

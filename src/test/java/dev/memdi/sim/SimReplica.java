@@ -76,7 +76,10 @@ record SimReplica(
                     ANSWER_BYTES,
                     (address, message) ->
                         locator.<DigestMessage>actorAt(address, "/user/" + READS).tell(message),
-                    read -> partition.tell(new Partition.Submit(read.request(), read.whenDone())))),
+                    read ->
+                        partition.tell(
+                            new Partition.Submit(
+                                read.request(), read.whenDone(), read.unreserved())))),
             READS);
     return new SimReplica(id, partition, reads, table);
   }

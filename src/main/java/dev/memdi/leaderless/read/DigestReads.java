@@ -74,14 +74,19 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
   /** How long a node that was late is not asked. */
   private static final long AVOIDED_NANOS = 1_000_000_000;
 
+  /** A waiting read has its own copy of the values. Beyond this, large ones need a reservation. */
+  private static final long MAX_WAITING_BYTES = 4 << 20;
+
   private static final class Waiting {
     private final Read read;
     private final Outcome outcome;
+    private final long unreservedBytes;
     private int missing;
 
-    private Waiting(Read read, Outcome outcome, int missing) {
+    private Waiting(Read read, Outcome outcome, long unreservedBytes, int missing) {
       this.read = read;
       this.outcome = outcome;
+      this.unreservedBytes = unreservedBytes;
       this.missing = missing;
     }
   }
@@ -97,6 +102,7 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
   private final Map<String, Long> lateAt = new HashMap<>();
   private final Map<String, Batch> gathered = new TreeMap<>();
   private final Map<Long, Sent> sent = new TreeMap<>();
+  private long unreservedBytes;
   private long last;
   private boolean dropped;
 
@@ -165,7 +171,13 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
       read.whenDone().accept(outcome);
       return;
     }
-    Waiting waiting = new Waiting(read, outcome, nodes.size());
+    long bytes = read.unreserved() ? SizeEstimate.of(draft.result()) : 0;
+    if (bytes > QuorumReads.UNRESERVED_BYTES && unreservedBytes > MAX_WAITING_BYTES) {
+      parts.fallback().accept(read); // the partition refuses it with its size
+      return;
+    }
+    unreservedBytes += bytes;
+    Waiting waiting = new Waiting(read, outcome, bytes, nodes.size());
     DigestMessage.Digest digest =
         new DigestMessage.Digest(
             read.partition(), draft.quorum().epoch(), replicaCount, draft.keys(), draft.digest());
@@ -255,6 +267,7 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
       if (i >= answer.same().size() || !answer.same().get(i)) {
         readFromOthers(waiting);
       } else if (--waiting.missing == 0) {
+        unreservedBytes -= waiting.unreservedBytes;
         waiting.read.whenDone().accept(waiting.outcome);
       }
     }
@@ -263,6 +276,7 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
   private void readFromOthers(Waiting waiting) {
     if (waiting.missing > 0) {
       waiting.missing = 0; // and less with each further answer
+      unreservedBytes -= waiting.unreservedBytes;
       parts.fallback().accept(waiting.read);
     }
   }

@@ -35,6 +35,9 @@ public final class QuorumReads {
   /** The delay after which a read asks all replicas. At first it asks only as many as it needs. */
   public static final Duration LATE = Duration.ofMillis(20);
 
+  /** A read of larger values needs a reservation of client memory. */
+  public static final long UNRESERVED_BYTES = 64 << 10;
+
   /** A message may have been lost, or a replica was not complete yet. */
   private static final long ASKS_AGAIN_NANOS = 500_000_000;
 

@@ -1,5 +1,7 @@
 package dev.memdi.leaderless.request;
 
+import static dev.memdi.leaderless.replication.QuorumReads.UNRESERVED_BYTES;
+
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Clock;
@@ -41,8 +43,6 @@ public final class Coordinator {
               + " the keyspace yet");
 
   private static final Refusal CONGESTED = new Refusal.Busy("the queue of the storage engine");
-
-  private static final long UNRESERVED_BYTES = 64 << 10;
 
   private final LocalReplica replica;
   private final PartitionNodes nodes;
