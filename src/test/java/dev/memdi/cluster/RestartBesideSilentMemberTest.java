@@ -189,6 +189,8 @@ class RestartBesideSilentMemberTest {
     assertThat(Cluster.get(first.kit.system()).selfMember().status())
         .isEqualTo(MemberStatus.removed());
 
+    // A fast clock multiplies the node's questions, and the order would wait behind all of them.
+    fast.slowDown();
     new PekkoMembership(nodes.get("d").kit.system()).down(address.toString());
     first.awaitMembers(5);
   }
@@ -200,19 +202,26 @@ class RestartBesideSilentMemberTest {
     return node;
   }
 
-  /** Runs ten times as fast as the machine's, once it is told to. */
+  /** Runs ten times as fast as the machine's between {@link #speedUp} and {@link #slowDown}. */
   private static final class FastClock implements Clock {
     private volatile OptionalLong fastSince = OptionalLong.empty();
+    private volatile OptionalLong fastUntil = OptionalLong.empty();
 
     void speedUp() {
       fastSince = OptionalLong.of(System.nanoTime());
     }
 
+    void slowDown() {
+      fastUntil = OptionalLong.of(System.nanoTime());
+    }
+
     @Override
     public long nanos() {
       OptionalLong since = fastSince;
+      OptionalLong until = fastUntil;
       long now = System.nanoTime();
-      return now + 9 * (now - since.orElse(now));
+      long end = until.orElse(now);
+      return now + 9 * (end - since.orElse(end));
     }
 
     @Override
