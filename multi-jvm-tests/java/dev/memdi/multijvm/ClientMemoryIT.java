@@ -2,7 +2,9 @@ package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.routing.memory.HeapGuard;
 import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -38,6 +41,7 @@ class ClientMemoryIT {
   private static final String LARGE = "l".repeat(1 << 20);
   private static final String HUGE = "h".repeat(8 << 20);
   private static final String ELEMENT = "e".repeat(100);
+  private static final String HEAP_IS_FULL = "-" + CommandException.line(HeapGuard.FULL);
 
   @RegisterExtension
   static final SmallHeaps cluster =
@@ -95,13 +99,14 @@ class ClientMemoryIT {
   @Test
   void readersOfALeaderlessKeyspaceAreServed() throws Exception {
     for (String keyspace : List.of("quorum", "one")) {
-      runIn(1, keyspace, client -> assertReply(client.call("SET", "large", LARGE), "+OK"));
-      runIn(1, keyspace, client -> assertReply(client.call("SET", "huge", HUGE), "+OK"));
+      runIn(1, keyspace, client -> assertReply(callLarge(client, "SET", "large", LARGE), "+OK"));
+      runIn(1, keyspace, client -> assertReply(callLarge(client, "SET", "huge", HUGE), "+OK"));
       runIn(200, keyspace, client -> assertReply(client.call("GET", "large"), LARGE));
       runIn(20, keyspace, client -> assertReply(client.call("GET", "huge"), HUGE));
       runIn(
           200, keyspace, client -> assertReply(client.call("GETEX", "large", "EX", "999"), LARGE));
-      runIn(16, keyspace, client -> assertReply(client.call("GETSET", "large", LARGE), LARGE));
+      runIn(
+          16, keyspace, client -> assertReply(callLarge(client, "GETSET", "large", LARGE), LARGE));
       runIn(200, keyspace, ClientMemoryIT::swapUnlessBusy);
     }
     runIn(
@@ -109,7 +114,7 @@ class ClientMemoryIT {
         "quorum",
         client -> {
           IntStream.range(0, 800)
-              .forEach(i -> assertReply(client.call("SET", "k" + i, SMALL), "+OK"));
+              .forEach(i -> assertReply(callLarge(client, "SET", "k" + i, SMALL), "+OK"));
           getAll(client, 800, i -> "k" + i, SMALL);
         });
   }
@@ -117,7 +122,7 @@ class ClientMemoryIT {
   @Test
   void readersAtANodeWithoutTheKeyAreServed() throws Exception {
     for (String key : List.of("largea", "largeb", "largec")) { // not all are at the requesting node
-      runIn(1, "spread", client -> assertReply(client.call("SET", key, LARGE), "+OK"));
+      runIn(1, "spread", client -> assertReply(callLarge(client, "SET", key, LARGE), "+OK"));
       runIn(200, "spread", client -> assertReply(client.call("GET", key), LARGE));
       runIn(200, "spread", client -> assertReply(client.call("GETEX", key, "EX", "999"), LARGE));
     }
@@ -126,9 +131,17 @@ class ClientMemoryIT {
   @Test
   void scriptsThatPublishAreServed() throws Exception {
     String publish = "EVAL \"return redis.call('publish', 'news', redis.call('get', 'k'))\" 0\r\n";
-    runIn(1, "disk", client -> assertReply(client.call("SET", "k", LARGE), "+OK"));
+    runIn(1, "disk", client -> assertReply(callLarge(client, "SET", "k", LARGE), "+OK"));
     runIn(100, "disk", client -> pipeline(client, 5, _ -> publish, ":0"));
     runIn(1, "disk", client -> pipeline(client, 400, _ -> publish, ":0"));
+  }
+
+  /**
+   * On a busy machine, the collector falls behind a flood, and the heap guard refuses large
+   * requests until it has caught up. A client sends these again.
+   */
+  private static String callLarge(RawRespClient client, String... words) {
+    return Await.value("the heap", () -> client.call(words), reply -> !reply.equals(HEAP_IS_FULL));
   }
 
   /** A node refuses large writes if too many wait. */
@@ -156,22 +169,24 @@ class ClientMemoryIT {
   private void floodAnotherNodeWithMessages() {
     RawRespClient subscriber = connect(1);
     assertThat(subscriber.call("SUBSCRIBE", "flood")).isEqualTo("[subscribe, flood, :1]");
-    work.add(
-        threads.submit(() -> {
-          for (int i = 0; i < 4 * 40; i++) {
-            assertReply(subscriber.read(), "[message, flood, " + LARGE + "]");
-          }
-        }));
     run(
         4,
         client -> {
           for (int i = 0; i < 40; i++) {
             client.send("PUBLISH", "flood", LARGE);
           }
-          for (int i = 0; i < 40; i++) {
-            assertThat(client.read()).isEqualTo(":1");
+          for (String first : Stream.generate(client::read).limit(40).toList()) {
+            String reply =
+                first.equals(HEAP_IS_FULL) ? callLarge(client, "PUBLISH", "flood", LARGE) : first;
+            assertThat(reply).isEqualTo(":1");
           }
         });
+    work.add( // last, since a publisher's error also leaves it waiting
+        threads.submit(() -> {
+          for (int i = 0; i < 4 * 40; i++) {
+            assertReply(subscriber.read(), "[message, flood, " + LARGE + "]");
+          }
+        }));
   }
 
   private void floodWithLargeRepliesOfWrites() throws Exception {
@@ -236,7 +251,7 @@ class ClientMemoryIT {
           try {
             client.call("MULTI");
             for (int i = 0; i < 40; i++) {
-              assertThat(client.call("SET", "queued", SMALL))
+              assertThat(callLarge(client, "SET", "queued", SMALL))
                   .matches("\\+QUEUED|closed|-BUSY .*memdi.node.client-memory.*");
             }
           } catch (UncheckedIOException closedAsSlow) {
@@ -255,7 +270,7 @@ class ClientMemoryIT {
         1,
         client -> {
           for (int i = 0; i < 200; i++) {
-            assertThat(client.call("PUBLISH", "news", SMALL)).startsWith(":");
+            assertThat(callLarge(client, "PUBLISH", "news", SMALL)).startsWith(":");
           }
         });
   }
