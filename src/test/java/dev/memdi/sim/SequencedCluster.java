@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -72,6 +73,7 @@ final class SequencedCluster implements AutoCloseable {
   private final Map<String, Life> running = new TreeMap<>();
   private final Map<String, PartitionState> states = new TreeMap<>();
   private final ConditionDraws draws;
+  private BiConsumer<PartitionMessage, Runnable> sending = (_, send) -> send.run();
   private boolean inTrouble;
   private int done;
 
@@ -100,6 +102,11 @@ final class SequencedCluster implements AutoCloseable {
     }
   }
 
+  /** Lets a test decide when each message is sent, if at all. */
+  void sendBy(BiConsumer<PartitionMessage, Runnable> transport) {
+    sending = transport;
+  }
+
   /** The node has this release from its next start on. */
   void upgrade(SimNode machine) {
     upgraded.add(machine.name());
@@ -122,9 +129,12 @@ final class SequencedCluster implements AutoCloseable {
           ActorLocator locator = new ActorLocator(context.getSystem());
           PartitionTransport transport =
               (address, message) ->
-                  locator
-                      .<PartitionMessage>actorAt(address, "/user/" + PLAN.actorName())
-                      .tell(message);
+                  sending.accept(
+                      message,
+                      () ->
+                          locator
+                              .<PartitionMessage>actorAt(address, "/user/" + PLAN.actorName())
+                              .tell(message));
           ActorRef<PartitionCommand> partition =
               context.spawn(
                   disks.partition(
@@ -230,10 +240,13 @@ final class SequencedCluster implements AutoCloseable {
     anyPartition().tell(new Partition.Submit(request, whenDone));
   }
 
+  void submit(SimNode node, Request request, Consumer<Outcome> whenDone) {
+    running.get(node.name()).partition().tell(new Partition.Submit(request, whenDone));
+  }
+
   /** Sends a request to this node. */
   void submit(SimNode node, Operation operation, Ack ack, Consumer<Outcome> whenDone) {
-    Request request = new Request(operation, ack, Consistency.ONE, Duration.ofSeconds(2));
-    running.get(node.name()).partition().tell(new Partition.Submit(request, whenDone));
+    submit(node, new Request(operation, ack, Consistency.ONE, Duration.ofSeconds(2)), whenDone);
   }
 
   /** Sends a request to this node, and lets time pass until it is answered. */

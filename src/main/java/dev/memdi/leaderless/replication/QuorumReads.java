@@ -56,6 +56,7 @@ public final class QuorumReads {
     private boolean differ;
     private List<String> asked = List.of();
     private long askedAt;
+    private final Map<String, Long> askedAfter = new TreeMap<>(); // the latest read at that time
 
     private Reading(
         Consistency wanted, List<Key> keys, long deadline, Consumer<Optional<Refusal>> whenRead) {
@@ -65,6 +66,9 @@ public final class QuorumReads {
       this.whenRead = whenRead;
     }
   }
+
+  /** When a replica's latest large response has arrived, and the number of its read. */
+  private record LargeResponse(long number, long at) {}
 
   private final LocalReplica replica;
   private final PartitionNodes nodes;
@@ -77,6 +81,7 @@ public final class QuorumReads {
   private final Map<Long, Reading> readings = new TreeMap<>();
   private final AwaitedWrites awaited;
   private final Map<String, Long> lateAt = new TreeMap<>();
+  private final Map<String, LargeResponse> largeResponses = new TreeMap<>();
   private final Map<String, ReplicaStatus> statuses = new TreeMap<>();
   private Map<String, Put> answered = Map.of();
   private long last;
@@ -190,10 +195,24 @@ public final class QuorumReads {
     reading.asked = from;
     reading.askedAt = now;
     for (String node : from) {
-      if (!reading.answers.containsKey(node)) {
+      if (!reading.answers.containsKey(node) && !isQueuedAt(node, reading, now)) {
+        reading.askedAfter.put(node, last);
         nodes.send(node, new PartitionMessage.ReadRequest(replica.name(), number, reading.keys));
       }
     }
+  }
+
+  /**
+   * Whether the replica is still sending its responses to earlier requests. Large ones go out in
+   * order, so asking again would only lengthen their queue, until it holds little else.
+   */
+  private boolean isQueuedAt(String node, Reading reading, long now) {
+    Long after = reading.askedAfter.get(node);
+    LargeResponse latest = largeResponses.get(node);
+    return after != null
+        && latest != null
+        && latest.number <= after
+        && now - latest.at < ASKS_AGAIN_NANOS;
   }
 
   /** Another replica asks what this one has. */
@@ -234,6 +253,9 @@ public final class QuorumReads {
    * @param differs whether the merge changed this replica
    */
   public void onResponse(PartitionMessage.ReadResponse response, boolean differs) {
+    if (response.sizeEstimate() > UNRESERVED_BYTES) {
+      largeResponses.put(response.from(), new LargeResponse(response.number(), clock.nanos()));
+    }
     Reading reading = readings.get(response.number());
     if (reading == null
         || !rules.countsInReadQuorum(response.status().complete())
