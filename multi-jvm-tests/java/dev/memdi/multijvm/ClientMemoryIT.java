@@ -311,13 +311,15 @@ class ClientMemoryIT {
     }
   }
 
-  /** Returns when all these clients of the keyspace have finished. */
+  /**
+   * Returns when all these clients of the keyspace have finished. The last waits for all others.
+   */
   private static void runIn(int clients, String keyspace, Consumer<RawRespClient> each)
       throws Exception {
     SmallHeaps.atOnce(
         clients,
         i -> {
-          try (RawRespClient client = cluster.client(0)) {
+          try (RawRespClient client = cluster.client(0).withoutTimeout()) {
             assertReply(client.call("CLIENT", "KEYSPACE", keyspace), "+OK");
             each.accept(client);
           }
