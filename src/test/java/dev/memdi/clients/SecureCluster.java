@@ -6,6 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.Memdi;
 import dev.memdi.Ports;
+import dev.memdi.access.QuickPasswords;
 import dev.memdi.access.Secrets;
 import dev.memdi.testkit.MemdiTestKit;
 import dev.memdi.tls.TestCertificates;
@@ -86,7 +87,7 @@ final class SecureCluster implements AutoCloseable {
             SHOP,
             Secrets.storedGenerated(SHOP_SECRET),
             ADA,
-            Secrets.storedPassword(ADA_PASSWORD),
+            QuickPasswords.stored(ADA_PASSWORD),
             TILL,
             Secrets.storedGenerated(TILL_SECRET));
   }

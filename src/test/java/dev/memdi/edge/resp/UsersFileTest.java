@@ -2,6 +2,7 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.access.QuickPasswords;
 import dev.memdi.access.Secrets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class UsersFileTest {
   private static final String SECRET = Secrets.generate();
-  private static final String PASSWORD = Secrets.storedPassword("correct horse");
+  private static final String PASSWORD = QuickPasswords.stored("correct horse");
 
   @TempDir private static Path directory;
   private static RespNode node;
