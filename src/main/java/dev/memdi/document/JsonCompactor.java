@@ -36,6 +36,7 @@ final class JsonCompactor {
   /** Compacts the text as a value inside {@code depth} containers. */
   Bytes compact(int depth) {
     budget.work(in.length);
+    checkEncoding();
     value(depth);
     if (token() >= 0) {
       throw error("expected the end of the text");
@@ -47,6 +48,15 @@ final class JsonCompactor {
     TextJoiner unique = new TextJoiner(budget);
     addWithoutRepeats(JsonValue.of(compact, budget), repeating, unique);
     return unique.join();
+  }
+
+  /** Such a file looks right in every editor, so the error must name the cause. */
+  private void checkEncoding() {
+    if (in.length >= 3 && in[0] == (byte) 0xEF && in[1] == (byte) 0xBB && in[2] == (byte) 0xBF) {
+      throw error("the text begins with a byte order mark: save it as UTF-8 without one");
+    } else if (in.length >= 2 && (in[0] == 0 || in[1] == 0 || (in[0] & 0xFE) == 0xFE)) {
+      throw error("the text looks like UTF-16: save it as UTF-8");
+    }
   }
 
   int deepest() {

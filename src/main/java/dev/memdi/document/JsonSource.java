@@ -16,6 +16,21 @@ public abstract class JsonSource {
     this.budget = budget;
   }
 
+  /** A text in one piece, which must be {@linkplain ParsedJson compact}. */
+  public static JsonSource of(Bytes compact, DocumentBudget budget) {
+    return new JsonSource(budget) {
+      @Override
+      public int length() {
+        return compact.length();
+      }
+
+      @Override
+      protected void load(int position) {
+        setPiece(compact.array(), 0);
+      }
+    };
+  }
+
   public abstract int length();
 
   /** Passes the piece that contains this offset to {@link #setPiece}. */

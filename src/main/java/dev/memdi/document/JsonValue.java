@@ -32,17 +32,7 @@ public final class JsonValue {
 
   /** The root of a text, which must be {@linkplain ParsedJson compact}. */
   public static JsonValue of(Bytes compact, DocumentBudget budget) {
-    return new JsonSource(budget) {
-      @Override
-      public int length() {
-        return compact.length();
-      }
-
-      @Override
-      protected void load(int position) {
-        setPiece(compact.array(), 0);
-      }
-    }.root();
+    return JsonSource.of(compact, budget).root();
   }
 
   public JsonKind kind() {

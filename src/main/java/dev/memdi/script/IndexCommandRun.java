@@ -183,12 +183,11 @@ record IndexCommandRun(IndexRegistry indexes, ScriptPermissions permissions) {
             .orElseThrow(() -> new CommandException(IndexCommand.UNKNOWN_INDEX)));
   }
 
+  /** The denial has no name: an alias must not reveal another user's index. */
   private StoredIndex checked(StoredIndex index) {
     if (!covers(permissions.read(), index) || !covers(permissions.write(), index)) {
       throw new CommandException(
-          Refusal.Invalid.denied(
-              "this user may not read and write all keys of index "
-                  + SearchException.show(index.name())));
+          Refusal.Invalid.denied("this user may not read and write all keys of the index"));
     }
     return index;
   }

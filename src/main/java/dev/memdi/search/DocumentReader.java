@@ -5,6 +5,7 @@ import dev.memdi.document.DocumentBudget;
 import dev.memdi.document.DocumentException;
 import dev.memdi.document.JsonKind;
 import dev.memdi.document.JsonPath;
+import dev.memdi.document.JsonSource;
 import dev.memdi.document.JsonValue;
 import dev.memdi.search.IndexField.Flag;
 import java.nio.ByteBuffer;
@@ -15,9 +16,13 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Takes from documents the values that an index holds, and those that a search returns. */
+/**
+ * Takes from documents the values that an index holds, and those that a search returns.
+ * Thread-safe.
+ */
 public final class DocumentReader {
   private static final int MAX_PATH_BYTES = 4096;
+  private static final int BYTES_PER_PATH_BYTE = 64;
   private static final IndexedValue ABSENT = new IndexedValue.Absent();
 
   private final IndexDefinition definition;
@@ -36,6 +41,12 @@ public final class DocumentReader {
             : List.of();
   }
 
+  /** Estimates the heap that the parsed paths take. */
+  public long bytes() {
+    long length = definition.fields().stream().mapToLong(it -> it.identifier().length()).sum();
+    return definition.isJson() ? BYTES_PER_PATH_BYTE * length : 0;
+  }
+
   static JsonPath path(Bytes text) {
     if (text.length() > MAX_PATH_BYTES) {
       throw new SearchException("A JSONPath is limited to " + MAX_PATH_BYTES + " bytes");
@@ -50,8 +61,8 @@ public final class DocumentReader {
 
   /** One value for each field. Throws {@link SearchException} if the document can't be indexed. */
   public List<IndexedValue> values(SourceDocument document) {
-    Budget budget = new Budget(document, paths.size());
-    JsonValue root = JsonValue.of(document.text(), budget);
+    Budget budget = new Budget();
+    JsonValue root = budget.open(document, paths.size());
     List<IndexedValue> values = new ArrayList<>(definition.fields().size());
     for (IndexField field : definition.fields()) {
       try {
@@ -77,7 +88,7 @@ public final class DocumentReader {
     if (path.isRoot()) {
       return SourceDocument::text;
     }
-    return document -> text(path.findFirst(JsonValue.of(document.text(), new Budget(document, 1))));
+    return document -> text(path.findFirst(new Budget().open(document, 1)));
   }
 
   private static @Nullable Bytes text(@Nullable JsonValue value) {
@@ -236,12 +247,13 @@ public final class DocumentReader {
    * counts steps and not time, so all replicas refuse the same documents.
    */
   private static final class Budget implements DocumentBudget {
-    private long stepsLeft;
+    private long stepsLeft = 16 << 20;
     private long bytesLeft = 24 << 20;
 
-    Budget(SourceDocument document, int paths) {
-      long length = document.text().length();
-      stepsLeft = (16 << 20) + (128 + 16L * paths) * length;
+    JsonValue open(SourceDocument document, int paths) {
+      JsonSource json = document.json().apply(this);
+      stepsLeft += (128 + 16L * paths) * json.length();
+      return json.root();
     }
 
     @Override

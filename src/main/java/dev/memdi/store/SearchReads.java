@@ -16,9 +16,11 @@ import dev.memdi.store.search.IndexFeed;
 import dev.memdi.store.search.IndexHandle;
 import dev.memdi.store.search.PendingSearch;
 import dev.memdi.table.Table;
-import java.util.HashSet;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -28,6 +30,30 @@ import org.jspecify.annotations.Nullable;
 final class SearchReads {
   private static final int MAX_RUNNING = 16_384;
 
+  /** How often {@link #timeOut} is due. An indexer has as long to report a timeout itself. */
+  static final Duration TICK = Duration.ofMillis(250);
+
+  /** A search that an indexer has. {@code answer} is null once it has timed out. */
+  private static final class Running {
+    final IndexHandle index;
+    final PendingSearch search;
+    @Nullable Consumer<Result> answer;
+
+    Running(IndexHandle index, PendingSearch search, Consumer<Result> answer) {
+      this.index = index;
+      this.search = search;
+      this.answer = answer;
+    }
+
+    void end(@Nullable Result result) {
+      Consumer<Result> once = answer;
+      answer = null;
+      if (once != null && result != null) {
+        once.accept(result);
+      }
+    }
+  }
+
   private final StateMachine state;
   private final Table table;
   private final IndexFeed feed;
@@ -35,7 +61,7 @@ final class SearchReads {
   private final Executor store;
 
   /** A session retries a slow search, which must run only once. */
-  private final Set<NeedlessReads.ReadId> running = new HashSet<>();
+  private final Map<NeedlessReads.ReadId, Running> running = new LinkedHashMap<>();
 
   SearchReads(StateMachine state, Table table, IndexFeed feed, StoreBounds bounds, Executor store) {
     this.state = state;
@@ -70,7 +96,7 @@ final class SearchReads {
 
   boolean isRunning(ActorRef<Answers> edge, NumberedRead read) {
     return IndexCodec.isRequest(read.read())
-        && running.contains(NeedlessReads.ReadId.of(edge, read));
+        && running.containsKey(NeedlessReads.ReadId.of(edge, read));
   }
 
   /**
@@ -90,18 +116,28 @@ final class SearchReads {
       return;
     }
     NeedlessReads.ReadId id = NeedlessReads.ReadId.of(edge, read);
-    running.add(id);
     Consumer<@Nullable IndexAnswer> done =
         found -> {
           Result result = found == null ? null : encode(found, Allowance.of(read.sequence()));
-          store.execute(() -> {
-            running.remove(id);
-            if (result != null) {
-              answer.accept(result);
-            }
-          });
+          store.execute(
+              () -> Optional.ofNullable(running.remove(id)).ifPresent(it -> it.end(result)));
         };
-    index.ask(new PendingSearch(request, index.stored(), arrivedNanos, done));
+    running.put(id, new Running(index, index.ask(request, arrivedNanos, done), answer));
+  }
+
+  boolean hasRunning() {
+    return !running.isEmpty();
+  }
+
+  /**
+   * Ends late searches that wait behind a slow one. Their clients would take that for an outage.
+   */
+  void timeOut(long nanos) {
+    for (Running one : running.values()) {
+      if (one.answer != null && one.search.isLate(nanos - TICK.toNanos())) {
+        one.end(IndexCodec.toResult(one.index.timeout(one.search)));
+      }
+    }
   }
 
   /** Runs on the indexer's thread. */

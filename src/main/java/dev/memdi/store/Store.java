@@ -135,6 +135,10 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   private record IndexTimer() implements Command {}
 
+  private record ForIndexes(Runnable task) implements Command {}
+
+  private record SearchTimer() implements Command {}
+
   private record PopTimer() implements Command {}
 
   private record PauseTimer() implements Command {}
@@ -161,6 +165,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   private final EntryAnswers answers;
   private final ReadExecutor reads;
   private final IndexFeed indexes;
+  private final SearchReads searches;
   private final LockProgress lockProgress;
   private final PendingWatches watches;
   private final WaitedKeys waited;
@@ -255,10 +260,16 @@ public final class Store extends AbstractBehavior<Store.Command> {
             proposer,
             this::reviewEvictionSoon,
             clock);
-    this.indexes = new IndexFeed(indexHost, table, cause -> self.tell(new Damaged(cause)));
+    this.indexes =
+        new IndexFeed(
+            indexHost,
+            table,
+            task -> self.tell(new ForIndexes(task)),
+            cause -> self.tell(new Damaged(cause)));
     state.reportChangesTo(indexes);
     publishedTable.onAbandon(indexes::interrupt);
-    var searches = new SearchReads(state, table, indexes, bounds, task -> self.tell(new Run(task)));
+    this.searches =
+        new SearchReads(state, table, indexes, bounds, task -> self.tell(new Run(task)));
     this.reads =
         new ReadExecutor(
             state, bounds, replies, expiry, searches, clock, table instanceof LayeredTable);
@@ -408,6 +419,14 @@ public final class Store extends AbstractBehavior<Store.Command> {
       }
       case ReviewEviction() -> evictor.review();
       case IndexTimer() -> feedIndexes(true);
+      case ForIndexes(Runnable task) -> {
+        task.run();
+        feedIndexes(false);
+      }
+      case SearchTimer() -> {
+        searches.timeOut(clock.nanos());
+        armSearchTimer();
+      }
       case PopTimer() -> agePops();
       case BusyTimer _, Returned _ -> {} // they never wait
       case WatchTimer() -> {
@@ -514,6 +533,13 @@ public final class Store extends AbstractBehavior<Store.Command> {
     if (indexes.post(state.appliedIndex(), state.stamp(), isDue)
         && !timers.isTimerActive(IndexTimer.class)) {
       timers.startSingleTimer(IndexTimer.class, new IndexTimer(), IndexFeed.INTERVAL);
+    }
+    armSearchTimer();
+  }
+
+  private void armSearchTimer() {
+    if (searches.hasRunning() && !timers.isTimerActive(SearchTimer.class)) {
+      timers.startSingleTimer(SearchTimer.class, new SearchTimer(), SearchReads.TICK);
     }
   }
 

@@ -1,8 +1,6 @@
 package dev.memdi.table;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.memdi.api.Footprint;
-import java.lang.management.ManagementFactory;
 
 /** Estimates the heap that a key takes, including its places in the trees. */
 public final class HeapUse {
@@ -27,10 +25,8 @@ public final class HeapUse {
 
   /** The size of G1's regions; 1 for other collectors, which has no effect. */
   private static long region() {
-    HotSpotDiagnosticMXBean jvm =
-        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-    return jvm != null && Boolean.parseBoolean(jvm.getVMOption("UseG1GC").getValue())
-        ? Long.parseLong(jvm.getVMOption("G1HeapRegionSize").getValue())
+    return JvmOptions.isOn("UseG1GC")
+        ? JvmOptions.value("G1HeapRegionSize").map(Long::parseLong).orElse(1L)
         : 1;
   }
 }

@@ -2,15 +2,18 @@ package dev.memdi.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Database;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
+import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.command.RandomCalls;
@@ -31,8 +34,10 @@ import dev.memdi.store.search.SearchRules;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.TransactionCodec;
+import dev.memdi.table.ElementReader;
 import dev.memdi.table.layered.FlushRules;
 import dev.memdi.table.layered.ReplicaStores;
+import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -224,6 +229,7 @@ class IndexFeedTest {
   void indexFailsWhenAcceptedWritesWouldOverfillTheHeap() {
     create("i", "d:");
     settle();
+    long empty = memory.used();
     String tags =
         IntStream.range(0, 3000).mapToObj(i -> "tag" + i).collect(Collectors.joining(","));
     IntStream.range(0, 20).forEach(i -> put("d:" + i, tags));
@@ -231,7 +237,7 @@ class IndexFeedTest {
     memory.share(1).changed(others);
     settle();
     assertThat(reconciliations).isOne();
-    assertThat(memory.used()).isEqualTo(others);
+    assertThat(memory.used()).isEqualTo(others + empty);
   }
 
   @Test
@@ -244,6 +250,189 @@ class IndexFeedTest {
     IntStream.range(5, 500)
         .forEach(i -> write(new Operation.Delete(Key.utf8("d:" + i), Condition.ALWAYS)));
     assertThat(search("*")).hasSize(5);
+  }
+
+  @ParameterizedTest(name = "built later: {0}")
+  @ValueSource(booleans = {false, true})
+  void smallIndexesFailUntilTheirSumFits(boolean isBuiltLater) {
+    memory.share(1).changed(isBuiltLater ? LIMIT * 8 / 10 : LIMIT * 11 / 10);
+    fill(isBuiltLater ? 100 : 0);
+    IntStream.range(0, 80).forEach(i -> create("i" + i, "d:"));
+    for (int i = 0; i < 100 && !isBuiltLater; i++) {
+      settle();
+      put("d:" + i, "x");
+    }
+    settle();
+    assertThat(status.get()).allMatch(index -> index.bytes() < LIMIT / 100);
+    assertThat((double) memory.used() / LIMIT).isLessThanOrEqualTo(isBuiltLater ? 1.1 : 1.4);
+    assertThat(states()).containsOnly(IndexStatus.State.READY, IndexStatus.State.FAILED);
+  }
+
+  @Test
+  void largestIndexFailsWhenWritesToASmallOneOverfillTheHeap() {
+    fill(500);
+    create("large", "d:");
+    create("small", "e:");
+    settle();
+    memory.share(1).changed(LIMIT * 14 / 10 - memory.used());
+    put("e:1", "x");
+    settle();
+    settle();
+    assertThat(states()).containsExactly(IndexStatus.State.FAILED, IndexStatus.State.READY);
+
+    memory.share(1).changed(-LIMIT);
+    put("other", "x");
+    settle();
+    assertThat(states()).containsOnly(IndexStatus.State.READY);
+  }
+
+  @Test
+  void buildThatDoesNotFitSparesALargerIndexThatServes() {
+    fill(500);
+    create("large", "d:");
+    settle();
+    memory.share(1).changed(LIMIT * 11 / 10 - memory.used());
+    create("small", "d:1");
+    settle();
+    settle();
+    assertThat(states()).containsExactly(IndexStatus.State.READY, IndexStatus.State.FAILED);
+  }
+
+  @Test
+  void definitionCountsOnceForAllShardsOfTheNode() {
+    String schema =
+        IntStream.range(0, 1000).mapToObj(i -> " f" + i + " TAG").collect(Collectors.joining());
+    TestStore first = store;
+    define("i", "SCHEMA" + schema);
+    long once = memory.used();
+    assertThat(once).isGreaterThan(200_000);
+    store = store(Optional.empty());
+    define("i", "SCHEMA" + schema);
+    assertThat(memory.used()).isBetween(once, once + 10_000);
+
+    first.apply(now, new Operation.Delete(definitionKey("i"), Condition.ALWAYS));
+    assertThat(memory.used()).isEqualTo(once);
+  }
+
+  @Test
+  void changeReachesEachIndexWithAPrefixOfItsKey() {
+    List<String> prefixes = List.of("", "a", "a:", "a:1", "a:10", "a:2", "ab", "b:", "é");
+    List<String> keys = List.of("0", "a", "a:", "a:1", "a:100", "a:11", "a:3", "ac", "b", "é1");
+    prefixes.forEach(prefix -> create("i" + prefix, prefix));
+    settle();
+    keys.forEach(key -> put(key, "x"));
+    settle();
+    assertThat(status.get())
+        .map(IndexStatus::documents)
+        .isEqualTo(
+            prefixes.stream()
+                .map(prefix -> keys.stream().filter(key -> key.startsWith(prefix)).count())
+                .toList());
+  }
+
+  @Test
+  void changeOfAMemberWithoutAFieldDoesNotCopyTheDocument() {
+    define("i", "ON JSON SCHEMA $.t AS t TAG");
+    step(RandomCalls.of("JSON.SET d $ " + json(10_000)));
+    settle();
+    step(RandomCalls.of("JSON.ARRAPPEND d $.log 1"));
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    settle();
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(250_000);
+
+    step(RandomCalls.of("JSON.SET d $.t \"y\""));
+    ask("i", SearchOptions.parse(words("@t:{y}", "RETURN", "1", "t")).search());
+    store.index(ALL);
+    assertThat(lines(answers())).containsExactly("d t y");
+  }
+
+  /** A restore writes the pieces of a large document one page after another. */
+  @Test
+  void documentIsLeftOutUntilItHasAllItsPieces() {
+    define("i", "ON JSON SCHEMA $.t AS t TAG");
+    step(RandomCalls.of("JSON.SET d $ " + json(1000)));
+    List<Element> pieces = elementsOf("d");
+    assertThat(search("@t:{x}")).hasSize(1);
+
+    write(new Operation.Delete(Key.utf8("d"), Condition.ALWAYS));
+    int missing = pieces.size() / 2;
+    restore(true, pieces.stream().filter(it -> !it.equals(pieces.get(missing))).toList());
+    assertThat(search("@t:{x}")).isEmpty();
+    restore(false, pieces.subList(missing, missing + 1));
+    assertThat(search("@t:{x}")).containsExactly("d $ " + json(1000));
+  }
+
+  @Test
+  void searchTimesOutWhileItsIndexerIsBusy() {
+    create("i", "d:");
+    settle();
+    ask("i", query("*"));
+    store.pass(5000);
+    assertThat(answers()).isEmpty();
+    store.pass(500);
+    assertThat(answers()).containsExactly(IndexAnswer.Failure.TIMEOUT);
+
+    store.index(ALL);
+    store.pass(500);
+    assertThat(answers()).isEmpty();
+    assertThat(store.timers()).isZero();
+  }
+
+  @Test
+  void oldIndexAnswersOnOldFieldsAndStaysCurrentWhileAnAlteredOneIsBuilt() {
+    fillAndAlter(" u TAG");
+    put("d:7", "y");
+    assertThat(lines(answersDuringBuild("@t:{y}"))).containsExactly("d:7 t y");
+    define("i", "SCHEMA t TAG u TAG v TAG");
+    write(new Operation.Delete(Key.utf8("d:7"), Condition.ALWAYS));
+    assertThat(lines(answersDuringBuild("@t:{y}"))).isEmpty();
+    assertThat(answersDuringBuild("@t:{").toString()).contains("Syntax error");
+
+    settle();
+    long withBoth = memory.used();
+    settle();
+    assertThat(memory.used()).isLessThan(withBoth * 6 / 10);
+    store.pass(1000);
+    assertThat(store.timers()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"@u:z", "z", "-@t:{x} SORTBY u", "-@t:{x} RETURN 1 u"})
+  void searchOnANewFieldWaitsForTheAlteredIndex(String search) {
+    step(RandomCalls.of("HSET d:new w z"));
+    fillAndAlter(" w AS u TEXT");
+    assertThat(answersDuringBuild(search.split(" "))).isEmpty();
+    store.index(ALL);
+    assertThat(lines(answers())).singleElement().asString().matches("d:new [uw] z");
+  }
+
+  @Test
+  void nearlyFullNodeDropsTheOldIndexAndLosesNoSearch() {
+    fillAndAlter(" u TAG");
+    long withOld = memory.used();
+    ask("i", query("@t:{x}"));
+    memory.share(1).changed(LIMIT * 85 / 100);
+    store.pass(20);
+    assertThat(memory.used() - LIMIT * 85 / 100).isLessThan(withOld / 10);
+    store.index(0);
+    store.index(ALL);
+    assertThat(lines(answers())).hasSize(200);
+  }
+
+  private void fillAndAlter(String field) {
+    define("i", "SCHEMA t TAG");
+    fill(200);
+    settle();
+    define("i", "SCHEMA t TAG" + field);
+    store.pass(IndexFeed.INTERVAL.toMillis());
+  }
+
+  private List<IndexAnswer.Body> answersDuringBuild(String... search) {
+    ask("i", SearchOptions.parse(words(search)).search());
+    store.index(3);
+    assertThat(states()).containsExactly(IndexStatus.State.BUILDING);
+    return answers();
   }
 
   @Test
@@ -326,12 +515,13 @@ class IndexFeedTest {
   @Test
   void removalsFreeIndexMemoryBeforeTheIndexerSeesThem() {
     create("i", "d:");
+    long empty = memory.used();
     fill(20);
     settle();
-    long full = memory.used();
+    long ofDocuments = memory.used() - empty;
     IntStream.range(0, 10)
         .forEach(i -> write(new Operation.Delete(Key.utf8("d:" + i), Condition.ALWAYS)));
-    assertThat(memory.used()).isPositive().isEqualTo(full / 2);
+    assertThat(memory.used() - empty).isPositive().isEqualTo(ofDocuments / 2);
     write(new Operation.Delete(definitionKey("i"), Condition.ALWAYS));
     assertThat(memory.used()).isZero();
     assertThat(status.get()).isEmpty();
@@ -341,18 +531,21 @@ class IndexFeedTest {
   void oversizedBuildFailsInAllShardsUntilOtherDataShrink() {
     TestStore sibling = store;
     create("i", "d:");
-    fill(1);
-    settle();
     store = store(Optional.empty());
     fill(500);
+    create("i", "d:");
+    long empty = memory.used();
+    sibling.apply(now, new Operation.Steps(List.of(), List.of(RandomCalls.of("HSET d:0 t x"))));
+    sibling.pass(IndexFeed.INTERVAL.toMillis());
+    sibling.index(ALL);
+    assertThat(memory.used()).isGreaterThan(empty);
     long others = LIMIT * 11 / 10;
     memory.share(1).changed(others);
-    create("i", "d:");
     ask("i", query("*"));
     store.index(ALL);
     sibling.index(ALL);
     assertThat(answers().toString()).contains("does not fit");
-    assertThat(memory.used()).isEqualTo(others);
+    assertThat(memory.used()).isEqualTo(others + empty);
     ask("i", new IndexRequest.Info());
     store.index(ALL);
     assertThat(((IndexAnswer.Info) answers().getFirst()).documents()).isEqualTo(500);
@@ -385,10 +578,41 @@ class IndexFeedTest {
   }
 
   private void create(String name, String prefix) {
-    var stored =
-        new StoredIndex(
-            Bytes.utf8(name), 1, 1, List.of(), words("PREFIX", "1", prefix, "SCHEMA", "t", "TAG"));
+    define(name, "PREFIX 1 " + prefix + " SCHEMA t TAG");
+  }
+
+  private void define(String name, String arguments) {
+    var stored = new StoredIndex(Bytes.utf8(name), 1, 1, List.of(), words(arguments.split(" ")));
     write(Operation.Set.of(definitionKey(name), stored.encode()));
+  }
+
+  private List<IndexStatus.State> states() {
+    return status.get().stream().map(IndexStatus::state).toList();
+  }
+
+  /** Each entry of its log takes 100 bytes. */
+  private static String json(int entries) {
+    return "{\"log\":[" + ("\"" + "e".repeat(97) + "\",").repeat(entries) + "0],\"t\":\"x\"}";
+  }
+
+  private List<Element> elementsOf(String key) {
+    List<Element> all = new ArrayList<>();
+    store.publishedTable.withTable((table, _) ->
+        table.scan(
+            Bytes.utf8(key),
+            null,
+            stored -> {
+              var reader = new ElementReader(table.elements().cells(), stored.number());
+              Result read = reader.read(new ElementQuery.All(true), LIMIT, LIMIT);
+              return all.addAll(((Result.Elements) read).elements());
+            }));
+    store.index(0);
+    return all;
+  }
+
+  private void restore(boolean isFirst, List<Element> pieces) {
+    var page = new ElementEdit.Restore(0, isFirst, pieces);
+    step(new Step.Alter(Key.utf8("d"), CollectionType.JSON, page));
   }
 
   private void fill(int documents) {

@@ -9,6 +9,7 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
 import dev.memdi.document.DocumentBudget;
 import dev.memdi.document.DocumentException;
+import dev.memdi.document.JsonSource;
 import dev.memdi.document.JsonValue;
 import dev.memdi.document.ParsedJson;
 import dev.memdi.document.TextEdits;
@@ -51,12 +52,13 @@ public final class StoredDocument {
   public static Bytes text(List<Element> elements) {
     Map<Bytes, Bytes> named = new LinkedHashMap<>();
     elements.forEach(element -> named.put(element.name(), element.value()));
-    return text(named::get, named::size);
+    return source(named::get, named::size, DocumentBudget.UNLIMITED).root().text();
   }
 
-  /** The compact text of a document, from a lookup of its elements and their number. */
-  public static Bytes text(Function<Bytes, @Nullable Bytes> elements, LongSupplier count) {
-    return new PieceTree(elements, count, DocumentBudget.UNLIMITED).root().text();
+  /** Reads a document on demand, from a lookup of its elements and their number. */
+  public static JsonSource source(
+      Function<Bytes, @Nullable Bytes> elements, LongSupplier count, DocumentBudget budget) {
+    return new PieceTree(elements, count, budget);
   }
 
   /**

@@ -1,11 +1,11 @@
 package dev.memdi.node.parts;
 
 import com.sun.management.GarbageCollectionNotificationInfo;
-import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.memdi.api.Clock;
 import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.cluster.transport.Transfers;
 import dev.memdi.routing.memory.HeapGuard;
+import dev.memdi.table.JvmOptions;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.management.ListenerNotFoundException;
 import javax.management.Notification;
@@ -67,12 +66,10 @@ public final class HeapWatch implements NotificationListener {
 
   /** A collection that stops the process could cause elections. */
   private static boolean collectsConcurrently() {
-    var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-    Predicate<String> isOn = flag -> Boolean.parseBoolean(jvm.getVMOption(flag).getValue());
-    return jvm != null
-        && (isOn.test("UseZGC")
-            || (isOn.test("UseG1GC") && isOn.test("ExplicitGCInvokesConcurrent")))
-        && !isOn.test("DisableExplicitGC");
+    boolean mayBeConcurrent = JvmOptions.isOn("UseG1GC") || JvmOptions.isOn("UseShenandoahGC");
+    return (JvmOptions.isOn("UseZGC")
+            || (mayBeConcurrent && JvmOptions.isOn("ExplicitGCInvokesConcurrent")))
+        && !JvmOptions.isOn("DisableExplicitGC");
   }
 
   private void leave(NotificationEmitter emitter) {

@@ -282,7 +282,8 @@ public final class GuardedRouter extends NodeRouter {
     PermittedKeys permissions = permissions();
     if (!permissions.read().covers(prefix)) {
       Denial denial = new Denial(Verb.READ, keyspace().name(), new Key(prefix));
-      CommandException.throwIf(refusal(permissions, Optional.of(denial)));
+      // The prefix may be another tenant's, so only the audit log names it.
+      CommandException.throwIf(Optional.of(refusal(permissions, denial, "all keys of the index")));
     }
   }
 
@@ -318,13 +319,15 @@ public final class GuardedRouter extends NodeRouter {
   }
 
   private Optional<Refusal> refusal(PermittedKeys permissions, Optional<Denial> denial) {
-    return denial.map(denied -> {
-      if (permissions.user().isWaiting()) {
-        return User.NOT_KNOWN_YET;
-      }
-      audit.record(caller, denied.verb().word(), denied.wholeTarget(), AuditLog.Outcome.DENIED);
-      return permissions.user().denied(denied.verb(), denied.target());
-    });
+    return denial.map(denied -> refusal(permissions, denied, denied.target()));
+  }
+
+  private Refusal refusal(PermittedKeys permissions, Denial denied, String target) {
+    if (permissions.user().isWaiting()) {
+      return User.NOT_KNOWN_YET;
+    }
+    audit.record(caller, denied.verb().word(), denied.wholeTarget(), AuditLog.Outcome.DENIED);
+    return permissions.user().denied(denied.verb(), target);
   }
 
   @Override

@@ -66,7 +66,7 @@ public final class IndexReads {
   /** Reads wait for the locks of a change, so each restart needs another change of the index. */
   private static final int MAX_ATTEMPTS = 16;
 
-  /** A shard visits all remaining matches for each page of a scan, so pages are large. */
+  /** A shard prepares the query again for each page of a scan, so pages are large. */
   private static final int SCAN_PAGE = 16_384;
 
   private final Router router;

@@ -19,6 +19,10 @@ final class QueryBudget {
     this.isLate = isLate;
   }
 
+  long maxBytes() {
+    return maxBytes;
+  }
+
   /** Counts work, in steps like the reading of one posting. */
   void spend(long work) {
     steps += work;

@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,6 +119,10 @@ final class QueryExecution {
       }
       return;
     }
+    if (after != null && isDense()) {
+      collectPage(after);
+      return;
+    }
     for (IndexSegment segment : segments) {
       DocumentMatcher matcher = plan.matcher(segment);
       SortKeys sortKeys = sortKeys(segment);
@@ -132,6 +137,54 @@ final class QueryExecution {
               }
             }
           });
+    }
+  }
+
+  /** Whether a page is found sooner among the next keys than among all candidates. */
+  private boolean isDense() throws IOException {
+    double candidates = 0;
+    for (IndexSegment segment : segments) {
+      candidates += (double) Math.min(segment.size(), plan.matcher(segment).cost());
+    }
+    return candidates * candidates > (limit + 1.0) * index.documents();
+  }
+
+  /** Tests ever more of the next keys, until a match shows that the page is not the last. */
+  private void collectPage(Key after) throws IOException {
+    Iterator<IndexedDocument> rest = index.byKey().tailMap(after, false).values().iterator();
+    long most = Math.max(1, budget.maxBytes() / 16 / Long.BYTES);
+    for (long size = limit + 1L;
+        total <= limit && rest.hasNext();
+        size = Math.min(2 * size, most)) {
+      Map<IndexSegment, List<IndexedDocument>> next = new LinkedHashMap<>();
+      long taken = 0;
+      for (; taken < Math.min(size, most) && rest.hasNext(); taken++) {
+        IndexedDocument document = rest.next();
+        if (!document.hasFailed()) {
+          next.computeIfAbsent(Objects.requireNonNull(document.segment), _ -> new ArrayList<>())
+              .add(document);
+        }
+      }
+      budget.reserve(taken * Long.BYTES);
+      for (var ofSegment : next.entrySet()) {
+        offerMatches(plan.matcher(ofSegment.getKey()), ofSegment.getValue());
+      }
+      budget.reserve(-taken * Long.BYTES);
+    }
+  }
+
+  private void offerMatches(DocumentMatcher matcher, List<IndexedDocument> documents)
+      throws IOException {
+    documents.sort(Comparator.comparingInt(document -> document.number));
+    for (IndexedDocument document : documents) {
+      budget.spend(16);
+      double score = matcher.test().score(document.number);
+      if (!Double.isNaN(score)) {
+        total++;
+        if (limit > 0) {
+          offer(hit(document, score, 0, null));
+        }
+      }
     }
   }
 

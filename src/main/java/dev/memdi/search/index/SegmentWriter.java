@@ -50,6 +50,7 @@ final class SegmentWriter implements Closeable {
   static final long BUFFER_BYTES = 2 << 20;
 
   private static final int MAX_SEGMENTS = 48;
+  private static final int MAX_COMPOUND_MB = 64;
   private static final FieldType WITH_POSITIONS = new FieldType();
 
   static {
@@ -80,13 +81,15 @@ final class SegmentWriter implements Closeable {
             .setFloorSegmentMB(0.25)
             .setDeletesPctAllowed(30)
             .setSegmentsPerTier(4);
-    policy.setNoCFSRatio(0);
+    // Each file is one mapping, and Linux allows a process 65,530 of them.
+    policy.setNoCFSRatio(path == null ? 0 : 1);
+    policy.setMaxCFSSegmentSizeMB(MAX_COMPOUND_MB);
     var config =
         new IndexWriterConfig()
             .setMergePolicy(policy)
             .setMergeScheduler(new Merges())
             .setMaxFullFlushMergeWaitMillis(0)
-            .setUseCompoundFile(false)
+            .setUseCompoundFile(path != null)
             .setCommitOnClose(false);
     Directory directory =
         path == null ? new ByteBuffersDirectory() : new MMapDirectory(path, NoLockFactory.INSTANCE);

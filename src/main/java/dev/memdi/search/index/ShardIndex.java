@@ -138,6 +138,12 @@ public final class ShardIndex implements AutoCloseable {
     return document == null ? -1 : document.revision;
   }
 
+  /** Whether searches find the key, as it was at that revision or a later one. */
+  public boolean hasSince(Key key, long revision) {
+    IndexedDocument document = documents.get(key);
+    return document != null && !document.hasFailed() && document.revision >= revision;
+  }
+
   /** A view of all keys, including those of failed documents. */
   public NavigableSet<Key> keys() {
     return Collections.unmodifiableNavigableSet(documents.navigableKeySet());

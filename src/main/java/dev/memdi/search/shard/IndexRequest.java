@@ -2,6 +2,8 @@ package dev.memdi.search.shard;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.search.IndexDefinition;
+import dev.memdi.search.query.ParsedQuery;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +53,13 @@ public record IndexRequest(Bytes index, Duration timeout, long maxBytes, Body bo
 
   /** A query as the client sent it. Each shard parses it against its own definition. */
   public record QueryText(
-      Bytes text, Map<Bytes, Bytes> parameters, int dialect, boolean verbatim, Scoring scoring) {}
+      Bytes text, Map<Bytes, Bytes> parameters, int dialect, boolean verbatim, Scoring scoring) {
+
+    /** Throws {@link dev.memdi.search.SearchException}. */
+    public ParsedQuery parse(IndexDefinition definition) {
+      return ParsedQuery.parse(definition, text, parameters, dialect);
+    }
+  }
 
   /** The values of {@code SCORER}. Their order is part of the wire format. */
   public enum Scoring {
@@ -73,7 +81,8 @@ public record IndexRequest(Bytes index, Duration timeout, long maxBytes, Body bo
 
     /**
      * For reading all matches in pages. Only keys above {@code after} match. At its memory bound, a
-     * shard returns fewer hits, but at least one. Neither applies to a KNN query.
+     * shard returns fewer hits, but at least one. After the first page, the total only tells
+     * whether more hits follow. None of this applies to a KNN query.
      */
     record ByKey(Optional<Key> after) implements Order {}
   }

@@ -8,6 +8,7 @@ import dev.memdi.search.shard.IndexRequest.Order;
 import dev.memdi.search.shard.IndexRequest.Returned;
 import dev.memdi.search.shard.IndexRequest.Search;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,9 @@ public record SearchOptions(Search search, int offset, Duration timeout) {
 
   private static final int DEFAULT_COUNT = 10;
   private static final int MAX_RETURNED = 4096;
+
+  /** Each shard parses the paths, which then take up to 64 times their length. */
+  private static final int MAX_PATH_BYTES = 128 << 10;
 
   /** Parses the arguments from the query on. Throws {@link SearchException}. */
   public static SearchOptions parse(List<Bytes> arguments) {
@@ -75,6 +79,7 @@ public record SearchOptions(Search search, int offset, Duration timeout) {
         }
       }
     }
+    checkPaths(returned.values());
     Content content =
         new Content(
             scores, whole && !keysOnly, keysOnly ? List.of() : List.copyOf(returned.values()));
@@ -91,6 +96,18 @@ public record SearchOptions(Search search, int offset, Duration timeout) {
       throw SearchArguments.bad("LIMIT", "expected an integer");
     }
     return (int) number;
+  }
+
+  private static void checkPaths(Collection<Returned> fields) {
+    long bytes =
+        fields.stream()
+            .map(Returned::source)
+            .filter(source -> !source.isEmpty() && source.at(0) == '$')
+            .mapToLong(Bytes::length)
+            .sum();
+    if (bytes > MAX_PATH_BYTES) {
+      throw new SearchException("RETURN takes at most " + MAX_PATH_BYTES + " bytes of JSON paths");
+    }
   }
 
   private static void addReturned(SearchArguments in, Map<Bytes, Returned> byName) {

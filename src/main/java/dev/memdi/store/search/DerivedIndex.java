@@ -1,11 +1,13 @@
 package dev.memdi.store.search;
 
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
 import dev.memdi.engine.EngineException;
 import dev.memdi.search.DocumentReader;
-import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.IndexedValue;
+import dev.memdi.search.SourceDocument;
 import dev.memdi.search.index.ShardIndex;
+import dev.memdi.table.Elements;
 import dev.memdi.table.StoredValue;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -36,10 +38,10 @@ final class DerivedIndex {
   private final Map<Key, TimedHash> timed = new HashMap<>();
   private @Nullable Reconciliation reconciliation;
 
-  DerivedIndex(IndexHost host, IndexDefinition definition) {
+  DerivedIndex(IndexHost host, ParsedIndex parsed) {
     this.host = host;
-    this.reader = new DocumentReader(definition);
-    this.index = host.factory().open(definition);
+    this.reader = parsed.reader();
+    this.index = host.factory().open(parsed.definition());
   }
 
   boolean isBehind(IndexUpdate update) {
@@ -91,7 +93,9 @@ final class DerivedIndex {
   private void put(Key key, StoredValue stored, DocumentView view, LargeDocumentPermit permit) {
     List<IndexedValue> values;
     try {
-      values = reader.values(view.source(stored, permit::reading));
+      SourceDocument source = view.source(stored, permit::reading);
+      values =
+          reader.values(mayLackPieces(key, stored) ? SourceDocument.json(source.text()) : source);
     } catch (EngineException e) {
       throw e; // the document may be sound, so leaving it out would make results wrong
     } catch (RuntimeException e) { // a bad value, or a damaged document from a restore
@@ -99,6 +103,15 @@ final class DerivedIndex {
       return;
     }
     index.put(key, stored.revision(), values);
+  }
+
+  /**
+   * A restore writes a large document in pages. So a new one is read whole, which fails until it is
+   * complete. After that, only the pieces with its fields are read.
+   */
+  private boolean mayLackPieces(Key key, StoredValue stored) {
+    long created = stored.number() >>> Elements.COUNT_BITS;
+    return stored.type() == CollectionType.JSON && !index.hasSince(key, created);
   }
 
   /** Reads an indexed document again, from the view that the index equals. */

@@ -64,10 +64,6 @@ record DocumentView(
     return new ElementReader(LiveFields.of(table.elements(), document, stamp), document.number());
   }
 
-  Bytes text(StoredValue json) {
-    return source(json).text();
-  }
-
   SourceDocument source(StoredValue document) {
     return source(document, _ -> {});
   }
@@ -77,7 +73,7 @@ record DocumentView(
     ElementReader elements = elements(document);
     Function<Bytes, @Nullable Bytes> values = name -> value(elements, name, reading);
     return scope.type() == CollectionType.JSON
-        ? SourceDocument.json(StoredDocument.text(values, elements::count))
+        ? SourceDocument.inPieces(budget -> StoredDocument.source(values, elements::count, budget))
         : SourceDocument.hash(values);
   }
 

@@ -68,12 +68,11 @@ final class HitLoader {
       return List.of(); // only with broken rules
     }
     boolean whole = search.content().whole();
-    Bytes json = stored.type() == CollectionType.JSON ? view.text(stored) : null;
-    SourceDocument source = json == null ? view.source(stored) : SourceDocument.json(json);
+    SourceDocument source = view.source(stored);
     List<Bytes> content = new ArrayList<>(whole ? hit.fields() : List.of());
-    if (whole && json != null) {
+    if (whole && stored.type() == CollectionType.JSON) {
       addSortField(source, hit, content);
-      Collections.addAll(content, WHOLE_JSON, json);
+      Collections.addAll(content, WHOLE_JSON, source.text());
     } else if (whole) {
       addHash(stored, hit, content);
     }

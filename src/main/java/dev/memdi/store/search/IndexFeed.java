@@ -10,10 +10,17 @@ import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,15 +36,28 @@ public final class IndexFeed {
 
   private static final Logger LOG = LoggerFactory.getLogger(IndexFeed.class);
 
+  /** An index, and the revision of its definition's key when that was last read. */
+  private record Known(IndexHandle handle, long revision) {}
+
   private final IndexHost host;
   private final Table table;
+  private final Executor store;
   private final Consumer<EngineException> damaged;
-  private volatile List<IndexHandle> handles = List.of();
+  private volatile List<IndexHandle> handles = List.of(); // also the predecessors
+  private List<IndexHandle> altered = List.of(); // those with a predecessor
+  private Map<Bytes, Known> byName = Map.of();
+  private PrefixTable byPrefix = new PrefixTable(List.of());
+
+  /** Only these are visited after a write, so that idle indexes cost it nothing. */
+  private final Set<IndexHandle> active = new LinkedHashSet<>();
+
+  private final Queue<IndexHandle> fallenBehind = new ConcurrentLinkedQueue<>();
   private boolean definitionsChanged;
   private long opened;
 
   /** An indexer calls {@code damaged} when it finds that the storage engine is damaged. */
-  public IndexFeed(IndexHost host, Table table, Consumer<EngineException> damaged) {
+  public IndexFeed(IndexHost host, Table table, Executor store, Consumer<EngineException> damaged) {
+    this.store = store;
     this.damaged = damaged;
     this.host = host;
     this.table = table;
@@ -46,15 +66,37 @@ public final class IndexFeed {
   /** Takes each change of the table: the key's new value, or its removal. */
   public void changed(StoredValue change, List<Cause> causes, boolean wasAbsent) {
     definitionsChanged |= change.startsWith(StoredIndex.PREFIX);
-    List<IndexHandle> all = handles;
-    for (int i = 0; i < all.size() && follows(causes); i++) {
-      all.get(i).changed(change, wasAbsent);
+    PrefixTable.Entry entry = byPrefix.longestPrefixOf(change);
+    if (entry != null && follows(causes) && IndexScope.isInFirstDatabase(change)) {
+      for (; entry != null; entry = entry.shorter) {
+        for (int i = 0; i < entry.indexes.size(); i++) {
+          entry.indexes.get(i).changed(change, wasAbsent);
+        }
+      }
     }
+  }
+
+  void activate(IndexHandle handle) {
+    active.add(handle);
+  }
+
+  /** Like {@link #activate}, from any thread. */
+  void fellBehind(IndexHandle handle) {
+    fallenBehind.add(handle);
   }
 
   private boolean follows(List<Cause> causes) {
     return (host.rules().followsExpiry() || !causes.contains(Cause.EXPIRED))
         && (host.rules().followsFieldExpiry() || !causes.contains(Cause.HEXPIRED));
+  }
+
+  /** Runs a task on the store's thread, and then {@link #post}. Thread-safe. */
+  void onStore(Runnable task) {
+    store.execute(task);
+  }
+
+  void damaged(EngineException cause) {
+    damaged.accept(cause);
   }
 
   /** A snapshot or a resharding has filled the table without reporting its changes. */
@@ -69,54 +111,93 @@ public final class IndexFeed {
    * Opens and closes indexes, on the store's own thread. Only an open shard has any: a loading one
    * may have the revision of a key without all its elements.
    */
-  public void followDefinitions(ActorContext<?> store, boolean isOpen) {
+  public void followDefinitions(ActorContext<?> context, boolean isOpen) {
     if (isOpen ? !definitionsChanged : handles.isEmpty()) {
       return;
     }
     definitionsChanged = false;
-    Map<Bytes, IndexHandle> obsolete = new LinkedHashMap<>();
-    handles.forEach(handle -> obsolete.put(handle.stored().name(), handle));
     List<StoredValue> keys = new ArrayList<>();
     if (isOpen) {
       table.scan(StoredIndex.PREFIX, null, key -> key.isCollection() || keys.add(key));
     }
-    List<IndexHandle> present = new ArrayList<>();
+    Map<Bytes, Known> present = new LinkedHashMap<>();
     for (StoredValue key : keys) {
+      Bytes name = StoredIndex.nameOf(key.key());
       try {
-        StoredIndex stored = StoredIndex.decode(key.string(table.elements().cells()));
-        IndexHandle known = obsolete.get(stored.name());
-        if (known != null && known.adopt(stored)) {
-          obsolete.remove(stored.name());
-          present.add(known);
-        } else {
-          present.add(new IndexHandle(store, opened++, host, stored, damaged));
-        }
+        present.computeIfAbsent(name, _ -> follow(context, key, byName.get(name)));
       } catch (MalformedBytesException | SearchException e) { // a restore stores unchecked values
         LOG.warn("shard {}: ignoring an unreadable search index: {}", host.shard(), e.getMessage());
       }
     }
-    obsolete.values().forEach(handle -> handle.close(store));
-    publish(present);
+    byName.forEach((name, before) -> {
+      Known now = present.get(name);
+      if (now == null) {
+        before.handle.close();
+      } else if (!now.handle.equals(before.handle)) {
+        now.handle.succeed(before.handle);
+      }
+    });
+    byName = present;
+    publish();
+  }
+
+  private Known follow(ActorContext<?> context, StoredValue key, @Nullable Known known) {
+    if (known != null && known.revision == key.revision()) {
+      return known;
+    }
+    StoredIndex stored = StoredIndex.decode(key.string(table.elements().cells()));
+    if (known != null && known.handle.adopt(stored)) {
+      return new Known(known.handle, key.revision());
+    }
+    IndexHandle handle = new IndexHandle(context, opened++, host, stored, this);
+    handle.markAll();
+    return new Known(handle, key.revision());
   }
 
   /** The index with that name or alias. */
   public @Nullable IndexHandle find(Bytes name) {
-    return handles.stream().filter(it -> it.stored().isCalled(name)).findFirst().orElse(null);
+    Known named = byName.get(name);
+    return named != null
+        ? named.handle
+        : byName.values().stream()
+            .map(Known::handle)
+            .filter(it -> it.stored().isCalled(name))
+            .findFirst()
+            .orElse(null);
   }
 
   /**
-   * Passes the present table to the indexers that have new requests. Returns whether changes for
-   * others remain.
+   * Passes the present table to the indexers that have new requests. Returns whether it must be
+   * called again soon.
    *
    * @param isDue whether changes have waited for the {@link #INTERVAL}, and are passed too
    */
   public boolean post(long revision, long stamp, boolean isDue) {
-    boolean remain = false;
-    List<IndexHandle> all = handles;
-    for (int i = 0; i < all.size(); i++) {
-      remain |= all.get(i).post(table, revision, stamp, isDue);
+    for (IndexHandle behind = fallenBehind.poll(); behind != null; behind = fallenBehind.poll()) {
+      active.add(behind);
+    }
+    if (active.isEmpty() && altered.isEmpty()) {
+      return false;
+    }
+    closePredecessors();
+    boolean remain = !altered.isEmpty();
+    for (Iterator<IndexHandle> all = active.iterator(); all.hasNext(); ) {
+      IndexHandle handle = all.next();
+      remain |= !handle.isClosed() && handle.post(table, revision, stamp, isDue);
+      if (handle.isClosed() || handle.isIdle()) {
+        all.remove();
+      }
     }
     return remain;
+  }
+
+  private void closePredecessors() {
+    if (altered.stream().anyMatch(IndexHandle::outlivesPredecessor)) {
+      altered.stream()
+          .filter(IndexHandle::outlivesPredecessor)
+          .forEach(IndexHandle::closePredecessor);
+      publish();
+    }
   }
 
   /** Ends running searches, since a store can't stop before its indexers. Thread-safe. */
@@ -127,12 +208,20 @@ public final class IndexFeed {
   /** The store has stopped, and its indexers before it. */
   public void stopped() {
     if (!handles.isEmpty()) {
-      publish(List.of());
+      byName = Map.of();
+      publish();
     }
   }
 
-  private void publish(List<IndexHandle> present) {
-    handles = present;
+  private void publish() {
+    List<IndexHandle> present = byName.values().stream().map(Known::handle).toList();
+    altered = present.stream().filter(it -> it.predecessor() != null).toList();
+    handles =
+        Stream.concat(
+                present.stream(),
+                altered.stream().flatMap(it -> Stream.ofNullable(it.predecessor())))
+            .toList();
+    byPrefix = new PrefixTable(handles);
     host.status().accept(() -> present.stream().map(IndexHandle::status).toList());
   }
 }

@@ -3,8 +3,9 @@ package dev.memdi.store.search;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.config.Settings;
-import dev.memdi.engine.EngineException;
 import dev.memdi.search.StoredIndex;
+import dev.memdi.search.shard.IndexAnswer;
+import dev.memdi.search.shard.IndexRequest;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
 
 /** The store's side of one search index: it collects dirty keys and requests for the indexer. */
 public final class IndexHandle {
@@ -24,6 +26,12 @@ public final class IndexHandle {
   private final IndexMemory.Account account;
   private final Indexer indexer;
   private final ActorRef<Runnable> actor;
+  private final IndexFeed feed;
+  private final ActorContext<?> store;
+
+  /** The index from before {@code FT.ALTER}, which stays current while this one is built. */
+  private @Nullable IndexHandle predecessor;
+
   private StoredIndex stored;
   private IndexUpdate collected;
   private long created;
@@ -32,17 +40,14 @@ public final class IndexHandle {
 
   /** The indexer is a child of the store, so a storage engine is never closed under it. */
   IndexHandle(
-      ActorContext<?> store,
-      long number,
-      IndexHost host,
-      StoredIndex stored,
-      Consumer<EngineException> damaged) {
+      ActorContext<?> store, long number, IndexHost host, StoredIndex stored, IndexFeed feed) {
     this.rules = host.rules();
-    this.stored = stored;
-    var definition = stored.definition();
-    this.scope = IndexScope.of(definition);
+    this.feed = feed;
+    this.store = store;
     this.account = host.memory().open(host, stored, inbox::wake);
-    this.indexer = new Indexer(host, definition, inbox, account, damaged);
+    this.stored = account.share(stored);
+    this.scope = account.parsed().scope();
+    this.indexer = new Indexer(host, inbox, account, () -> feed.fellBehind(this), feed::damaged);
     this.actor =
         store.spawn(
             behavior(indexer),
@@ -50,7 +55,6 @@ public final class IndexHandle {
             DispatcherSelector.fromConfig(Settings.INDEXERS));
     this.collected = new IndexUpdate(rules);
     inbox.wakeBy(() -> actor.tell(indexer::runSlice));
-    collected.markAll();
   }
 
   private static Behavior<Runnable> behavior(Indexer indexer) {
@@ -76,29 +80,98 @@ public final class IndexHandle {
     return scope.prefixes();
   }
 
-  /** The indexer gets the request with the next {@link IndexFeed#post}. */
-  public void ask(PendingSearch search) {
-    collected.requests.add(search);
+  /** An indexer gets the request with the next {@link IndexFeed#post}. */
+  public PendingSearch ask(
+      IndexRequest request, long arrivedNanos, Consumer<@Nullable IndexAnswer> done) {
+    var search =
+        new PendingSearch(request, stored, account.parsed().definition(), arrivedNanos, done);
+    if (predecessor == null || search.isInfo() || isReady()) {
+      collect(search);
+    } else {
+      predecessor.collect(search.orElse(() -> feed.onStore(() -> collect(search))));
+    }
+    return search;
   }
 
-  /** Takes a definition of the same name, unless it needs another index. Returns whether it did. */
+  private void collect(PendingSearch search) {
+    if (isClosed()) {
+      search.done().accept(null);
+    } else {
+      collected.requests.add(search);
+      feed.activate(this);
+    }
+  }
+
+  /** Takes over an index that can answer on the old fields until this one is built. */
+  void succeed(IndexHandle before) {
+    List<Bytes> old = before.stored.arguments();
+    boolean hasMoreFields =
+        stored.identity() == before.stored.identity()
+            && stored.arguments().size() > old.size()
+            && stored.arguments().subList(0, old.size()).equals(old);
+    if (hasMoreFields) {
+      if (before.isReady()) {
+        before.closePredecessor();
+        predecessor = before;
+        return;
+      }
+      predecessor = before.predecessor;
+      before.predecessor = null;
+    }
+    before.close();
+  }
+
+  @Nullable IndexHandle predecessor() {
+    return predecessor;
+  }
+
+  /** Whether its predecessor has become needless, useless, or too costly. */
+  boolean outlivesPredecessor() {
+    return predecessor != null
+        && (isReady()
+            || predecessor.status().state() == IndexStatus.State.FAILED
+            || account.isNearlyFull());
+  }
+
+  void closePredecessor() {
+    if (predecessor != null) {
+      predecessor.close();
+      predecessor = null;
+    }
+  }
+
+  private boolean isReady() {
+    return status().state() == IndexStatus.State.READY;
+  }
+
+  /** The answer to a request that the indexer has not reached in time. */
+  public IndexAnswer timeout(PendingSearch search) {
+    return search.answer(status().timeout());
+  }
+
+  /** Takes a newer definition, unless it needs another index. Returns whether it did. */
   boolean adopt(StoredIndex newer) {
     boolean fits =
-        newer.identity() == stored.identity() && newer.arguments().equals(stored.arguments());
-    stored = fits ? newer : stored;
+        newer.identity() == stored.identity()
+            && newer.name().equals(stored.name())
+            && newer.arguments().equals(stored.arguments());
+    stored = fits ? account.share(newer) : stored;
     return fits;
   }
 
+  /** Takes the change of a key in database 0 that has one of its prefixes. */
   void changed(StoredValue change, boolean wasAbsent) {
-    if (scope.hasName(change) && (!wasAbsent || scope.hasType(change))) {
+    if (!wasAbsent || scope.hasType(change)) {
       created += wasAbsent ? 1 : 0;
       removed += change.isRemoval() ? 1 : 0;
       collected.mark(new Key(change.key()));
+      feed.activate(this);
     }
   }
 
   void markAll() {
     collected.markAll();
+    feed.activate(this);
   }
 
   /** See {@link IndexFeed#post}. */
@@ -121,6 +194,15 @@ public final class IndexHandle {
     return hasNews;
   }
 
+  /** Whether it needs no {@link #post} until a change or request arrives, or it falls behind. */
+  boolean isIdle() {
+    return !collected.hasChanges() && status().progress() == 1;
+  }
+
+  boolean isClosed() {
+    return inbox.isClosed();
+  }
+
   IndexStatus status() {
     return indexer.status();
   }
@@ -130,7 +212,8 @@ public final class IndexHandle {
     inbox.close();
   }
 
-  void close(ActorContext<?> store) {
+  void close() {
+    closePredecessor();
     interrupt();
     collected.discard();
     store.stop(actor);

@@ -2,15 +2,16 @@ package dev.memdi.store.search;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.search.StoredIndex;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Counts a node's search indexes as a part of its data, and finds those that don't fit.
- * Thread-safe.
+ * Thread-safe: one lock guards all accounts.
  */
 public final class IndexMemory {
   /** A node that was full before its restart must still be able to rebuild its indexes. */
@@ -19,7 +20,12 @@ public final class IndexMemory {
   /** Refusals come too late if the indexer is far behind, and new documents are unlike the old. */
   private static final double MAX_FILL_BY_WRITES = 1.4;
 
-  /** An index below this part of the limit is not the reason why the memory is full. */
+  private static final double MAX_FILL_BY_COPIES = 0.85;
+
+  /** A failed index frees its memory in its indexer's turn. Others may grow so much until then. */
+  private static final double MAX_OVERSHOOT = 0.1;
+
+  /** If all indexes together are below this part of the limit, they are not why it is exceeded. */
   private static final double NEGLIGIBLE = 0.01;
 
   /** An oversized index is built again when other data or its keys have shrunk to this part. */
@@ -47,33 +53,108 @@ public final class IndexMemory {
     boolean isInEngine();
   }
 
-  private record GroupId(String keyspace, Bytes name, long identity, long version) {}
+  private record GroupId(String keyspace, Bytes name, long identity, List<Bytes> arguments) {}
 
   /** The parts of one index in this node's shards. One is useless alone, so they fail together. */
   private static final class Group {
-    final List<Account> accounts = new CopyOnWriteArrayList<>();
+    final GroupId id;
+    final ParsedIndex parsed;
+    final List<Account> accounts = new ArrayList<>();
+    StoredIndex stored;
     volatile long retryBelow = Long.MAX_VALUE;
+
+    Group(GroupId id, StoredIndex stored) {
+      this.id = id;
+      this.stored = stored;
+      this.parsed = ParsedIndex.of(stored);
+    }
+
+    boolean hasFailed() {
+      return retryBelow != Long.MAX_VALUE;
+    }
+
+    boolean isBuilding() {
+      return accounts.stream().anyMatch(account -> account.isBuilding);
+    }
+
+    /** What its failure frees. */
+    long documentBytes() {
+      return accounts.stream().mapToLong(account -> account.ofDocuments).sum();
+    }
+
+    /** Each shard counts its own indexer, and an equal part of the definition. */
+    void countDefinition() {
+      long part = parsed.sharedBytes(stored) / Math.max(1, accounts.size());
+      long inShard = parsed.bytesInShard();
+      accounts.forEach(account -> account.countDefinition(part + inShard));
+    }
+
+    /** {@code others} is the node's memory that remains in use without it. */
+    void fail(long others) {
+      retryBelow = (long) (RETRY_AT * others);
+      accounts.stream()
+          .max(Comparator.comparingLong(account -> account.keys))
+          .ifPresent(Account::retryAfterDeletes);
+      accounts.forEach(account -> account.wake.run());
+    }
   }
 
   private final NodeHeap memory;
-  private final Map<GroupId, Group> groups = new HashMap<>();
+  private final Map<GroupId, Group> groups = new LinkedHashMap<>();
 
   public IndexMemory(NodeHeap memory) {
     this.memory = memory;
   }
 
-  /** {@code wake} is called on any thread when the index has become oversized. */
+  /**
+   * Throws {@link dev.memdi.search.SearchException} for an invalid definition.
+   *
+   * @param wake is called on any thread when the index has become oversized
+   */
   synchronized Account open(IndexHost host, StoredIndex index, Runnable wake) {
-    GroupId id = new GroupId(host.keyspace(), index.name(), index.identity(), index.version());
-    Group group = groups.computeIfAbsent(id, _ -> new Group());
+    GroupId id = new GroupId(host.keyspace(), index.name(), index.identity(), index.arguments());
+    Group group = groups.computeIfAbsent(id, _ -> new Group(id, index));
     Account account = new Account(group, memory.share(host.shard()), wake);
     group.accounts.add(account);
+    group.countDefinition();
     return account;
   }
 
-  private synchronized void remove(Account account) {
-    account.group.accounts.remove(account);
-    groups.values().removeIf(group -> group.accounts.isEmpty());
+  /**
+   * Fails indexes of the keyspace that has grown until the rest fits, the largest first. A build
+   * fails only other builds, and never an index that serves.
+   */
+  private void makeRoom(Group grown, boolean byBuild, double allowed) {
+    long remaining = memory.used();
+    long ofIndexes = 0;
+    List<Group> candidates = new ArrayList<>();
+    for (Group group : groups.values()) {
+      if (group.hasFailed()) {
+        remaining -= group.documentBytes();
+        continue;
+      }
+      ofIndexes += group.documentBytes();
+      if (group.id.keyspace.equals(grown.id.keyspace)
+          && (!byBuild || group.equals(grown) || group.isBuilding())) {
+        candidates.add(group);
+      }
+    }
+    candidates.sort(Comparator.comparingLong(Group::documentBytes).reversed());
+    boolean isUrgent =
+        memory.used() > allowed + MAX_OVERSHOOT * memory.limit()
+            && ofIndexes > NEGLIGIBLE * memory.limit();
+    List<Group> failing = new ArrayList<>();
+    for (Group group : candidates) {
+      long own = group.documentBytes();
+      boolean helps = own > 0 && remaining > allowed && ofIndexes > NEGLIGIBLE * memory.limit();
+      if (helps || (isUrgent && group.equals(grown))) {
+        failing.add(group);
+        remaining -= own;
+        ofIndexes -= own;
+      }
+    }
+    long others = remaining - memory.deltaBytes();
+    failing.forEach(group -> group.fail(others));
   }
 
   /** How many keys under an index's prefixes the store has created and removed so far. */
@@ -96,8 +177,8 @@ public final class IndexMemory {
     private long bytes;
     private boolean isBuilding;
     private long retryAtKeys = Long.MIN_VALUE; // deletes in an engine free no heap
-
-    private volatile long counted;
+    private long ofDocuments;
+    private long ofDefinition;
 
     private Account(Group group, ShardHeap share, Runnable wake) {
       this.group = group;
@@ -105,65 +186,109 @@ public final class IndexMemory {
       this.wake = wake;
     }
 
-    synchronized void expect(Turnover ofStore) {
-      latest = ofStore;
-      if (latest.created - latest.removed < retryAtKeys) {
-        retryAtKeys = Long.MIN_VALUE;
-        group.retryBelow = Long.MAX_VALUE;
+    ParsedIndex parsed() {
+      return group.parsed;
+    }
+
+    /** Returns an equal definition that the shards share. Its arguments must be the account's. */
+    StoredIndex share(StoredIndex index) {
+      synchronized (IndexMemory.this) {
+        if (!index.equals(group.stored)) {
+          group.stored =
+              new StoredIndex(
+                  index.name(),
+                  index.identity(),
+                  index.version(),
+                  index.aliases(),
+                  group.id.arguments);
+          group.countDefinition();
+        }
+        return group.stored;
       }
-      count();
+    }
+
+    void expect(Turnover ofStore) {
+      synchronized (IndexMemory.this) {
+        latest = ofStore;
+        if (latest.created - latest.removed < retryAtKeys) {
+          retryAtKeys = Long.MIN_VALUE;
+          group.retryBelow = Long.MAX_VALUE;
+        }
+        countDocuments();
+      }
     }
 
     /** {@code reached} is that of the view that the index equals; null if there is no such view. */
-    synchronized void measured(
-        long indexBytes, long indexKeys, boolean building, @Nullable Turnover reached) {
-      isBuilding = building;
-      bytes = indexBytes;
-      keys = indexKeys;
-      if (reached != null) {
-        settled = reached;
-        settledKeys = indexKeys;
+    void measured(long indexBytes, long indexKeys, boolean building, @Nullable Turnover reached) {
+      synchronized (IndexMemory.this) {
+        isBuilding = building;
+        bytes = indexBytes;
+        keys = indexKeys;
+        if (reached != null) {
+          settled = reached;
+          settledKeys = indexKeys;
+        }
+        countDocuments();
       }
-      count();
     }
 
-    private void count() {
+    private void countDocuments() {
       long grown = keys < MIN_SAMPLE ? keys : settledKeys + latest.created - settled.created;
       long least = isBuilding ? keys : 0; // a build may never have had the removed keys
       long expected = Math.max(least, Math.max(keys, grown) - (latest.removed - settled.removed));
       long now = keys == 0 ? bytes : (long) ((double) bytes * expected / keys);
-      share.indexChanged(now - counted);
-      counted = now;
+      share.indexChanged(now - ofDocuments);
+      ofDocuments = now;
+    }
+
+    private void countDefinition(long now) {
+      share.indexChanged(now - ofDefinition);
+      ofDefinition = now;
+    }
+
+    private void retryAfterDeletes() {
+      retryAtKeys = latest.created - latest.removed - (long) ((1 - RETRY_AT) * keys);
     }
 
     /**
      * The index has grown. Refusals and eviction bound its growth by writes, except in a storage
      * engine. Nothing else bounds a build.
      */
-    synchronized void grew() {
-      double maxFill = isBuilding || share.isInEngine() ? MAX_FILL : MAX_FILL_BY_WRITES;
+    void grew(boolean byBuild) {
+      double maxFill = byBuild || share.isInEngine() ? MAX_FILL : MAX_FILL_BY_WRITES;
       if (memory.used() > maxFill * memory.limit()) {
-        long own = group.accounts.stream().mapToLong(account -> account.counted).sum();
-        if (own > NEGLIGIBLE * memory.limit() && !isOversized()) {
-          double others = (double) (memory.used() - own - memory.deltaBytes());
-          group.retryBelow = (long) (RETRY_AT * others);
-          retryAtKeys = latest.created - latest.removed - (long) ((1 - RETRY_AT) * keys);
-          group.accounts.forEach(account -> account.wake.run());
+        synchronized (IndexMemory.this) {
+          makeRoom(group, byBuild, maxFill * memory.limit());
         }
       }
     }
 
+    /** Whether the node lacks room for a second copy of an index, which would cause evictions. */
+    boolean isNearlyFull() {
+      return memory.used() > MAX_FILL_BY_COPIES * memory.limit();
+    }
+
     boolean isOversized() {
-      long below = group.retryBelow;
-      if (below != Long.MAX_VALUE && memory.used() - memory.deltaBytes() < below) {
-        group.retryBelow = Long.MAX_VALUE;
+      if (group.hasFailed()) {
+        synchronized (IndexMemory.this) {
+          if (memory.used() - memory.deltaBytes() < group.retryBelow) {
+            group.retryBelow = Long.MAX_VALUE;
+          }
+        }
       }
-      return group.retryBelow != Long.MAX_VALUE;
+      return group.hasFailed();
     }
 
     void close() {
-      measured(0, 0, false, null);
-      remove(this);
+      synchronized (IndexMemory.this) {
+        measured(0, 0, false, null);
+        countDefinition(0);
+        group.accounts.remove(this);
+        group.countDefinition();
+        if (group.accounts.isEmpty()) {
+          groups.remove(group.id, group);
+        }
+      }
     }
   }
 }

@@ -28,14 +28,18 @@ record IndexScope(CollectionType type, List<Bytes> prefixes) {
         definition.isJson() ? CollectionType.JSON : CollectionType.HASH, disjoint);
   }
 
-  /** Whether the key's name is in the scope. Each write asks, so this allocates nothing. */
+  /** Whether the key's name is in the scope. */
   boolean hasName(StoredValue stored) {
     for (int i = 0; i < prefixes.size(); i++) {
       if (stored.startsWith(prefixes.get(i))) {
-        return !stored.startsWith(Database.MARK) || Database.of(new Key(stored.key())) == 0;
+        return isInFirstDatabase(stored);
       }
     }
     return false;
+  }
+
+  static boolean isInFirstDatabase(StoredValue stored) {
+    return !stored.startsWith(Database.MARK) || Database.of(new Key(stored.key())) == 0;
   }
 
   boolean hasType(StoredValue stored) {

@@ -1,6 +1,7 @@
 package dev.memdi.store.search;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.search.shard.IndexAnswer;
 
 /**
  * The state of one replica's search index.
@@ -10,6 +11,15 @@ import dev.memdi.api.Bytes;
  */
 public record IndexStatus(
     Bytes name, State state, double progress, long documents, long failedDocuments, long bytes) {
+
+  /** The error for a request whose time has run out while it waited. */
+  IndexAnswer.Failure timeout() {
+    return progress == 1
+        ? IndexAnswer.Failure.TIMEOUT
+        : new IndexAnswer.Failure(
+            "%s: the index is being built (%d %%)"
+                .formatted(IndexAnswer.Failure.TIMEOUT.line(), (int) (100 * progress)));
+  }
 
   /** Whether searches wait, run or get an error. */
   public enum State {

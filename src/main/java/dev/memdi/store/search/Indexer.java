@@ -5,8 +5,6 @@ import dev.memdi.api.Clock;
 import dev.memdi.engine.EngineException;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.SearchException;
-import dev.memdi.search.StoredIndex;
-import dev.memdi.search.query.ParsedQuery;
 import dev.memdi.search.shard.IndexAnswer;
 import dev.memdi.search.shard.IndexRequest;
 import java.time.Duration;
@@ -36,9 +34,13 @@ final class Indexer {
   private static final long FORGET_NANOS = Duration.ofHours(1).toNanos();
   private static final int MAX_DOUBLINGS = 6;
 
+  private static final String OVERSIZED =
+      "it does not fit into memdi.limits.memory. Delete data, or raise the limit";
+
   private final IndexHost host;
   private final Clock clock;
   private final IndexDefinition definition;
+  private final Runnable fellBehind;
   private final IndexInbox inbox;
   private final DocumentCounter counter = new DocumentCounter();
   private final Consumer<EngineException> damaged;
@@ -54,16 +56,18 @@ final class Indexer {
   private boolean isUnready;
   private volatile IndexStatus status;
 
+  /** Calls {@code fellBehind} when the progress of its {@link #status} is no longer 1. */
   Indexer(
       IndexHost host,
-      IndexDefinition definition,
       IndexInbox inbox,
       IndexMemory.Account account,
+      Runnable fellBehind,
       Consumer<EngineException> damaged) {
     this.damaged = damaged;
     this.host = host;
     this.clock = host.clock();
-    this.definition = definition;
+    this.definition = account.parsed().definition();
+    this.fellBehind = fellBehind;
     this.inbox = inbox;
     this.account = account;
     this.retryAt = clock.nanos();
@@ -77,6 +81,7 @@ final class Indexer {
   }
 
   void runSlice() {
+    boolean wasCurrent = status.progress() == 1;
     try {
       takeUpdates();
       openOrClose();
@@ -93,6 +98,9 @@ final class Indexer {
       }
     }
     setUnready(status.state() != IndexStatus.State.READY);
+    if (wasCurrent && status.progress() < 1) {
+      fellBehind.run();
+    }
     if (derived == null) {
       refuseAll();
     } else if (current != null || next != null || derived.index.needsTidying()) {
@@ -119,11 +127,11 @@ final class Indexer {
   private void openOrClose() {
     if (account.isOversized()) {
       if (status.state() != IndexStatus.State.FAILED) {
-        fail("it does not fit into memdi.limits.memory. Delete data, or raise the limit", null);
+        fail(OVERSIZED, null);
       }
     } else if (derived == null && current != null && clock.nanos() - retryAt >= 0) {
       current.markAll();
-      derived = new DerivedIndex(host, definition);
+      derived = new DerivedIndex(host, account.parsed());
       failure = "";
       behindSince = clock.nanos();
     }
@@ -141,14 +149,20 @@ final class Indexer {
     if (!host.rules().catchesUp()) {
       answerInTurn(open, update, start);
     }
+    boolean builds = open.isReconciling();
     int left = host.rules().keysPerSlice();
     while (left > 0 && open.isBehind(update)) {
       open.step(update);
+      builds |= open.isReconciling();
       left = clock.nanos() - start > SLICE_NANOS ? 0 : left - 1;
     }
     report(open, update);
     if (open.bytes() > bytes) {
-      account.grew();
+      account.grew(builds);
+      if (account.isOversized()) {
+        fail(OVERSIZED, null);
+        return;
+      }
     }
     if (open.isBehind(update)) {
       answerOverdue(update);
@@ -210,10 +224,15 @@ final class Indexer {
     }
   }
 
-  private IndexAnswer.Body execute(DerivedIndex open, PendingSearch pending, DocumentView view) {
+  /** Returns null if only the index of a newer definition can answer. */
+  private IndexAnswer.@Nullable Body execute(
+      DerivedIndex open, PendingSearch pending, DocumentView view) {
     BooleanSupplier isLate = () -> inbox.isClosed() || pending.isLate(clock.nanos());
     long maxBytes = pending.request().maxBytes();
     try {
+      if (pending.isNewerThan(definition) && pending.needsMoreThan(definition)) {
+        return null;
+      }
       return switch (pending.request().body()) {
         case IndexRequest.Info() -> info(pending, status.documents());
         case IndexRequest.TagValues(Bytes field) -> open.index.tagValues(field, maxBytes, isLate);
@@ -222,18 +241,17 @@ final class Indexer {
           HitLoader loader = new HitLoader(view, open.reader, search, maxBytes, isLate);
           IndexAnswer.Body found =
               open.index.search(
-                  parse(search), search, key -> open.values(key, view), maxBytes, isLate);
+                  search.query().parse(definition),
+                  search,
+                  key -> open.values(key, view),
+                  maxBytes,
+                  isLate);
           yield found instanceof IndexAnswer.Hits hits ? loader.load(hits) : found;
         }
       };
     } catch (SearchException e) {
       return new IndexAnswer.Failure(String.valueOf(e.getMessage()));
     }
-  }
-
-  private ParsedQuery parse(IndexRequest.Search search) {
-    IndexRequest.QueryText query = search.query();
-    return ParsedQuery.parse(definition, query.text(), query.parameters(), query.dialect());
   }
 
   private void answerOverdue(IndexUpdate update) {
@@ -243,12 +261,7 @@ final class Indexer {
       if (pending.isInfo() && (now - behindSince > INFO_NANOS || pending.isLate(now))) {
         answer(pending, infoFromTable(pending, update));
       } else if (pending.isLate(now)) {
-        answer(
-            pending,
-            new IndexAnswer.Failure(
-                "%s: the index is being built (%d %%)"
-                    .formatted(
-                        IndexAnswer.Failure.TIMEOUT.line(), (int) (100 * status.progress()))));
+        answer(pending, status.timeout());
       } else {
         continue;
       }
@@ -273,12 +286,8 @@ final class Indexer {
         failure);
   }
 
-  private void answer(PendingSearch pending, IndexAnswer.Body body) {
-    StoredIndex stored = pending.stored();
-    var header =
-        new IndexAnswer.Header(
-            stored.name(), stored.identity(), stored.version(), definition.prefixes());
-    pending.done().accept(inbox.isClosed() ? null : new IndexAnswer(header, body));
+  private void answer(PendingSearch pending, IndexAnswer.@Nullable Body body) {
+    pending.done().accept(inbox.isClosed() || body == null ? null : pending.answer(body));
   }
 
   private void fail(String reason, @Nullable Throwable cause) {
@@ -297,9 +306,12 @@ final class Indexer {
     IndexUpdate all = takeAll();
     if (all != null) {
       for (PendingSearch pending : all.requests) {
-        answer(
-            pending,
-            pending.isInfo() ? infoFromTable(pending, all) : new IndexAnswer.Failure(failure));
+        if (pending.isInfo()) {
+          answer(pending, infoFromTable(pending, all));
+        } else {
+          answer(
+              pending, pending.isNewerThan(definition) ? null : new IndexAnswer.Failure(failure));
+        }
       }
       all.setView(null);
     }

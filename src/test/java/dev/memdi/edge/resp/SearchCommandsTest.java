@@ -181,7 +181,9 @@ class SearchCommandsTest {
               "FT.AGGREGATE i (",
               "FT.INFO i",
               "FT.TAGVALS i t")) {
-        assertThat(partial.call(command.split(" "))).as(command).startsWith("-NOPERM");
+        assertThat(partial.call(command.split(" ")))
+            .as(command)
+            .startsWith("-NOPERM access denied: partial may not read all keys of the index;");
       }
       assertThat(reader.call("FT.SEARCH", "alias", "*")).isEqualTo("[:1, b:1, [t, secret]]");
       assertThat(reader.call("FT.DROPINDEX", "i", "DD")).startsWith("-NOPERM");
@@ -192,7 +194,9 @@ class SearchCommandsTest {
   void deniedUserCreatesNoIndexInAnyShard() {
     GuardedRespNode guarded = new GuardedRespNode(nodes.cluster().node(1));
     try (RawRespClient shop = guarded.user("shop", "read,write default/a:")) {
-      assertThat(shop.call("FT.CREATE all SCHEMA t TAG".split(" "))).startsWith("-NOPERM");
+      assertThat(shop.call("FT.CREATE all SCHEMA t TAG".split(" ")))
+          .startsWith("-NOPERM")
+          .endsWith("all keys of the index");
       assertThat(shop.call("FT.CREATE own PREFIX 1 a: SCHEMA t TAG".split(" "))).isEqualTo("+OK");
     }
     assertThat(call("FT._LIST")).isEqualTo("[i, own]");
@@ -203,6 +207,8 @@ class SearchCommandsTest {
     String large = " " + "x".repeat(800_000);
     assertThat(call("FT.SEARCH i * RETURN 3" + large.repeat(3))).contains("over the limit");
     assertThat(call("FT.SEARCH i * RETURN 4097" + numbered(4097, " f#"))).contains("4096");
+    assertThat(call("FT.SEARCH i * RETURN 33" + numbered(33, " $" + ".a".repeat(2040) + "#")))
+        .contains("131072 bytes of JSON paths");
     assertThat(call("FT.SEARCH i * PARAMS 32770" + numbered(16_385, " p# v"))).contains("16384");
     assertThat(call("FT.CREATE j PREFIX 4097" + numbered(4097, " #") + " SCHEMA t TAG"))
         .contains("4096");

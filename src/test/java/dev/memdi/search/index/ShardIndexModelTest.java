@@ -3,6 +3,8 @@ package dev.memdi.search.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.search.shard.Hit;
 import dev.memdi.search.shard.HitMerge;
 import dev.memdi.search.shard.IndexAnswer;
 import dev.memdi.search.shard.IndexRequest.Order;
@@ -66,6 +68,7 @@ class ShardIndexModelTest {
         }
         Filter filter = filter(3);
         compareWithRows(whole, filter);
+        comparePages(whole, filter.text(), 1 + round % 20);
         compareWithShards(whole, shards, filter.text());
         compareWithShards(whole, shards, "(" + filter.text() + ")=>[KNN 5 @v $q]");
       }
@@ -113,6 +116,20 @@ class ShardIndexModelTest {
         .isEqualTo(first(40, filter, descending));
     assertThat(index.keys("(" + filter.text() + ")=>[KNN 5 @v $q]"))
         .isEqualTo(first(5, filter, Comparator.comparingInt(row -> Math.abs(row.place()))));
+  }
+
+  /** Pages have the same hits and scores as one search, and tell whether more follow. */
+  private static void comparePages(IndexFixture index, String query, int size) {
+    List<Hit> read = new ArrayList<>();
+    for (boolean hasMore = true; hasMore; ) {
+      Optional<Key> after = read.reversed().stream().findFirst().map(Hit::key);
+      var page = index.search(query, new Order.ByKey(after), size);
+      read.addAll(page.hits());
+      hasMore = page.total() > page.hits().size();
+    }
+    assertThat(read)
+        .as(query)
+        .isEqualTo(index.search(query, new Order.ByKey(Optional.empty()), 1000).hits());
   }
 
   private List<String> first(int count, Filter filter, Comparator<Row> order) {

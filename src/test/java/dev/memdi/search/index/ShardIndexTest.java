@@ -14,6 +14,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -179,6 +180,17 @@ class ShardIndexTest {
       assertThat(IndexFixture.keys(read)).isEqualTo(all);
     }
     assertThatThrownBy(() -> docs.hits("tea")).hasMessageContaining("8000 bytes");
+  }
+
+  @Test
+  void laterPageDoesNotVisitAllMatches() {
+    fill(1100);
+    docs.isLate = () -> true; // asked only after much work
+    for (String query : List.of("*", "-absent")) {
+      var page = docs.search(query, new Order.ByKey(Optional.of(Key.utf8("5"))), 2);
+      assertThat(IndexFixture.keys(page.hits())).containsExactly("50", "500");
+      assertThat(page.total()).isGreaterThan(2);
+    }
   }
 
   @Test

@@ -205,7 +205,7 @@ public final class KeyspaceRoutes {
   private static boolean isAuto(RequestContext context) {
     return context
         .text("shards")
-        .map("auto"::equals)
+        .map("auto"::equalsIgnoreCase)
         .orElseGet(
             () -> context.backend().settings().get().cluster().hasAutoShards(Keyspace.DEFAULT));
   }
