@@ -71,6 +71,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A resharding can't start; memdi status says what it waits for"
+      - alert: MemdiNeedsNodes
+        expr: max by (job) (memdi_resharding_missing_nodes) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "A keyspace can't grow until you add {{ $value }} more nodes; memdi status has the details"
       - alert: MemdiMemoryNearlyFull
         expr: (memdi_memory_used_bytes / memdi_memory_limit_bytes unless increase(memdi_evicted_keys_total[1h]) > 0) > 0.8
         for: 10m

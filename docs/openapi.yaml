@@ -880,8 +880,10 @@ paths:
       description: >-
         All or nothing where there are leaders. A leaderless keyspace runs the commands on keys that
         it runs in the Redis protocol. A blocking command waits until the request's timeout at most,
-        and then replies with null.
+        and then replies with null. A condition needs leaders, and a command that writes one key.
       parameters:
+        - $ref: '#/components/parameters/ifMatch'
+        - $ref: '#/components/parameters/ifNoneMatchWrite'
         - $ref: '#/components/parameters/keyspace'
         - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/ack'
@@ -910,6 +912,7 @@ paths:
                       a list of pairs, and a floating-point number is a string.
         '400': {$ref: '#/components/responses/invalid'}
         '408': {$ref: '#/components/responses/bodyTimeout'}
+        '412': {$ref: '#/components/responses/conditionFailed'}
         '413': {$ref: '#/components/responses/tooLarge'}
         '415': {$ref: '#/components/responses/unsupportedEncoding'}
         '422': {$ref: '#/components/responses/unprocessable'}
@@ -1005,7 +1008,9 @@ paths:
             schema: {}
       responses:
         '204':
-          description: All parts were written
+          description: All parts were written. After a condition, the ETag is the key's revision
+          headers:
+            ETag: {$ref: '#/components/headers/ETag'}
         '400': {$ref: '#/components/responses/invalid'}
         '408': {$ref: '#/components/responses/bodyTimeout'}
         '409': {$ref: '#/components/responses/impossible'}
@@ -1678,7 +1683,8 @@ paths:
       summary: Give a keyspace with leaders more or fewer shards
       parameters:
         - {name: name, in: path, required: true, description: The name of the keyspace, schema: {type: string}}
-        - {name: shards, in: query, required: true, description: The number of shards, schema: {type: integer, minimum: 1, maximum: 1024}}
+        - {name: shards, in: query, description: 'The number of shards from 1 to 1024, or auto to turn automatic growth on', schema: {type: string}}
+        - {name: postpone, in: query, description: 'In place of shards: starts no automatic growth for this time, such as 6h', schema: {type: string}}
         - $ref: '#/components/parameters/timeout'
       responses:
         '202':

@@ -162,7 +162,10 @@ public final class Memdi implements Extension {
     parts
         .catalog()
         .ifPresent(catalog -> PlacementMeters.register(board::node, catalog::assignments, meters));
-    parts.catalog().ifPresent(catalog -> ReshardingMeters.register(catalog::reshardings, meters));
+    parts
+        .catalog()
+        .ifPresent(catalog ->
+            ReshardingMeters.register(catalog::reshardings, catalog::missingNodes, meters));
     PlacementMeters.register(parts.leaders().primary(), board.node().id().name(), meters);
     if (parts.catalog().isEmpty()) {
       live.users().begin(new TreeMap<>());

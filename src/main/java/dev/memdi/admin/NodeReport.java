@@ -8,6 +8,7 @@ import dev.memdi.api.Shortage;
 import dev.memdi.api.Status;
 import dev.memdi.raft.environment.UnreadyIndexes;
 import dev.memdi.routing.Latencies;
+import dev.memdi.store.search.IndexStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -147,8 +148,8 @@ public interface NodeReport {
     return new UnreadyIndexes();
   }
 
-  default boolean isBuildingIndex(int shard) {
-    return false;
+  default List<IndexStatus> indexes(int shard) {
+    return List.of();
   }
 
   /** Why a replica's log is unusable, such as a full disk, as a text. */

@@ -37,8 +37,14 @@ public final class KeyspacesCheck extends JoinCheck {
             + "  the cluster: %s\n"
             + "  this node:   %s\n"
             + "  %sGive it the --config of the other nodes, with the same memdi.keyspaces,"
-            + " memdi.cluster.shards and memdi.cluster.durability")
-        .formatted(cluster, own, data);
+            + " memdi.cluster.shards and memdi.cluster.durability%s")
+        .formatted(
+            cluster,
+            own,
+            data,
+            cluster.contains(":8:") && own.contains(":1:")
+                ? ". If a keyspace began with shards = auto, a new node needs that too. To end its growth, run memdi keyspace reshard NAME --shards 1"
+                : "");
   }
 
   private static boolean isOnDisk(String layout) {

@@ -15,7 +15,10 @@ public final class ReshardingMeters {
     this.keyspaces = keyspaces;
   }
 
-  public static void register(Supplier<List<ReshardingStatus>> keyspaces, MeterRegistry registry) {
+  public static void register(
+      Supplier<List<ReshardingStatus>> keyspaces,
+      Supplier<Number> missingNodes,
+      MeterRegistry registry) {
     ReshardingMeters meters = new ReshardingMeters(keyspaces);
     for (ReshardingStatus.Phase phase : ReshardingStatus.Phase.values()) {
       meters
@@ -48,6 +51,9 @@ public final class ReshardingMeters {
             "warnings",
             "Keyspaces that run out of space to grow, or have a silent retired shard",
             each -> each.warning().isEmpty() ? 0 : 1)
+        .register(registry);
+    Gauge.builder("memdi.resharding.missing.nodes", missingNodes)
+        .description("Nodes to add, so that a resharding that is due has the space for its copy")
         .register(registry);
     Gauge.builder(
             "memdi.resharding.pause",

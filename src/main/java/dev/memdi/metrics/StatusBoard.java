@@ -537,8 +537,8 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   }
 
   @Override
-  public boolean isBuildingIndex(int shard) {
-    return board(shard).indexes().stream().anyMatch(it -> it.state() == IndexStatus.State.BUILDING);
+  public List<IndexStatus> indexes(int shard) {
+    return board(shard).indexes();
   }
 
   @Override

@@ -148,6 +148,7 @@ final class DriverLoop {
                                 basis.shards.serving().applyTo(initial),
                                 basis.record,
                                 basis.auto,
+                                parts.clock().epochMillis(),
                                 survey,
                                 why,
                                 next,
@@ -215,7 +216,8 @@ final class DriverLoop {
             _ -> sleep(KeyspaceDriver.POLL));
       }
       case DriverStep.Discard(var record) -> {
-        String why = record.failures() == 0 ? "its target has changed" : record.lastFailure();
+        String why =
+            record.failures().count() == 0 ? "its target has changed" : record.failures().last();
         write(
             change(basis, shards.cancelled(), record, List.of()),
             () -> LOG.info("keyspace {}: cancelled the copy: {}", name, why));

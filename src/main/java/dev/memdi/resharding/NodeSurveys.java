@@ -117,6 +117,7 @@ final class NodeSurveys {
         });
     out.putVarint(node.backups().size());
     node.backups().forEach(out::putInt);
+    node.replicas().values().forEach(replica -> put(out, replica.indexes()));
     return out.toBytes();
   }
 
@@ -129,10 +130,28 @@ final class NodeSurveys {
     Space capacity = takeSpace(in);
     SortedMap<Integer, NodeSpace.Replica> replicas = new TreeMap<>();
     for (int left = in.takeCount("replicas"); left > 0; left--) {
-      replicas.put(in.takeInt(), new NodeSpace.Replica(in.takeVarint(), takeSpace(in)));
+      replicas.put(
+          in.takeInt(),
+          new NodeSpace.Replica(in.takeVarint(), takeSpace(in), NodeSpace.Indexes.NONE));
     }
-    return new NodeSpace(
-        name, version, zone, used, capacity, replicas, in.takeList("backups", in::takeInt));
+    List<Integer> backups = in.takeList("backups", in::takeInt);
+    if (in.remaining() > 0) { // 0.4.0 ends here
+      replicas.replaceAll((_, it) -> new NodeSpace.Replica(it.keys(), it.size(), takeIndexes(in)));
+    }
+    return new NodeSpace(name, version, zone, used, capacity, replicas, backups);
+  }
+
+  private static void put(ByteWriter out, NodeSpace.Indexes indexes) {
+    out.putInt(indexes.usable());
+    out.putInt(indexes.building());
+    out.putInt(indexes.failed());
+    out.putInt(indexes.permille());
+    out.putVarint(indexes.fixedBytes());
+  }
+
+  private static NodeSpace.Indexes takeIndexes(ByteReader in) {
+    return new NodeSpace.Indexes(
+        in.takeInt(), in.takeInt(), in.takeInt(), in.takeInt(), in.takeVarint());
   }
 
   private static void put(ByteWriter out, Space space) {

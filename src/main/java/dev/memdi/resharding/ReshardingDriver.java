@@ -4,6 +4,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.api.resharding.ReshardingRecord;
 import dev.memdi.api.resharding.ReshardingRules;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.catalog.command.ReshardingPlanner;
@@ -18,7 +19,10 @@ import dev.memdi.config.ReshardingSettings;
 import dev.memdi.resharding.copy.CopyAttempt;
 import dev.memdi.resharding.core.CapacityPlan;
 import dev.memdi.resharding.core.ClusterSurvey;
+import dev.memdi.resharding.core.Growth;
 import dev.memdi.resharding.core.NodeSpace;
+import dev.memdi.resharding.core.Remedy;
+import dev.memdi.resharding.core.ShardSizes;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardRouter;
 import dev.memdi.routing.watch.LegacyWatches;
@@ -222,6 +226,11 @@ public final class ReshardingDriver extends AbstractBehavior<ReshardingDriver.Co
     loops.keySet().removeAll(ended.keySet());
   }
 
+  private static int automatic(Growth growth) {
+    int fitting = growth.fitting(growth.target());
+    return fitting > 0 ? fitting : growth.target();
+  }
+
   private CompletionStage<Preview> preview(Check check) {
     ClusterConditions cluster = new ClusterConditions(check.catalog, view, parts.cluster());
     KeyspaceShards present = check.catalog.keyspaces().shardsOf(check.initial);
@@ -229,21 +238,35 @@ public final class ReshardingDriver extends AbstractBehavior<ReshardingDriver.Co
         present.retired().isEmpty()
             ? ""
             : ". The shards from before the last resharding still take space, and are dropped within minutes";
+    ReshardingRecord record = ReshardingEntries.read(check.catalog, check.initial.name());
     var obstacle = new ShardRequests(parts.routers()).obstacle(present.serving());
     var watch = parts.legacyWatch(check.initial.name());
     return surveys
         .ask(view)
         .thenCompose(answers -> {
           ClusterSurvey survey = cluster.survey(check.initial, answers);
-          CapacityPlan plan = CapacityPlan.of(survey, present.serving(), check.shards);
+          int shards =
+              check.shards > 0 ? check.shards : automatic(new Growth(survey, present.serving()));
+          if (shards == 0) {
+            return CompletableFuture.completedFuture(
+                new Preview(0, Optional.empty(), List.of(), List.of()));
+          }
+          ShardSizes sizes =
+              record.target() == shards
+                  ? new ShardSizes(present.serving(), shards, record.failures().largeShards())
+                  : ShardSizes.even(present.serving(), shards);
+          CapacityPlan plan = CapacityPlan.of(survey, sizes);
           Optional<String> shortage =
               cluster
-                  .excess(check.initial, check.shards)
-                  .or(() -> plan.shortage().map(why -> why + hint));
+                  .excess(check.initial, shards)
+                  .or(() ->
+                      plan.shortage()
+                          .map(why -> why + ". " + Remedy.of(survey, sizes).text() + hint));
           return obstacle.thenCombine(
               watch,
               (own, warning) ->
                   new Preview(
+                      shards,
                       shortage,
                       plan.needs(),
                       Stream.concat(

@@ -68,7 +68,7 @@ final class WaitingCalls {
     @Nullable Assurance assurance; // of that attempt
     @Nullable PendingOperation attempt; // in flight
     boolean diverted; // the attempt in flight
-    boolean isLarge; // too large to be diverted
+    boolean usesLog; // it is too large to be diverted, or the coordinator was too slow
     boolean busy; // an attempt is in flight, or the waiter backs off after one
     boolean stalled; // one of its shards does not answer, so others need not wait for it
 
@@ -315,7 +315,7 @@ final class WaitingCalls {
     boolean diverts =
         waiter.queues.keySet().stream().anyMatch(queue -> queue.diverted > 0)
             || core.scripted().shouldDivert(waiter.call.request(), clock.nanos());
-    attempt(waiter, diverts && !waiter.isLarge && waiter.call.shards() == null);
+    attempt(waiter, diverts && !waiter.usesLog && waiter.call.shards() == null);
   }
 
   private void attempt(Waiter waiter, boolean diverts) {
@@ -347,14 +347,37 @@ final class WaitingCalls {
     waiter.queues.keySet().forEach(queue -> queue.diverted += diverts ? 1 : 0);
     waiter.queues.replaceAll((queue, _) ->
         Math.max(queue.changed, waiter.isAtCoordinator() ? call.reached(queue.key) : -1));
+    if (diverts && blocked == null) {
+      withdrawAfterPause(waiter, clock.nanos());
+    }
     host.flushSoon();
   }
 
+  /** Only its first answer tells a call's timeout, so that must not wait for a long script. */
+  private void withdrawAfterPause(Waiter waiter, long sentNanos) {
+    PendingOperation attempt = waiter.attempt;
+    Duration left = PAUSE.minusNanos(clock.nanos() - sentNanos);
+    if (left.isPositive()) {
+      host.schedule(waiter, left, () -> withdrawAfterPause(waiter, sentNanos));
+    } else if (attempt != null) {
+      waiter.usesLog = true;
+      core.requests().withdraw(attempt, BlockingCall.CANCELLED);
+      host.flushSoon();
+    }
+  }
+
   private void attemptEnded(Waiter waiter, Outcome outcome) {
+    boolean wasFirstDiverted = waiter.diverted && waiter.blocked == null;
+    if (wasFirstDiverted) {
+      host.unschedule(waiter);
+    }
     answered(waiter, outcome);
     if (waiter.diverted) {
       waiter.diverted = false;
       waiter.queues.keySet().forEach(queue -> queue.diverted--);
+    }
+    if (wasFirstDiverted && waiter.usesLog && waiter.blocked == null) {
+      attempt(waiter);
     }
   }
 
@@ -375,7 +398,7 @@ final class WaitingCalls {
       case Outcome.Done(Result.Many _, _) -> {} // it was withdrawn in time
       case Outcome.Refused _ when waiter.stalled -> pause(waiter);
       case Outcome.Refused(Refusal.TooLarge _) when waiter.diverted -> {
-        waiter.isLarge = true;
+        waiter.usesLog = true;
         pause(waiter);
       }
       case Outcome.Refused(Refusal refusal) when waitsOn(waiter, refusal) -> {}

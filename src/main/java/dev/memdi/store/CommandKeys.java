@@ -17,6 +17,7 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.StringView;
+import dev.memdi.command.document.IncompleteDocumentException;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.engine.EngineException;
 import dev.memdi.store.eviction.KeyAccesses;
@@ -149,6 +150,10 @@ final class CommandKeys implements Keys {
       return new Result.Failed(e.refusal());
     } catch (EngineException e) {
       throw e;
+    } catch (IncompleteDocumentException e) {
+      // With this ending it undoes its transaction, as the error of earlier releases does.
+      String line = "ERR %s. Finish its restore, or delete the key".formatted(e.getMessage());
+      return new Result.Failed(Refusal.Invalid.ofCommand(line + OwnRefusals.SCRIPT_LIMIT));
     } catch (RuntimeException e) {
       String line =
           "ERR '%s' %s (%s), and changed nothing"

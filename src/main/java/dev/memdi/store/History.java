@@ -142,9 +142,6 @@ final class History {
     first = newFirst;
     lastRemoval = newFirst - 1;
     skips.clear();
-    if (feed != null) {
-      feed.replaced();
-    }
   }
 
   /**

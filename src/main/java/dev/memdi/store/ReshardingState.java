@@ -33,6 +33,7 @@ final class ReshardingState {
   private final History history;
   private final WriteTransaction transaction;
   private ShardLifecycle lifecycle = ShardLifecycle.INITIAL;
+  private LoadApplier.Listener loads = (_, _) -> {};
 
   ReshardingState(
       ReshardingRules rules,
@@ -47,6 +48,10 @@ final class ReshardingState {
     this.pops = pops;
     this.history = history;
     this.transaction = transaction;
+  }
+
+  void reportLoadsTo(LoadApplier.Listener listener) {
+    loads = listener;
   }
 
   ShardLifecycle lifecycle() {
@@ -171,6 +176,6 @@ final class ReshardingState {
 
   private void applyRows(ReshardingMessage.Load load, long index) {
     transaction.budget().spend(load.rows().length() / 16); // first, since nothing undoes a load
-    LoadApplier.apply(load.rows(), table, index, rules);
+    LoadApplier.apply(load.rows(), table, index, rules, loads);
   }
 }

@@ -113,6 +113,7 @@ public final class StateMachine implements WaitedKeys.Source {
 
   void reportChangesTo(IndexFeed feed) {
     history.reportTo(feed);
+    resharding.reportLoadsTo(feed::loaded);
   }
 
   /** Changes the size of the history, to at most that many bytes. */

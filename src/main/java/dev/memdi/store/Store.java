@@ -264,6 +264,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
         new IndexFeed(
             indexHost,
             table,
+            state::stamp,
             task -> self.tell(new ForIndexes(task)),
             cause -> self.tell(new Damaged(cause)));
     state.reportChangesTo(indexes);
@@ -501,6 +502,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   private void install(ShardSnapshot snapshot) {
     if (state.install(snapshot)) {
+      indexes.replaced();
       publishedTable.changed(state, bounds);
       listener.installed(state);
       wakeWatches();
@@ -516,7 +518,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   }
 
   private void changed() {
-    indexes.followDefinitions(getContext(), state.lifecycle().isOpen());
+    indexes.followDefinitions(getContext(), state.lifecycle());
     if (reads.haveToWait()) {
       run(reads.review(), this::scheduleOwnWork);
     } else {

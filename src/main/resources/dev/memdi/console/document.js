@@ -10,6 +10,7 @@ import { bytes } from './units.js';
 export const DOCUMENT = 'ReJSON-RL';
 
 const LONGEST = 4 << 20; // a longer document is not loaded
+const ATTEMPTS = 5; // of a change, while others change the document too
 const APPEND = '[]'; // ends the path of an array that gets a new element
 
 const utf8 = (text) => new TextEncoder().encode(text);
@@ -107,28 +108,37 @@ export async function readDocument(place, rows, first = 0) {
   return { count: length, elements, next: nodes.length > first + rows ? first + rows : undefined };
 }
 
-/** An index may have another element by now. This check may miss a change at the same moment. */
-async function requireUnchanged(place, { expected: { path, text } }) {
-  if ((await call(place, 'JSON.GET', path)) !== `[${text}]`) {
-    throw new Error(`Somebody else has changed ${path}. Nothing is changed: choose the value again.`);
+/**
+ * Runs a command only at a revision at which the node was unchanged: an index may have another
+ * element by now. Changes elsewhere in the document only repeat the comparison.
+ */
+async function callIfUnchanged(place, { expected: { path, text } }, ...command) {
+  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    const head = await ask(`kv/${place.key}`, { method: 'HEAD', query: { keyspace: place.keyspace } });
+    if ((await call(place, 'JSON.GET', path)) !== `[${text}]`) {
+      throw new Error(`Somebody else has changed ${path}. Nothing is changed: choose the value again.`);
+    }
+    try {
+      return await call({ ...place, ifMatch: head.headers.get('ETag') }, ...command);
+    } catch (problem) {
+      if (problem.status !== 412) {
+        throw problem;
+      }
+    }
   }
+  throw new Error('Others keep changing this document. Nothing is changed: try again.');
 }
 
 /** Replaces a node that has a `value`, or adds a member or an element. */
 export async function writeValue(place, node, content) {
   const path = textIn(node.nameBytes);
-  if (node.value) {
-    await requireUnchanged(place, node);
-  }
-  const reply = path.endsWith(APPEND)
-    ? await call(place, 'JSON.ARRAPPEND', path.slice(0, -APPEND.length), content)
-    : await call(place, 'JSON.SET', path, content, node.value ? 'XX' : 'NX');
+  const command = path.endsWith(APPEND)
+    ? ['JSON.ARRAPPEND', path.slice(0, -APPEND.length), content]
+    : ['JSON.SET', path, content, node.value ? 'XX' : 'NX'];
+  const reply = await (node.value ? callIfUnchanged(place, node, ...command) : call(place, ...command));
   if (![reply].flat().some(Boolean)) {
     throw new Error(`Nothing is saved: ${path} exists already, or its object or array does not.`);
   }
 }
 
-export async function removeValue(place, node) {
-  await requireUnchanged(place, node);
-  await call(place, 'JSON.DEL', node.path);
-}
+export const removeValue = (place, node) => callIfUnchanged(place, node, 'JSON.DEL', node.path);

@@ -15,11 +15,12 @@ export const keyOf = ({ key }) =>
   Uint8Array.from(key.match(/%[0-9a-f]{2}|[^]/gi) ?? [], (part) =>
     part.length > 1 ? parseInt(part.slice(1), 16) : part.charCodeAt(0));
 
-/** Runs a command on the key; `name` may have a subcommand. */
+/** Runs a command on the key; `name` may have a subcommand. `place.ifMatch` is a required ETag. */
 export async function call(place, name, ...rest) {
   const words = [...name.split(' '), keyOf(place), ...rest].map(wordOf);
   const query = { keyspace: place.keyspace };
-  return (await json('command', { method: 'POST', query, body: JSON.stringify({ words }) })).reply;
+  const headers = place.ifMatch ? { 'If-Match': place.ifMatch } : {};
+  return (await json('command', { method: 'POST', query, headers, body: JSON.stringify({ words }) })).reply;
 }
 
 /**

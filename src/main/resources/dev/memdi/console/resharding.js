@@ -39,17 +39,22 @@ export function openResharding(keyspace, shards) {
 
 byId('reshard-close').addEventListener('click', () => form.parentElement.close());
 
-form.addEventListener('submit', async (event) => {
-  event.preventDefault();
-  byId('reshard-start').disabled = true;
+async function send(button, wish) {
+  button.disabled = true;
   try {
-    const query = { shards: form.elements.shards.valueAsNumber, timeout: '15s' };
     const path = `cluster/keyspaces/${encode(chosen)}/resharding`;
-    const { message, obstacles } = await json(path, { method: 'PUT', query, patience: 60_000 });
+    const { message, obstacles } = await json(path, { method: 'PUT', query: { ...wish, timeout: '15s' }, patience: 60_000 });
     form.parentElement.close();
     report(`${message}.`, obstacles);
   } catch (problem) {
     say(byId('reshard-news'), newsOf(problem));
   }
-  byId('reshard-start').disabled = false;
+  button.disabled = false;
+}
+
+byId('reshard-postpone').addEventListener('click', ({ target }) => send(target, { postpone: '6h' }));
+byId('reshard-auto').addEventListener('click', ({ target }) => send(target, { shards: 'auto' }));
+form.addEventListener('submit', (event) => {
+  event.preventDefault();
+  send(byId('reshard-start'), { shards: form.elements.shards.valueAsNumber });
 });

@@ -63,7 +63,11 @@ class ClusterConditionsTest {
             "z",
             new Space(1, 2),
             new Space(3, Long.MAX_VALUE),
-            new TreeMap<>(Map.of(4, new NodeSpace.Replica(5, new Space(6, 7)))),
+            new TreeMap<>(
+                Map.of(
+                    4,
+                    new NodeSpace.Replica(
+                        5, new Space(6, 7), new NodeSpace.Indexes(9, 10, 11, 12, 13)))),
             List.of(8)));
   }
 

@@ -215,11 +215,22 @@ class ShardSessionTest {
   @Test
   void anAttemptDoesNotOvertakeADivertedOne() {
     runScript();
+    nanos.addAndGet(200_000_000);
     block("BLPOP k 0", _ -> {});
     expectWrite(BurstContent.EXECS);
-    nanos.addAndGet(300_000_000);
+    nanos.addAndGet(60_000_000);
     block("BLPOP k 0", _ -> {});
     expectWrite(BurstContent.EXECS);
+  }
+
+  @Test
+  void firstAttemptLeavesACoordinatorThatIsBusyWithALongScript() {
+    runScript();
+    block("BLPOP k 1", _ -> {});
+    expectWrite(BurstContent.EXECS);
+    nanos.addAndGet(100_000_000);
+    answer(expectWrite(BurstContent.PLAIN), 2, done(new Result.Many(List.of()))); // withdrawn
+    expectWrite(BurstContent.PLAIN);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Clock;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Database;
@@ -15,9 +16,14 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.api.resharding.ReshardingMessage;
+import dev.memdi.api.resharding.ReshardingRules;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.RandomCalls;
 import dev.memdi.engine.SimEngine;
+import dev.memdi.routing.memory.HeapGuard;
 import dev.memdi.search.StoredIndex;
 import dev.memdi.search.index.IndexFactory;
 import dev.memdi.search.shard.IndexAnswer;
@@ -26,6 +32,9 @@ import dev.memdi.search.shard.IndexRequest;
 import dev.memdi.search.shard.SearchOptions;
 import dev.memdi.store.capacity.DataMemory;
 import dev.memdi.store.capacity.KeyspaceUse;
+import dev.memdi.store.load.LoadPage;
+import dev.memdi.store.load.TableCopy;
+import dev.memdi.store.load.TableFeed;
 import dev.memdi.store.search.IndexFeed;
 import dev.memdi.store.search.IndexHost;
 import dev.memdi.store.search.IndexMemory;
@@ -42,8 +51,10 @@ import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -65,6 +76,7 @@ class IndexFeedTest {
   private int reconciliations;
   private boolean breaks;
   private long now;
+  private long startedAt;
   private long answerBytes = StoreBounds.DEFAULT.answerBytes();
   private long sequence = 1_000_000;
   private TestStore store = store(Optional.empty());
@@ -99,15 +111,29 @@ class IndexFeedTest {
             clock ->
                 new IndexHost(
                     "a",
-                    "default",
+                    new ShardGeneration(0, 1),
                     0,
-                    clock,
+                    startedLater(clock),
                     rules,
                     IndexFactory.serial(),
                     indexMemory,
                     _ -> {},
                     it -> status = it))
         .lead(0);
+  }
+
+  private Clock startedLater(Clock clock) {
+    return new Clock() {
+      @Override
+      public long nanos() {
+        return clock.nanos();
+      }
+
+      @Override
+      public long epochMillis() {
+        return startedAt;
+      }
+    };
   }
 
   @Test
@@ -287,6 +313,27 @@ class IndexFeedTest {
   }
 
   @Test
+  void heapThatStaysFullFailsTheLargestIndexWhateverWasCounted() {
+    fill(500);
+    create("large", "d:");
+    create("small", "d:1");
+    settle();
+    HeapGuard guard = new HeapGuard();
+    guard.relievedBy(indexMemory::shedLargest);
+    guard.collected(990_000, 1_000_000, true);
+    settle();
+    assertThat(states()).containsOnly(IndexStatus.State.READY);
+    guard.collected(990_000, 1_000_000, true);
+    settle();
+    assertThat(states()).containsExactly(IndexStatus.State.FAILED, IndexStatus.State.READY);
+
+    store.pass(60_000);
+    put("d:0", "y");
+    settle();
+    assertThat(states()).containsOnly(IndexStatus.State.READY);
+  }
+
+  @Test
   void buildThatDoesNotFitSparesALargerIndexThatServes() {
     fill(500);
     create("large", "d:");
@@ -433,6 +480,127 @@ class IndexFeedTest {
     store.index(3);
     assertThat(states()).containsExactly(IndexStatus.State.BUILDING);
     return answers();
+  }
+
+  @Test
+  void loadingShardBuildsItsIndexAndAnswersAsSoonAsItOpens() {
+    create("i", "d:");
+    fill(200);
+    Copy copy = new Copy();
+    copy.round(this::settle);
+    assertThat(status.get()).singleElement().extracting(IndexStatus::documents).isEqualTo(200L);
+
+    copy.atSource(() -> write(new Operation.Delete(Key.utf8("d:7"), Condition.ALWAYS)));
+    copy.atSource(() -> put("d:8", "y"));
+    copy.round(this::settle);
+    reconciliations = 0;
+    write(new ReshardingMessage.Open().operation());
+    ask("i", query("@t:{x}"));
+    store.index(1);
+    assertThat(lines(answers())).hasSize(198);
+    assertThat(reconciliations).isZero();
+  }
+
+  /** The indexed field of the large hash comes in its last load. Other keys hide that load. */
+  @ParameterizedTest(name = "{0} other keys")
+  @ValueSource(ints = {0, 100})
+  void documentThatSpansLoadsIsIndexedWhole(int others) {
+    create("i", "d:");
+    Copy copy = new Copy();
+    copy.round(this::settle);
+    String fields =
+        IntStream.range(0, 300).mapToObj(i -> " f" + i + " 0").collect(Collectors.joining());
+    copy.atSource(() -> step(RandomCalls.of("HSET d:!" + fields + " t y")));
+    copy.atSource(() -> fill(others));
+    copy.round(() -> {
+      if (status.get().getFirst().documents() == 0) {
+        settle();
+      }
+    });
+    write(new ReshardingMessage.Open().operation());
+    assertThat(search("@t:{y}")).singleElement().asString().startsWith("d:! ");
+  }
+
+  /** Copies the present store into a loading one, which becomes the present one. */
+  private final class Copy {
+    private final TestStore source = store;
+    private final LoadPage page = new LoadPage(0);
+    private final TableFeed feed = new TableFeed(LIMIT);
+    private final TableCopy rows =
+        new TableCopy(
+            new ShardGeneration(1, 1), new TreeMap<>(Map.of(0, page)), 500, ReshardingRules.ALL);
+    private long loads;
+
+    Copy() {
+      store = store(Optional.empty());
+      write(new ReshardingMessage.BeginLoading().operation());
+    }
+
+    void atSource(Runnable writes) {
+      TestStore target = store;
+      store = source;
+      writes.run();
+      store = target;
+    }
+
+    void round(Runnable afterLoad) {
+      List<TableFeed.Capture> captures = new ArrayList<>();
+      source.publishedTable.withTable(
+          (table, index) -> captures.add(feed.next(table, index).orElseThrow()));
+      source.index(0);
+      TableCopy.Round round = rows.begin(captures.getFirst());
+      while (round.hasChanges() || !rows.isScanned()) {
+        if (round.hasChanges()) {
+          round.writeChanges();
+        } else {
+          round.scan();
+        }
+        write(new ReshardingMessage.Load(0, ++loads, page.take()).operation());
+        afterLoad.run();
+      }
+    }
+  }
+
+  @Test
+  void buildReservesWhatItWillNeedAgainstWritesButEvictsNothing() {
+    fill(1000);
+    create("i", "d:");
+    settle();
+    long built = memory.used();
+    write(new Operation.Delete(definitionKey("i"), Condition.ALWAYS));
+
+    memory.share(1).heldBy(true, _ -> false);
+    memory.share(1).changed(LIMIT - built * 8 / 10);
+    startedAt = 1_000; // after the entries that it replays
+    store = store(Optional.empty());
+    fill(1000);
+    create("i", "d:");
+    store.pass(IndexFeed.INTERVAL.toMillis());
+    store.index(5);
+    assertThat(memory.used()).isLessThan(LIMIT - built / 2);
+    assertThat(memory.room(1)).isEqualTo(WriteBounds.Room.FULL);
+    store.index(ALL);
+    assertThat(states()).containsExactly(IndexStatus.State.READY);
+
+    write(new Operation.Delete(definitionKey("i"), Condition.ALWAYS));
+    assertThat(memory.room(1)).isEqualTo(WriteBounds.Room.FREE);
+  }
+
+  @ParameterizedTest(name = "a cache: {0}")
+  @ValueSource(booleans = {false, true})
+  void newIndexFailsBeforeAnotherKeyspaceEvictsOrIsRefused(boolean isCache) {
+    DataMemory.Share other = memory.share(1);
+    other.heldBy(true, _ -> false);
+    other.relievedBy(() -> isCache);
+    other.changed(LIMIT * (isCache ? 78 : 93) / 100);
+    fill(1500);
+    create("i", "d:");
+    settle();
+    assertThat(states()).containsExactly(IndexStatus.State.FAILED);
+    assertThat(memory.room(1)).isEqualTo(WriteBounds.Room.FREE);
+
+    other.changed(-LIMIT / 5);
+    assertThat(search("@t:{y}")).isEmpty();
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.memdi.store;
 
 import dev.memdi.api.Clock;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.search.index.IndexFactory;
 import dev.memdi.store.capacity.DataMemory;
 import dev.memdi.store.search.IndexHost;
@@ -14,7 +15,7 @@ public final class IndexHosts {
   public static IndexHost unused(Clock clock) {
     return new IndexHost(
         "a",
-        "default",
+        new ShardGeneration(0, 1),
         0,
         clock,
         SearchRules.SOUND,

@@ -34,6 +34,7 @@ public sealed interface AdminCommand {
       case LimitKeyspace c -> "limit-keyspace";
       case ChangeEngine c -> "change-engine";
       case ReshardKeyspace c -> "reshard-keyspace";
+      case GrowKeyspace c -> "grow-keyspace";
       case CancelResharding c -> "cancel-resharding";
       case DropKeyspace c -> "drop-keyspace";
       case FreezeKeyspace c -> "freeze-keyspace";
@@ -65,6 +66,8 @@ public sealed interface AdminCommand {
       case LimitKeyspace c -> c.name();
       case ChangeEngine c -> c.name() + " to " + c.engine();
       case ReshardKeyspace c -> c.name() + " to " + c.shards();
+      case GrowKeyspace c ->
+          c.name() + (c.delayMillis() > 0 ? " after " + c.delayMillis() + " ms" : "");
       case CancelResharding c -> c.name();
       case DropKeyspace c -> c.name();
       case FreezeKeyspace c -> c.name();
@@ -170,6 +173,13 @@ public sealed interface AdminCommand {
    * the background, and retries after failures; {@link ReshardingStatus} shows the progress.
    */
   record ReshardKeyspace(String name, int shards) implements AdminCommand {}
+
+  /**
+   * Turns a keyspace's automatic growth on. With a delay of 0, growth that is needed starts at
+   * once. Otherwise none starts until the delay has passed, and one that has not switched is
+   * cancelled.
+   */
+  record GrowKeyspace(String name, long delayMillis) implements AdminCommand {}
 
   /** Cancels a resharding that has not switched yet, and ends the keyspace's automatic growth. */
   record CancelResharding(String name) implements AdminCommand {}

@@ -149,6 +149,7 @@ public final class CatalogAdministration implements CommandExecutor {
       case AdminCommand.DropKeyspace(String name) -> keyspaces().drop(name);
       case AdminCommand.ReshardKeyspace(String name, int shards) ->
           resharding().reshard(name, shards);
+      case AdminCommand.GrowKeyspace(String name, long delay) -> resharding().grow(name, delay);
       case AdminCommand.CancelResharding(String name) -> resharding().cancel(name);
       case AdminCommand.FreezeKeyspace(String name) -> freezes().freeze(name);
       case AdminCommand.ThawKeyspace(String name) -> freezes().thaw(name);

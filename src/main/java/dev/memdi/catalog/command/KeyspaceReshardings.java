@@ -5,6 +5,7 @@ import static dev.memdi.catalog.command.CatalogClient.impossible;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
+import dev.memdi.api.Operation;
 import dev.memdi.api.admin.ReshardingStatus;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.ReshardingRecord;
@@ -15,6 +16,7 @@ import dev.memdi.catalog.entry.ReshardingEntries;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.routing.Administration.Verdict;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
@@ -67,9 +69,7 @@ record KeyspaceReshardings(
       return answer(
           new Verdict.Accepted(ReshardingEntries.status(catalog, settings, initial).summary()));
     } else if (present.loading().isPresent() && running != 0) {
-      return impossible(
-          "keyspace %1$s is being resharded to %2$d: wait for that, or run memdi keyspace reshard %1$s --cancel"
-              .formatted(name, running));
+      return isBusy(name, running);
     } else if (shards == present.serving().shards()) {
       return answer(new Verdict.Accepted("keyspace %s keeps its %s".formatted(name, count)));
     }
@@ -90,6 +90,60 @@ record KeyspaceReshardings(
                             ? Stream.concat(preview.needs().stream(), preview.obstacles().stream())
                                 .toList()
                             : preview.obstacles())));
+  }
+
+  /** Turns automatic growth on. Without a delay, growth that is needed starts at once. */
+  CompletionStage<Verdict> grow(String name, long delayMillis) {
+    return withKeyspace(
+        name,
+        (catalog, initial) -> {
+          ReshardingRecord before = ReshardingEntries.read(catalog, name);
+          Supplier<CompletionStage<Verdict>> retry = () -> grow(name, delayMillis);
+          if (before.manual() && before.target() > 0) {
+            return isBusy(name, before.target());
+          } else if (delayMillis > 0) {
+            ReshardingRecord later =
+                before.growingFrom(client.deadline().clock().epochMillis() + delayMillis);
+            var done =
+                new Verdict.Accepted("keyspace %s: %s".formatted(name, later.postponement()));
+            return write(
+                ReshardingEntries.writeAuto(catalog, settings, name, later),
+                () -> answer(done),
+                retry);
+          } else if (before.target() > 0) {
+            return answer(
+                new Verdict.Accepted(
+                    ReshardingEntries.status(catalog, settings, initial).summary()));
+          }
+          return planner
+              .preview(catalog, initial, 0)
+              .thenCompose(preview -> growNow(catalog, name, preview, retry));
+        });
+  }
+
+  private CompletionStage<Verdict> growNow(
+      ClusterCatalog catalog,
+      String name,
+      ReshardingPlanner.Preview preview,
+      Supplier<CompletionStage<Verdict>> retry) {
+    ReshardingRecord growing = ReshardingEntries.read(catalog, name).growingFrom(0);
+    boolean starts = preview.shards() > 0 && preview.shortage().isEmpty();
+    var done =
+        new Verdict.Accepted(
+            "keyspace %s grows by itself".formatted(name)
+                + (starts ? ", and will have %d shards".formatted(preview.shards()) : ""),
+            preview.shortage().map(List::of).orElse(preview.obstacles()));
+    return write(
+        ReshardingEntries.writeAuto(
+            catalog, settings, name, starts ? growing.started(preview.shards()) : growing),
+        () -> answer(done),
+        retry);
+  }
+
+  private static CompletionStage<Verdict> isBusy(String name, int target) {
+    return impossible(
+        "keyspace %1$s is being resharded to %2$d: wait for that, or run memdi keyspace reshard %1$s --cancel"
+            .formatted(name, target));
   }
 
   CompletionStage<Verdict> cancel(String name) {
@@ -126,9 +180,6 @@ record KeyspaceReshardings(
         });
   }
 
-  /**
-   * Retries after a conflict, which is common: the driver writes its progress to the same entry.
-   */
   private CompletionStage<Verdict> setTarget(
       String name, int shards, Supplier<CompletionStage<Verdict>> whenKnown) {
     return withKeyspace(
@@ -138,15 +189,28 @@ record KeyspaceReshardings(
           boolean isReached = present.loading().isEmpty() && present.serving().shards() == shards;
           ReshardingRecord state =
               ReshardingEntries.read(catalog, name).requested(isReached ? 0 : shards);
-          return client.write(
+          return write(
               ReshardingEntries.write(catalog, name, state),
-              result -> spread.accept(result, "").thenCompose(_ -> whenKnown.get()),
-              () ->
-                  client.deadline().isNear()
-                      ? impossible("other commands keep changing the keyspaces: try again")
-                      : setTarget(name, shards, whenKnown),
-              "the command can be retried");
+              whenKnown,
+              () -> setTarget(name, shards, whenKnown));
         });
+  }
+
+  /**
+   * Retries after a conflict, which is common: the driver writes its progress to the same entry.
+   */
+  private CompletionStage<Verdict> write(
+      Operation.Write write,
+      Supplier<CompletionStage<Verdict>> whenKnown,
+      Supplier<CompletionStage<Verdict>> retry) {
+    return client.write(
+        write,
+        result -> spread.accept(result, "").thenCompose(_ -> whenKnown.get()),
+        () ->
+            client.deadline().isNear()
+                ? impossible("other commands keep changing the keyspaces: try again")
+                : retry.get(),
+        "the command can be retried");
   }
 
   private CompletionStage<Verdict> withKeyspace(String name, Command command) {

@@ -11,6 +11,10 @@ import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.config.ClusterSettings;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The entries with the {@link ReshardingRecord} of keyspaces. Most keyspaces have none. */
@@ -19,6 +23,7 @@ public final class ReshardingEntries {
   private static final String PREFIX = "keyspace-resharding/";
 
   private static final String AUTO = "auto";
+  private static final Pattern LARGE_SHARD = Pattern.compile("([0-9]{1,4}):([0-9]{1,9})");
 
   private ReshardingEntries() {}
 
@@ -90,8 +95,8 @@ public final class ReshardingEntries {
         progress.copied(),
         progress.total(),
         progress.obstacle(),
-        state.failures(),
-        state.lastFailure(),
+        state.failures().count(),
+        state.failures().last(),
         state.pauseMillis(),
         shards.retired().stream().mapToInt(ShardGeneration::shards).sum(),
         isAuto || !shards.retired().isEmpty() ? progress.warning() : "");
@@ -102,15 +107,34 @@ public final class ReshardingEntries {
     return new ReshardingRecord(
         (int) entry.number("target"),
         Boolean.parseBoolean(entry.field("manual")),
-        (int) entry.number("failures"),
-        entry.field("failure"),
+        entry.number("postponed-until"),
+        new ReshardingRecord.Failures(
+            (int) entry.number("failures"), entry.field("failure"), largeShards(entry)),
         entry.field("pause").isEmpty() ? Optional.empty() : Optional.of(entry.number("pause")),
         new ReshardingRecord.Progress(
             entry.number("copied"),
             entry.number("total"),
             Boolean.parseBoolean(entry.field("caught-up")),
             entry.field("obstacle"),
-            entry.field("warning")));
+            entry.field("warning"),
+            (int) entry.number("missing-nodes")));
+  }
+
+  private static SortedMap<Integer, Integer> largeShards(CatalogEntry entry) {
+    SortedMap<Integer, Integer> shards = new TreeMap<>();
+    LARGE_SHARD
+        .matcher(entry.field("large-shards"))
+        .results()
+        .forEach(it -> shards.put(Integer.valueOf(it.group(1)), Integer.valueOf(it.group(2))));
+    return shards;
+  }
+
+  /** The most nodes that any keyspace lacks for a resharding that is due. */
+  public static int missingNodes(ClusterCatalog catalog, ClusterSettings settings) {
+    return keyspaces(catalog, settings).stream()
+        .mapToInt(keyspace -> read(catalog, keyspace.name()).progress().missingNodes())
+        .max()
+        .orElse(0);
   }
 
   /**
@@ -119,31 +143,54 @@ public final class ReshardingEntries {
    */
   public static Operation.Write write(
       ClusterCatalog catalog, String keyspace, ReshardingRecord state) {
+    return guarded(catalog, change(catalog, keyspace, state));
+  }
+
+  /** Like {@link #write}, and gives the keyspace {@code shards = auto} if it lacks that. */
+  public static Operation.Write writeAuto(
+      ClusterCatalog catalog, ClusterSettings settings, String keyspace, ReshardingRecord state) {
+    Key key = keyOf(keyspace);
+    return settings.hasAutoShards(keyspace)
+        ? write(catalog, keyspace, state)
+        : guarded(catalog, change(catalog, key, catalog.entry(key).with(AUTO, "true"), state));
+  }
+
+  private static Operation.Write guarded(ClusterCatalog catalog, Operation.Change change) {
     return new Operation.Batch(
         List.of(
             new Operation.Check(
                 ClusterCatalog.KEYSPACES, catalog.unchanged(ClusterCatalog.KEYSPACES))),
-        List.of(change(catalog, keyspace, state)));
+        List.of(change));
   }
 
   /** Sets a state within a batch, which fails if the state has changed since {@code catalog}. */
   public static Operation.Change change(
       ClusterCatalog catalog, String keyspace, ReshardingRecord state) {
-    Key key = keyOf(keyspace);
+    return change(catalog, keyOf(keyspace), catalog.entry(keyOf(keyspace)), state);
+  }
+
+  private static Operation.Change change(
+      ClusterCatalog catalog, Key key, CatalogEntry before, ReshardingRecord state) {
     ReshardingRecord.Progress progress = state.progress();
+    String largeShards =
+        state.failures().largeShards().entrySet().stream()
+            .map(it -> it.getKey() + ":" + it.getValue())
+            .collect(Collectors.joining(","));
     CatalogEntry entry =
-        catalog
-            .entry(key)
+        before
             .with("target", Integer.toString(state.target()))
             .with("manual", Boolean.toString(state.manual()))
-            .with("failures", Integer.toString(state.failures()))
-            .with("failure", state.lastFailure())
+            .with("postponed-until", Long.toString(state.postponedUntil()))
+            .with("failures", Integer.toString(state.failures().count()))
+            .with("failure", state.failures().last())
+            .with("large-shards", largeShards)
             .with("pause", state.pauseMillis().map(Object::toString).orElse(""))
             .with("copied", Long.toString(progress.copied()))
             .with("total", Long.toString(progress.total()))
             .with("caught-up", Boolean.toString(progress.caughtUp()))
             .with("obstacle", progress.obstacle())
-            .with("warning", progress.warning());
+            .with("warning", progress.warning())
+            .with("missing-nodes", Integer.toString(progress.missingNodes()));
     return new Operation.Set(key, entry.toBytes(), Expiry.NEVER, catalog.unchanged(key));
   }
 }

@@ -15,19 +15,32 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "reshard",
     description = {
-      "Gives a keyspace with leaders more or fewer shards while it serves clients. The nodes need space for a second copy of its data. The keyspace no longer grows by itself afterwards.",
+      "Gives a keyspace with leaders more or fewer shards while it serves clients. The nodes need space for a second copy of its data. A number of shards ends the keyspace's automatic growth, and auto turns it on again.",
       "",
       "  memdi keyspace reshard default --shards 8 --dry-run",
       "  memdi keyspace reshard default --shards 8 --wait",
       "  memdi keyspace reshard default --cancel",
+      "  memdi keyspace reshard default --postpone 6h",
+      "  memdi keyspace reshard default --shards auto",
       ""
     })
 public final class ReshardCommand extends ClusterCommand {
   @Parameters(paramLabel = "NAME", description = "The name of the keyspace.")
   private String name = "";
 
-  @Option(names = "--shards", paramLabel = "N", description = "The number of shards, 1 to 1024.")
-  private Optional<Integer> shards = Optional.empty();
+  @Option(
+      names = "--shards",
+      paramLabel = "N",
+      description =
+          "The number of shards, 1 to 1024, or auto: as many as its nodes and its data need, now and later.")
+  private Optional<String> shards = Optional.empty();
+
+  @Option(
+      names = "--postpone",
+      paramLabel = "TIME",
+      description =
+          "Start no automatic growth for this time, such as 6h, and cancel one that runs.")
+  private Optional<String> postpone = Optional.empty();
 
   @Option(names = "--dry-run", description = "Only show the space that each node needs.")
   private boolean dryRun;
@@ -44,20 +57,40 @@ public final class ReshardCommand extends ClusterCommand {
   protected void run(NodeClient node) throws IOException, InterruptedException {
     String route = "/cluster/keyspaces/" + escape(name) + "/resharding";
     if (cancel) {
-      if (shards.isPresent() || dryRun || wait) {
-        throw usageError("--cancel stands alone: leave out --shards, --dry-run and --wait");
+      if (shards.isPresent() || dryRun || wait || postpone.isPresent()) {
+        throw usageError(
+            "--cancel stands alone: leave out --shards, --dry-run and --wait, or --postpone");
       }
       submit(node, "DELETE", route + query(Map.of()));
-      return;
+    } else if (postpone.isPresent()) {
+      if (shards.isPresent() || dryRun || wait) {
+        throw usageError("--postpone stands alone: leave out --shards, --dry-run and --wait");
+      }
+      submit(node, "PUT", route + query(Map.of("postpone", postpone.get())));
+    } else {
+      reshard(node, route, target());
     }
-    int target = shards.orElseThrow(() -> usageError("give --shards N, or --cancel"));
-    if (target < 1 || target > Keyspaces.MOST_SHARDS) {
-      throw usageError("--shards: %d is not from 1 to 1024".formatted(target));
+  }
+
+  /** Returns 0 for {@code auto}. */
+  private int target() {
+    String text =
+        shards.orElseThrow(() -> usageError("give --shards N, or --cancel, or --postpone TIME"));
+    int target = text.matches("[0-9]{1,4}") ? Integer.parseInt(text) : 0;
+    if (text.equalsIgnoreCase("auto") && dryRun) {
+      throw usageError("--dry-run needs a number of shards");
+    } else if (!text.equalsIgnoreCase("auto") && (target < 1 || target > Keyspaces.MOST_SHARDS)) {
+      throw usageError("--shards: %s is not from 1 to 1024, or auto".formatted(text));
     }
+    return target;
+  }
+
+  private void reshard(NodeClient node, String route, int target)
+      throws IOException, InterruptedException {
     if (dryRun && wait) {
       throw usageError("--dry-run starts nothing: leave out --wait");
     }
-    String query = query(Map.of("shards", Integer.toString(target)));
+    String query = query(Map.of("shards", target == 0 ? "auto" : Integer.toString(target)));
     if (dryRun) {
       String plan = node.send("GET", route + "/plan" + query);
       submit(() -> plan);
@@ -86,7 +119,8 @@ public final class ReshardCommand extends ClusterCommand {
 
   private static Optional<String> progress(ReshardingsJson.Entry status, int target)
       throws IOException {
-    if (status.target() != target
+    if (target > 0
+        && status.target() != target
         && status.shards() != target
         && !status.phase().equals("cancelling")) {
       throw new NodeClient.RefusedException(

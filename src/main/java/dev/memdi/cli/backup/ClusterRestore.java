@@ -6,6 +6,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.cli.client.KeyspaceGrowth;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.Retry;
@@ -79,6 +80,9 @@ final class ClusterRestore {
             node,
             plan.engine.map(it -> KeyspaceList.withEngine(missing, it)).orElse(missing),
             RETRY);
+      }
+      for (String name : plan.names.values()) {
+        KeyspaceGrowth.await(node, name, progress::print);
       }
       SortedMap<Integer, Part.Keyspace> there = KeyspaceList.read(node);
       raiseRevisions(there);

@@ -1,5 +1,6 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.CollectionPart;
@@ -149,6 +150,7 @@ public final class RestoredKeys {
   final class Pieces {
     private final long begunNanos = System.nanoTime();
     private Optional<Duration> ttl = Optional.empty(); // when the first piece was sent
+    private String revision = ""; // after the last piece; empty if that is unknown
     private boolean hasEnded; // the key has failed or expired
 
     void write(List<Result.Entry> parts) throws IOException {
@@ -163,6 +165,9 @@ public final class RestoredKeys {
       Optional<RefusedException> refusal =
           begins ? replace(parts) : refusalOf(() -> extend(key, parts));
       if (refusal.isEmpty()) {
+        CollectionPart last = CollectionPart.of(parts.getLast().value());
+        // The last parts of a hash are the TTLs of its fields, whose expiry changes the revision.
+        revision = last.type() == CollectionType.HASH && last.part() > 0 ? "" : revision;
         return;
       }
       if (refusal.get().isSizeRelated() && parts.size() > 1) {
@@ -175,6 +180,10 @@ public final class RestoredKeys {
       if (!refusal.get().is("condition-failed")) {
         String reason = refusal.get().getMessage();
         failures.accept(key, reason + (begins ? "" : ". The cluster has only a part of it"));
+      } else if (refusal.get().revision() != 0) {
+        failures.accept(
+            key,
+            "a client changed it while its parts were written. Keep clients out, and restore it again");
       } else if (ttl.filter(left -> left.compareTo(age) <= 0).isEmpty()) {
         failures.accept(
             key,
@@ -192,7 +201,8 @@ public final class RestoredKeys {
       Map<String, String> next = hasLeaders ? ABSENT : Map.of();
       for (int i = 0; i < MAX_CONDITIONS; i++) {
         Map<String, String> condition = next;
-        Optional<RefusedException> refusal = refusalOf(() -> postParts(parts, condition));
+        Optional<RefusedException> refusal =
+            refusalOf(() -> revision = postParts(parts, condition));
         if (refusal.filter(it -> it.is("condition-failed")).isEmpty()) {
           return refusal;
         }
@@ -212,7 +222,11 @@ public final class RestoredKeys {
       });
     }
 
-    /** A late duplicate of a later piece writes the same elements. It must not create the key. */
+    /**
+     * Writes a later piece at the revision of the last, so that it adds nothing to a key that a
+     * client has replaced. After an unknown outcome that revision is unknown too, and the key need
+     * only exist: a duplicate writes the same elements.
+     */
     private void extend(Key key, List<Result.Entry> parts) throws IOException {
       if (!hasLeaders && !key.bytes().isEmpty()) { // no condition here, and no path for that key
         try {
@@ -225,13 +239,26 @@ public final class RestoredKeys {
           }
         }
       }
-      postParts(parts, hasLeaders ? PRESENT : Map.of());
+      String expected = revision;
+      try {
+        revision =
+            postParts(
+                parts,
+                expected.isEmpty()
+                    ? (hasLeaders ? PRESENT : Map.of())
+                    : Map.of("If-Match", '"' + expected + '"'));
+      } catch (IOException e) {
+        revision = e instanceof RefusedException refused && !refused.mayBeDone() ? expected : "";
+        throw e;
+      }
     }
   }
 
-  private void postParts(List<Result.Entry> parts, Map<String, String> headers) throws IOException {
+  /** Returns the key's revision after a write with a condition; empty if the node names none. */
+  private String postParts(List<Result.Entry> parts, Map<String, String> headers)
+      throws IOException {
     byte[] page = CopyStream.pageBytes(ttls.now(parts, true)).array();
-    node.writeKey("POST", "/collections" + parameters, headers, page);
+    return node.writeKey("POST", "/collections" + parameters, headers, page);
   }
 
   /** Retries a write until it is done, or refused because of its keys or its size. */

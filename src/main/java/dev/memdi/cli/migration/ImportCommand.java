@@ -6,6 +6,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.cli.client.ClusterCa;
 import dev.memdi.cli.client.CommandEnvironment;
+import dev.memdi.cli.client.KeyspaceGrowth;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeUrl;
@@ -368,6 +369,8 @@ public final class ImportCommand implements Callable<Integer> {
           replace
               ? ImportedKeyspace.Existing.DELETED
               : intoExisting ? ImportedKeyspace.Existing.KEPT : ImportedKeyspace.Existing.REFUSED;
+      String into = RemoteKeyspace.find(nodes.client(), keyspace).entry().keyspace();
+      KeyspaceGrowth.await(nodes.client(), into, progress::print);
       return new ImportedKeyspace(
           RemoteKeyspace.find(nodes.client(), keyspace),
           name,
@@ -375,6 +378,9 @@ public final class ImportCommand implements Callable<Integer> {
           existing,
           skipUnsupported,
           progress);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ImportException("the import was interrupted");
     } catch (IOException e) {
       throw new ImportException("%s: %s".formatted(nodes, NodeUrl.reason(e)));
     }

@@ -52,7 +52,7 @@ final class PieceTree extends JsonSource {
     length = height == 0 ? top.length : sum;
     // A restore stores unchecked nodes, and this length decides how much work a command may do.
     if (height > 0 && length > count.getAsLong() * PieceLayout.STANDARD.capacity(0)) {
-      throw new IllegalStateException("the JSON document is shorter than its index states");
+      throw new IncompleteDocumentException("the JSON document is shorter than its index states");
     }
   }
 
@@ -75,7 +75,7 @@ final class PieceTree extends JsonSource {
   private static Bytes element(Function<Bytes, @Nullable Bytes> elements, Bytes name) {
     Bytes value = elements.apply(name);
     if (value == null || value.length() > MAX_NODE_BYTES) {
-      throw new IllegalStateException("a part of the JSON document is missing or too long");
+      throw new IncompleteDocumentException("a part of the JSON document is missing or too long");
     }
     return value;
   }
@@ -107,7 +107,8 @@ final class PieceTree extends JsonSource {
       }
       node = node(entry.child());
       if (level == 1 && (node.length != entry.length() || start + node.length <= position)) {
-        throw new IllegalStateException("a piece of the JSON document does not fit its index");
+        throw new IncompleteDocumentException(
+            "a piece of the JSON document does not fit its index");
       }
     }
     setPiece(node, start);

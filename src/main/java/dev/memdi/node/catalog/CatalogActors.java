@@ -322,6 +322,10 @@ public record CatalogActors(
     return ReshardingEntries.statuses(cached.get(), parts.settings().cluster());
   }
 
+  public int missingNodes() {
+    return ReshardingEntries.missingNodes(cached.get(), parts.settings().cluster());
+  }
+
   /** Adds the catalog's operations to an administration. */
   public Administration addTo(Administration administration, Routers keyspaces) {
     return new CatalogAdministration(

@@ -2,10 +2,12 @@ package dev.memdi.node.shard;
 
 import com.typesafe.config.Config;
 import dev.memdi.api.Keyspace;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.config.Settings;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.raft.environment.UnreadyIndexes;
+import dev.memdi.routing.memory.HeapGuard;
 import dev.memdi.search.index.IndexFactory;
 import dev.memdi.store.StoreListener;
 import dev.memdi.store.search.IndexHost;
@@ -20,11 +22,12 @@ final class NodeIndexes {
   private final IndexFactory inHeap;
   private final IndexFactory besideEngine;
 
-  NodeIndexes(NodeParts parts, Peers peers, Config ofSystem) {
+  NodeIndexes(NodeParts parts, Peers peers, HeapGuard guard, Config ofSystem) {
     this.unready = parts.board().unreadyIndexes();
     unready.shareWith(peers);
     this.parts = parts;
     this.memory = new IndexMemory(parts.memory());
+    guard.relievedBy(memory::shedLargest);
     // With an executor that is not Pekko's, as in the simulator, indexes use no threads or files.
     boolean isSerial = !ofSystem.getString(Settings.INDEXERS + ".executor").endsWith("-executor");
     this.inHeap = isSerial ? IndexFactory.serial() : IndexFactory.inMemory();
@@ -38,7 +41,7 @@ final class NodeIndexes {
   IndexHost host(Keyspace keyspace, int shard, boolean hasEngine, StoreListener listener) {
     return new IndexHost(
         parts.self().id().name(),
-        keyspace.name(),
+        ShardGeneration.of(keyspace),
         shard,
         parts.clock(),
         parts.storeRules(),

@@ -110,7 +110,12 @@ public final class ShardSpawner {
         PeerNote.Topic.SCRIPTS,
         (_, note) -> lua.longScripts().kill(note.name().utf8()) ? note.name() : Bytes.EMPTY);
     SharedKeySamples.share(parts.memory().samples(), peers, parts.clock());
-    this.indexes = new NodeIndexes(parts, peers, context.getSystem().settings().config());
+    this.indexes =
+        new NodeIndexes(
+            parts,
+            peers,
+            ClientMemory.of(context.getSystem(), parts.settings()).guard(),
+            context.getSystem().settings().config());
     this.revisions = new RevisionClock(parts.clock());
     this.pace =
         new MovePace(

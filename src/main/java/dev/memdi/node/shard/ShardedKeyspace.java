@@ -211,6 +211,11 @@ public final class ShardedKeyspace {
         router.remove(generation);
       }
       parts.board().shardStates().set(actors.keyspace, stateOf(generation));
+      for (int shard = generation.first();
+          shard < generation.end() && !dropped.contains(generation);
+          shard++) {
+        parts.memory().share(shard).standsBy(!generation.equals(record.serving()));
+      }
       if (isSaved && dropped.contains(generation) && !mayHaveForeignData(actors)) {
         actors.delete();
       }

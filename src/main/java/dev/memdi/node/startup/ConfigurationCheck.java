@@ -1,12 +1,14 @@
 package dev.memdi.node.startup;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.memdi.CannotStartException;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.Settings;
 import dev.memdi.node.engine.NodeEngines;
 import dev.memdi.node.storage.DataClaim;
 import dev.memdi.node.storage.StorageCheck;
+import dev.memdi.node.storage.UnusedInitialShards;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +68,10 @@ public final class ConfigurationCheck {
 
   private void checkMachine() {
     problems.addAll(PreflightChecks.ofMachine(config, warnings::add));
-    DataClaim.check(settings, warnings::add);
+    DataClaim.check(
+        Settings.from(
+            UnusedInitialShards.keep(config.withFallback(ConfigFactory.load()).resolve())),
+        warnings::add);
     if (settings.node().storage().restored()) {
       warnings.add("memdi.node.restored is on, so an older copy of the data goes unnoticed");
     }

@@ -23,6 +23,7 @@ import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.RaftSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.node.storage.UnusedInitialShards;
 import dev.memdi.tls.RemotingTls;
 import dev.memdi.tls.Tls;
 import java.net.InetAddress;
@@ -50,7 +51,9 @@ public final class NodeConfig {
 
   /** Implements {@code Memdi.configure}. */
   public static Config of(Config config) {
-    Config given = withNeedsOfPekko(config.withFallback(ConfigFactory.load()).resolve());
+    Config given =
+        UnusedInitialShards.keep(
+            withNeedsOfPekko(config.withFallback(ConfigFactory.load()).resolve()));
     Settings settings = Settings.from(given);
     Config whole = withData(given, settings.node().storage());
     whole = withFlush(whole, settings.raft().flush());

@@ -15,6 +15,15 @@ public record Space(long memory, long disk) {
     return new Space(sum(memory, other.memory), sum(disk, other.disk));
   }
 
+  /** The difference, but not less than nothing. */
+  public Space minus(Space other) {
+    return new Space(Math.max(0, memory - other.memory), Math.max(0, disk - other.disk));
+  }
+
+  public Space times(double factor) {
+    return new Space((long) (memory * factor), (long) (disk * factor));
+  }
+
   /** The larger amount of each kind. */
   public Space max(Space other) {
     return new Space(Math.max(memory, other.memory), Math.max(disk, other.disk));

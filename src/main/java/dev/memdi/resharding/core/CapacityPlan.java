@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
@@ -29,41 +30,83 @@ public record CapacityPlan(List<Seats> assignments, List<Demand> demands) {
   /** No attempt starts that would fill a node further. The balancer has the same limit. */
   static final double START_LIMIT = 0.8;
 
-  /** An attempt that would fill a node further is cancelled. Eviction starts at 95 %. */
-  static final double CANCEL_LIMIT = 0.9;
+  /** An attempt is cancelled this far above its limit. Eviction starts at 95 %. */
+  private static final double CANCEL_MARGIN = 0.1;
+
+  /** A copy may be this much larger than its source, since more shards cost more. */
+  private static final double COPY_MARGIN = 0.05;
+
+  /** A full node is a little above its limit. From here on, new shards refuse their rows. */
+  private static final double MAX_MEMORY = 1.1;
 
   /** Each new replica counts as this much more fill, so that empty shards spread evenly too. */
   private static final double REPLICA_WEIGHT = 0.001;
 
+  /** The parts of its memory and of its disk to which a copy may fill a node. */
+  public record Limit(double memory, double disk) {
+    static final Limit USUAL = new Limit(START_LIMIT, START_LIMIT);
+
+    /**
+     * For nodes that serve none of the keyspace. They may get as full as those that do, or a full
+     * cluster could not use new nodes.
+     */
+    static Limit ofAddedNodes(ClusterSurvey cluster, ShardGeneration from) {
+      double memory = 0;
+      double disk = 0;
+      for (NodeSpace node : cluster.nodes()) {
+        if (!node.replicasOf(from).isEmpty()) {
+          memory = Math.max(memory, (double) node.used().memory() / node.capacity().memory());
+          disk = Math.max(disk, (double) node.used().disk() / node.capacity().disk());
+        }
+      }
+      long added =
+          cluster.candidates().stream().filter(it -> it.replicasOf(from).isEmpty()).count();
+      if (added >= cluster.replicas()) {
+        // The balancer may have relieved full nodes already, by moving other keyspaces to these.
+        memory = memory < 0.5 ? memory : Math.max(memory, 1);
+        disk = disk < 0.5 ? disk : 1;
+      }
+      return new Limit(
+          Math.clamp(memory + COPY_MARGIN, START_LIMIT, MAX_MEMORY - 0.02),
+          Math.clamp(disk + COPY_MARGIN, START_LIMIT, 1));
+    }
+
+    Limit raised(double by) {
+      return new Limit(Math.min(memory + by, MAX_MEMORY), Math.min(disk + by, 1));
+    }
+  }
+
   /** The space that a node needs in addition to what it uses. */
-  public record Demand(NodeSpace node, Space more, int replicas) {
+  public record Demand(NodeSpace node, Limit limit, Space more, int replicas) {
     Demand plus(Space replica) {
-      return new Demand(node, more.plus(replica), replicas + 1);
+      return new Demand(node, limit, more.plus(replica), replicas + 1);
     }
 
     /** A full heap does not stop a copy that needs only disk space, nor the reverse. */
-    double peak() {
+    double excess() {
       Space sum = node.used().plus(more);
-      return new Space(more.memory() > 0 ? sum.memory() : 0, more.disk() > 0 ? sum.disk() : 0)
-          .fillOf(node.capacity());
+      Space memory = new Space(more.memory() > 0 ? sum.memory() : 0, 0);
+      Space disk = new Space(0, more.disk() > 0 ? sum.disk() : 0);
+      return Math.max(
+          memory.fillOf(node.capacity()) - limit.memory, disk.fillOf(node.capacity()) - limit.disk);
     }
 
     private double fillWithout(ShardGeneration old) {
-      return minus(node.used(), node.held(old)).plus(more).fillOf(node.capacity())
+      return node.used().minus(node.held(old)).plus(more).fillOf(node.capacity())
           + replicas * REPLICA_WEIGHT;
     }
 
-    private Stream<String> describe(double limit, boolean onlyShortages) {
+    private Stream<String> describe(boolean onlyShortages) {
       return Stream.concat(
-          describe("memory", Space::memory, limit, onlyShortages),
-          describe("disk space", Space::disk, limit, onlyShortages));
+          describe("memory", Space::memory, limit.memory, onlyShortages),
+          describe("disk space", Space::disk, limit.disk, onlyShortages));
     }
 
     private Stream<String> describe(
-        String resource, ToLongFunction<Space> amount, double limit, boolean onlyShortages) {
+        String resource, ToLongFunction<Space> amount, double part, boolean onlyShortages) {
       long needed = amount.applyAsLong(more);
       long capacity = amount.applyAsLong(node.capacity());
-      long free = Math.max(0, (long) (limit * capacity) - amount.applyAsLong(node.used()));
+      long free = Math.max(0, (long) (part * capacity) - amount.applyAsLong(node.used()));
       return needed == 0 || capacity == Long.MAX_VALUE || (onlyShortages && needed <= free)
           ? Stream.empty()
           : Stream.of(
@@ -73,29 +116,42 @@ public record CapacityPlan(List<Seats> assignments, List<Demand> demands) {
                       ByteSize.text(needed),
                       resource,
                       ByteSize.text(free),
-                      Math.round(100 * limit),
+                      Math.round(100 * part),
                       ByteSize.text(capacity)));
     }
   }
 
   /** Prefers nodes that are equally full after the drop, since the balancer then moves nothing. */
-  public static CapacityPlan of(ClusterSurvey cluster, ShardGeneration from, int shards) {
-    CapacityPlan balanced = place(cluster, from, shards, demand -> demand.fillWithout(from));
-    return balanced.peak() <= START_LIMIT ? balanced : tightest(cluster, from, shards);
+  public static CapacityPlan of(ClusterSurvey cluster, ShardSizes sizes) {
+    CapacityPlan balanced = place(cluster, sizes, demand -> demand.fillWithout(sizes.from()));
+    return balanced.fits() ? balanced : tightest(cluster, sizes);
   }
 
-  /** The plan that keeps the fullest node as empty as possible during the copy. */
-  static CapacityPlan tightest(ClusterSurvey cluster, ShardGeneration from, int shards) {
-    return place(cluster, from, shards, Demand::peak);
+  /** The plan that keeps all nodes as far below their limits as possible during the copy. */
+  static CapacityPlan tightest(ClusterSurvey cluster, ShardSizes sizes) {
+    return place(cluster, sizes, Demand::excess);
+  }
+
+  private static Function<NodeSpace, Limit> limits(ClusterSurvey cluster, ShardGeneration from) {
+    Limit ofAdded = Limit.ofAddedNodes(cluster, from);
+    return node -> node.replicasOf(from).isEmpty() ? ofAdded : Limit.USUAL;
   }
 
   private static CapacityPlan place(
-      ClusterSurvey cluster, ShardGeneration from, int shards, ToDoubleFunction<Demand> fill) {
+      ClusterSurvey cluster, ShardSizes estimate, ToDoubleFunction<Demand> fill) {
+    Function<NodeSpace, Limit> limits = limits(cluster, estimate.from());
     SortedMap<String, Demand> demands = new TreeMap<>();
-    cluster.candidates().forEach(node -> demands.put(node.name(), new Demand(node, Space.NONE, 0)));
+    cluster
+        .candidates()
+        .forEach(
+            node -> demands.put(node.name(), new Demand(node, limits.apply(node), Space.NONE, 0)));
     Map<String, Integer> leads = new TreeMap<>();
-    List<Seats> assignments = new ArrayList<>();
-    for (Space size : estimate(cluster.sizes(from), shards)) {
+    SortedMap<Integer, Seats> assignments = new TreeMap<>();
+    List<Space> sizes = estimate.in(cluster);
+    Comparator<Integer> largeFirst =
+        Comparator.comparingInt(shard -> -estimate.large().getOrDefault(shard, 0));
+    for (int shard : IntStream.range(0, sizes.size()).boxed().sorted(largeFirst).toList()) {
+      Space size = sizes.get(shard);
       SortedSet<String> chosen = new TreeSet<>();
       List<String> zones = new ArrayList<>();
       // zones come first: a resharding must not cost a shard its tolerance of a zone's failure
@@ -119,39 +175,18 @@ public record CapacityPlan(List<Seats> assignments, List<Demand> demands) {
               .min(Comparator.comparingInt(name -> leads.getOrDefault(name, 0)))
               .orElse("");
       leads.merge(lead, 1, Integer::sum);
-      assignments.add(new Seats(chosen, lead));
+      assignments.put(shard, new Seats(chosen, lead));
     }
-    return new CapacityPlan(assignments, List.copyOf(demands.values()));
-  }
-
-  /** The sizes of the new shards, if the data of each old shard is spread evenly over its slots. */
-  private static List<Space> estimate(List<Space> old, int shards) {
-    List<Space> sizes = new ArrayList<>();
-    int before = old.size();
-    for (int shard = 0; shard < shards; shard++) {
-      // in units of which an old shard has 'shards', and a new one 'before'
-      int start = shard * before;
-      int end = start + before;
-      Space size = Space.NONE;
-      for (int source = start / shards; source * shards < end; source++) {
-        int overlap = Math.min(end, (source + 1) * shards) - Math.max(start, source * shards);
-        Space whole = old.get(source);
-        size =
-            size.plus(
-                new Space(whole.memory() * overlap / shards, whole.disk() * overlap / shards));
-      }
-      sizes.add(size);
-    }
-    return sizes;
+    return new CapacityPlan(List.copyOf(assignments.values()), List.copyOf(demands.values()));
   }
 
   /**
    * Why a running copy must be cancelled. The part that is still to come counts too, so the driver
    * acts long before a node is full.
    */
-  static Optional<String> overflow(
-      ClusterSurvey cluster, ShardGeneration from, ShardGeneration to) {
-    List<Space> sizes = estimate(cluster.sizes(from), to.shards());
+  static Optional<String> overflow(ClusterSurvey cluster, ShardSizes estimate, ShardGeneration to) {
+    List<Space> sizes = estimate.in(cluster);
+    Function<NodeSpace, Limit> limits = limits(cluster, estimate.from());
     for (NodeSpace node : cluster.nodes()) {
       Space expected =
           IntStream.range(0, to.shards())
@@ -164,9 +199,10 @@ public record CapacityPlan(List<Seats> assignments, List<Demand> demands) {
               .mapToObj(sizes::get)
               .reduce(Space.NONE, Space::plus);
       Space loaded = node.held(to);
+      Limit limit = limits.apply(node).raised(CANCEL_MARGIN);
       Optional<String> shortage =
-          new Demand(node.using(minus(node.used(), loaded)), expected.max(loaded), 0)
-              .describe(CANCEL_LIMIT, true)
+          new Demand(node.using(node.used().minus(loaded)), limit, expected.max(loaded), 0)
+              .describe(true)
               .findFirst();
       if (shortage.isPresent()) {
         return shortage;
@@ -175,31 +211,28 @@ public record CapacityPlan(List<Seats> assignments, List<Demand> demands) {
     return Optional.empty();
   }
 
-  private static Space minus(Space whole, Space part) {
-    return new Space(
-        Math.max(0, whole.memory() - part.memory()), Math.max(0, whole.disk() - part.disk()));
+  boolean fits() {
+    return shortage().isEmpty();
   }
 
-  /** The fill of the fullest node at the end of the copy. */
-  double peak() {
-    return demands.stream().mapToDouble(Demand::peak).max().orElse(0);
+  /** Whether a node with the usual limit has less than that part of its space to spare. */
+  boolean isTighterThan(double margin) {
+    return demands.stream().anyMatch(it -> it.limit.equals(Limit.USUAL) && it.excess() > -margin);
   }
 
   /** A line for each node and resource that the copy needs. */
   public List<String> needs() {
-    return demands.stream().flatMap(demand -> demand.describe(START_LIMIT, false)).toList();
+    return demands.stream().flatMap(demand -> demand.describe(false)).toList();
   }
 
-  /** Why the copy does not fit, and what helps; empty if it fits. */
+  /** Why the copy does not fit; empty if it fits. A {@link Remedy} says what helps. */
   public Optional<String> shortage() {
     if (demands.isEmpty()) {
       return Optional.of("no node can take replicas");
     }
     return demands.stream()
-        .flatMap(demand -> demand.describe(START_LIMIT, true))
+        .flatMap(demand -> demand.describe(true))
         .reduce((one, other) -> one + "; " + other)
-        .map(
-            "a second copy does not fit: %s. Add nodes, give them more space, or delete data"
-                ::formatted);
+        .map("a second copy does not fit: "::concat);
   }
 }

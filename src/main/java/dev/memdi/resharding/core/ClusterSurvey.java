@@ -3,10 +3,13 @@ package dev.memdi.resharding.core;
 import dev.memdi.api.Seats;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.placement.core.Space;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -33,6 +36,44 @@ public record ClusterSurvey(
     return nodes.stream().filter(node -> receivers.contains(node.name())).toList();
   }
 
+  /** The cluster with further nodes like its fullest ones, spread over their zones. */
+  ClusterSurvey withMoreNodes(int count) {
+    List<NodeSpace> models = new ArrayList<>(candidates());
+    models.sort(Comparator.comparingDouble(node -> -node.used().fillOf(node.capacity())));
+    List<NodeSpace> all = new ArrayList<>(nodes);
+    SortedSet<String> names = new TreeSet<>(receivers);
+    for (int i = 0; i < count && !models.isEmpty(); i++) {
+      // the zone with the fewest empty nodes needs one most
+      NodeSpace model =
+          models.stream()
+              .min(
+                  Comparator.comparingLong(it ->
+                      all.stream()
+                          .filter(
+                              node -> node.zone().equals(it.zone()) && node.replicas().isEmpty())
+                          .count()))
+              .orElseThrow();
+      all.add(model.emptyAs("new node " + i));
+      names.add(all.getLast().name());
+    }
+    return new ClusterSurvey(all, names, replicas, assignments, isComplete, hasOutage, obstacle);
+  }
+
+  ClusterSurvey shrunk(ShardGeneration generation, double part) {
+    List<NodeSpace> smaller = nodes.stream().map(node -> node.shrunk(generation, part)).toList();
+    return new ClusterSurvey(
+        smaller, receivers, replicas, assignments, isComplete, hasOutage, obstacle);
+  }
+
+  /** The memory that the indexes take in each shard, however few documents it has. */
+  long indexBytesPerShard(ShardGeneration generation) {
+    return nodes.stream()
+        .flatMap(node -> node.replicasOf(generation).stream())
+        .mapToLong(replica -> replica.indexes().fixedBytes())
+        .max()
+        .orElse(0);
+  }
+
   /** The size of each shard, by its largest replica. */
   List<Space> sizes(ShardGeneration generation) {
     return IntStream.range(generation.first(), generation.end())
@@ -49,11 +90,10 @@ public record ClusterSurvey(
   }
 
   boolean hasReplicaOf(ShardGeneration generation) {
-    return nodes.stream()
-        .anyMatch(node -> !node.replicas().subMap(generation.first(), generation.end()).isEmpty());
+    return nodes.stream().anyMatch(node -> !node.replicasOf(generation).isEmpty());
   }
 
-  private Stream<NodeSpace.Replica> replicasOf(int shard) {
+  Stream<NodeSpace.Replica> replicasOf(int shard) {
     return nodes.stream().flatMap(node -> Stream.ofNullable(node.replicas().get(shard)));
   }
 

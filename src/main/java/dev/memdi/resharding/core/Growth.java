@@ -1,29 +1,55 @@
 package dev.memdi.resharding.core;
 
+import dev.memdi.api.resharding.ReshardingRecord.Progress;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.placement.core.Space;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The rules by which a keyspace with {@code shards = auto} grows. It never shrinks. */
-record Growth(ClusterSurvey cluster, ShardGeneration serving) {
+public record Growth(ClusterSurvey cluster, ShardGeneration serving) {
   static final int MAX_SHARDS = 128;
   private static final List<Integer> STEPS = List.of(8, 32, MAX_SHARDS);
 
   /** The largest shard in the heap, and in a storage engine. */
   private static final Space MAX_SIZE = new Space(4L << 30, 32L << 30);
 
-  /** The status warns if a second copy would fill a node further. */
-  private static final double WARNING_LIMIT = 0.7;
+  /** The status warns if a second copy would come this close to a node's limit. */
+  private static final double WARNING_MARGIN = 0.1;
 
   /**
    * The smallest step that gives each node a replica and makes the shards small enough; 0 if none
    * is needed.
    */
-  int target() {
+  public int target() {
     return serving.shards() >= MAX_SHARDS || suffices(serving.shards())
         ? 0
         : steps().filter(this::suffices).findFirst().orElse(MAX_SHARDS);
+  }
+
+  /**
+   * That number of shards if its copy fits; 0 if no copy does. Each shard costs memory for each
+   * index, so full nodes may get a smaller number that spreads evenly over them.
+   */
+  public int fitting(int wanted) {
+    return IntStream.iterate(wanted, shards -> shards > serving.shards(), shards -> shards - 1)
+        .filter(shards -> shards == wanted || (suffices(shards) && spreadsEvenly(shards)))
+        .filter(shards -> CapacityPlan.of(cluster, ShardSizes.even(serving, shards)).fits())
+        .findFirst()
+        .orElse(0);
+  }
+
+  private boolean spreadsEvenly(int shards) {
+    long nodes = usableNodes();
+    return cluster.indexBytesPerShard(serving) > 0
+        && nodes > cluster.replicas()
+        && (long) shards * cluster.replicas() % nodes == 0;
+  }
+
+  /** What helps if no copy fits. */
+  public Remedy remedy(int wanted) {
+    return Remedy.of(cluster, serving, other -> new Growth(other, serving).fitting(wanted) > 0);
   }
 
   private Stream<Integer> steps() {
@@ -58,21 +84,28 @@ record Growth(ClusterSurvey cluster, ShardGeneration serving) {
 
   /**
    * Warns if the space for the next step runs out, and one more node or twice the data would need
-   * that step. The text has no sizes, since each change of it is a write to the catalog.
+   * that step.
    */
-  String warning(String keyspace) {
+  Progress warning(String keyspace) {
     boolean isNear =
         usableNodes() >= (long) serving.shards() * cluster.replicas() || median() > 0.5;
     int next = Math.max(target(), steps().findFirst().orElse(0));
-    double peak = isNear && next > 0 ? CapacityPlan.tightest(cluster, serving, next).peak() : 0;
-    return peak <= WARNING_LIMIT
-        ? ""
-        : ("Keyspace %1$s %2$s the space to grow to %3$d shards, which needs a second copy of its data."
-                + " See memdi keyspace reshard %1$s --shards %3$d --dry-run. To keep it as it is, use --shards %4$d.")
-            .formatted(
-                keyspace,
-                peak > CapacityPlan.START_LIMIT ? "lacks" : "will soon lack",
-                next,
-                serving.shards());
+    if (!isNear || next == 0) {
+      return Progress.NONE;
+    }
+    String text =
+        "Keyspace %1$s %2$s the space to grow to %3$d shards, which needs a second copy of its data."
+            + "%5$s See memdi keyspace reshard %1$s --shards %3$d --dry-run. To keep it as it is, use --shards %4$d.";
+    if (fitting(next) == 0) {
+      Remedy remedy = remedy(next);
+      String advice =
+          (target() > 0 ? " %s." : " When it needs more nodes: %s.").formatted(remedy.text());
+      return Progress.warning(text.formatted(keyspace, "lacks", next, serving.shards(), advice))
+          .needing(target() > 0 ? remedy.nodes() : 0);
+    }
+    return CapacityPlan.tightest(cluster, ShardSizes.even(serving, next))
+            .isTighterThan(WARNING_MARGIN)
+        ? Progress.warning(text.formatted(keyspace, "will soon lack", next, serving.shards(), ""))
+        : Progress.NONE;
   }
 }

@@ -28,6 +28,9 @@ public final class KeyspaceDriver {
   private static final long MAX_BACKOFF = 5 * MINUTE;
   private static final long STALLED_AFTER = 10 * MINUTE;
 
+  /** The large keys that a failed attempt has found may be gone after this time. */
+  private static final long FORGET_SIZES_AFTER = 24 * 60 * MINUTE;
+
   /** Each try delays clients, and some causes, such as a clock's jump, last for the attempt. */
   private static final int MAX_SWITCHES = 5;
 
@@ -49,6 +52,10 @@ public final class KeyspaceDriver {
     final int first;
     final Age standstill = new Age();
     final Age blocked = new Age(); // from the first obstacle after the last try to switch
+    final Age building = new Age();
+    int built; // the highest progress of the indexes
+    SortedMap<Integer, Integer> largeShards = new TreeMap<>(); // a failed index shrinks its shard
+    boolean lacksSpace;
     int switches;
     long nextSwitch = Long.MIN_VALUE;
     String switchProblem = "";
@@ -117,14 +124,13 @@ public final class KeyspaceDriver {
         !record.manual()
             && seen.cluster().obstacle().isEmpty()
             && (!seen.auto() || new Growth(seen.cluster(), seen.generation()).target() == 0);
+    isNeedless |= record.postponedUntil() > seen.epochMillis(); // 0.4.0 ignores that
     if (isNeedless || record.target() == seen.serving().shards()) {
       return new DriverStep.Update(record.reached(record.target(), Optional.empty()));
     }
-    long delay =
-        record.failures() == 0
-            ? 0
-            : Math.min(MAX_BACKOFF, SECOND << Math.min(record.failures() - 1, 20));
-    long left = delay - backoff.of(record.failures(), now);
+    int failures = record.failures().count();
+    long delay = failures == 0 ? 0 : Math.min(MAX_BACKOFF, SECOND << Math.min(failures - 1, 20));
+    long left = delay - backoff.of(failures, now);
     if (obstacle.isPresent()) {
       return report(seen, Progress.waiting(obstacle.get()), SECOND, now);
     } else if (left > 0) {
@@ -134,10 +140,31 @@ public final class KeyspaceDriver {
           Math.min(left, 5 * SECOND),
           now);
     }
-    CapacityPlan plan = CapacityPlan.of(seen.cluster(), seen.generation(), record.target());
+    CapacityPlan plan = CapacityPlan.of(seen.cluster(), seen.sizes());
     return plan.shortage()
-        .map(why -> report(seen, Progress.waiting(why), 5 * SECOND, now))
+        .map(why -> awaitSpace(seen, why, -left, now))
         .orElseGet(() -> new DriverStep.Begin(plan.assignments(), record.started(record.target())));
+  }
+
+  private DriverStep awaitSpace(Observation seen, String shortage, long waited, long now) {
+    ReshardingRecord record = seen.record();
+    boolean knowsSizes = !record.failures().largeShards().isEmpty();
+    if (knowsSizes && waited >= FORGET_SIZES_AFTER) {
+      return new DriverStep.Update(record.knowing(new TreeMap<>()));
+    }
+    Growth growth = new Growth(seen.cluster(), seen.generation());
+    boolean mayTakeFewer = !record.manual() && !knowsSizes;
+    int fewer = mayTakeFewer ? growth.fitting(record.target()) : 0;
+    if (fewer > 0) {
+      return new DriverStep.Update(record.started(fewer));
+    }
+    Remedy remedy =
+        mayTakeFewer ? growth.remedy(record.target()) : Remedy.of(seen.cluster(), seen.sizes());
+    return report(
+        seen,
+        Progress.waiting(shortage + ". " + remedy.text()).needing(remedy.nodes()),
+        5 * SECOND,
+        now);
   }
 
   private DriverStep drive(Observation seen, Observation.Loading loading, long now) {
@@ -153,13 +180,22 @@ public final class KeyspaceDriver {
           ? new DriverStep.Finish(record.reached(to.shards(), attempt.pause))
           : new DriverStep.Adopt(successor.get()); // a rebuilt catalog had missed a switch
     }
-    attempt.failure = attempt.failure.or(() -> failure(seen, loading, now));
+    if (record.target() == to.shards()) {
+      seen.sizes()
+          .learn(seen.cluster(), to)
+          .large()
+          .forEach((shard, part) -> attempt.largeShards.merge(shard, part, Math::max));
+    }
+    IndexReadiness indexes = IndexReadiness.of(seen.cluster(), seen.generation(), to);
+    attempt.failure =
+        attempt
+            .failure
+            .or(() -> failure(seen, loading, now))
+            .or(() -> failure(indexes, loading, now));
     if (loading.decision().filter(state -> state.hasCancelled(to)).isPresent()
         || (attempt.failure.isPresent() && !rules.follows(Rule.CANCEL_ASKS_THE_OLD_SHARD))) {
       return new DriverStep.Discard(
-          record.target() == to.shards()
-              ? record.failed(attempt.failure.orElse("another driver cancelled it"))
-              : record.with(Progress.NONE));
+          record.target() == to.shards() ? failed(record) : record.with(Progress.NONE));
     }
     String silent = "shard %d does not answer".formatted(seen.serving().first());
     if (attempt.failure.isPresent()) {
@@ -173,16 +209,28 @@ public final class KeyspaceDriver {
     }
     Observation.Copy copy = loading.copy().orElseThrow();
     Optional<String> obstacle =
-        loading.decision().isEmpty() ? Optional.of(silent) : seen.obstacle();
+        loading.decision().isEmpty()
+            ? Optional.of(silent)
+            : seen.obstacle().or(() -> copy.ready() ? indexes.obstacle() : Optional.empty());
     if (copy.ready() && obstacle.isEmpty() && now >= attempt.nextSwitch) {
       return new DriverStep.Switch();
     }
     return report(
         seen,
         new Progress(
-            copy.copied(), copy.total(), copy.ready(), obstacle.orElse(attempt.switchProblem), ""),
+            copy.copied(),
+            copy.total(),
+            copy.ready(),
+            obstacle.orElse(attempt.switchProblem),
+            "",
+            0),
         POLL,
         now);
+  }
+
+  private ReshardingRecord failed(ReshardingRecord record) {
+    ReshardingRecord failed = record.failed(attempt.failure.orElse("another driver cancelled it"));
+    return attempt.lacksSpace ? failed.knowing(attempt.largeShards) : failed;
   }
 
   private Optional<String> failure(Observation seen, Observation.Loading loading, long now) {
@@ -200,11 +248,24 @@ public final class KeyspaceDriver {
     Observation.Copy copy = loading.copy().get();
     long standstill =
         attempt.standstill.of(copy.ready() ? -1 : Math.min(copy.copied(), copy.total()), now);
+    Optional<String> overflow =
+        CapacityPlan.overflow(seen.cluster(), seen.sizes(), loading.generation());
+    attempt.lacksSpace = overflow.isPresent();
     return !copy.ready() && standstill >= STALLED_AFTER
         ? Optional.of(
             "the copy did not catch up with the writes: raise memdi.placement.rate, or write less")
-        : CapacityPlan.overflow(seen.cluster(), seen.generation(), loading.generation())
-            .or(copy::failure);
+        : overflow.or(copy::failure);
+  }
+
+  private Optional<String> failure(IndexReadiness indexes, Observation.Loading loading, long now) {
+    boolean waits =
+        loading.copy().filter(Observation.Copy::ready).isPresent()
+            && indexes.obstacle().isPresent();
+    attempt.lacksSpace |= indexes.failure().isPresent();
+    attempt.built = waits ? Math.max(attempt.built, indexes.permille()) : 0;
+    return attempt.building.of(waits ? attempt.built : -1, now) >= STALLED_AFTER && waits
+        ? Optional.of("the indexes of the new shards did not catch up with the writes")
+        : indexes.failure();
   }
 
   /** The cluster's health checks only the serving shards, so nothing else reports this. */
@@ -267,23 +328,38 @@ public final class KeyspaceDriver {
   private DriverStep rest(Observation seen, String kept, long now) {
     ClusterSurvey cluster = seen.cluster();
     long sleep = kept.isEmpty() ? Math.min(growAfter, MINUTE) : Math.min(dropAfter, 5 * SECOND);
-    String warning = "";
-    if (seen.auto()) {
-      Growth growth = new Growth(cluster, seen.generation());
-      int target = growth.target();
-      long age = need.of(target == 0 ? -1 : seen.serving().first(), now);
-      if (target > 0
-          && (age >= growAfter || cluster.isEmpty(seen.generation()))
-          && CapacityPlan.of(cluster, seen.generation(), target).shortage().isEmpty()) {
-        return new DriverStep.Update(seen.record().started(target));
-      }
-      if (target > 0 || !cluster.isComplete()) {
-        // a starting node or shard may report soon
-        sleep = Math.min(sleep, target > 0 ? Math.max(SECOND, age) : SECOND);
-      }
-      warning = kept.isEmpty() ? growth.warning(seen.serving().name()) : "";
+    if (!seen.auto()) {
+      return report(seen, Progress.waiting(kept), sleep, now);
     }
-    return report(seen, new Progress(0, 0, false, kept, warning), sleep, now);
+    ReshardingRecord record = seen.record();
+    Growth growth = new Growth(cluster, seen.generation());
+    int target = growth.target();
+    long age = need.of(target == 0 ? -1 : seen.serving().first(), now);
+    long postponed = record.postponedUntil() - seen.epochMillis();
+    if (postponed > 0) {
+      String due =
+          "Keyspace %1$s needs %2$d shards, but %3$s. To start it now, run memdi keyspace reshard %1$s --shards auto."
+              .formatted(seen.serving().name(), target, record.postponement());
+      return report(
+          seen,
+          Progress.warning(target > 0 ? due : "").because(record.postponement()),
+          Math.min(sleep, postponed),
+          now);
+    }
+    boolean isDue = target > 0 && (age >= growAfter || cluster.isEmpty(seen.generation()));
+    int fitting = isDue ? growth.fitting(target) : 0;
+    if (fitting > 0) {
+      return new DriverStep.Update(record.started(fitting));
+    }
+    if (target > 0 || !cluster.isComplete()) {
+      // a starting node or shard may report soon
+      sleep = Math.min(sleep, target > 0 ? Math.max(SECOND, age) : SECOND);
+    }
+    return report(
+        seen,
+        kept.isEmpty() ? growth.warning(seen.serving().name()) : Progress.waiting(kept),
+        sleep,
+        now);
   }
 
   /** Every node saves each change of the catalog, so reports are at least a second apart. */
@@ -291,7 +367,7 @@ public final class KeyspaceDriver {
     Progress progress =
         silenceWarning.isEmpty()
             ? present
-            : new Progress(0, 0, false, present.obstacle(), silenceWarning);
+            : Progress.warning(silenceWarning).because(present.obstacle());
     if (progress.equals(seen.record().progress()) || now < nextReport) {
       return new DriverStep.Sleep(sleep);
     }

@@ -2,8 +2,10 @@ package dev.memdi.resharding.core;
 
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.placement.core.Space;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * A node's answer to the driver's survey.
@@ -21,8 +23,39 @@ public record NodeSpace(
     SortedMap<Integer, Replica> replicas,
     List<Integer> backups) {
 
-  /** The size of a replica. In a storage engine it takes no memory. */
-  public record Replica(long keys, Space size) {}
+  /** The size of a replica. In a storage engine, only its search indexes take memory. */
+  public record Replica(long keys, Space size, Indexes indexes) {}
+
+  /**
+   * The search indexes of a replica.
+   *
+   * @param usable those that have not failed
+   * @param permille the mean progress of the usable ones
+   * @param fixedBytes the memory that they take in each shard without any document
+   */
+  public record Indexes(int usable, int building, int failed, int permille, long fixedBytes) {
+    public static final Indexes NONE = new Indexes(0, 0, 0, 0, 0);
+  }
+
+  /** A node like this one that has just joined. */
+  NodeSpace emptyAs(String otherName) {
+    return new NodeSpace(
+        otherName, version, zone, Space.NONE, capacity, new TreeMap<>(), List.of());
+  }
+
+  /** This node if a generation had only that part of its size. */
+  NodeSpace shrunk(ShardGeneration generation, double part) {
+    SortedMap<Integer, Replica> smaller = new TreeMap<>(replicas);
+    smaller
+        .subMap(generation.first(), generation.end())
+        .replaceAll((_, it) -> new Replica(it.keys, it.size.times(part), it.indexes));
+    Space left = used.minus(held(generation).times(1 - part));
+    return new NodeSpace(name, version, zone, left, capacity, smaller, backups);
+  }
+
+  Collection<Replica> replicasOf(ShardGeneration generation) {
+    return replicas.subMap(generation.first(), generation.end()).values();
+  }
 
   NodeSpace using(Space other) {
     return new NodeSpace(name, version, zone, other, capacity, replicas, backups);
@@ -30,8 +63,6 @@ public record NodeSpace(
 
   /** The space of this node's replicas of a generation. */
   Space held(ShardGeneration generation) {
-    return replicas.subMap(generation.first(), generation.end()).values().stream()
-        .map(Replica::size)
-        .reduce(Space.NONE, Space::plus);
+    return replicasOf(generation).stream().map(Replica::size).reduce(Space.NONE, Space::plus);
   }
 }

@@ -18,6 +18,7 @@ public record Observation(
     Keyspace serving,
     ReshardingRecord record,
     boolean auto,
+    long epochMillis,
     ClusterSurvey cluster,
     Optional<String> obstacle,
     Optional<Loading> loading,
@@ -43,6 +44,11 @@ public record Observation(
    */
   public record Retired(
       ShardGeneration generation, List<ShardStatus> answers, List<ShardStatus> serving) {}
+
+  /** The estimate for the record's target. */
+  ShardSizes sizes() {
+    return new ShardSizes(generation(), record.target(), record.failures().largeShards());
+  }
 
   ShardGeneration generation() {
     return ShardGeneration.of(serving);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A circuit breaker on the real heap, for memory that the budgets underestimate. While the heap is
  * nearly full after a collection, the node refuses large requests. If it stays full, the node
- * closes its heaviest connections. Thread-safe.
+ * closes its heaviest connections, and then gives up its largest search indexes. Thread-safe.
  */
 public final class HeapGuard {
   private static final Logger LOG = LoggerFactory.getLogger(HeapGuard.class);
@@ -71,6 +72,7 @@ public final class HeapGuard {
   private final LongAdder disconnects = new LongAdder();
   private volatile LongSupplier nanos = () -> 0;
   private volatile Runnable collect = () -> {};
+  private volatile LongConsumer failIndexes = _ -> {};
   private volatile @Nullable Reading nearlyFull;
   private volatile int missingConfirmations; // written only under the lock
   private long loggedAt;
@@ -82,6 +84,11 @@ public final class HeapGuard {
     this.collect = collect;
     loggedAt = nanos.getAsLong() - LOG_INTERVAL_NANOS;
     closedAt = nanos.getAsLong() - FRESH_NANOS;
+  }
+
+  /** Names what frees that many bytes of search indexes, which can be built again. */
+  public void relievedBy(LongConsumer indexes) {
+    failIndexes = indexes;
   }
 
   public void add(Connection connection) {
@@ -108,7 +115,11 @@ public final class HeapGuard {
     boolean staysCritical = now.exceeds(CRITICAL) && before != null && before.exceeds(CRITICAL);
     // The memory of closed connections shows only after a while, or after a complete collection.
     if (complete || (staysCritical && now.at - closedAt >= FRESH_NANOS)) {
-      closeHeaviest(now);
+      long left = now.used - closeHeaviest(now);
+      if (staysCritical && left > CRITICAL * max) {
+        closedAt = now.at;
+        failIndexes.accept(left - (long) (NEARLY_FULL * max));
+      }
     }
   }
 
@@ -131,7 +142,8 @@ public final class HeapGuard {
     return nearlyFull != null;
   }
 
-  private void closeHeaviest(Reading heap) {
+  /** Returns the bytes that the closed connections held. */
+  private long closeHeaviest(Reading heap) {
     List<Weighed> all =
         connections.stream()
             .map(each -> new Weighed(each, each.isAnonymous(), each.heapBytes()))
@@ -162,6 +174,7 @@ public final class HeapGuard {
           closed,
           freed >> 20);
     }
+    return freed;
   }
 
   /** Whether a request of that size must be refused. If so, it is counted and logged. */

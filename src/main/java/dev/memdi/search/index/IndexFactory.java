@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +55,8 @@ public final class IndexFactory {
     }
   }
 
-  public synchronized ShardIndex open(IndexDefinition definition) {
+  /** {@code shards} tells how many shards of this node have the index, and share its buffers. */
+  public synchronized ShardIndex open(IndexDefinition definition, IntSupplier shards) {
     requireLucene();
     try {
       Path directory = null;
@@ -64,7 +66,7 @@ public final class IndexFactory {
         }
         directory = Files.createDirectories(scratch.resolve(Integer.toString(opened++)));
       }
-      return new ShardIndex(definition, merges, recentDocuments, directory);
+      return new ShardIndex(definition, merges, recentDocuments, shards, directory);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
 import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -14,10 +15,17 @@ import org.jspecify.annotations.Nullable;
  * latest documents are searched on the heap, and Lucene gets them in batches.
  */
 final class InvertedIndex implements Closeable {
-  private static final long RECENT_BYTES = 512 << 10;
+  private static final long MAX_RECENT_BYTES = 512 << 10;
+
+  /** The mean size of the buffers of one index on a node, which its shards there share. */
+  private static final long BUFFER_BYTES = 1280 << 10;
+
+  /** A writer takes about half as much, so it would save nothing for fewer documents. */
+  private static final long MIN_BUFFER_BYTES = 160 << 10;
 
   private final Executor merges;
   private final int recentDocuments;
+  private final IntSupplier shards;
   private final @Nullable Path directory;
   private HeapSegment recent = new HeapSegment();
   private HeapSegment oversized = new HeapSegment();
@@ -25,7 +33,9 @@ final class InvertedIndex implements Closeable {
   private long segmentBytes;
   private long oversizedBytes;
 
-  InvertedIndex(Executor merges, int recentDocuments, @Nullable Path directory) {
+  InvertedIndex(
+      Executor merges, int recentDocuments, IntSupplier shards, @Nullable Path directory) {
+    this.shards = shards;
     this.merges = merges;
     this.recentDocuments = recentDocuments;
     this.directory = directory;
@@ -39,11 +49,14 @@ final class InvertedIndex implements Closeable {
     }
     recent.add(content);
     segmentBytes += content.document.bytes;
-    if (recent.size() >= recentDocuments || recent.heapBytes() >= RECENT_BYTES) {
+    long buffers = buffers(segmentBytes);
+    if (recent.size() >= recentDocuments
+        || recent.heapBytes()
+            >= Math.max(MIN_BUFFER_BYTES, buffers * MAX_RECENT_BYTES / BUFFER_BYTES)) {
       if (writer == null) {
         writer = new SegmentWriter(merges, directory);
       }
-      writer.add(recent.remaining());
+      writer.add(recent.remaining(), 2 * buffers - MAX_RECENT_BYTES);
       recent = new HeapSegment();
     }
   }
@@ -55,7 +68,7 @@ final class InvertedIndex implements Closeable {
     if (!oversized.equals(document.segment)) {
       segmentBytes -= document.bytes;
       if (writer != null && document.id >= 0) {
-        writer.remove(document);
+        writer.remove(document, buffers(segmentBytes) * 4 / 5);
       }
       return;
     }
@@ -77,9 +90,18 @@ final class InvertedIndex implements Closeable {
     return segments;
   }
 
-  long bytes() {
-    long buffers = Math.min(4 * segmentBytes, (RECENT_BYTES + SegmentWriter.BUFFER_BYTES) / 2);
-    return buffers + oversizedBytes + (directory == null ? segmentBytes : 0);
+  /** A large shard gets more than its share, since small batches would slow its build. */
+  private long buffers(long content) {
+    long share = Math.max(MIN_BUFFER_BYTES, BUFFER_BYTES / shards.getAsInt());
+    return Math.clamp(content / 8, share, BUFFER_BYTES);
+  }
+
+  /** Its heap with that many times the documents. */
+  long bytesAt(double factor) {
+    long content = (long) (factor * segmentBytes);
+    return Math.min(4 * content, buffers(content))
+        + (long) (factor * oversizedBytes)
+        + (directory == null ? content : 0);
   }
 
   @Override

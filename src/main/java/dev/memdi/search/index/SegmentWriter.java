@@ -47,7 +47,6 @@ final class SegmentWriter implements Closeable {
   static final String TERMS = "terms";
   static final String COLUMN = "column";
   static final String COORDINATE = "coordinate";
-  static final long BUFFER_BYTES = 2 << 20;
 
   private static final int MAX_SEGMENTS = 48;
   private static final int MAX_COMPOUND_MB = 64;
@@ -96,7 +95,7 @@ final class SegmentWriter implements Closeable {
     writer = new IndexWriter(directory, config);
   }
 
-  void add(List<AnalyzedDocument> batch) throws IOException {
+  void add(List<AnalyzedDocument> batch, long maxBuffered) throws IOException {
     for (AnalyzedDocument content : batch) {
       IndexedDocument document = content.document;
       if (freeIds.isEmpty()) {
@@ -110,19 +109,19 @@ final class SegmentWriter implements Closeable {
       writer.addDocument(fields(content));
     }
     hasAdded = true;
-    if (writer.ramBytesUsed() > BUFFER_BYTES) {
+    if (writer.ramBytesUsed() > maxBuffered) {
       reopen();
     }
   }
 
   /** Frees a document's space in time. Searches already skip it, so they need no new reader. */
-  void remove(IndexedDocument document) throws IOException {
+  void remove(IndexedDocument document, long maxRemovedBytes) throws IOException {
     writer.deleteDocuments(new Term(ID, idTerm(document)));
     byId.set(document.id, null);
     freeIds.push(document.id);
     bytes -= document.bytes;
     removedBytes += document.bytes;
-    if (removedBytes > Math.max(bytes / 8, BUFFER_BYTES / 2)) {
+    if (removedBytes > Math.max(bytes / 8, maxRemovedBytes)) {
       reopen();
     }
   }

@@ -27,6 +27,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.apache.lucene.util.IORunnable;
@@ -63,10 +64,14 @@ public final class ShardIndex implements AutoCloseable {
   private Bytes lastErrorKey = Bytes.EMPTY;
 
   ShardIndex(
-      IndexDefinition definition, Executor merges, int recentDocuments, @Nullable Path directory) {
+      IndexDefinition definition,
+      Executor merges,
+      int recentDocuments,
+      IntSupplier shards,
+      @Nullable Path directory) {
     this.definition = definition;
     this.directory = directory;
-    inverted = new InvertedIndex(merges, recentDocuments, directory);
+    inverted = new InvertedIndex(merges, recentDocuments, shards, directory);
     for (IndexField field : definition.fields()) {
       if (field.type() == IndexField.Type.VECTOR) {
         Path file = directory == null ? null : directory.resolve("vectors-" + field.position());
@@ -112,6 +117,14 @@ public final class ShardIndex implements AutoCloseable {
     failures++;
     lastError = error;
     lastErrorKey = key.bytes();
+  }
+
+  /** The key was read before it had all its elements, so an error in it meant nothing. */
+  public void forgetErrorOf(Key key) {
+    if (lastErrorKey.equals(key.bytes())) {
+      lastError = "";
+      lastErrorKey = Bytes.EMPTY;
+    }
   }
 
   public void remove(Key key) {
@@ -223,9 +236,13 @@ public final class ShardIndex implements AutoCloseable {
    * size would fall only at the next merge, and eviction would delete keys until then.
    */
   public long bytes() {
-    return documentBytes
-        + inverted.bytes()
-        + vectors.values().stream().mapToLong(VectorIndex::bytes).sum();
+    return bytesAt(1);
+  }
+
+  /** Estimates the heap with that many times the documents. */
+  public long bytesAt(double factor) {
+    long ofVectors = vectors.values().stream().mapToLong(VectorIndex::bytes).sum();
+    return (long) (factor * (documentBytes + ofVectors)) + inverted.bytesAt(factor);
   }
 
   @Override

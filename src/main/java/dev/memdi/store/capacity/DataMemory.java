@@ -1,9 +1,11 @@
 package dev.memdi.store.capacity;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Shortage;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.store.search.IndexMemory;
 import dev.memdi.table.layered.ReplicaStores;
 import java.util.ArrayList;
@@ -28,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  * that it shares with this one, and what it reports of its other shards. So no message is needed
  * where all nodes hold all data, and a deletion frees memory at once.
  *
- * <p>A replica in a storage engine counts with its delta. The node's disk limits it, and the heap
- * does not. Each node has its own engines, so its reports say which limit applies to a shard.
+ * <p>A replica in a storage engine counts with its delta and its search indexes. The node's disk
+ * limits it. The heap does so only through large indexes, and then before any other shard. Each
+ * node has its own engines, so its reports say which limit applies to a shard.
  *
  * <p>Nodes of earlier versions publish no limit, and can't read a log in which writes were refused
  * for lack of memory. While there is such a node, there is no limit.
@@ -38,11 +41,18 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   /** From this part of its limit on, a node that can evict reports its shards to their leaders. */
   private static final double NEARLY_FULL = 0.85;
 
+  /** The copy of a full node's data must fit into an empty one, also if it is a little larger. */
+  private static final double MAX_FILL_BY_COPY = 1.1;
+
+  /** Indexes may take this part of the limit even from a cache, which may always be full. */
+  private static final double SMALL_INDEXES = 0.05;
+
   /** The data of one shard on this node, and the nodes that have a replica of the shard. */
   public final class Share implements IndexMemory.ShardHeap {
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong indexBytes = new AtomicLong(); // a part of the bytes
     private volatile boolean here;
+    private volatile boolean isStandby;
     private volatile Predicate<String> holders = _ -> false;
     private volatile @Nullable ReplicaStores stores;
     private volatile BooleanSupplier evicts = () -> false;
@@ -53,7 +63,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
       bytes.addAndGet(byBytes);
       long now = used.addAndGet(byBytes);
       if ((now >= limit && now - byBytes < limit)
-          || (isNearlyFull(now) && !isNearlyFull(now - byBytes) && canEvict())) {
+          || (isNearlyFull(now) && !isNearlyFull(now - byBytes) && actsEarly())) {
         listener.run();
       }
     }
@@ -62,11 +72,30 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     @Override
     public void indexChanged(long byBytes) {
       indexBytes.addAndGet(byBytes);
+      if (isInEngine()) {
+        indexesOfEngines.addAndGet(byBytes);
+      }
       changed(byBytes);
     }
 
     public long indexBytes() {
       return indexBytes.get();
+    }
+
+    /** Whether the shard is the copy of a resharding, or was replaced by one. */
+    public void standsBy(boolean now) {
+      isStandby = now;
+    }
+
+    /** The part of a node's limit from which it takes no more data; infinite if there is none. */
+    private double maxFill(boolean inEngine) {
+      if (inEngine && (indexBytes() == 0 || !enginesHaveLargeIndexes())) {
+        return Double.POSITIVE_INFINITY;
+      }
+      if (isStandby) {
+        return MAX_FILL_BY_COPY;
+      }
+      return inEngine ? NEARLY_FULL : 1;
     }
 
     /** Names the test whether the shard's keyspace can free memory by eviction. */
@@ -76,6 +105,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
 
     /** The replica on this node keeps its data in these stores. */
     public void storedIn(ReplicaStores engine) {
+      indexesOfEngines.addAndGet(isInEngine() ? 0 : indexBytes());
       stores = engine;
     }
 
@@ -104,6 +134,8 @@ public final class DataMemory implements IndexMemory.NodeHeap {
 
   private final long limit;
   private final AtomicLong used = new AtomicLong();
+  private final AtomicLong reserved = new AtomicLong();
+  private final AtomicLong indexesOfEngines = new AtomicLong();
   private final Map<Integer, Share> shares = new ConcurrentHashMap<>();
   private final KeySamples samples = new KeySamples();
   private volatile List<Limit> limits = List.of();
@@ -136,10 +168,12 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     samples.forget(shard);
   }
 
-  /** The heap that this node's replica of a shard takes; 0 in a storage engine. */
+  /** The heap that this node's replica of a shard takes; in a storage engine, without the delta. */
   public long tableBytes(int shard) {
     Share share = shares.get(shard);
-    return share == null || share.isInEngine() ? 0 : Math.max(0, share.bytes.get());
+    return share == null
+        ? 0
+        : Math.max(0, share.isInEngine() ? share.indexBytes() : share.bytes.get());
   }
 
   public KeySamples samples() {
@@ -171,7 +205,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
 
   /** This node's report for the others. */
   public Shortage shortage() {
-    boolean heapIsFull = isFullHere() || (isNearlyFull(used.get()) && canEvict());
+    boolean heapIsFull = isFullHere() || (isNearlyFull(used.get()) && actsEarly());
     boolean diskIsFull = diskFullHere;
     if (!heapIsFull && !diskIsFull) {
       return Shortage.NONE;
@@ -202,15 +236,42 @@ public final class DataMemory implements IndexMemory.NodeHeap {
                 it.node().equals(node) && held >= NEARLY_FULL * it.bytes() && held < it.bytes());
   }
 
-  private boolean canEvict() {
-    return shares.values().stream().anyMatch(share -> share.evicts.getAsBoolean());
+  /** Whether some shard evicts or is refused before the node is full. */
+  private boolean actsEarly() {
+    return enginesHaveLargeIndexes()
+        || shares.values().stream().anyMatch(share -> share.evicts.getAsBoolean());
+  }
+
+  private boolean enginesHaveLargeIndexes() {
+    return indexesOfEngines.get() > SMALL_INDEXES * limit;
+  }
+
+  @Override
+  public double fillThatHarmsOthers(ShardGeneration own, long indexBytes) {
+    double fill = Double.POSITIVE_INFINITY;
+    for (Map.Entry<Integer, Share> entry : shares.entrySet()) {
+      int shard = entry.getKey();
+      Share share = entry.getValue();
+      boolean isOwn = shard >= own.first() && shard < own.end();
+      boolean isCatalog = shard >= Keyspaces.SYSTEM_SHARD && shard < Keyspaces.FIRST_LEADERLESS;
+      if (!isOwn && !isCatalog && share.here && !share.isStandby && !share.isInEngine()) {
+        boolean evicts = indexBytes > SMALL_INDEXES * limit && share.evicts.getAsBoolean();
+        fill = Math.min(fill, evicts ? NEARLY_FULL : 1);
+      }
+    }
+    return fill;
+  }
+
+  @Override
+  public void reserve(long byBytes) {
+    reserved.addAndGet(byBytes);
   }
 
   private boolean isNearlyFull(long bytes) {
     return bytes >= NEARLY_FULL * limit;
   }
 
-  /** The highest use of the limit among the nodes with the shard in their heap; 0 if it is low. */
+  /** The highest use of what the shard may fill, among the nodes that have it; 0 if it is low. */
   double fill(int shard) {
     Share share = shares.get(shard);
     if (share == null
@@ -218,11 +279,12 @@ public final class DataMemory implements IndexMemory.NodeHeap {
         || (reported.isEmpty() && used.get() < NEARLY_FULL * smallest)) {
       return 0;
     }
-    double fill = share.here && !share.isInEngine() ? (double) used.get() / limit : 0;
+    double fill = share.here ? (double) used.get() / limit / share.maxFill(share.isInEngine()) : 0;
     for (Limit node : limits) {
       Shortage report = reported.getOrDefault(node.node(), Shortage.NONE);
-      if (share.holders.test(node.node()) && !isInEngine(shard, share, report)) {
-        fill = Math.max(fill, heldBy(node, report, true) / node.bytes());
+      if (share.holders.test(node.node())) {
+        double maxFill = share.maxFill(isInEngine(shard, share, report));
+        fill = Math.max(fill, heldBy(node, report, true) / node.bytes() / maxFill);
       }
     }
     return fill;
@@ -245,7 +307,11 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   /** False if no shard is full. Cheap enough for each request. */
   public boolean mayBeFull() {
     long min = smallest;
-    return (min >= 0 && used.get() >= min) || diskFullHere || othersAreFull;
+    boolean limitsEngines =
+        enginesHaveLargeIndexes() && (used.get() >= NEARLY_FULL * min || !reported.isEmpty());
+    return (min >= 0 && (used.get() + reserved.get() >= min || limitsEngines))
+        || diskFullHere
+        || othersAreFull;
   }
 
   /**
@@ -304,11 +370,15 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   /** Whether this node's own disk ({@code DISK_FULL}) or heap ({@code FULL}) limits the shard. */
   public boolean lacksHere(Room lack, int shard) {
     Share share = shares.get(shard);
-    return share != null
-        && share.here
-        && (share.isInEngine()
-            ? lack == Room.DISK_FULL && diskFullHere
-            : lack == Room.FULL && isFullHere());
+    if (share == null || !share.here) {
+      return false;
+    } else if (lack == Room.DISK_FULL) {
+      return share.isInEngine() && diskFullHere;
+    }
+    long needed = used.get() + (share.isStandby ? 0 : reserved.get());
+    return lack == Room.FULL
+        && smallest >= 0
+        && needed >= share.maxFill(share.isInEngine()) * limit;
   }
 
   /** The names of the nodes whose disk or heap limits the shard. This node may be missing. */
@@ -320,10 +390,11 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     List<String> full = new ArrayList<>();
     for (Limit node : limits) {
       Shortage report = reported.getOrDefault(node.node(), Shortage.NONE);
+      boolean inEngine = isInEngine(shard, share, report);
       if (share.holders.test(node.node())
-          && (isInEngine(shard, share, report)
-              ? lack == Room.DISK_FULL && report.diskIsFull()
-              : lack == Room.FULL && isHeapFull(node, report))) {
+          && (lack == Room.DISK_FULL
+              ? inEngine && report.diskIsFull()
+              : lack == Room.FULL && isHeapFull(node, report, share.maxFill(inEngine)))) {
         full.add(node.node());
       }
     }
@@ -334,11 +405,12 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     return report.equals(Shortage.NONE) ? share.isInEngine() : report.inEngine().contains(shard);
   }
 
-  private boolean isHeapFull(Limit node, Shortage report) {
-    if (smallest < 0 || (report.heap().isEmpty() && used.get() < node.bytes())) {
+  private boolean isHeapFull(Limit node, Shortage report, double maxFill) {
+    double max = maxFill * node.bytes();
+    if (smallest < 0 || (report.heap().isEmpty() && used.get() < max)) {
       return false;
     }
-    return heldBy(node, report, false) >= node.bytes();
+    return heldBy(node, report, false) >= max;
   }
 
   /**

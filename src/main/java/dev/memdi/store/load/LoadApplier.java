@@ -19,15 +19,25 @@ import org.jspecify.annotations.Nullable;
  * them.
  */
 public final class LoadApplier {
+  /** Learns of each key that a load writes or removes. */
+  @FunctionalInterface
+  public interface Listener {
+    /** A collection that spans several loads is reported by each, with the same revision. */
+    void loaded(StoredValue change, @Nullable StoredValue before);
+  }
+
   private final Table table;
   private final Elements elements;
   private final long index;
   private final long shift;
   private final ReshardingRules rules;
+  private final Listener listener;
   private @Nullable StoredValue owner; // of the elements that follow
   private int created;
 
-  private LoadApplier(Table table, long index, long shift, ReshardingRules rules) {
+  private LoadApplier(
+      Table table, long index, long shift, ReshardingRules rules, Listener listener) {
+    this.listener = listener;
     this.table = table;
     this.elements = table.elements();
     this.index = index;
@@ -36,12 +46,13 @@ public final class LoadApplier {
   }
 
   /** Applies the rows of the load at that log index. */
-  public static void apply(Bytes rows, Table table, long index, ReshardingRules rules) {
+  public static void apply(
+      Bytes rows, Table table, long index, ReshardingRules rules, Listener listener) {
     if (rows.isEmpty()) {
       return;
     }
     ByteReader in = new ByteReader(rows);
-    LoadApplier applier = new LoadApplier(table, index, in.takeSigned(), rules);
+    LoadApplier applier = new LoadApplier(table, index, in.takeSigned(), rules, listener);
     while (in.remaining() > 0) {
       applier.applyRow(in);
     }
@@ -57,7 +68,7 @@ public final class LoadApplier {
     switch (tag) {
       case LoadPage.REPLACE_KEY -> putKey(takeKey(in), false);
       case LoadPage.UPDATE_KEY -> putKey(takeKey(in), true);
-      case LoadPage.REMOVE_KEY -> removeElementsOf(table.remove(new Key(in.takeBytes())));
+      case LoadPage.REMOVE_KEY -> removeKey(in.takeBytes());
       case LoadPage.PUT_ELEMENT -> setElement(takePlace(in), in.takeBytes());
       case LoadPage.REMOVE_ELEMENT -> setElement(takePlace(in), null);
       case LoadPage.REMOVE_RANGE ->
@@ -106,9 +117,20 @@ public final class LoadApplier {
     if (kept != null && kept.hasElements()) {
       owner = stored.withNumber(kept.number());
       table.put(owner);
+      listener.loaded(owner, kept);
     } else {
       owner = stored.hasElements() ? stored.withNumber(newNumber()) : stored;
-      removeElementsOf(table.put(owner));
+      StoredValue before = table.put(owner);
+      listener.loaded(owner, before);
+      removeElementsOf(before);
+    }
+  }
+
+  private void removeKey(Bytes key) {
+    StoredValue before = table.remove(new Key(key));
+    if (before != null) {
+      listener.loaded(StoredValue.removal(key, index), before);
+      removeElementsOf(before);
     }
   }
 

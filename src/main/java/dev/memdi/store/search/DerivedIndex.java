@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Brings a {@link ShardIndex} up to a view of the table, one key at a time. */
@@ -38,10 +39,10 @@ final class DerivedIndex {
   private final Map<Key, TimedHash> timed = new HashMap<>();
   private @Nullable Reconciliation reconciliation;
 
-  DerivedIndex(IndexHost host, ParsedIndex parsed) {
+  DerivedIndex(IndexHost host, ParsedIndex parsed, IntSupplier shards) {
     this.host = host;
     this.reader = parsed.reader();
-    this.index = host.factory().open(parsed.definition());
+    this.index = host.factory().open(parsed.definition(), shards);
   }
 
   boolean isBehind(IndexUpdate update) {
@@ -58,7 +59,11 @@ final class DerivedIndex {
   void step(IndexUpdate update) {
     DocumentView view = update.view();
     Reconciliation running = reconciliation;
-    if (running != null) {
+    Key continued = update.takeContinued();
+    if (continued != null) {
+      index.forgetErrorOf(continued);
+      refresh(continued, view, true);
+    } else if (running != null) {
       Key key = running.next(view);
       if (key != null) {
         refresh(key, view, false);
@@ -77,12 +82,12 @@ final class DerivedIndex {
     }
   }
 
-  private void refresh(Key key, DocumentView view, boolean lostField) {
+  private void refresh(Key key, DocumentView view, boolean keptRevision) {
     StoredValue stored = view.get(key);
     if (stored == null) {
       index.remove(key);
       schedule(key, StoredValue.NO_DEADLINE);
-    } else if (lostField || stored.revision() != index.revision(key)) {
+    } else if (keptRevision || stored.revision() != index.revision(key)) {
       try (var permit = new LargeDocumentPermit()) {
         put(key, stored, view, permit);
       }
@@ -144,6 +149,12 @@ final class DerivedIndex {
 
   long keys() {
     return index.documents() + index.failures();
+  }
+
+  /** Estimates its size when it has caught up with at least that many documents. */
+  long bytesWith(long documents) {
+    long all = Math.max(documents, reconciliation == null ? 0 : reconciliation.documents());
+    return all <= keys() || keys() == 0 ? bytes() : index.bytesAt((double) all / keys());
   }
 
   long bytes() {

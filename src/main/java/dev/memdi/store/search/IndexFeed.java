@@ -3,9 +3,11 @@ package dev.memdi.store.search;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.engine.EngineException;
 import dev.memdi.search.SearchException;
 import dev.memdi.search.StoredIndex;
+import dev.memdi.store.search.IndexMemory.Origin;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import java.time.Duration;
@@ -20,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,8 @@ public final class IndexFeed {
 
   private final IndexHost host;
   private final Table table;
+  private final LongSupplier stamp;
+  private final long startedAt;
   private final Executor store;
   private final Consumer<EngineException> damaged;
   private volatile List<IndexHandle> handles = List.of(); // also the predecessors
@@ -53,10 +58,24 @@ public final class IndexFeed {
 
   private final Queue<IndexHandle> fallenBehind = new ConcurrentLinkedQueue<>();
   private boolean definitionsChanged;
+  private boolean hasOldDefinitions; // among the changed ones: they existed before this store
+  private boolean isLoading;
+  private boolean needsRebuild;
   private long opened;
 
-  /** An indexer calls {@code damaged} when it finds that the storage engine is damaged. */
-  public IndexFeed(IndexHost host, Table table, Executor store, Consumer<EngineException> damaged) {
+  /**
+   * An indexer calls {@code damaged} when it finds that the storage engine is damaged.
+   *
+   * @param stamp that of the entry that is being applied
+   */
+  public IndexFeed(
+      IndexHost host,
+      Table table,
+      LongSupplier stamp,
+      Executor store,
+      Consumer<EngineException> damaged) {
+    this.stamp = stamp;
+    this.startedAt = host.clock().epochMillis();
     this.store = store;
     this.damaged = damaged;
     this.host = host;
@@ -65,12 +84,28 @@ public final class IndexFeed {
 
   /** Takes each change of the table: the key's new value, or its removal. */
   public void changed(StoredValue change, List<Cause> causes, boolean wasAbsent) {
-    definitionsChanged |= change.startsWith(StoredIndex.PREFIX);
+    if (follows(causes)) {
+      offer(change, wasAbsent, false);
+    }
+  }
+
+  /** Takes each key that a resharding has written or removed. */
+  public void loaded(StoredValue change, @Nullable StoredValue before) {
+    isLoading = true;
+    boolean continues = before != null && before.revision() == change.revision();
+    offer(change, before == null, continues && host.rules().followsContinuedLoads());
+  }
+
+  private void offer(StoredValue change, boolean wasAbsent, boolean keepsRevision) {
+    if (change.startsWith(StoredIndex.PREFIX)) {
+      definitionsChanged = true;
+      hasOldDefinitions |= isLoading || stamp.getAsLong() < startedAt;
+    }
     PrefixTable.Entry entry = byPrefix.longestPrefixOf(change);
-    if (entry != null && follows(causes) && IndexScope.isInFirstDatabase(change)) {
+    if (entry != null && IndexScope.isInFirstDatabase(change)) {
       for (; entry != null; entry = entry.shorter) {
         for (int i = 0; i < entry.indexes.size(); i++) {
-          entry.indexes.get(i).changed(change, wasAbsent);
+          entry.indexes.get(i).changed(change, wasAbsent, keepsRevision);
         }
       }
     }
@@ -99,27 +134,35 @@ public final class IndexFeed {
     damaged.accept(cause);
   }
 
-  /** A snapshot or a resharding has filled the table without reporting its changes. */
+  /** A snapshot has filled the table without reporting its changes. */
   public void replaced() {
     definitionsChanged = true;
+    hasOldDefinitions = true;
+    needsRebuild |= isLoading; // a revision does not tell whether its key had all elements
     if (host.rules().reconcilesAfterSnapshot()) {
       handles.forEach(IndexHandle::markAll);
     }
   }
 
-  /**
-   * Opens and closes indexes, on the store's own thread. Only an open shard has any: a loading one
-   * may have the revision of a key without all its elements.
-   */
-  public void followDefinitions(ActorContext<?> context, boolean isOpen) {
-    if (isOpen ? !definitionsChanged : handles.isEmpty()) {
-      return;
+  /** Opens and closes indexes, on the store's own thread. A retired shard has none. */
+  public void followDefinitions(ActorContext<?> context, ShardLifecycle lifecycle) {
+    if (needsRebuild || (lifecycle.isRetired() && !handles.isEmpty())) {
+      needsRebuild = false;
+      byName.values().forEach(known -> known.handle.close());
+      byName = Map.of();
+      publish();
     }
-    definitionsChanged = false;
+    if (definitionsChanged && !lifecycle.isRetired()) {
+      readDefinitions(context);
+      definitionsChanged = false;
+      hasOldDefinitions = false;
+    }
+    isLoading = lifecycle.isLoading();
+  }
+
+  private void readDefinitions(ActorContext<?> context) {
     List<StoredValue> keys = new ArrayList<>();
-    if (isOpen) {
-      table.scan(StoredIndex.PREFIX, null, key -> key.isCollection() || keys.add(key));
-    }
+    table.scan(StoredIndex.PREFIX, null, key -> key.isCollection() || keys.add(key));
     Map<Bytes, Known> present = new LinkedHashMap<>();
     for (StoredValue key : keys) {
       Bytes name = StoredIndex.nameOf(key.key());
@@ -137,19 +180,25 @@ public final class IndexFeed {
         now.handle.succeed(before.handle);
       }
     });
-    byName = present;
-    publish();
+    if (!byName.isEmpty() || !present.isEmpty()) {
+      byName = present;
+      publish();
+    }
   }
 
   private Known follow(ActorContext<?> context, StoredValue key, @Nullable Known known) {
-    if (known != null && known.revision == key.revision()) {
+    // Each old shard loads the definition, with a revision of its own log.
+    if (known != null && known.revision == key.revision() && !isLoading) {
       return known;
     }
     StoredIndex stored = StoredIndex.decode(key.string(table.elements().cells()));
     if (known != null && known.handle.adopt(stored)) {
       return new Known(known.handle, key.revision());
     }
-    IndexHandle handle = new IndexHandle(context, opened++, host, stored, this);
+    boolean isAltered = known != null && known.handle.stored().identity() == stored.identity();
+    Origin origin =
+        hasOldDefinitions ? Origin.EXISTING : isAltered ? Origin.ALTERED : Origin.CREATED;
+    IndexHandle handle = new IndexHandle(context, opened++, host, stored, origin, this);
     handle.markAll();
     return new Known(handle, key.revision());
   }

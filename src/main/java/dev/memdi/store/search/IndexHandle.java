@@ -40,11 +40,16 @@ public final class IndexHandle {
 
   /** The indexer is a child of the store, so a storage engine is never closed under it. */
   IndexHandle(
-      ActorContext<?> store, long number, IndexHost host, StoredIndex stored, IndexFeed feed) {
+      ActorContext<?> store,
+      long number,
+      IndexHost host,
+      StoredIndex stored,
+      IndexMemory.Origin origin,
+      IndexFeed feed) {
     this.rules = host.rules();
     this.feed = feed;
     this.store = store;
-    this.account = host.memory().open(host, stored, inbox::wake);
+    this.account = host.memory().open(host, stored, origin, inbox::wake);
     this.stored = account.share(stored);
     this.scope = account.parsed().scope();
     this.indexer = new Indexer(host, inbox, account, () -> feed.fellBehind(this), feed::damaged);
@@ -160,11 +165,15 @@ public final class IndexHandle {
   }
 
   /** Takes the change of a key in database 0 that has one of its prefixes. */
-  void changed(StoredValue change, boolean wasAbsent) {
+  void changed(StoredValue change, boolean wasAbsent, boolean keepsRevision) {
     if (!wasAbsent || scope.hasType(change)) {
       created += wasAbsent ? 1 : 0;
       removed += change.isRemoval() ? 1 : 0;
-      collected.mark(new Key(change.key()));
+      if (keepsRevision) {
+        collected.markContinued(new Key(change.key()));
+      } else {
+        collected.mark(new Key(change.key()));
+      }
       feed.activate(this);
     }
   }

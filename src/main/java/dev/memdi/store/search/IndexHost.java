@@ -1,6 +1,7 @@
 package dev.memdi.store.search;
 
 import dev.memdi.api.Clock;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.search.index.IndexFactory;
 import java.util.List;
 import java.util.function.Consumer;
@@ -10,13 +11,13 @@ import java.util.function.Supplier;
 /**
  * The node's services for the search indexes of one replica.
  *
- * @param keyspace its name
+ * @param generation the shards of the keyspace to which this one belongs
  * @param unready receives each change of the number of indexes that can't answer at once
  * @param status receives a thread-safe source of the indexes' states whenever their set changes
  */
 public record IndexHost(
     String node,
-    String keyspace,
+    ShardGeneration generation,
     int shard,
     Clock clock,
     SearchRules rules,

@@ -1,12 +1,14 @@
 package dev.memdi.store.search;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.search.StoredIndex;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,9 @@ public final class IndexMemory {
   /** With fewer documents, fixed costs distort the size of one. */
   private static final int MIN_SAMPLE = 1000;
 
+  private static final Comparator<Group> LARGEST_FIRST =
+      Comparator.comparingLong(Group::documentBytes).reversed();
+
   /** The memory for the data of a node. */
   public interface NodeHeap {
     long used();
@@ -42,6 +47,15 @@ public final class IndexMemory {
 
     /** The part that storage engines free by themselves. */
     long deltaBytes();
+
+    /** Counts memory that builds will soon need, so that no write takes it. Nothing is evicted. */
+    void reserve(long byBytes);
+
+    /**
+     * The part of the limit from which another keyspace suffers, if indexes of that size cause it.
+     * Infinite if the node has no other.
+     */
+    double fillThatHarmsOthers(ShardGeneration own, long indexBytes);
 
     ShardHeap share(int shard);
   }
@@ -53,7 +67,8 @@ public final class IndexMemory {
     boolean isInEngine();
   }
 
-  private record GroupId(String keyspace, Bytes name, long identity, List<Bytes> arguments) {}
+  private record GroupId(
+      ShardGeneration generation, Bytes name, long identity, List<Bytes> arguments) {}
 
   /** The parts of one index in this node's shards. One is useless alone, so they fail together. */
   private static final class Group {
@@ -61,6 +76,9 @@ public final class IndexMemory {
     final ParsedIndex parsed;
     final List<Account> accounts = new ArrayList<>();
     StoredIndex stored;
+    long wanted;
+    long reserved; // all that is wanted, or nothing
+    volatile int shards;
     volatile long retryBelow = Long.MAX_VALUE;
 
     Group(GroupId id, StoredIndex stored) {
@@ -84,7 +102,8 @@ public final class IndexMemory {
 
     /** Each shard counts its own indexer, and an equal part of the definition. */
     void countDefinition() {
-      long part = parsed.sharedBytes(stored) / Math.max(1, accounts.size());
+      shards = Math.max(1, accounts.size());
+      long part = parsed.sharedBytes(stored) / shards;
       long inShard = parsed.bytesInShard();
       accounts.forEach(account -> account.countDefinition(part + inShard));
     }
@@ -101,6 +120,7 @@ public final class IndexMemory {
 
   private final NodeHeap memory;
   private final Map<GroupId, Group> groups = new LinkedHashMap<>();
+  private long reserved;
 
   public IndexMemory(NodeHeap memory) {
     this.memory = memory;
@@ -111,10 +131,11 @@ public final class IndexMemory {
    *
    * @param wake is called on any thread when the index has become oversized
    */
-  synchronized Account open(IndexHost host, StoredIndex index, Runnable wake) {
-    GroupId id = new GroupId(host.keyspace(), index.name(), index.identity(), index.arguments());
+  synchronized Account open(IndexHost host, StoredIndex index, Origin origin, Runnable wake) {
+    GroupId id = new GroupId(host.generation(), index.name(), index.identity(), index.arguments());
     Group group = groups.computeIfAbsent(id, _ -> new Group(id, index));
     Account account = new Account(group, memory.share(host.shard()), wake);
+    account.origin = origin;
     group.accounts.add(account);
     group.countDefinition();
     return account;
@@ -134,12 +155,12 @@ public final class IndexMemory {
         continue;
       }
       ofIndexes += group.documentBytes();
-      if (group.id.keyspace.equals(grown.id.keyspace)
+      if (group.id.generation.equals(grown.id.generation)
           && (!byBuild || group.equals(grown) || group.isBuilding())) {
         candidates.add(group);
       }
     }
-    candidates.sort(Comparator.comparingLong(Group::documentBytes).reversed());
+    candidates.sort(LARGEST_FIRST);
     boolean isUrgent =
         memory.used() > allowed + MAX_OVERSHOOT * memory.limit()
             && ofIndexes > NEGLIGIBLE * memory.limit();
@@ -155,6 +176,25 @@ public final class IndexMemory {
     }
     long others = remaining - memory.deltaBytes();
     failing.forEach(group -> group.fail(others));
+  }
+
+  /** The real heap is full, whatever was counted: sheds the largest indexes, to free that much. */
+  public synchronized void shedLargest(long bytes) {
+    long ofIndexes = groups.values().stream().mapToLong(Group::documentBytes).sum();
+    long freed = 0;
+    for (Group group : groups.values().stream().sorted(LARGEST_FIRST).toList()) {
+      if (freed < bytes && ofIndexes - freed > NEGLIGIBLE * memory.limit()) {
+        freed += group.documentBytes();
+        group.accounts.forEach(Account::shed);
+      }
+    }
+  }
+
+  /** Where a definition comes from. Only one that existed before has been seen to fit. */
+  enum Origin {
+    CREATED,
+    ALTERED,
+    EXISTING
   }
 
   /** How many keys under an index's prefixes the store has created and removed so far. */
@@ -176,6 +216,9 @@ public final class IndexMemory {
     private long keys;
     private long bytes;
     private boolean isBuilding;
+    private final AtomicBoolean isShed = new AtomicBoolean();
+    private Origin origin = Origin.EXISTING; // also after its first build
+    private long wanted;
     private long retryAtKeys = Long.MIN_VALUE; // deletes in an engine free no heap
     private long ofDocuments;
     private long ofDefinition;
@@ -225,11 +268,54 @@ public final class IndexMemory {
         bytes = indexBytes;
         keys = indexKeys;
         if (reached != null) {
+          origin = Origin.EXISTING;
           settled = reached;
           settledKeys = indexKeys;
         }
         countDocuments();
       }
+    }
+
+    /** The shards of this node that share the index's buffers. */
+    int shards() {
+      return group.shards;
+    }
+
+    /** The documents that the index will have when it has caught up, if it has caught up before. */
+    long expectedKeys() {
+      synchronized (IndexMemory.this) {
+        return settledKeys
+            + (latest.created - settled.created)
+            - (latest.removed - settled.removed);
+      }
+    }
+
+    /**
+     * Reserves what the index lacks of that size. A size that can't fit is ignored: either the
+     * estimate is wrong, or the index will fail. So it stops no writes.
+     */
+    void reserve(long finalBytes) {
+      synchronized (IndexMemory.this) {
+        long before = wanted;
+        wanted = Math.max(0, finalBytes - ofDocuments);
+        group.wanted += wanted - before;
+        double maxFill = origin == Origin.EXISTING ? MAX_FILL_BY_WRITES : 1;
+        long needed = memory.used() + reserved - group.reserved + group.wanted;
+        long change = (needed > maxFill * memory.limit() ? 0 : group.wanted) - group.reserved;
+        group.reserved += change;
+        reserved += change;
+        memory.reserve(change);
+      }
+    }
+
+    private void shed() {
+      isShed.set(true);
+      wake.run();
+    }
+
+    /** Whether the index must be closed for a while, since the real heap is full. */
+    boolean takeShed() {
+      return isShed.getAndSet(false);
     }
 
     private void countDocuments() {
@@ -251,13 +337,21 @@ public final class IndexMemory {
     }
 
     /**
-     * The index has grown. Refusals and eviction bound its growth by writes, except in a storage
-     * engine. Nothing else bounds a build.
+     * The index has grown. Refusals and eviction bound its growth by writes, but nothing else
+     * bounds a build. A new index fails before it harms another keyspace.
      */
     void grew(boolean byBuild) {
-      double maxFill = byBuild || share.isInEngine() ? MAX_FILL : MAX_FILL_BY_WRITES;
-      if (memory.used() > maxFill * memory.limit()) {
-        synchronized (IndexMemory.this) {
+      if (!isNearlyFull()) {
+        return;
+      }
+      synchronized (IndexMemory.this) {
+        double maxFill = byBuild || share.isInEngine() ? MAX_FILL : MAX_FILL_BY_WRITES;
+        if (origin != Origin.EXISTING) {
+          // A cache beside an altered index has made room for it before.
+          long added = origin == Origin.CREATED ? group.documentBytes() : 0;
+          maxFill = Math.min(maxFill, memory.fillThatHarmsOthers(group.id.generation, added));
+        }
+        if (memory.used() > maxFill * memory.limit()) {
           makeRoom(group, byBuild, maxFill * memory.limit());
         }
       }

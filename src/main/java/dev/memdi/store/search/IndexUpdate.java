@@ -15,6 +15,10 @@ final class IndexUpdate {
   final Deque<PendingSearch> requests = new ArrayDeque<>();
   private final long maxDirtyBytes;
   private SequencedSet<Key> dirty = new LinkedHashSet<>();
+
+  /** Changed without a new revision, so no reconciliation would find them. About one per load. */
+  private @Nullable SequencedSet<Key> continued;
+
   private long dirtyBytes;
   private boolean allDirty;
   private @Nullable DocumentView view;
@@ -32,6 +36,20 @@ final class IndexUpdate {
     }
   }
 
+  void markContinued(Key key) {
+    continued = Objects.requireNonNullElseGet(continued, LinkedHashSet::new);
+    continued.add(key);
+  }
+
+  @Nullable Key takeContinued() {
+    if (continued == null) {
+      return null;
+    }
+    Key key = continued.removeFirst();
+    continued = continued.isEmpty() ? null : continued;
+    return key;
+  }
+
   void markAll() {
     allDirty = true;
     dirty = new LinkedHashSet<>();
@@ -39,7 +57,7 @@ final class IndexUpdate {
   }
 
   boolean hasChanges() {
-    return allDirty || !dirty.isEmpty();
+    return allDirty || !dirty.isEmpty() || continued != null;
   }
 
   int dirtyKeys() {
@@ -94,6 +112,9 @@ final class IndexUpdate {
       older.markAll();
     }
     newer.dirty.forEach(older::mark);
+    if (newer.continued != null) {
+      newer.continued.forEach(older::markContinued);
+    }
     older.requests.addAll(newer.requests);
     older.setView(newer.view);
     return older;

@@ -27,10 +27,14 @@ final class Indexer {
   private static final long SLICE_NANOS = Duration.ofMillis(5).toNanos();
   private static final long MAX_TIDY_NANOS = Duration.ofMillis(100).toNanos();
 
+  /** A build reserves memory after its first slice, and a restart may begin a thousand builds. */
+  private static final int FIRST_SLICE_KEYS = 16;
+
   /** When the index has been behind for this long, {@code FT.INFO} reports that without waiting. */
   private static final long INFO_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final long FIRST_RETRY_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long FIRST_RETRY_AFTER_FULL_HEAP_NANOS = Duration.ofSeconds(30).toNanos();
   private static final long FORGET_NANOS = Duration.ofHours(1).toNanos();
   private static final int MAX_DOUBLINGS = 6;
 
@@ -40,6 +44,7 @@ final class Indexer {
   private final IndexHost host;
   private final Clock clock;
   private final IndexDefinition definition;
+  private final long fixedBytes;
   private final Runnable fellBehind;
   private final IndexInbox inbox;
   private final DocumentCounter counter = new DocumentCounter();
@@ -67,11 +72,13 @@ final class Indexer {
     this.host = host;
     this.clock = host.clock();
     this.definition = account.parsed().definition();
+    this.fixedBytes = account.parsed().bytesInShard();
     this.fellBehind = fellBehind;
     this.inbox = inbox;
     this.account = account;
     this.retryAt = clock.nanos();
-    this.status = new IndexStatus(definition.name(), IndexStatus.State.BUILDING, 0, 0, 0, 0);
+    this.status =
+        new IndexStatus(definition.name(), IndexStatus.State.BUILDING, 0, 0, 0, 0, fixedBytes);
     setUnready(true);
   }
 
@@ -90,8 +97,7 @@ final class Indexer {
       }
     } catch (RuntimeException | LinkageError | VirtualMachineError | AssertionError e) {
       // The index is derived, so no error in it may stop the replica or the actor system.
-      failures = clock.nanos() - retryAt > FORGET_NANOS ? 0 : failures;
-      retryAt = clock.nanos() + (FIRST_RETRY_NANOS << Math.min(failures++, MAX_DOUBLINGS));
+      backOff(FIRST_RETRY_NANOS);
       fail(e instanceof SearchException ? String.valueOf(e.getMessage()) : e.toString(), e);
       if (e instanceof EngineException engine && engine.isDamage()) {
         damaged.accept(engine);
@@ -106,6 +112,11 @@ final class Indexer {
     } else if (current != null || next != null || derived.index.needsTidying()) {
       inbox.wake();
     }
+  }
+
+  private void backOff(long firstNanos) {
+    failures = clock.nanos() - retryAt > FORGET_NANOS ? 0 : failures;
+    retryAt = clock.nanos() + (firstNanos << Math.min(failures++, MAX_DOUBLINGS));
   }
 
   private void setUnready(boolean now) {
@@ -125,13 +136,16 @@ final class Indexer {
   }
 
   private void openOrClose() {
-    if (account.isOversized()) {
+    if (account.takeShed() && derived != null) {
+      backOff(FIRST_RETRY_AFTER_FULL_HEAP_NANOS);
+      fail("the heap was full. It is built again later. Raise the heap (-Xmx)", null);
+    } else if (account.isOversized()) {
       if (status.state() != IndexStatus.State.FAILED) {
         fail(OVERSIZED, null);
       }
     } else if (derived == null && current != null && clock.nanos() - retryAt >= 0) {
       current.markAll();
-      derived = new DerivedIndex(host, account.parsed());
+      derived = new DerivedIndex(host, account.parsed(), account::shards);
       failure = "";
       behindSince = clock.nanos();
     }
@@ -151,6 +165,7 @@ final class Indexer {
     }
     boolean builds = open.isReconciling();
     int left = host.rules().keysPerSlice();
+    left = status.progress() == 0 && open.keys() == 0 ? Math.min(left, FIRST_SLICE_KEYS) : left;
     while (left > 0 && open.isBehind(update)) {
       open.step(update);
       builds |= open.isReconciling();
@@ -201,6 +216,7 @@ final class Indexer {
         open.keys(),
         open.isReconciling(),
         update == null || progress < 1 ? null : update.view().turnover());
+    account.reserve(progress < 1 ? open.bytesWith(account.expectedKeys()) : 0);
     IndexStatus.State state =
         open.isReconciling() ? IndexStatus.State.BUILDING : IndexStatus.State.READY;
     status =
@@ -210,7 +226,8 @@ final class Indexer {
             progress,
             open.index.documents(),
             open.index.failures(),
-            open.bytes());
+            open.bytes(),
+            fixedBytes);
   }
 
   private void answerInTurn(DerivedIndex open, IndexUpdate update, long start) {
@@ -298,7 +315,7 @@ final class Indexer {
                 SearchException.show(definition.name()),
                 host.node(),
                 reason.replaceAll("\\p{Cntrl}", " "));
-    status = new IndexStatus(definition.name(), IndexStatus.State.FAILED, 0, 0, 0, 0);
+    status = new IndexStatus(definition.name(), IndexStatus.State.FAILED, 0, 0, 0, 0, fixedBytes);
     LOG.warn("shard {}: {}", host.shard(), failure, cause);
   }
 
@@ -328,6 +345,7 @@ final class Indexer {
     DerivedIndex open = derived;
     derived = null;
     account.measured(0, 0, false, null);
+    account.reserve(0);
     try {
       if (open != null) {
         open.index.close();

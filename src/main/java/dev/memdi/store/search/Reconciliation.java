@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * meanwhile are dirty.
  */
 final class Reconciliation {
+  private static final int COUNTED_PER_STEP = 512;
+
   private final ShardIndex index;
   private final int pageKeys;
   private final long total;
@@ -22,15 +24,22 @@ final class Reconciliation {
   private boolean inTable;
   private boolean atEnd;
   private long visited;
+  private @Nullable Key countedTo;
+  private boolean hasCounted;
+  private long documents;
 
   Reconciliation(ShardIndex index, DocumentView view, int pageKeys) {
     this.index = index;
     this.pageKeys = pageKeys;
     this.total = index.keys().size() + view.maxKeys();
+    this.hasCounted = !index.keys().isEmpty();
   }
 
   /** Does a bounded amount of work. Returns null if that has found no key. */
   @Nullable Key next(DocumentView view) {
+    if (!hasCounted) {
+      countAhead(view);
+    }
     if (!inTable) {
       NavigableSet<Key> keys = index.keys();
       cursor = cursor == null ? keys.ceiling(new Key(Bytes.EMPTY)) : keys.higher(cursor);
@@ -53,6 +62,23 @@ final class Reconciliation {
               });
     }
     return page.poll();
+  }
+
+  private void countAhead(DocumentView view) {
+    int[] left = {COUNTED_PER_STEP};
+    hasCounted =
+        view.scan(
+            countedTo,
+            stored -> {
+              documents += view.isDocument(stored) ? 1 : 0;
+              countedTo = --left[0] == 0 ? new Key(stored.key()) : countedTo;
+              return left[0] > 0;
+            });
+  }
+
+  /** The documents that a first build has counted. The count runs far ahead of the build. */
+  long documents() {
+    return documents;
   }
 
   boolean isDone() {

@@ -19,6 +19,11 @@ public interface SearchRules {
     return true;
   }
 
+  /** A document is read again when a later load of a resharding brings more of its elements. */
+  default boolean followsContinuedLoads() {
+    return true;
+  }
+
   /** A search runs only when the index has all changes of its view. */
   default boolean catchesUp() {
     return true;

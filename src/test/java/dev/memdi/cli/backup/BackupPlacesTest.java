@@ -58,6 +58,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups go through buckets and pipes, and come back beside the present data. */
 @Timeout(300)
@@ -390,6 +392,55 @@ class BackupPlacesTest {
         "--into-existing --keyspace default --as beside");
   }
 
+  @ParameterizedTest(name = "replaced: {0}")
+  @ValueSource(booleans = {false, true})
+  void keyThatIsReplacedDuringItsRestoreGetsNoFurtherElements(boolean isReplaced) throws Exception {
+    String keyspace = "replaced-" + isReplaced;
+    List<Result.Entry> pieces =
+        IntStream.range(0, 3)
+            .mapToObj(i -> {
+              var field = new Element(Bytes.utf8("f" + i), Bytes.wrap(new byte[600_000]));
+              Bytes part =
+                  new CollectionPart(CollectionType.HASH, i == 0, List.of(field)).toBytes();
+              return new Result.Entry(Key.utf8("h"), part, new Revision(1), Optional.empty());
+            })
+            .toList();
+    List<String> sent = new CopyOnWriteArrayList<>();
+
+    Ended restore =
+        tryRestoreThrough(
+            keyspace,
+            new Part.Page(pieces, true),
+            (path, it) -> {
+              boolean isPiece =
+                  path.equals("/collections")
+                      && it.bodyPublisher().orElseThrow().contentLength() > 0;
+              if (isPiece && sent.add(path) && sent.size() == 2 && isReplaced) {
+                command(keyspace, "DEL", "h");
+                command(keyspace, "HSET", "h", "own", "1");
+              }
+              return 0;
+            });
+
+    if (isReplaced) {
+      assertFails(restore, "a client changed it");
+    } else {
+      assertSucceeds(restore);
+    }
+    assertThat(command(keyspace, "HLEN", "h")).contains(isReplaced ? ":1}" : ":3}");
+  }
+
+  private String command(String keyspace, String... words) {
+    try {
+      return node.send(
+          "POST",
+          "/command?keyspace=" + keyspace,
+          "{\"words\":[\"" + String.join("\",\"", words) + "\"]}");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   private static boolean isPageOfStrings(String path, HttpRequest request) {
     return path.equals("/strings") && request.bodyPublisher().orElseThrow().contentLength() > 0;
   }
@@ -463,6 +514,10 @@ class BackupPlacesTest {
       }
       var answer = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
       int length = answer.body().length;
+      answer
+          .headers()
+          .firstValue("ETag")
+          .ifPresent(tag -> exchange.getResponseHeaders().set("ETag", tag));
       exchange.sendResponseHeaders(answer.statusCode(), length == 0 ? -1 : length);
       exchange.getResponseBody().write(answer.body());
     } catch (InterruptedException e) {

@@ -177,6 +177,8 @@ public final class FakeAdministration implements Administration {
           done(
               new Verdict.Accepted(
                   "keyspace %s will go from 8 shards to %d".formatted(name, shards)));
+      case AdminCommand.GrowKeyspace(String name, long delay) ->
+          done(new Verdict.Accepted("keyspace %s grows after %d ms".formatted(name, delay)));
       case AdminCommand.CancelResharding _ ->
           done(new Verdict.Accepted("the resharding is cancelled"));
       case AdminCommand.FreezeKeyspace(String name) ->

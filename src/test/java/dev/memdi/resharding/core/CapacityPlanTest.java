@@ -20,19 +20,59 @@ class CapacityPlanTest {
   @ParameterizedTest
   @CsvSource({"3, 400, 410", "4, 450, 460", "5, 580, 590"})
   void copyFitsUpToTheDocumentedFill(int nodes, long fits, long tooMuch) {
-    assertThat(CapacityPlan.of(cluster(nodes, fits), OLD, 8).shortage()).isEmpty();
-    assertThat(CapacityPlan.of(cluster(nodes, tooMuch), OLD, 8).shortage()).isPresent();
+    assertThat(plan(cluster(nodes, fits), 8).shortage()).isEmpty();
+    assertThat(plan(cluster(nodes, tooMuch), 8).shortage()).isPresent();
+  }
+
+  private static CapacityPlan plan(ClusterSurvey cluster, int shards) {
+    return CapacityPlan.of(cluster, ShardSizes.even(OLD, shards));
   }
 
   @Test
-  void threeNewNodesTakeAllOfThreeFullOnes() {
-    assertThat(CapacityPlan.of(cluster(6, 800), OLD, 8).shortage()).isEmpty();
+  void threeNewNodesTakeThreeOldOnesAtEachFill() {
+    for (int used = 0; used <= 1_030; used += 10) {
+      assertThat(plan(cluster(6, used), 8).shortage()).as("%d MiB", used).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, 500, 1, 10", "4, 600, 2, 25", "5, 600, 1, 5", "4, 900, 2, 50", "5, 1000, 1, 45"})
+  void remedyNamesTheMissingNodesAndTheSizeThatFits(int nodes, long used, int more, int cut) {
+    var warning = new Growth(cluster(nodes, used), OLD).warning("k");
+    assertThat(warning.missingNodes()).isEqualTo(more);
+    assertThat(warning.warning()).contains("Add " + more + " more node", "by " + cut + " %");
+    assertThat(plan(cluster(nodes + more, used), 8).fits()).isTrue();
+    assertThat(plan(cluster(nodes, used * (100 - cut) / 100), 8).fits()).isTrue();
+  }
+
+  @Test
+  void threeNewNodesSufficeAfterTheBalancerHasGivenThemAnotherKeyspace() {
+    for (int moved = 0; moved <= 1_000; moved += 50) {
+      ClusterSurvey relieved =
+          Surveys.with(
+              cluster(6, 1_000 - moved), 9, moved, NodeSpace.Indexes.NONE, "n3", "n4", "n5");
+      assertThat(plan(relieved, 8).shortage()).as("%d MiB moved", moved).isEmpty();
+    }
+  }
+
+  @Test
+  void eachZoneNeedsItsNewNode() {
+    var zones = cluster(List.of("a", "b", "c", "a"), new Space(1_000 * MIB, 0), CAPACITY);
+    assertThat(new Growth(zones, OLD).remedy(8).nodes()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 8", "10, 6", "15, 4", "40, 2"})
+  void fullNodesWithManyIndexesGetAsManyShardsAsFit(long fixed, int shards) {
+    var indexes = new NodeSpace.Indexes(1_000, 0, 0, 1_000, fixed * MIB);
+    ClusterSurvey full = Surveys.with(cluster(6, 0), 0, 1_000, indexes, "n0", "n1", "n2");
+    assertThat(new Growth(full, OLD).fitting(8)).isEqualTo(shards);
   }
 
   @Test
   void shortageNamesTheNodeTheResourceAndTheAmount() {
     ClusterSurvey onDisk = cluster(List.of("", "", ""), new Space(0, 600 * MIB), CAPACITY);
-    assertThat(CapacityPlan.of(onDisk, OLD, 3).shortage().orElseThrow())
+    assertThat(plan(onDisk, 3).shortage().orElseThrow())
         .contains("n2 needs 600.0 MiB of disk space, and has 200.0 MiB free below 80 %")
         .doesNotContain("memory");
   }
@@ -40,7 +80,7 @@ class CapacityPlanTest {
   @ParameterizedTest
   @CsvSource({"0", "333"})
   void fourNodesGetEqualSharesOfEightShards(long size) {
-    assertThat(CapacityPlan.of(cluster(4, size), OLD, 8).demands())
+    assertThat(plan(cluster(4, size), 8).demands())
         .extracting(CapacityPlan.Demand::replicas)
         .containsExactly(6, 6, 6, 6);
   }
@@ -48,8 +88,7 @@ class CapacityPlanTest {
   @Test
   void zonesCountMoreThanSpace() {
     CapacityPlan plan =
-        CapacityPlan.of(
-            cluster(List.of("a", "b", "c", "c", "c"), new Space(450 * MIB, 0), CAPACITY), OLD, 8);
+        plan(cluster(List.of("a", "b", "c", "c", "c"), new Space(450 * MIB, 0), CAPACITY), 8);
     assertThat(plan.assignments())
         .hasSize(8)
         .allMatch(seats -> seats.nodes().containsAll(List.of("n0", "n1")));
@@ -79,10 +118,10 @@ class CapacityPlanTest {
 
   @Test
   void warningComesBeforeTheSpaceIsGone() {
-    assertThat(new Growth(cluster(3, 333), OLD).warning("k")).isEmpty();
-    assertThat(new Growth(cluster(3, 370), OLD).warning("k")).contains("will soon lack");
-    assertThat(new Growth(cluster(3, 500), OLD).warning("k")).contains("lacks");
-    assertThat(new Growth(cluster(1, 500), OLD).warning("k")).isEmpty();
+    assertThat(new Growth(cluster(3, 333), OLD).warning("k").warning()).isEmpty();
+    assertThat(new Growth(cluster(3, 370), OLD).warning("k").warning()).contains("will soon lack");
+    assertThat(new Growth(cluster(3, 500), OLD).warning("k").warning()).contains("lacks");
+    assertThat(new Growth(cluster(1, 500), OLD).warning("k").warning()).isEmpty();
   }
 
   @ParameterizedTest
@@ -91,7 +130,9 @@ class CapacityPlanTest {
     var replicas = new TreeMap<Integer, NodeSpace.Replica>();
     for (int shard = 0; shard < 8; shard++) {
       replicas.put(
-          shard, new NodeSpace.Replica(1, new Space((shard == 3 ? 200 : others) << 30, 0)));
+          shard,
+          new NodeSpace.Replica(
+              1, new Space((shard == 3 ? 200 : others) << 30, 0), NodeSpace.Indexes.NONE));
     }
     var node = new NodeSpace("n0", "", "", Space.NONE, CAPACITY, replicas, List.of());
 

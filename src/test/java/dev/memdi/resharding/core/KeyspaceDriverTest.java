@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Durability;
 import dev.memdi.api.Keyspaces;
+import dev.memdi.api.Seats;
 import dev.memdi.api.resharding.ReshardingRecord;
 import dev.memdi.api.resharding.ReshardingRules;
 import dev.memdi.api.resharding.SessionMarks;
@@ -14,6 +15,7 @@ import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.api.resharding.ShardStatus;
 import dev.memdi.placement.core.Space;
+import dev.memdi.resharding.core.NodeSpace.Indexes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +50,7 @@ class KeyspaceDriverTest {
                 Keyspaces.single(1, durability).byDefault(),
                 record,
                 !record.manual(),
+                now,
                 cluster,
                 obstacle,
                 loading,
@@ -231,13 +234,98 @@ class KeyspaceDriverTest {
   }
 
   @Test
+  void postponedGrowthSaysSoAndStartsByItself() {
+    record = ReshardingRecord.NONE.growingFrom(60 * MINUTE);
+    cluster = cluster(4, 333);
+    assertThat(List.of(after(0), after(60 * MINUTE - 1)))
+        .hasOnlyElementsOfType(DriverStep.Sleep.class);
+    assertThat(record.progress().warning()).contains("postponed until 1970-01-01T01:00:00Z");
+    assertThat(after(1)).isInstanceOf(DriverStep.Begin.class);
+  }
+
+  @Test
+  void switchWaitsForTheIndexesOfEachReplicaThatBuildsThem() {
+    indexes(0, new Indexes(2, 0, 1, 1_000, 0), "n0", "n1", "n2");
+    indexes(1024, new Indexes(2, 0, 1, 1_000, 0), "n0", "n1");
+    assertThat(whileLoading(OPEN, READY)).isInstanceOf(DriverStep.Sleep.class);
+    indexes(1025, new Indexes(2, 0, 1, 1_000, 0), "n0");
+    indexes(1025, new Indexes(2, 1, 1, 570, 0), "n1");
+    assertThat(after(MINUTE)).isInstanceOf(DriverStep.Sleep.class);
+    assertThat(record.progress().obstacle()).endsWith("building their indexes (57 %)");
+    indexes(1025, new Indexes(2, 0, 1, 1_000, 0), "n1");
+    assertThat(after(0)).isInstanceOf(DriverStep.Switch.class);
+  }
+
+  @Test
+  void buildMayTakeHoursButMustNotStandStillOrFail() {
+    indexes(0, new Indexes(1, 0, 0, 1_000, 0), "n0");
+    for (int permille = 0; permille < 30; permille++) {
+      indexes(1024, new Indexes(1, 1, 0, permille, 0), "n0");
+      indexes(1025, new Indexes(1, 0, 0, 1_000, 0), "n0");
+      now += 9 * MINUTE;
+      assertThat(whileLoading(OPEN, READY)).isInstanceOf(DriverStep.Sleep.class);
+    }
+    assertThat(after(10 * MINUTE)).isInstanceOf(DriverStep.Cancel.class);
+
+    indexes(1025, new Indexes(0, 0, 1, 1_000, 0), "n2");
+    assertThat(IndexReadiness.of(cluster, OLD, NEW).failure().orElseThrow()).contains("node n2");
+  }
+
+  private void indexes(int shard, Indexes state, String... nodes) {
+    cluster = Surveys.with(cluster, shard, 1, state, nodes);
+  }
+
+  @Test
+  void attemptThatALargeKeyHasEndedIsNotRepeated() {
+    ClusterSurvey before = twoNodesWithOneReplica(500);
+    List<Seats> first = ((DriverStep.Begin) after(0)).assignments();
+    int large = first.getFirst().nodes().contains("n0") ? 0 : 1;
+    assertThat(first.get(large).nodes()).containsExactly("n0");
+    failAt(large, 410);
+
+    cluster = before;
+    after(0);
+    assertThat(((DriverStep.Begin) after(MINUTE)).assignments().get(large).nodes())
+        .containsExactly("n1");
+  }
+
+  @Test
+  void keyThatFitsNowhereEndsTheAttemptsForADay() {
+    ClusterSurvey before = Surveys.with(twoNodesWithOneReplica(500), 9, 700, Indexes.NONE, "n1");
+    cluster = before;
+    failAt(0, 410);
+
+    cluster = before;
+    assertThat(List.of(after(0), after(23 * 60 * MINUTE)))
+        .hasOnlyElementsOfType(DriverStep.Sleep.class);
+    assertThat(record.progress().obstacle()).contains("does not fit", "Add 1 more node");
+    assertThat(record.progress().missingNodes()).isOne();
+    assertThat(after(61 * MINUTE)).isInstanceOf(DriverStep.Begin.class);
+  }
+
+  private ClusterSurvey twoNodesWithOneReplica(long used) {
+    ClusterSurvey two = cluster(2, 0);
+    List<NodeSpace> empty = two.nodes().stream().map(it -> it.emptyAs(it.name())).toList();
+    cluster = new ClusterSurvey(empty, two.receivers(), 1, Map.of(), true, false, Optional.empty());
+    cluster = Surveys.with(cluster, 0, used, Indexes.NONE, "n0");
+    return cluster;
+  }
+
+  private void failAt(int shard, long loaded) {
+    cluster = Surveys.with(cluster, NEW.first() + shard, loaded, Indexes.NONE, "n0");
+    assertThat(whileLoading(OPEN, READY)).isInstanceOf(DriverStep.Cancel.class);
+    record = ((DriverStep.Discard) whileLoading(OPEN.cancel(NEW), null)).record();
+    loading = Optional.empty();
+  }
+
+  @Test
   void blockedCopyIsDiscardedAndTheNextOneWaits() {
     obstacle = Optional.of("it is frozen");
     assertThat(List.of(whileLoading(OPEN, READY), after(10 * MINUTE - 1)))
         .hasOnlyElementsOfType(DriverStep.Sleep.class);
     assertThat(after(1)).isInstanceOf(DriverStep.Cancel.class);
     record = ((DriverStep.Discard) whileLoading(OPEN.cancel(NEW), null)).record();
-    assertThat(record.lastFailure()).endsWith("because it is frozen");
+    assertThat(record.failures().last()).endsWith("because it is frozen");
 
     loading = Optional.empty();
     assertThat(List.of(after(0), after(60 * MINUTE))).hasOnlyElementsOfType(DriverStep.Sleep.class);

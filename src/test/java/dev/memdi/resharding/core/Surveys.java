@@ -27,7 +27,8 @@ final class Surveys {
   static ClusterSurvey cluster(List<String> zones, Space shard, Space capacity) {
     List<NodeSpace> nodes = new ArrayList<>();
     for (int i = 0; i < zones.size(); i++) {
-      var replica = new NodeSpace.Replica(shard.equals(Space.NONE) ? 0 : 1, shard);
+      var replica =
+          new NodeSpace.Replica(shard.equals(Space.NONE) ? 0 : 1, shard, NodeSpace.Indexes.NONE);
       nodes.add(
           new NodeSpace(
               "n" + i,
@@ -39,6 +40,35 @@ final class Surveys {
               List.of()));
     }
     return of(nodes, Optional.empty());
+  }
+
+  /** The same cluster, in which these nodes have such a replica of a shard. */
+  static ClusterSurvey with(
+      ClusterSurvey cluster,
+      int shard,
+      long mebibytes,
+      NodeSpace.Indexes indexes,
+      String... holders) {
+    List<NodeSpace> nodes = new ArrayList<>(cluster.nodes());
+    nodes.replaceAll(node -> {
+      if (!List.of(holders).contains(node.name())) {
+        return node;
+      }
+      var replicas = new TreeMap<>(node.replicas());
+      replicas.put(shard, new NodeSpace.Replica(1, new Space(mebibytes * MIB, 0), indexes));
+      Space used =
+          replicas.values().stream().map(NodeSpace.Replica::size).reduce(Space.NONE, Space::plus);
+      return new NodeSpace(
+          node.name(), "", node.zone(), used, node.capacity(), replicas, List.of());
+    });
+    return new ClusterSurvey(
+        nodes,
+        cluster.receivers(),
+        cluster.replicas(),
+        cluster.assignments(),
+        true,
+        false,
+        cluster.obstacle());
   }
 
   /** The shards 1024 and 1025 are assigned to all nodes. */

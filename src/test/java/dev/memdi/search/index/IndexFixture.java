@@ -50,7 +50,7 @@ final class IndexFixture implements AutoCloseable {
     definition =
         IndexDefinition.parse(
             Stream.of(("i SCHEMA " + schema).split(" ")).map(Bytes::utf8).toList());
-    index = factory.open(definition);
+    index = factory.open(definition, () -> 1);
   }
 
   static Bytes floats(double... elements) {
@@ -106,6 +106,25 @@ final class IndexFixture implements AutoCloseable {
         stored::get,
         maxBytes,
         isLate);
+  }
+
+  /** A search makes an index open its segments, and one for a word inverts its latest documents. */
+  static void searchAll(ShardIndex index) {
+    Bytes query =
+        Bytes.utf8(
+            switch (index.definition().fields().getFirst().type()) {
+              case TAG -> "@f:{w1}";
+              case TEXT -> "w1";
+              case NUMERIC, GEO, VECTOR -> "*";
+            });
+    var text = new IndexRequest.QueryText(query, Map.of(), 2, false, Scoring.BM25STD);
+    var content = new IndexRequest.Content(false, false, List.of());
+    index.search(
+        text.parse(index.definition()),
+        new IndexRequest.Search(text, BY_RANK, 1, content, Optional.empty()),
+        _ -> List.of(),
+        Long.MAX_VALUE,
+        () -> false);
   }
 
   IndexAnswer.Hits search(String query, Order order, int limit) {

@@ -62,6 +62,38 @@ class DataMemoryTest {
   }
 
   @Test
+  void indexesInAnEngineStopItsWritesBeforeAnotherKeyspaceEvicts() {
+    nodesWith(100, 100);
+    shard(0, 10, "n0", "n1");
+    DataMemory.Share documents = inEngine(1, 0, "n0", "n1");
+    inEngine(2, 0, "n0", "n1");
+    documents.indexChanged(74);
+    assertThat(isFull(1)).isFalse();
+    documents.indexChanged(1);
+    assertThat(List.of(isFull(0), isFull(1), isFull(2))).containsExactly(false, true, false);
+    assertThat(memory.shortage().heap()).containsEntry(1, 75L);
+
+    documents.indexChanged(-30);
+    assertThat(isFull(1)).isFalse();
+    memory.reported(Map.of("n1", new Shortage(Map.of(1, 45L, 7, 41L), Set.of(1), false)));
+    assertThat(memory.nodesThatLack(Room.FULL, 1)).containsExactly("n1");
+    assertThat(isFull(0)).isFalse();
+  }
+
+  @Test
+  void copyOfAFullNodeMayBeALittleLargerThanTheLimit() {
+    nodesWith(100, 100);
+    DataMemory.Share copy = shard(0, 109, "n0", "n1");
+    copy.standsBy(true);
+    assertThat(isFull(0)).isFalse();
+    copy.changed(2);
+    assertThat(isFull(0)).isTrue();
+    copy.changed(-11);
+    copy.standsBy(false);
+    assertThat(isFull(0)).isTrue();
+  }
+
+  @Test
   void nodeThatCanEvictReportsEarlyAndHasMemoryForEdges() {
     DataMemory.Share cache = shard(0, 86, "n0", "n1");
     nodesWith(100, 100);

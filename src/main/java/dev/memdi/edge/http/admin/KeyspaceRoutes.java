@@ -30,6 +30,7 @@ import dev.memdi.json.ReshardingsJson;
 import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.StoredData;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,7 @@ public final class KeyspaceRoutes {
   private static final String EVICTION = "eviction";
   private static final String REDELIVER = "redeliver";
   private static final String GROW = "grow";
+  private static final String POSTPONE = "postpone";
   private static final String BYTES = "bytes";
   private static final String KEYS = "keys";
   private static final String WRITES = "writes-per-second";
@@ -113,11 +115,7 @@ public final class KeyspaceRoutes {
             context -> context.commands().planResharding(context.path().text(), target(context)),
             (_, verdict) -> AdminRoute.accepted(verdict),
             "shards"),
-        command(
-            PUT,
-            TEMPLATE + "/resharding",
-            context -> new AdminCommand.ReshardKeyspace(context.path().text(), target(context)),
-            "shards"),
+        command(PUT, TEMPLATE + "/resharding", KeyspaceRoutes::reshard, "shards", POSTPONE),
         command(
             DELETE,
             TEMPLATE + "/resharding",
@@ -329,6 +327,17 @@ public final class KeyspaceRoutes {
           }
           return shards.intValue();
         });
+  }
+
+  private static AdminCommand reshard(RequestContext context) {
+    String name = context.path().text();
+    Optional<Duration> delay = context.duration(POSTPONE);
+    if (context.text("shards").map("auto"::equalsIgnoreCase).orElse(delay.isPresent())) {
+      return new AdminCommand.GrowKeyspace(name, delay.orElse(Duration.ZERO).toMillis());
+    } else if (delay.isPresent()) {
+      throw Rejection.invalid("postpone: only automatic growth can be postponed: leave out shards");
+    }
+    return new AdminCommand.ReshardKeyspace(name, target(context));
   }
 
   private static int target(RequestContext context) {

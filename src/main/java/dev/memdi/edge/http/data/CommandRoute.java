@@ -1,18 +1,24 @@
 package dev.memdi.edge.http.data;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
+import dev.memdi.api.Step;
 import dev.memdi.edge.http.route.HttpBackend;
 import dev.memdi.edge.http.route.Json;
 import dev.memdi.edge.http.route.JsonFields;
+import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.edge.http.route.Utf8;
+import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.Pacing;
 import dev.memdi.routing.command.CommandSubmission;
 import java.io.IOException;
@@ -40,11 +46,16 @@ public final class CommandRoute {
   }
 
   private static CompletionStage<HttpResponse> answer(RequestContext context) {
-    context.refuseHeaders("If-Match", "If-None-Match");
     RequestContext.Sending sending = context.sending();
+    if (sending.router().keyspace().isLeaderless()) {
+      context.refuseHeaders("If-Match", "If-None-Match");
+    }
+    Conditions conditions = Conditions.of(context);
     return context
         .json()
-        .thenCompose(fields -> run(context, sending, words(fields)))
+        .thenApply(CommandRoute::words)
+        .thenCompose(
+            words -> conditions.submit(condition -> run(context, sending, words, condition)))
         .thenApplyAsync(
             done ->
                 Responses.object(
@@ -57,15 +68,41 @@ public final class CommandRoute {
   }
 
   private static List<Bytes> words(JsonFields fields) {
-    List<Bytes> arguments =
-        fields.list(
-            "words", Integer.MAX_VALUE, (node, where) -> JsonFields.bytesOf(node, where, "value"));
+    List<Bytes> arguments = fields.list("words", Integer.MAX_VALUE, CommandRoute::word);
     fields.end();
+    if (!arguments.isEmpty() && arguments.getFirst().utf8().regionMatches(true, 0, "FT.", 0, 3)) {
+      throw Rejection.invalid("the commands of search indexes need POST /resp");
+    }
     return arguments;
   }
 
+  private static Bytes word(JsonNode node, String where) {
+    if (!node.isTextual() && !node.has("value") && !node.has("valueBase64")) {
+      throw Rejection.invalid(
+          where + " is not a string: put a number or a JSON document in quotes");
+    }
+    return JsonFields.bytesOf(node, where, "value");
+  }
+
+  private static Operation onlyIf(Condition condition, Operation command) {
+    if (condition.equals(Condition.ALWAYS)) {
+      return command;
+    } else if (command instanceof Operation.Steps write
+        && write.steps().getFirst() instanceof Step.Call call
+        && call.keys().size() == 1
+        && !BlockingCall.mayBlock(call)) {
+      return new Operation.Steps(
+          List.of(new Operation.Check(call.keys().getFirst(), condition)), write.steps());
+    }
+    throw Rejection.invalid(
+        "If-Match and If-None-Match need a command that writes one key, and does not block");
+  }
+
   static CompletionStage<Outcome.Done> run(
-      RequestContext context, RequestContext.Sending sending, List<Bytes> arguments) {
+      RequestContext context,
+      RequestContext.Sending sending,
+      List<Bytes> arguments,
+      Condition condition) {
     CompletableFuture<Outcome.Done> done = new CompletableFuture<>();
     CommandSubmission.submit(
             sending.router(),
@@ -73,7 +110,7 @@ public final class CommandRoute {
             arguments,
             System.currentTimeMillis(),
             ThreadLocalRandom.current().nextLong(),
-            sending::request,
+            command -> sending.request(onlyIf(condition, command)),
             context.limits().batchOperations(),
             new CommandSubmission.Recipient(
                 context.backend().settings().redelivers(sending.router().keyspace()),

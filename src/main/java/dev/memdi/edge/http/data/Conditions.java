@@ -23,7 +23,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  */
 record Conditions(Optional<EntityTags> match, Optional<EntityTags> noneMatch) {
   /** Never holds, since no key has this revision. */
-  private static final Condition NEVER = new Condition.AtRevision(Revision.NONE);
+  static final Condition NEVER = new Condition.AtRevision(Revision.NONE);
 
   /** Limits the retries; each follows a change of the key by another client. */
   private static final int ATTEMPTS = 20;
@@ -69,9 +69,11 @@ record Conditions(Optional<EntityTags> match, Optional<EntityTags> noneMatch) {
 
   /** Like {@link #submit(RequestContext.Sending, Function)}, for a caller that sends the write. */
   CompletionStage<Outcome.Done> submit(Function<Condition, CompletionStage<Outcome.Done>> write) {
-    return match.isEmpty() && noneMatch.isEmpty()
-        ? write.apply(Condition.ALWAYS)
-        : attempt(write, first(), ATTEMPTS);
+    return arePresent() ? attempt(write, first(), ATTEMPTS) : write.apply(Condition.ALWAYS);
+  }
+
+  boolean arePresent() {
+    return match.isPresent() || noneMatch.isPresent();
   }
 
   private CompletionStage<Outcome.Done> attempt(

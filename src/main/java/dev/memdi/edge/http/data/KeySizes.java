@@ -3,6 +3,7 @@ package dev.memdi.edge.http.data;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
+import dev.memdi.api.Condition;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Outcome;
@@ -106,7 +107,7 @@ final class KeySizes {
               ? List.of(Bytes.utf8("MEMORY"), Bytes.utf8("USAGE"), name)
               : List.of(Bytes.utf8(COUNTERS.getOrDefault(row.type().utf8(), "")), name);
       CompletableFuture<?> read =
-          CommandRoute.run(context, sending, arguments)
+          CommandRoute.run(context, sending, arguments, Condition.ALWAYS)
               .thenAccept(done -> keep(key, done))
               .exceptionally(failure -> {
                 if (failure.getCause() instanceof Rejection refused

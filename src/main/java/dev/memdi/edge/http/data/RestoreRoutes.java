@@ -9,6 +9,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
 import dev.memdi.api.Siblings;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.ByteReader;
@@ -91,7 +92,8 @@ final class RestoreRoutes {
           }
           return planned
               .thenCompose(_ -> write(context, sending, steps, Conditions.of(context)))
-              .thenCompose(_ -> restoreIndexes(context, sending, indexes));
+              .thenCompose(_ -> restoreIndexes(context, sending, indexes))
+              .thenApply(_ -> Optional.empty());
         });
   }
 
@@ -178,9 +180,14 @@ final class RestoreRoutes {
               .filter(entry -> !entry.key().bytes().startsWith(COPIED_FUNCTIONS))
               .filter(entry -> !entry.key().equals(StoredIndex.DIRECTORY))
               .forEach(entry -> addSteps(sending, entry, budget, steps));
-          CompletionStage<?> written = write(context, sending, steps, conditions);
+          if (conditions.arePresent() && !steps.isEmpty()) {
+            // Its refusal names the new revision, for which a read would need another permission.
+            steps.add(new Step.Make(new Operation.Delete(keys.getFirst(), Conditions.NEVER)));
+          }
+          CompletionStage<Optional<Revision>> written = write(context, sending, steps, conditions);
           return keys.contains(ScriptCommand.LIBRARIES)
-              ? written.thenCompose(_ -> deleteCopiesOfFunctions(sending))
+              ? written.thenCompose(
+                  revision -> deleteCopiesOfFunctions(sending).thenApply(_ -> revision))
               : written;
         });
   }
@@ -212,7 +219,7 @@ final class RestoreRoutes {
   private static CompletionStage<HttpResponse> withPage(
       RequestContext context,
       int maxEntries,
-      BiFunction<List<Result.Entry>, DecodeBudget, CompletionStage<?>> write) {
+      BiFunction<List<Result.Entry>, DecodeBudget, CompletionStage<Optional<Revision>>> write) {
     return context
         .body()
         .read("the body", context.limits().message())
@@ -227,7 +234,11 @@ final class RestoreRoutes {
                 DecodeBudget budget = context.body().decodeBudget();
                 List<Result.Entry> page =
                     body.isEmpty() ? List.of() : CopyStream.readPage(new ByteReader(body, budget));
-                return write.apply(page, budget).thenApply(_ -> Responses.empty(204));
+                return write
+                    .apply(page, budget)
+                    .thenApply(revision ->
+                        Responses.empty(204)
+                            .addHeaders(revision.map(Conditions::tag).stream().toList()));
               } catch (MalformedBytesException e) {
                 throw Rejection.invalid("the body is not a page of a backup: " + e.getMessage());
               }
@@ -235,8 +246,11 @@ final class RestoreRoutes {
             context.backend().executor());
   }
 
-  /** Submits one write for each shard. */
-  private static CompletionStage<?> write(
+  /**
+   * Submits one write for each shard. Returns the revision that the last step of a conditional one
+   * names.
+   */
+  private static CompletionStage<Optional<Revision>> write(
       RequestContext context, Sending sending, List<Step> steps, Conditions conditions) {
     Map<Integer, List<Step>> shards = new TreeMap<>();
     Router pinned = NodeRouter.pin(sending.router()); // the steps of a key must stay together
@@ -254,14 +268,23 @@ final class RestoreRoutes {
       context.rejectIf(SizeCheck.refuse(write, context.limits()));
       context.rejectIf(FeatureCheck.ofCluster(sending.router(), write));
     }
-    return CompletableFuture.allOf(
+    List<CompletableFuture<Outcome.Done>> all =
         writes.stream()
             .map(write ->
                 conditions
                     .submit(condition -> sending.restore(onlyIf(condition, write)))
-                    .thenAccept(done -> check(context, done))
                     .toCompletableFuture())
-            .toArray(CompletableFuture[]::new));
+            .toList();
+    return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
+        .thenApply(_ -> {
+          all.forEach(done -> check(context, done.join()));
+          return conditions.arePresent()
+                  && all.size() == 1
+                  && all.getFirst().join().result() instanceof Result.Many(var results)
+                  && results.getLast() instanceof Result.Failed(Refusal.ConditionFailed failed)
+              ? Optional.of(failed.revision()).filter(it -> !it.equals(Revision.NONE))
+              : Optional.empty();
+        });
   }
 
   private static Operation onlyIf(Condition condition, Operation.Steps write) {

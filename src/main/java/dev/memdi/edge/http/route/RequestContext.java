@@ -283,10 +283,13 @@ public final class RequestContext {
                     .formatted(name, text)));
   }
 
+  public Optional<Duration> duration(String parameter) {
+    return text(parameter).map(text -> duration(parameter, text));
+  }
+
   /** The timeout that the client asks for. */
   private Optional<Duration> timeout() {
-    return text("timeout")
-        .map(text -> duration("timeout", text))
+    return duration("timeout")
         .map(asked ->
             asked.compareTo(RequestDefaults.LONGEST) > 0 ? RequestDefaults.LONGEST : asked);
   }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The writes that this node has received and not yet answered, by the hashes of their keys. It has
  * a fixed size and takes no lock, so a later write may displace an entry. No guarantee depends on
- * it.
+ * it. It holds a group only while that counts towards the memory of its connection.
  */
 public final class PendingWrites {
   private static final int KEYS = 1 << 14;
@@ -35,6 +35,7 @@ public final class PendingWrites {
   /** Call it once for each group. */
   public void end(Group group) {
     group.done.complete(true);
+    groups.compareAndSet(group.number & (GROUPS - 1), group, null);
     ended.incrementAndGet();
   }
 

@@ -69,6 +69,28 @@ class CommandRouteTest extends HttpEdgeFixture {
   }
 
   @Test
+  void writeWithAConditionRunsOnlyAtThatRevisionOfItsKey() {
+    run("", "JSON.SET conditional $ [1,2]");
+    String tag = get("/kv/conditional").header("ETag");
+    assertThat(run("", "JSON.DEL conditional $[0]", "If-Match", tag).status()).isEqualTo(200);
+    assertThat(run("", "JSON.DEL conditional $[0]", "If-Match", tag).status()).isEqualTo(412);
+    assertThat(get("/kv/conditional").text()).isEqualTo("[2]");
+
+    for (String other : List.of("GET a", "MSET a 1 b 2", "BLPOP a 1", "EVAL return(1) 1 a")) {
+      assertThat(run("", other, "If-Match", tag).status()).as(other).isEqualTo(400);
+    }
+  }
+
+  @Test
+  void errorsSayHowToSendNumbersDocumentsAndSearches() {
+    for (String value : List.of("1", "{\"a\":1}")) {
+      String words = "{\"words\":[\"JSON.SET\",\"k\",\"$\",%s]}".formatted(value);
+      assertThat(post("/command", words).text()).contains("words[3] is not a string");
+    }
+    assertThat(run("", "ft.search i *").text()).contains("POST /resp");
+  }
+
+  @Test
   void examplesAnswerAsThePageSays() throws IOException {
     List<MatchResult> rows =
         Pattern.compile("\\| `(\\{\"words\".*)` \\| `(.*)` \\|")

@@ -1,0 +1,60 @@
+package dev.memdi.resharding.core;
+
+import dev.memdi.api.ByteSize;
+import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.placement.core.Space;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+
+/**
+ * What an operator can do for a copy that does not fit.
+ *
+ * @param nodes how many more are needed; 0 if no number helps
+ */
+public record Remedy(int nodes, String text) {
+  /** Sizes are tried in these parts, since each change of the text is a write to the catalog. */
+  private static final int STEPS = 20;
+
+  public static Remedy of(ClusterSurvey cluster, ShardSizes sizes) {
+    return of(cluster, sizes.from(), other -> CapacityPlan.of(other, sizes).fits());
+  }
+
+  static Remedy of(ClusterSurvey cluster, ShardGeneration from, Predicate<ClusterSurvey> fits) {
+    int nodes =
+        first(
+            cluster.nodes().size() + cluster.replicas(),
+            more -> fits.test(cluster.withMoreNodes(more)));
+    int cuts =
+        first(STEPS - 1, steps -> fits.test(cluster.shrunk(from, 1 - (double) steps / STEPS)));
+    String text =
+        nodes == 0
+            ? "Give the nodes more space"
+            : "Add %d more %s".formatted(nodes, nodes == 1 ? "node" : "nodes");
+    if (cuts == 0) {
+      return new Remedy(nodes, text);
+    }
+    Space size = cluster.sizes(from).stream().reduce(Space.NONE, Space::plus);
+    long left = Math.max(size.memory(), size.disk()) * (STEPS - cuts) / STEPS;
+    long unit = Math.max(1, Long.highestOneBit(left) / 16);
+    return new Remedy(
+        nodes,
+        text
+            + ", or shrink the keyspace by %d %% to %s, a cache by its quota"
+                .formatted(100 * cuts / STEPS, ByteSize.text(left / unit * unit)));
+  }
+
+  /** The smallest number from 1 to {@code max} that helps, if larger ones do too; otherwise 0. */
+  private static int first(int max, IntPredicate helps) {
+    int low = 1;
+    int high = max + 1;
+    while (low < high) {
+      int middle = (low + high) / 2;
+      if (helps.test(middle)) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return low > max ? 0 : low;
+  }
+}
