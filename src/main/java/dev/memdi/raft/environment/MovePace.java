@@ -15,54 +15,31 @@ public final class MovePace {
    */
   private static final long AT_ONCE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
-  private static final long ROWS_AT_ONCE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
   private final Clock clock;
   private final LongSupplier bytesPerSecond;
   private long rate;
   private long emptyAt; // by when all that was sent would have been sent at that rate
-  private long rowsEmptyAt; // the same for rows alone, or the bursts of chunks would starve them
 
   public MovePace(Clock clock, LongSupplier bytesPerSecond) {
     this.clock = clock;
     this.bytesPerSecond = bytesPerSecond;
     this.emptyAt = clock.nanos();
-    this.rowsEmptyAt = emptyAt;
   }
 
   /** Whether that many bytes may be sent now. If so, they count as sent. */
   public synchronized boolean allows(int bytes) {
     long now = clock.nanos();
-    followRate(now);
+    long present = bytesPerSecond.getAsLong();
+    if (present != rate && emptyAt - now > 0) {
+      emptyAt = now + (long) ((double) (emptyAt - now) * rate / present);
+    }
+    rate = present;
     if (emptyAt - now > AT_ONCE_NANOS) {
       return false;
     }
     emptyAt = Math.max(now, emptyAt) + bytes * SECOND / rate;
     return true;
-  }
-
-  /**
-   * The same for rows, which their receivers insert between the requests of clients. The bursts are
-   * short, so a sender that had to wait for busy receivers does not make up for that time.
-   */
-  public synchronized boolean allowsRows(int bytes) {
-    long now = clock.nanos();
-    followRate(now);
-    if (rowsEmptyAt - now > ROWS_AT_ONCE_NANOS || !allows(bytes)) {
-      return false;
-    }
-    rowsEmptyAt = Math.max(now, rowsEmptyAt) + bytes * SECOND / rate;
-    return true;
-  }
-
-  private void followRate(long now) {
-    long present = bytesPerSecond.getAsLong();
-    if (present != rate) {
-      double factor = (double) rate / present;
-      emptyAt = now + (long) (Math.max(0, emptyAt - now) * factor);
-      rowsEmptyAt = now + (long) (Math.max(0, rowsEmptyAt - now) * factor);
-      rate = present;
-    }
   }
 }

@@ -332,7 +332,7 @@ final class Copier {
         scanUntil = scope.millis() + SCAN_MILLIS;
       } else if (copy.isScanned() || scope.millis() > scanUntil) {
         return false;
-      } else if (copy.scannedBytes() > initialBytes || setup.pace().allowsRows(unpacedBytes)) {
+      } else if (copy.scannedBytes() > initialBytes || setup.pace().allows(unpacedBytes)) {
         int before = unsentBytes();
         long rowsBefore = copy.scannedRows();
         rows.scan();

@@ -53,21 +53,6 @@ class MovePaceTest {
   }
 
   @Test
-  void rowsShareTheRateWithBurstsOfChunks() {
-    long chunks = 0;
-    long rows = 0;
-    for (; millis < 60_000; millis += 20) {
-      while (millis % 300 == 0 && pace.allows(CHUNK)) {
-        chunks += CHUNK;
-      }
-      rows += pace.allowsRows(CHUNK) ? CHUNK : 0;
-    }
-
-    assertThat(Math.min(chunks, rows)).isGreaterThan(10 * RATE);
-    assertThat(chunks + rows).isLessThan(61 * RATE);
-  }
-
-  @Test
   void aPauseIsNotMadeUpFor() {
     sentWithin(10_000);
     millis += 3_600_000;

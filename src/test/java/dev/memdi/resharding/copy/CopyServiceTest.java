@@ -125,15 +125,6 @@ class CopyServiceTest {
   }
 
   @Test
-  void scanDoesNotMakeUpForTheTimeThatBusyShardsTake() {
-    rate = 4 << 20;
-    latency = 250;
-    IntStream.range(0, 20_000).forEach(i -> set(Key.utf8("{06S}" + i), 1, Expiry.KEEP));
-    awaitReady();
-    assertThat(mostBytesInFlight).isBetween(1L, next.first().state.bytes() / 2);
-  }
-
-  @Test
   void smallChangesDuringTheScanShareTheirLoads() {
     rate = 500_000;
     IntStream.range(0, 20_000).forEach(i -> set(Key.utf8("{06S}" + i), 1, Expiry.KEEP));
