@@ -108,12 +108,13 @@ record PlacedShard(
 
   /**
    * Whether a replica may move for the sake of zones or space. Leaders change in between. A shard
-   * may need several moves until its replicas are in different zones, and does not rest before.
+   * may need several moves until its replicas are in different zones, or none is on a full node. It
+   * does not rest before.
    */
   boolean isRestedFor(Reason reason) {
     Reason last = assignment().why();
     return last.isOfLeader()
-        || (last == Reason.ZONES && reason == Reason.ZONES)
+        || (last == reason && (reason == Reason.ZONES || reason == Reason.FULL))
         || isLeaderRested();
   }
 

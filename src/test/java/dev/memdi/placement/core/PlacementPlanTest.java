@@ -64,6 +64,9 @@ class PlacementPlanTest extends PlannedCluster {
     }
 
     assertThat(((Reassign) next()).after().why()).isEqualTo(Reason.FULL);
+
+    allAssignmentsChanged(Reason.FULL, 1); // its other nodes still refuse writes
+    assertThat(((Reassign) next()).after().why()).isEqualTo(Reason.FULL);
   }
 
   @Test
