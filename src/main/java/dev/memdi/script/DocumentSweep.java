@@ -11,8 +11,10 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
 import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.StepAnswers;
+import dev.memdi.command.document.IncompleteDocumentException;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.search.DocumentReader;
 import dev.memdi.search.IndexDefinition;
@@ -78,6 +80,11 @@ final class DocumentSweep {
       return true;
     } catch (SearchException e) {
       return false;
+    } catch (CommandException e) {
+      if (CommandException.line(e.refusal()).contains(IncompleteDocumentException.ADVICE)) {
+        return false;
+      }
+      throw e;
     }
   }
 

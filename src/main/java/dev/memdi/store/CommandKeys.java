@@ -152,7 +152,7 @@ final class CommandKeys implements Keys {
       throw e;
     } catch (IncompleteDocumentException e) {
       // With this ending it undoes its transaction, as the error of earlier releases does.
-      String line = "ERR %s. Finish its restore, or delete the key".formatted(e.getMessage());
+      String line = "ERR " + e.getMessage() + IncompleteDocumentException.ADVICE;
       return new Result.Failed(Refusal.Invalid.ofCommand(line + OwnRefusals.SCRIPT_LIMIT));
     } catch (RuntimeException e) {
       String line =

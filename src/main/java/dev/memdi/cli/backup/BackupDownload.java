@@ -9,6 +9,7 @@ import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.command.document.IncompleteDocuments;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -236,7 +237,7 @@ public final class BackupDownload {
         start = start.isPresent() ? start : Optional.of(writer.mark());
         writer.beginShard(new Part.Shard(copied, head.revision(), head.madeAtMillis()));
         keysOfShard = 0;
-        copyKeys(parts, writer);
+        copyKeys(parts, writer, keyspaceOf(shard).name());
         writer.endShard();
         progress.update(where(writer));
         copied++;
@@ -258,13 +259,22 @@ public final class BackupDownload {
             ByteSize.text(writer.bytes()));
   }
 
-  private void copyKeys(CopyStream.Decoder parts, BackupWriter writer) throws IOException {
+  private void copyKeys(CopyStream.Decoder parts, BackupWriter writer, String keyspace)
+      throws IOException {
+    var incomplete =
+        new IncompleteDocuments(key ->
+            progress.print(
+                "memdi: warning: the JSON document '%s' of keyspace %s is incomplete. Finish its restore, or delete the key"
+                    .formatted(key, keyspace)));
     while (true) {
       switch (parts.next()) {
         case CopyStream.Head again ->
             throw new MalformedBytesException("the snapshot has two headers");
         case CopyStream.Page page -> {
           writer.page(new Part.Page(page.entries(), page.collections()));
+          if (page.collections()) {
+            page.entries().forEach(incomplete::add);
+          }
           keysOfShard += page.keys();
           progress.update(where(writer));
         }
@@ -273,6 +283,7 @@ public final class BackupDownload {
             throw new MalformedBytesException(
                 "received %s of %d".formatted(ProgressPrinter.keys(keysOfShard), expected));
           }
+          incomplete.end();
           return;
         }
       }

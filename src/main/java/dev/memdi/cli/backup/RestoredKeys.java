@@ -1,5 +1,6 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
 import dev.memdi.api.Result;
@@ -151,6 +152,7 @@ public final class RestoredKeys {
     private final long begunNanos = System.nanoTime();
     private Optional<Duration> ttl = Optional.empty(); // when the first piece was sent
     private String revision = ""; // after the last piece; empty if that is unknown
+    private Optional<String> lastElement = Optional.empty(); // its path below that of the key
     private boolean hasEnded; // the key has failed or expired
 
     void write(List<Result.Entry> parts) throws IOException {
@@ -166,6 +168,7 @@ public final class RestoredKeys {
           begins ? replace(parts) : refusalOf(() -> extend(key, parts));
       if (refusal.isEmpty()) {
         CollectionPart last = CollectionPart.of(parts.getLast().value());
+        lastElement = pathOfLast(last);
         // The last parts of a hash are the TTLs of its fields, whose expiry changes the revision.
         revision = last.type() == CollectionType.HASH && last.part() > 0 ? "" : revision;
         return;
@@ -239,19 +242,48 @@ public final class RestoredKeys {
           }
         }
       }
-      String expected = revision;
+      if (!revision.isEmpty()) {
+        try {
+          revision = postParts(parts, Map.of("If-Match", '"' + revision + '"'));
+          return;
+        } catch (IOException e) {
+          if (!(e instanceof RefusedException refused) || refused.mayBeDone()) {
+            revision = "";
+            throw e;
+          } else if (!refused.is("condition-failed") || !hasLastElement(key)) {
+            throw e;
+          }
+        }
+      }
+      revision = postParts(parts, hasLeaders ? PRESENT : Map.of());
+    }
+
+    /** Tells a hash or set that a client has only changed from one that it has replaced. */
+    private boolean hasLastElement(Key key) throws IOException {
+      if (lastElement.isEmpty()) {
+        return false;
+      }
       try {
-        revision =
-            postParts(
-                parts,
-                expected.isEmpty()
-                    ? (hasLeaders ? PRESENT : Map.of())
-                    : Map.of("If-Match", '"' + expected + '"'));
-      } catch (IOException e) {
-        revision = e instanceof RefusedException refused && !refused.mayBeDone() ? expected : "";
-        throw e;
+        node.send(
+            "GET",
+            path(key) + lastElement.get() + "?read=linearizable&timeout=15s&keyspace=" + name());
+        return true;
+      } catch (RefusedException e) {
+        if (e.isTransient()) {
+          throw e;
+        }
+        return false;
       }
     }
+  }
+
+  /** Empty for other types, whose layout a client's change may not fit into. */
+  private static Optional<String> pathOfLast(CollectionPart part) {
+    return part.needsCommands() || part.elements().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            (part.type() == CollectionType.HASH ? "/fields/" : "/members/")
+                + escape(part.elements().getLast().name()));
   }
 
   /** Returns the key's revision after a write with a condition; empty if the node names none. */
@@ -279,6 +311,10 @@ public final class RestoredKeys {
   }
 
   static String path(Key key) {
-    return "/kv/" + HexFormat.of().withPrefix("%").withUpperCase().formatHex(key.bytes().array());
+    return "/kv/" + escape(key.bytes());
+  }
+
+  private static String escape(Bytes name) {
+    return HexFormat.of().withPrefix("%").withUpperCase().formatHex(name.array());
   }
 }

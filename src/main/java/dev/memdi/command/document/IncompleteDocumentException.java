@@ -4,6 +4,9 @@ package dev.memdi.command.document;
 public final class IncompleteDocumentException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
 
+  /** A part of the error of each command that meets such a document. */
+  public static final String ADVICE = ". Finish its restore, or delete the key";
+
   IncompleteDocumentException(String message) {
     super(message);
   }

@@ -39,6 +39,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,6 +51,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -58,8 +60,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups go through buckets and pipes, and come back beside the present data. */
 @Timeout(300)
@@ -243,12 +243,7 @@ class BackupPlacesTest {
       if (!path.equals("/collections")) {
         return 0;
       }
-      String words = "{\"words\": [\"HINCRBY\", \"h\", \"other\", \"1\"]}";
-      try {
-        node.send("POST", "/command?keyspace=" + keyspace, words);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      command(keyspace, "HINCRBY", "h", "other", "1");
       return request.headers().map().keySet().stream().anyMatch(it -> it.startsWith("If-"))
           ? 0
           : status;
@@ -392,45 +387,56 @@ class BackupPlacesTest {
         "--into-existing --keyspace default --as beside");
   }
 
-  @ParameterizedTest(name = "replaced: {0}")
-  @ValueSource(booleans = {false, true})
-  void keyThatIsReplacedDuringItsRestoreGetsNoFurtherElements(boolean isReplaced) throws Exception {
-    String keyspace = "replaced-" + isReplaced;
-    List<Result.Entry> pieces =
-        IntStream.range(0, 3)
-            .mapToObj(i -> {
-              var field = new Element(Bytes.utf8("f" + i), Bytes.wrap(new byte[600_000]));
-              Bytes part =
-                  new CollectionPart(CollectionType.HASH, i == 0, List.of(field)).toBytes();
-              return new Result.Entry(Key.utf8("h"), part, new Revision(1), Optional.empty());
-            })
-            .toList();
-    List<String> sent = new CopyOnWriteArrayList<>();
+  @Test
+  void keyThatIsReplacedDuringItsRestoreGetsNoFurtherElements() throws Exception {
+    AtomicInteger pieces = new AtomicInteger();
 
     Ended restore =
         tryRestoreThrough(
-            keyspace,
-            new Part.Page(pieces, true),
-            (path, it) -> {
-              boolean isPiece =
-                  path.equals("/collections")
-                      && it.bodyPublisher().orElseThrow().contentLength() > 0;
-              if (isPiece && sent.add(path) && sent.size() == 2 && isReplaced) {
-                command(keyspace, "DEL", "h");
-                command(keyspace, "HSET", "h", "own", "1");
+            "replaced",
+            hashOfThreePieces(Optional.empty()),
+            (path, _) -> {
+              if (path.equals("/collections") && pieces.incrementAndGet() == 2) {
+                command("replaced", "DEL", "h");
+                command("replaced", "HSET", "h", "f0", "own");
               }
               return 0;
             });
 
-    if (isReplaced) {
-      assertFails(restore, "a client changed it");
-    } else {
-      assertSucceeds(restore);
-    }
-    assertThat(command(keyspace, "HLEN", "h")).contains(isReplaced ? ":1}" : ":3}");
+    assertFails(restore, "a client changed it");
+    assertThat(command("replaced", "HLEN", "h")).contains(":1}");
   }
 
-  private String command(String keyspace, String... words) {
+  @Test
+  void documentOfAnInterruptedRestoreIsNamedByABackupAndLeftByADrop() throws Exception {
+    command("default", "JSON.SET", "doc", "$", "[" + "1,".repeat(600_000) + "1]");
+    String file = directory.resolve("documents").toString();
+    Ended whole = run(Map.of(), new BackupCommand(), file);
+    command("default", "DEL", "doc");
+    assertThat(whole.err()).doesNotContain("incomplete");
+
+    Element root = new Element(Bytes.EMPTY, rootOfOneMissingPiece());
+    Bytes part = new CollectionPart(CollectionType.JSON, true, List.of(root)).toBytes();
+    var entry = new Result.Entry(Key.utf8("half"), part, new Revision(1), Optional.empty());
+    restoreThrough("halves", new Part.Page(List.of(entry), true), (_, _) -> 0);
+    Ended backup = run(Map.of(), new BackupCommand(), "--overwrite " + file);
+    String replies =
+        node.send(
+            "POST",
+            "/resp?keyspace=halves",
+            "FT.CREATE i ON JSON SCHEMA $.n NUMERIC\r\nFT.DROPINDEX i DD\r\nDEL half\r\nQUIT\r\n");
+
+    assertSucceeds(backup);
+    assertThat(backup.err()).contains("'half' of keyspace halves is incomplete");
+    assertThat(replies).isEqualTo("+OK\r\n+OK\r\n:1\r\n+OK\r\n");
+  }
+
+  private static Bytes rootOfOneMissingPiece() {
+    ByteBuffer root = ByteBuffer.allocate(34).putShort((short) 1).putLong(2);
+    return Bytes.wrap(root.putLong(1).putInt(100).array());
+  }
+
+  private static String command(String keyspace, String... words) {
     try {
       return node.send(
           "POST",

@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
+import dev.memdi.api.Key;
+import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.command.PlainShard;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -78,6 +84,19 @@ class RestoredDocumentTest {
     shard.run("JSON.SET k $ " + text);
     assertThat(restore(false, later)).contains("a client changed the key");
     assertThat(shard.run("JSON.GET k")).isEqualTo(text);
+  }
+
+  @Test
+  void documentIsFoundIncompleteWhereverItsRestoreStops() {
+    List<Element> nodes = nodes();
+    for (int count = 1; count <= nodes.size(); count++) {
+      List<Key> found = new ArrayList<>();
+      IncompleteDocuments check = new IncompleteDocuments(found::add);
+      var part = new CollectionPart(CollectionType.JSON, true, nodes.subList(0, count));
+      check.add(new Result.Entry(Key.utf8("k"), part.toBytes(), new Revision(1), Optional.empty()));
+      check.end();
+      assertThat(found).as("with %d nodes", count).hasSize(count < nodes.size() ? 1 : 0);
+    }
   }
 
   private String restore(boolean first, List<Element> nodes) {
