@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three small nodes that tenants have filled restart, and spread over three more by themselves. */
+@Tag("long")
 @Tag("soak")
 class GrowingTenantsIT {
   private static final int TENANTS = 1_000;

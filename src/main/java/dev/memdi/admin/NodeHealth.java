@@ -9,7 +9,6 @@ import dev.memdi.config.ClusterSettings;
 import dev.memdi.routing.ClusterDiagnosis;
 import dev.memdi.routing.ClusterHealth;
 import dev.memdi.routing.Probe;
-import dev.memdi.store.search.IndexStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,8 +96,7 @@ final class NodeHealth {
 
   /** A rolling restart must keep a built index. If the leader has none, nobody needs to wait. */
   private boolean awaitsIndex(Status.Replica replica) {
-    return board.indexes(replica.shard()).stream()
-            .anyMatch(it -> it.state() == IndexStatus.State.BUILDING)
+    return board.isBuildingIndex(replica.shard())
         && replica
             .leader()
             .filter(it -> !board.unreadyIndexes().has(replica.shard(), it))

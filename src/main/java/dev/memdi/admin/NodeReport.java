@@ -6,9 +6,9 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Shortage;
 import dev.memdi.api.Status;
+import dev.memdi.api.resharding.ReplicaIndexes;
 import dev.memdi.raft.environment.UnreadyIndexes;
 import dev.memdi.routing.Latencies;
-import dev.memdi.store.search.IndexStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -144,12 +144,21 @@ public interface NodeReport {
     return false;
   }
 
+  /** Whether a replica that {@link #node} lacks has failed. Otherwise it is starting. */
+  default boolean hasFailed(int shard) {
+    return true;
+  }
+
   default UnreadyIndexes unreadyIndexes() {
     return new UnreadyIndexes();
   }
 
-  default List<IndexStatus> indexes(int shard) {
-    return List.of();
+  default ReplicaIndexes indexes(int shard) {
+    return ReplicaIndexes.NONE;
+  }
+
+  default boolean isBuildingIndex(int shard) {
+    return false;
   }
 
   /** Why a replica's log is unusable, such as a full disk, as a text. */

@@ -26,6 +26,7 @@ public final class Readiness {
       "this node has not joined its cluster yet: its log names the nodes that it waits for";
 
   private final Status.Node node;
+  private final NodeReport board;
   private final ClusterView view;
   private final ClusterSettings settings;
   private final Optional<ClusterReport> clusterReport;
@@ -42,6 +43,7 @@ public final class Readiness {
       Optional<ClusterReport> clusterReport,
       IntFunction<Optional<String>> leaderMissing) {
     this.node = node;
+    this.board = board;
     this.view = view;
     this.settings = settings;
     this.clusterReport = clusterReport;
@@ -114,7 +116,10 @@ public final class Readiness {
   private Optional<String> problem(Predicate<Status.Replica> count) {
     for (int shard : configured) {
       if (ClusterReport.replica(node, shard).isEmpty()) {
-        return Optional.of("the replica of shard %d has failed: restart the node".formatted(shard));
+        return Optional.of(
+            board.hasFailed(shard)
+                ? "the replica of shard %d has failed: restart the node".formatted(shard)
+                : "starting the replica of shard " + shard);
       }
     }
     for (Status.Replica replica : serving) {

@@ -15,6 +15,7 @@ import dev.memdi.api.NodeUsage;
 import dev.memdi.api.ReplicaCopy;
 import dev.memdi.api.Shortage;
 import dev.memdi.api.Status;
+import dev.memdi.api.resharding.ReplicaIndexes;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.LogHealth;
@@ -537,13 +538,23 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   }
 
   @Override
-  public List<IndexStatus> indexes(int shard) {
-    return board(shard).indexes();
+  public boolean isBuildingIndex(int shard) {
+    return board(shard).indexes().stream().anyMatch(it -> it.state() == IndexStatus.State.BUILDING);
+  }
+
+  @Override
+  public ReplicaIndexes indexes(int shard) {
+    return IndexStatus.summary(board(shard).indexes());
   }
 
   @Override
   public boolean isReplaying(int shard) {
     return board(shard).isReplaying();
+  }
+
+  @Override
+  public boolean hasFailed(int shard) {
+    return board(shard).faults().failure().isPresent();
   }
 
   @Override

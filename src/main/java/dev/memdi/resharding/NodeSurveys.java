@@ -6,6 +6,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.api.resharding.ReplicaIndexes;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.placement.core.Space;
@@ -131,8 +132,7 @@ final class NodeSurveys {
     SortedMap<Integer, NodeSpace.Replica> replicas = new TreeMap<>();
     for (int left = in.takeCount("replicas"); left > 0; left--) {
       replicas.put(
-          in.takeInt(),
-          new NodeSpace.Replica(in.takeVarint(), takeSpace(in), NodeSpace.Indexes.NONE));
+          in.takeInt(), new NodeSpace.Replica(in.takeVarint(), takeSpace(in), ReplicaIndexes.NONE));
     }
     List<Integer> backups = in.takeList("backups", in::takeInt);
     if (in.remaining() > 0) { // 0.4.0 ends here
@@ -141,7 +141,7 @@ final class NodeSurveys {
     return new NodeSpace(name, version, zone, used, capacity, replicas, backups);
   }
 
-  private static void put(ByteWriter out, NodeSpace.Indexes indexes) {
+  private static void put(ByteWriter out, ReplicaIndexes indexes) {
     out.putInt(indexes.usable());
     out.putInt(indexes.building());
     out.putInt(indexes.failed());
@@ -149,8 +149,8 @@ final class NodeSurveys {
     out.putVarint(indexes.fixedBytes());
   }
 
-  private static NodeSpace.Indexes takeIndexes(ByteReader in) {
-    return new NodeSpace.Indexes(
+  private static ReplicaIndexes takeIndexes(ByteReader in) {
+    return new ReplicaIndexes(
         in.takeInt(), in.takeInt(), in.takeInt(), in.takeInt(), in.takeVarint());
   }
 

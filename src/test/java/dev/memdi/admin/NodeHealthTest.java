@@ -16,9 +16,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.raft.environment.UnreadyIndexes;
-import dev.memdi.store.search.IndexStatus;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -88,9 +86,8 @@ class NodeHealthTest {
           }
 
           @Override
-          public List<IndexStatus> indexes(int shard) {
-            var state = shard == 1 ? IndexStatus.State.BUILDING : IndexStatus.State.READY;
-            return List.of(new IndexStatus(Bytes.utf8("i"), state, 0, 0, 0, 0, 0));
+          public boolean isBuildingIndex(int shard) {
+            return shard == 1;
           }
         };
     NodeHealth health = new NodeHealth(node.id(), new MachineClock(), Reports.SETTINGS, report);

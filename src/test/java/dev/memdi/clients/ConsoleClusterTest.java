@@ -245,6 +245,15 @@ class ConsoleClusterTest {
     browser.click("#dialog-yes");
     browser.text("#answer-text", text -> text.contains("is cancelled"));
     browser.click("#answer-close");
+    changeGrowth("#reshard-postpone", "is postponed until");
+    changeGrowth("#reshard-auto", "grows by itself");
+  }
+
+  private void changeGrowth(String button, String answer) {
+    browser.click("#keyspace-rows button[aria-label='Reshard carts']");
+    browser.click(button);
+    browser.text("#answer-text", text -> text.contains(answer));
+    browser.click("#answer-close");
   }
 
   @Test

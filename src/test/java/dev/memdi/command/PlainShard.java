@@ -55,6 +55,11 @@ public final class PlainShard {
     return state.touchesDue((Operation.Read) operation(line), time);
   }
 
+  /** The estimate of its heap. */
+  public long footprint() {
+    return state.footprint();
+  }
+
   /** The size of the last write in the log. */
   public int loggedBytes() {
     return loggedBytes;

@@ -401,6 +401,14 @@ class StatusBoardTest {
   }
 
   @Test
+  void aShardThatServesBeforeItsReplicaReportsHasNotFailed() {
+    Keyspace initial = board.keyspaceOf(0).orElseThrow();
+    board.shardStates().set(new ShardGeneration(1024, 1).applyTo(initial), ShardState.SERVING);
+
+    assertThat(board.node().readiness()).isEqualTo("starting the replica of shard 1024");
+  }
+
+  @Test
   void aFailedReplicaIsNoneAndTheNodeSaysSo() {
     lead();
     board.failed(1, new IllegalStateException("broken"));

@@ -7,6 +7,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.resharding.ReplicaIndexes;
 import dev.memdi.api.resharding.ReshardingRecord;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
@@ -67,7 +68,7 @@ class ClusterConditionsTest {
                 Map.of(
                     4,
                     new NodeSpace.Replica(
-                        5, new Space(6, 7), new NodeSpace.Indexes(9, 10, 11, 12, 13)))),
+                        5, new Space(6, 7), new ReplicaIndexes(9, 10, 11, 12, 13)))),
             List.of(8)));
   }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Clock;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Database;
@@ -75,6 +74,7 @@ class IndexFeedTest {
   private Supplier<List<IndexStatus>> status = List::of;
   private int reconciliations;
   private boolean breaks;
+  private boolean ignoresContinuedLoads;
   private long now;
   private long startedAt;
   private long answerBytes = StoreBounds.DEFAULT.answerBytes();
@@ -92,6 +92,11 @@ class IndexFeedTest {
           @Override
           public int keysPerSlice() {
             return 4;
+          }
+
+          @Override
+          public boolean followsContinuedLoads() {
+            return !ignoresContinuedLoads;
           }
 
           @Override
@@ -113,27 +118,14 @@ class IndexFeedTest {
                     "a",
                     new ShardGeneration(0, 1),
                     0,
-                    startedLater(clock),
+                    clock,
+                    startedAt,
                     rules,
                     IndexFactory.serial(),
                     indexMemory,
                     _ -> {},
                     it -> status = it))
         .lead(0);
-  }
-
-  private Clock startedLater(Clock clock) {
-    return new Clock() {
-      @Override
-      public long nanos() {
-        return clock.nanos();
-      }
-
-      @Override
-      public long epochMillis() {
-        return startedAt;
-      }
-    };
   }
 
   @Test
@@ -282,13 +274,14 @@ class IndexFeedTest {
   @ValueSource(booleans = {false, true})
   void smallIndexesFailUntilTheirSumFits(boolean isBuiltLater) {
     memory.share(1).changed(isBuiltLater ? LIMIT * 8 / 10 : LIMIT * 11 / 10);
-    fill(isBuiltLater ? 100 : 0);
-    IntStream.range(0, 80).forEach(i -> create("i" + i, "d:"));
-    for (int i = 0; i < 100 && !isBuiltLater; i++) {
+    fill(isBuiltLater ? 15 : 0);
+    IntStream.range(0, 150).forEach(i -> create("i" + i, "d:"));
+    for (int i = 0; i < 15 && !isBuiltLater; i++) {
       settle();
       put("d:" + i, "x");
     }
     settle();
+    settle(); // an index may fail one whose turn was before its own
     assertThat(status.get()).allMatch(index -> index.bytes() < LIMIT / 100);
     assertThat((double) memory.used() / LIMIT).isLessThanOrEqualTo(isBuiltLater ? 1.1 : 1.4);
     assertThat(states()).containsOnly(IndexStatus.State.READY, IndexStatus.State.FAILED);
@@ -502,9 +495,10 @@ class IndexFeedTest {
   }
 
   /** The indexed field of the large hash comes in its last load. Other keys hide that load. */
-  @ParameterizedTest(name = "{0} other keys")
-  @ValueSource(ints = {0, 100})
-  void documentThatSpansLoadsIsIndexedWhole(int others) {
+  @ParameterizedTest(name = "{0} other keys, planted bug: {1}")
+  @CsvSource({"0, false", "100, false", "0, true"})
+  void documentThatSpansLoadsIsIndexedWhole(int others, boolean hasBug) {
+    ignoresContinuedLoads = hasBug;
     create("i", "d:");
     Copy copy = new Copy();
     copy.round(this::settle);
@@ -518,7 +512,7 @@ class IndexFeedTest {
       }
     });
     write(new ReshardingMessage.Open().operation());
-    assertThat(search("@t:{y}")).singleElement().asString().startsWith("d:! ");
+    assertThat(search("@t:{y}")).hasSize(hasBug ? 0 : 1).allMatch(hit -> hit.startsWith("d:! "));
   }
 
   /** Copies the present store into a loading one, which becomes the present one. */
@@ -601,6 +595,24 @@ class IndexFeedTest {
 
     other.changed(-LIMIT / 5);
     assertThat(search("@t:{y}")).isEmpty();
+  }
+
+  @Test
+  void indexThatHasNeverFittedFailsAgainAfterARestartBeforeACacheEvicts() {
+    DataMemory.Share cache = memory.share(1);
+    cache.heldBy(true, _ -> false);
+    cache.relievedBy(() -> true);
+    cache.changed(LIMIT * 3 / 4);
+    startedAt = 1_000;
+    store = store(Optional.empty());
+    fill(20_000);
+    create("i", "d:");
+    while (states().contains(IndexStatus.State.BUILDING)) {
+      store.pass(IndexFeed.INTERVAL.toMillis());
+      store.index(1);
+      assertThat(memory.used()).isLessThan(LIMIT * 9 / 10);
+    }
+    assertThat(states()).containsExactly(IndexStatus.State.FAILED);
   }
 
   @Test

@@ -18,6 +18,7 @@ public final class IndexHosts {
         new ShardGeneration(0, 1),
         0,
         clock,
+        0,
         SearchRules.SOUND,
         IndexFactory.serial(),
         new IndexMemory(new DataMemory(0)),

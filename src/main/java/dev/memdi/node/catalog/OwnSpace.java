@@ -10,8 +10,6 @@ import dev.memdi.placement.NodeDescription;
 import dev.memdi.placement.core.Space;
 import dev.memdi.resharding.core.NodeSpace;
 import dev.memdi.routing.ShardRouter;
-import dev.memdi.store.search.IndexStatus;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -34,7 +32,9 @@ record OwnSpace(NodeParts parts, Function<ShardGeneration, Optional<ShardRouter>
         Space size = new Space(parts.memory().tableBytes(shard), parts.board().diskBytes(shard));
         if (keys.containsKey(shard) || !size.equals(Space.NONE)) {
           replicas.put(
-              shard, new NodeSpace.Replica(keys.getOrDefault(shard, 0L), size, indexes(shard)));
+              shard,
+              new NodeSpace.Replica(
+                  keys.getOrDefault(shard, 0L), size, parts.board().indexes(shard)));
         }
       }
     }
@@ -54,17 +54,5 @@ record OwnSpace(NodeParts parts, Function<ShardGeneration, Optional<ShardRouter>
             .filter(old -> routers.apply(old).filter(ShardRouter::hasOpenSnapshots).isPresent())
             .map(ShardGeneration::first)
             .toList());
-  }
-
-  private NodeSpace.Indexes indexes(int shard) {
-    List<IndexStatus> all = parts.board().indexes(shard);
-    List<IndexStatus> usable =
-        all.stream().filter(it -> it.state() != IndexStatus.State.FAILED).toList();
-    return new NodeSpace.Indexes(
-        usable.size(),
-        (int) usable.stream().filter(IndexStatus::isFarBehind).count(),
-        all.size() - usable.size(),
-        (int) (1000 * usable.stream().mapToDouble(IndexStatus::progress).average().orElse(1)),
-        all.stream().mapToLong(IndexStatus::fixedBytes).sum());
   }
 }

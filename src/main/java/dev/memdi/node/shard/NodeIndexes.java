@@ -44,6 +44,7 @@ final class NodeIndexes {
         ShardGeneration.of(keyspace),
         shard,
         parts.clock(),
+        parts.clock().epochMillis(),
         parts.storeRules(),
         hasEngine ? besideEngine : inHeap,
         memory,

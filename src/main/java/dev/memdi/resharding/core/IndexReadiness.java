@@ -1,7 +1,7 @@
 package dev.memdi.resharding.core;
 
+import dev.memdi.api.resharding.ReplicaIndexes;
 import dev.memdi.api.resharding.ShardGeneration;
-import dev.memdi.resharding.core.NodeSpace.Indexes;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -19,7 +19,8 @@ record IndexReadiness(int permille, Optional<String> failure) {
   static IndexReadiness of(ClusterSurvey cluster, ShardGeneration from, ShardGeneration to) {
     int needed =
         shards(from)
-            .map(shard -> in(cluster, shard).stream().mapToInt(Indexes::usable).max().orElse(0))
+            .map(shard ->
+                in(cluster, shard).stream().mapToInt(ReplicaIndexes::usable).max().orElse(0))
             .min()
             .orElse(0);
     Optional<String> failure =
@@ -37,8 +38,8 @@ record IndexReadiness(int permille, Optional<String> failure) {
   }
 
   /** A replica that lags or has stopped builds nothing, and is not elected either. */
-  private static int permille(List<Indexes> replicas, int needed) {
-    return replicas.stream().mapToInt(Indexes::usable).max().orElse(0) < needed
+  private static int permille(List<ReplicaIndexes> replicas, int needed) {
+    return replicas.stream().mapToInt(ReplicaIndexes::usable).max().orElse(0) < needed
         ? 0
         : replicas.stream()
             .filter(it -> it.building() > 0)
@@ -51,7 +52,7 @@ record IndexReadiness(int permille, Optional<String> failure) {
     return IntStream.range(generation.first(), generation.end());
   }
 
-  private static List<Indexes> in(ClusterSurvey cluster, int shard) {
+  private static List<ReplicaIndexes> in(ClusterSurvey cluster, int shard) {
     return cluster.replicasOf(shard).map(NodeSpace.Replica::indexes).toList();
   }
 

@@ -1,5 +1,6 @@
 package dev.memdi.resharding.core;
 
+import dev.memdi.api.resharding.ReplicaIndexes;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.placement.core.Space;
 import java.util.Collection;
@@ -24,18 +25,7 @@ public record NodeSpace(
     List<Integer> backups) {
 
   /** The size of a replica. In a storage engine, only its search indexes take memory. */
-  public record Replica(long keys, Space size, Indexes indexes) {}
-
-  /**
-   * The search indexes of a replica.
-   *
-   * @param usable those that have not failed
-   * @param permille the mean progress of the usable ones
-   * @param fixedBytes the memory that they take in each shard without any document
-   */
-  public record Indexes(int usable, int building, int failed, int permille, long fixedBytes) {
-    public static final Indexes NONE = new Indexes(0, 0, 0, 0, 0);
-  }
+  public record Replica(long keys, Space size, ReplicaIndexes indexes) {}
 
   /** A node like this one that has just joined. */
   NodeSpace emptyAs(String otherName) {

@@ -34,6 +34,13 @@ final class HeapSegment extends IndexSegment {
     return contents.stream().filter(content -> document(content.document.number) != null).toList();
   }
 
+  /** A segment that takes over the remaining documents. */
+  HeapSegment compacted() {
+    HeapSegment compacted = new HeapSegment();
+    remaining().forEach(compacted::add);
+    return compacted;
+  }
+
   @Override
   @Nullable PostingsEnum postings(BytesRef term, int flags) {
     TermOccurrences occurrences = terms().get(term);

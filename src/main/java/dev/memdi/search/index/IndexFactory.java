@@ -10,7 +10,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +54,8 @@ public final class IndexFactory {
     }
   }
 
-  /** {@code shards} tells how many shards of this node have the index, and share its buffers. */
-  public synchronized ShardIndex open(IndexDefinition definition, IntSupplier shards) {
+  /** {@code shards} is the number of shards in the keyspace, which share the buffers. */
+  public synchronized ShardIndex open(IndexDefinition definition, int shards) {
     requireLucene();
     try {
       Path directory = null;

@@ -19,6 +19,9 @@ final class IndexedDocument {
   /** Its estimated share of a segment. */
   long bytes;
 
+  /** Its size among the latest documents, which Lucene does not have yet. */
+  int recentBytes;
+
   /** Identifies it in Lucene across merges; -1 while Lucene does not have it. */
   int id = -1;
 

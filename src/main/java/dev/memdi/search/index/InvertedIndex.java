@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.IntSupplier;
 import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -17,25 +16,31 @@ import org.jspecify.annotations.Nullable;
 final class InvertedIndex implements Closeable {
   private static final long MAX_RECENT_BYTES = 512 << 10;
 
-  /** The mean size of the buffers of one index on a node, which its shards there share. */
-  private static final long BUFFER_BYTES = 1280 << 10;
+  /**
+   * The mean size of the buffers of a small index. The shards of its keyspace divide it, so a
+   * resharding to eight does not enlarge it, and a node with half of them has half of it.
+   */
+  private static final long SHARED_BUFFER_BYTES = 512 << 10;
 
-  /** A writer takes about half as much, so it would save nothing for fewer documents. */
-  private static final long MIN_BUFFER_BYTES = 160 << 10;
+  private static final long MAX_BUFFER_BYTES = 1280 << 10;
+  private static final long WRITER_BYTES = 32 << 10;
+
+  /** A writer would save nothing for fewer documents. */
+  private static final long MIN_BUFFER_BYTES = 2 * WRITER_BYTES;
 
   private final Executor merges;
   private final int recentDocuments;
-  private final IntSupplier shards;
+  private final long minBuffers;
   private final @Nullable Path directory;
   private HeapSegment recent = new HeapSegment();
   private HeapSegment oversized = new HeapSegment();
   private @Nullable SegmentWriter writer;
   private long segmentBytes;
   private long oversizedBytes;
+  private long bytesIfRecent; // of all documents in segments
 
-  InvertedIndex(
-      Executor merges, int recentDocuments, IntSupplier shards, @Nullable Path directory) {
-    this.shards = shards;
+  InvertedIndex(Executor merges, int recentDocuments, int shards, @Nullable Path directory) {
+    this.minBuffers = Math.max(MIN_BUFFER_BYTES, SHARED_BUFFER_BYTES / shards);
     this.merges = merges;
     this.recentDocuments = recentDocuments;
     this.directory = directory;
@@ -49,14 +54,14 @@ final class InvertedIndex implements Closeable {
     }
     recent.add(content);
     segmentBytes += content.document.bytes;
-    long buffers = buffers(segmentBytes);
+    content.document.recentBytes = Math.clamp(content.heapBytes, 0, Integer.MAX_VALUE);
+    bytesIfRecent += content.document.recentBytes;
     if (recent.size() >= recentDocuments
-        || recent.heapBytes()
-            >= Math.max(MIN_BUFFER_BYTES, buffers * MAX_RECENT_BYTES / BUFFER_BYTES)) {
+        || recent.heapBytes() >= Math.min(MAX_RECENT_BYTES, buffers(segmentBytes) * 5 / 8)) {
       if (writer == null) {
         writer = new SegmentWriter(merges, directory);
       }
-      writer.add(recent.remaining(), 2 * buffers - MAX_RECENT_BYTES);
+      writer.add(recent.remaining(), buffers(segmentBytes) - MIN_BUFFER_BYTES);
       recent = new HeapSegment();
     }
   }
@@ -67,16 +72,23 @@ final class InvertedIndex implements Closeable {
     }
     if (!oversized.equals(document.segment)) {
       segmentBytes -= document.bytes;
+      bytesIfRecent -= document.recentBytes;
       if (writer != null && document.id >= 0) {
-        writer.remove(document, buffers(segmentBytes) * 4 / 5);
+        writer.remove(document, Math.min(bytesIfRecent, buffers(segmentBytes) * 4 / 5));
+        if (writer.isEmpty()) {
+          writer.close();
+          writer = null;
+        }
+      }
+      // Otherwise a small index whose documents change would grow like a large one.
+      if (recent.heapBytes() > bytesIfRecent * 5 / 4) {
+        recent = recent.compacted();
       }
       return;
     }
     oversizedBytes -= document.bytes;
     if (oversized.heapBytes() > oversizedBytes) {
-      List<AnalyzedDocument> remaining = oversized.remaining();
-      oversized = new HeapSegment();
-      remaining.forEach(oversized::add);
+      oversized = oversized.compacted();
     }
   }
 
@@ -92,14 +104,14 @@ final class InvertedIndex implements Closeable {
 
   /** A large shard gets more than its share, since small batches would slow its build. */
   private long buffers(long content) {
-    long share = Math.max(MIN_BUFFER_BYTES, BUFFER_BYTES / shards.getAsInt());
-    return Math.clamp(content / 8, share, BUFFER_BYTES);
+    return Math.clamp(content / 8, minBuffers, MAX_BUFFER_BYTES);
   }
 
   /** Its heap with that many times the documents. */
   long bytesAt(double factor) {
     long content = (long) (factor * segmentBytes);
-    return Math.min(4 * content, buffers(content))
+    long ifRecent = (long) (factor * bytesIfRecent);
+    return Math.clamp(ifRecent, writer == null ? 0 : WRITER_BYTES, buffers(content))
         + (long) (factor * oversizedBytes)
         + (directory == null ? content : 0);
   }

@@ -34,6 +34,9 @@ final class QueryPlan {
   private static final int MANY_TAGS = 16;
   private static final int MAX_SCORED_EXPANSIONS = 200;
 
+  /** A parsed clause, its condition and its matcher, without any postings. */
+  private static final int CLAUSE_BYTES = 300;
+
   private interface Condition {
     DocumentMatcher in(IndexSegment segment) throws IOException;
   }
@@ -121,6 +124,7 @@ final class QueryPlan {
   }
 
   private Condition translate(QueryNode node) {
+    budget.reserve(CLAUSE_BYTES);
     return switch (node) {
       case QueryNode.All _ -> _ -> DocumentMatcher.ALL;
       case QueryNode.None _ -> _ -> DocumentMatcher.NONE;

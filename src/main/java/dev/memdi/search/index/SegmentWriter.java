@@ -126,6 +126,10 @@ final class SegmentWriter implements Closeable {
     }
   }
 
+  boolean isEmpty() {
+    return freeIds.size() == byId.size();
+  }
+
   Collection<LuceneSegment> segments() throws IOException {
     if (hasAdded || hasMerged) {
       reopen();

@@ -27,7 +27,6 @@ import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.apache.lucene.util.IORunnable;
@@ -42,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShardIndex implements AutoCloseable {
   private static final int DOCUMENT_BYTES = 200;
+
+  /** The lists and tables that the first document fills only in part. */
+  public static final int FIRST_DOCUMENT_BYTES = 500;
 
   // Lucene would warn that the Vector API is off. The field keeps the logger, and so its level.
   private static final Logger LUCENE_LOG =
@@ -67,7 +69,7 @@ public final class ShardIndex implements AutoCloseable {
       IndexDefinition definition,
       Executor merges,
       int recentDocuments,
-      IntSupplier shards,
+      int shards,
       @Nullable Path directory) {
     this.definition = definition;
     this.directory = directory;
@@ -242,7 +244,9 @@ public final class ShardIndex implements AutoCloseable {
   /** Estimates the heap with that many times the documents. */
   public long bytesAt(double factor) {
     long ofVectors = vectors.values().stream().mapToLong(VectorIndex::bytes).sum();
-    return (long) (factor * (documentBytes + ofVectors)) + inverted.bytesAt(factor);
+    return (documents.isEmpty() ? 0 : FIRST_DOCUMENT_BYTES)
+        + (long) (factor * (documentBytes + ofVectors))
+        + inverted.bytesAt(factor);
   }
 
   @Override

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the words, tags and phrases of a query in segments. A score here is a frequency. */
 final class TermLookup {
   /** The buffers with which Lucene decodes one term's postings. */
-  private static final int POSTINGS_BYTES = 2048;
+  private static final int POSTINGS_BYTES = 5 << 10;
 
   private final QueryBudget budget;
 

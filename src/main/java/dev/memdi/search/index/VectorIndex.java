@@ -38,8 +38,9 @@ final class VectorIndex implements Closeable {
   private final int slot;
   private final VectorSpace space;
   private final long bytesPerVector;
-  private final Map<ValueDigest, StoredVector> vectors = new LinkedHashMap<>();
-  private final SequencedSet<StoredVector> unlinked = new LinkedHashSet<>();
+  private Map<ValueDigest, StoredVector> vectors = new LinkedHashMap<>();
+  private SequencedSet<StoredVector> unlinked = new LinkedHashSet<>();
+  private int mostVectors;
   private @Nullable VectorGraph graph;
 
   /** Lucene's graphs can't drop a node, so the used ones move from this graph into a new one. */
@@ -62,6 +63,7 @@ final class VectorIndex implements Closeable {
       vector.digest = digest;
       vectors.put(digest, vector);
       unlinked.add(vector);
+      mostVectors = Math.max(mostVectors, vectors.size());
     }
     vector.add(document);
     document.vectors[slot] = vector;
@@ -79,6 +81,11 @@ final class VectorIndex implements Closeable {
       if (unlinked.remove(vector)) {
         space.free(vector);
       }
+    }
+    if (vectors.size() < mostVectors / 8) { // hash tables never shrink
+      vectors = new LinkedHashMap<>(vectors);
+      unlinked = new LinkedHashSet<>(unlinked);
+      mostVectors = vectors.size();
     }
   }
 

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Brings a {@link ShardIndex} up to a view of the table, one key at a time. */
@@ -39,10 +38,10 @@ final class DerivedIndex {
   private final Map<Key, TimedHash> timed = new HashMap<>();
   private @Nullable Reconciliation reconciliation;
 
-  DerivedIndex(IndexHost host, ParsedIndex parsed, IntSupplier shards) {
+  DerivedIndex(IndexHost host, ParsedIndex parsed) {
     this.host = host;
     this.reader = parsed.reader();
-    this.index = host.factory().open(parsed.definition(), shards);
+    this.index = host.factory().open(parsed.definition(), host.generation().shards());
   }
 
   boolean isBehind(IndexUpdate update) {

@@ -45,7 +45,6 @@ public final class IndexFeed {
   private final IndexHost host;
   private final Table table;
   private final LongSupplier stamp;
-  private final long startedAt;
   private final Executor store;
   private final Consumer<EngineException> damaged;
   private volatile List<IndexHandle> handles = List.of(); // also the predecessors
@@ -75,7 +74,6 @@ public final class IndexFeed {
       Executor store,
       Consumer<EngineException> damaged) {
     this.stamp = stamp;
-    this.startedAt = host.clock().epochMillis();
     this.store = store;
     this.damaged = damaged;
     this.host = host;
@@ -99,7 +97,7 @@ public final class IndexFeed {
   private void offer(StoredValue change, boolean wasAbsent, boolean keepsRevision) {
     if (change.startsWith(StoredIndex.PREFIX)) {
       definitionsChanged = true;
-      hasOldDefinitions |= isLoading || stamp.getAsLong() < startedAt;
+      hasOldDefinitions |= isLoading || stamp.getAsLong() < host.startedAt();
     }
     PrefixTable.Entry entry = byPrefix.longestPrefixOf(change);
     if (entry != null && IndexScope.isInFirstDatabase(change)) {

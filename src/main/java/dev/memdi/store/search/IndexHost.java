@@ -12,6 +12,7 @@ import java.util.function.Supplier;
  * The node's services for the search indexes of one replica.
  *
  * @param generation the shards of the keyspace to which this one belongs
+ * @param startedAt the epoch milliseconds at which the replica started
  * @param unready receives each change of the number of indexes that can't answer at once
  * @param status receives a thread-safe source of the indexes' states whenever their set changes
  */
@@ -20,6 +21,7 @@ public record IndexHost(
     ShardGeneration generation,
     int shard,
     Clock clock,
+    long startedAt,
     SearchRules rules,
     IndexFactory factory,
     IndexMemory memory,

@@ -78,7 +78,6 @@ public final class IndexMemory {
     StoredIndex stored;
     long wanted;
     long reserved; // all that is wanted, or nothing
-    volatile int shards;
     volatile long retryBelow = Long.MAX_VALUE;
 
     Group(GroupId id, StoredIndex stored) {
@@ -102,8 +101,7 @@ public final class IndexMemory {
 
     /** Each shard counts its own indexer, and an equal part of the definition. */
     void countDefinition() {
-      shards = Math.max(1, accounts.size());
-      long part = parsed.sharedBytes(stored) / shards;
+      long part = parsed.sharedBytes(stored) / Math.max(1, accounts.size());
       long inShard = parsed.bytesInShard();
       accounts.forEach(account -> account.countDefinition(part + inShard));
     }
@@ -276,11 +274,6 @@ public final class IndexMemory {
       }
     }
 
-    /** The shards of this node that share the index's buffers. */
-    int shards() {
-      return group.shards;
-    }
-
     /** The documents that the index will have when it has caught up, if it has caught up before. */
     long expectedKeys() {
       synchronized (IndexMemory.this) {
@@ -346,15 +339,21 @@ public final class IndexMemory {
       }
       synchronized (IndexMemory.this) {
         double maxFill = byBuild || share.isInEngine() ? MAX_FILL : MAX_FILL_BY_WRITES;
-        if (origin != Origin.EXISTING) {
+        if (origin != Origin.EXISTING || hasNeverFitted()) {
           // A cache beside an altered index has made room for it before.
-          long added = origin == Origin.CREATED ? group.documentBytes() : 0;
+          long added = origin == Origin.ALTERED ? 0 : group.documentBytes();
           maxFill = Math.min(maxFill, memory.fillThatHarmsOthers(group.id.generation, added));
         }
         if (memory.used() > maxFill * memory.limit()) {
-          makeRoom(group, byBuild, maxFill * memory.limit());
+          makeRoom(group, byBuild || origin != Origin.EXISTING, maxFill * memory.limit());
         }
       }
+    }
+
+    /** A restart forgets that an index has failed. One document must not decide this estimate. */
+    private boolean hasNeverFitted() {
+      long built = group.documentBytes();
+      return isBuilding && built + group.wanted > memory.limit() && built > memory.limit() / 20;
     }
 
     /** Whether the node lacks room for a second copy of an index, which would cause evictions. */

@@ -1,7 +1,9 @@
 package dev.memdi.store.search;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.resharding.ReplicaIndexes;
 import dev.memdi.search.shard.IndexAnswer;
+import java.util.List;
 
 /**
  * The state of one replica's search index.
@@ -9,7 +11,7 @@ import dev.memdi.search.shard.IndexAnswer;
  * @param failedDocuments those that are left out for a bad value
  * @param progress of the build, from 0 to 1
  * @param bytes of the documents
- * @param fixedBytes what it takes in each shard beside them
+ * @param fixedBytes what it takes in each shard, however few documents that has
  */
 public record IndexStatus(
     Bytes name,
@@ -19,6 +21,16 @@ public record IndexStatus(
     long failedDocuments,
     long bytes,
     long fixedBytes) {
+
+  public static ReplicaIndexes summary(List<IndexStatus> all) {
+    List<IndexStatus> usable = all.stream().filter(it -> it.state != State.FAILED).toList();
+    return new ReplicaIndexes(
+        usable.size(),
+        (int) usable.stream().filter(IndexStatus::isFarBehind).count(),
+        all.size() - usable.size(),
+        (int) (1000 * usable.stream().mapToDouble(IndexStatus::progress).min().orElse(1)),
+        all.stream().mapToLong(IndexStatus::fixedBytes).sum());
+  }
 
   /** Whether a search would wait long: for a build, or for over a thousand changed documents. */
   public boolean isFarBehind() {

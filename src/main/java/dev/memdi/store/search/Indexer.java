@@ -5,6 +5,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.engine.EngineException;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.SearchException;
+import dev.memdi.search.index.ShardIndex;
 import dev.memdi.search.shard.IndexAnswer;
 import dev.memdi.search.shard.IndexRequest;
 import java.time.Duration;
@@ -145,7 +146,7 @@ final class Indexer {
       }
     } else if (derived == null && current != null && clock.nanos() - retryAt >= 0) {
       current.markAll();
-      derived = new DerivedIndex(host, account.parsed(), account::shards);
+      derived = new DerivedIndex(host, account.parsed());
       failure = "";
       behindSince = clock.nanos();
     }
@@ -227,7 +228,7 @@ final class Indexer {
             open.index.documents(),
             open.index.failures(),
             open.bytes(),
-            fixedBytes);
+            fixedBytes + (open.keys() == 0 ? 0 : ShardIndex.FIRST_DOCUMENT_BYTES));
   }
 
   private void answerInTurn(DerivedIndex open, IndexUpdate update, long start) {

@@ -6,6 +6,7 @@ import static dev.memdi.resharding.core.Surveys.OLD;
 import static dev.memdi.resharding.core.Surveys.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.resharding.ReplicaIndexes;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.placement.core.Space;
 import java.util.Collections;
@@ -49,8 +50,7 @@ class CapacityPlanTest {
   void threeNewNodesSufficeAfterTheBalancerHasGivenThemAnotherKeyspace() {
     for (int moved = 0; moved <= 1_000; moved += 50) {
       ClusterSurvey relieved =
-          Surveys.with(
-              cluster(6, 1_000 - moved), 9, moved, NodeSpace.Indexes.NONE, "n3", "n4", "n5");
+          Surveys.with(cluster(6, 1_000 - moved), 9, moved, ReplicaIndexes.NONE, "n3", "n4", "n5");
       assertThat(plan(relieved, 8).shortage()).as("%d MiB moved", moved).isEmpty();
     }
   }
@@ -64,7 +64,7 @@ class CapacityPlanTest {
   @ParameterizedTest
   @CsvSource({"1, 8", "10, 6", "15, 4", "40, 2"})
   void fullNodesWithManyIndexesGetAsManyShardsAsFit(long fixed, int shards) {
-    var indexes = new NodeSpace.Indexes(1_000, 0, 0, 1_000, fixed * MIB);
+    var indexes = new ReplicaIndexes(1_000, 0, 0, 1_000, fixed * MIB);
     ClusterSurvey full = Surveys.with(cluster(6, 0), 0, 1_000, indexes, "n0", "n1", "n2");
     assertThat(new Growth(full, OLD).fitting(8)).isEqualTo(shards);
   }
@@ -132,7 +132,7 @@ class CapacityPlanTest {
       replicas.put(
           shard,
           new NodeSpace.Replica(
-              1, new Space((shard == 3 ? 200 : others) << 30, 0), NodeSpace.Indexes.NONE));
+              1, new Space((shard == 3 ? 200 : others) << 30, 0), ReplicaIndexes.NONE));
     }
     var node = new NodeSpace("n0", "", "", Space.NONE, CAPACITY, replicas, List.of());
 

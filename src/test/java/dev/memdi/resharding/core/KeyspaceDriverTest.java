@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Durability;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Seats;
+import dev.memdi.api.resharding.ReplicaIndexes;
 import dev.memdi.api.resharding.ReshardingRecord;
 import dev.memdi.api.resharding.ReshardingRules;
 import dev.memdi.api.resharding.SessionMarks;
@@ -15,7 +16,6 @@ import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.api.resharding.ShardStatus;
 import dev.memdi.placement.core.Space;
-import dev.memdi.resharding.core.NodeSpace.Indexes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -245,33 +245,33 @@ class KeyspaceDriverTest {
 
   @Test
   void switchWaitsForTheIndexesOfEachReplicaThatBuildsThem() {
-    indexes(0, new Indexes(2, 0, 1, 1_000, 0), "n0", "n1", "n2");
-    indexes(1024, new Indexes(2, 0, 1, 1_000, 0), "n0", "n1");
+    indexes(0, new ReplicaIndexes(2, 0, 1, 1_000, 0), "n0", "n1", "n2");
+    indexes(1024, new ReplicaIndexes(2, 0, 1, 1_000, 0), "n0", "n1");
     assertThat(whileLoading(OPEN, READY)).isInstanceOf(DriverStep.Sleep.class);
-    indexes(1025, new Indexes(2, 0, 1, 1_000, 0), "n0");
-    indexes(1025, new Indexes(2, 1, 1, 570, 0), "n1");
+    indexes(1025, new ReplicaIndexes(2, 0, 1, 1_000, 0), "n0");
+    indexes(1025, new ReplicaIndexes(2, 1, 1, 570, 0), "n1");
     assertThat(after(MINUTE)).isInstanceOf(DriverStep.Sleep.class);
     assertThat(record.progress().obstacle()).endsWith("building their indexes (57 %)");
-    indexes(1025, new Indexes(2, 0, 1, 1_000, 0), "n1");
+    indexes(1025, new ReplicaIndexes(2, 0, 1, 1_000, 0), "n1");
     assertThat(after(0)).isInstanceOf(DriverStep.Switch.class);
   }
 
   @Test
   void buildMayTakeHoursButMustNotStandStillOrFail() {
-    indexes(0, new Indexes(1, 0, 0, 1_000, 0), "n0");
+    indexes(0, new ReplicaIndexes(1, 0, 0, 1_000, 0), "n0");
     for (int permille = 0; permille < 30; permille++) {
-      indexes(1024, new Indexes(1, 1, 0, permille, 0), "n0");
-      indexes(1025, new Indexes(1, 0, 0, 1_000, 0), "n0");
+      indexes(1024, new ReplicaIndexes(1, 1, 0, permille, 0), "n0");
+      indexes(1025, new ReplicaIndexes(1, 0, 0, 1_000, 0), "n0");
       now += 9 * MINUTE;
       assertThat(whileLoading(OPEN, READY)).isInstanceOf(DriverStep.Sleep.class);
     }
     assertThat(after(10 * MINUTE)).isInstanceOf(DriverStep.Cancel.class);
 
-    indexes(1025, new Indexes(0, 0, 1, 1_000, 0), "n2");
+    indexes(1025, new ReplicaIndexes(0, 0, 1, 1_000, 0), "n2");
     assertThat(IndexReadiness.of(cluster, OLD, NEW).failure().orElseThrow()).contains("node n2");
   }
 
-  private void indexes(int shard, Indexes state, String... nodes) {
+  private void indexes(int shard, ReplicaIndexes state, String... nodes) {
     cluster = Surveys.with(cluster, shard, 1, state, nodes);
   }
 
@@ -291,7 +291,8 @@ class KeyspaceDriverTest {
 
   @Test
   void keyThatFitsNowhereEndsTheAttemptsForADay() {
-    ClusterSurvey before = Surveys.with(twoNodesWithOneReplica(500), 9, 700, Indexes.NONE, "n1");
+    ClusterSurvey before =
+        Surveys.with(twoNodesWithOneReplica(500), 9, 700, ReplicaIndexes.NONE, "n1");
     cluster = before;
     failAt(0, 410);
 
@@ -307,12 +308,12 @@ class KeyspaceDriverTest {
     ClusterSurvey two = cluster(2, 0);
     List<NodeSpace> empty = two.nodes().stream().map(it -> it.emptyAs(it.name())).toList();
     cluster = new ClusterSurvey(empty, two.receivers(), 1, Map.of(), true, false, Optional.empty());
-    cluster = Surveys.with(cluster, 0, used, Indexes.NONE, "n0");
+    cluster = Surveys.with(cluster, 0, used, ReplicaIndexes.NONE, "n0");
     return cluster;
   }
 
   private void failAt(int shard, long loaded) {
-    cluster = Surveys.with(cluster, NEW.first() + shard, loaded, Indexes.NONE, "n0");
+    cluster = Surveys.with(cluster, NEW.first() + shard, loaded, ReplicaIndexes.NONE, "n0");
     assertThat(whileLoading(OPEN, READY)).isInstanceOf(DriverStep.Cancel.class);
     record = ((DriverStep.Discard) whileLoading(OPEN.cancel(NEW), null)).record();
     loading = Optional.empty();

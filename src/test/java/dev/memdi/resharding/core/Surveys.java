@@ -1,6 +1,7 @@
 package dev.memdi.resharding.core;
 
 import dev.memdi.api.Seats;
+import dev.memdi.api.resharding.ReplicaIndexes;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.placement.core.Space;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ final class Surveys {
     List<NodeSpace> nodes = new ArrayList<>();
     for (int i = 0; i < zones.size(); i++) {
       var replica =
-          new NodeSpace.Replica(shard.equals(Space.NONE) ? 0 : 1, shard, NodeSpace.Indexes.NONE);
+          new NodeSpace.Replica(shard.equals(Space.NONE) ? 0 : 1, shard, ReplicaIndexes.NONE);
       nodes.add(
           new NodeSpace(
               "n" + i,
@@ -44,11 +45,7 @@ final class Surveys {
 
   /** The same cluster, in which these nodes have such a replica of a shard. */
   static ClusterSurvey with(
-      ClusterSurvey cluster,
-      int shard,
-      long mebibytes,
-      NodeSpace.Indexes indexes,
-      String... holders) {
+      ClusterSurvey cluster, int shard, long mebibytes, ReplicaIndexes indexes, String... holders) {
     List<NodeSpace> nodes = new ArrayList<>(cluster.nodes());
     nodes.replaceAll(node -> {
       if (!List.of(holders).contains(node.name())) {

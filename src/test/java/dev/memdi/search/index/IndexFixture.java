@@ -50,7 +50,7 @@ final class IndexFixture implements AutoCloseable {
     definition =
         IndexDefinition.parse(
             Stream.of(("i SCHEMA " + schema).split(" ")).map(Bytes::utf8).toList());
-    index = factory.open(definition, () -> 1);
+    index = factory.open(definition, 1);
   }
 
   static Bytes floats(double... elements) {

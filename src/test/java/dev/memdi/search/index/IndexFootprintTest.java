@@ -1,19 +1,18 @@
 package dev.memdi.search.index;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.memdi.OtherJvm;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.search.DocumentReader;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.IndexField;
 import dev.memdi.search.SourceDocument;
-import java.util.ArrayList;
+import dev.memdi.testing.LiveHeap;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,9 +20,17 @@ import org.junit.jupiter.api.Test;
 /** Compares the estimates of indexes with the live heap, for each type of field. */
 @Tag("long")
 class IndexFootprintTest {
-  private static final long ENOUGH = 2 << 20;
-  private static final double MAX_RATIO = 1.5;
+  private static final List<Size> SIZES =
+      List.of(
+          new Size(1, 1, 200),
+          new Size(30_000, 1, 20),
+          new Size(80_000, 8, 10),
+          new Size(300_000, 8, 4),
+          new Size(1_000_000, 1, 2));
   private static final SplittableRandom RANDOM = new SplittableRandom(7);
+
+  /** {@code shards} share the buffers of an index. */
+  private record Size(long bytesOfEach, int shards, int indexes) {}
 
   private record Row(String options, String content, Supplier<Bytes> value) {}
 
@@ -63,72 +70,63 @@ class IndexFootprintTest {
             .collect(Collectors.joining(separator)));
   }
 
-  /** In a JVM of its own: memory that other tests release would count here. */
   @Test
   void liveHeapIsNearTheEstimateForManySmallAndFewLargeIndexes() throws Exception {
-    List<String> options = List.of("-XX:+UseSerialGC", "-XX:MarkSweepDeadRatio=0", "-Xmx256m");
-    assertThat(OtherJvm.run(IndexFootprintTest.class, options, "")).isEqualTo("too low: []");
+    LiveHeap.check(IndexFootprintTest.class);
   }
 
   public static void main(String[] unused) {
-    List<String> tooLow = new ArrayList<>();
+    LiveHeap heap = new LiveHeap();
     for (IndexField.Type type : IndexField.Type.values()) {
       for (Row row : rows(type)) {
-        ratio(type, row, 200_000, 8); // loads the classes
-        for (int shards : new int[] {1, 8}) {
-          for (long bytesOfEach : new long[] {1, 20_000, 100_000, 300_000, 1_000_000}) {
-            double ratio = ratio(type, row, bytesOfEach, shards);
-            String line =
-                "%s%s, %s, %d bytes in each of %d shards: %.2f"
-                    .formatted(type, row.options, row.content, bytesOfEach, shards, ratio);
-            System.out.println(line);
-            if (ratio > MAX_RATIO) {
-              tooLow.add(line);
-            }
-          }
-        }
+        measure(new LiveHeap(), type, row, new Size(400_000, 8, 1)); // loads the classes
+        SIZES.forEach(size -> measure(heap, type, row, size));
       }
     }
-    System.out.println("too low: " + tooLow);
+    heap.report();
   }
 
-  /** The live heap for each counted byte. The indexes differ in size, as their buffers would. */
-  private static double ratio(IndexField.Type type, Row row, long bytesOfEach, int shards) {
+  /** The indexes differ in size, as the fill of their buffers would. */
+  private static void measure(LiveHeap heap, IndexField.Type type, Row row, Size size) {
     var definition =
         IndexDefinition.parse(
             Stream.of(("i SCHEMA f " + type + row.options).split(" ")).map(Bytes::utf8).toList());
     var reader = new DocumentReader(definition);
     var factory = new IndexFactory(Runnable::run, 512, null);
     List<ShardIndex> indexes =
-        Stream.generate(() -> factory.open(definition, () -> shards))
-            .limit(Math.clamp(ENOUGH / bytesOfEach, 3, 1_000))
-            .toList();
-    long before = usedHeap();
+        Stream.generate(() -> factory.open(definition, size.shards)).limit(size.indexes).toList();
+    BiConsumer<ShardIndex, Long> put =
+        (index, n) ->
+            index.put(key(n), 1, reader.values(SourceDocument.hash(_ -> row.value.get())));
+    String what = "%s%s, %s, %s".formatted(type, row.options, row.content, size);
+    long before = LiveHeap.bytes();
     for (ShardIndex index : indexes) {
-      double bytes = bytesOfEach * RANDOM.nextDouble(0.7, 1.3);
+      double bytes = size.bytesOfEach * RANDOM.nextDouble(0.7, 1.3);
       while (index.bytes() < bytes) {
-        Bytes value = row.value.get();
-        index.put(
-            Key.utf8("key:" + index.documents()),
-            1,
-            reader.values(SourceDocument.hash(_ -> value)));
-        if (index.documents() % 1_000 == 0) {
-          IndexFixture.searchAll(index);
-        }
+        put.accept(index, index.documents());
       }
+    }
+    heap.compare(what, before, settle(indexes));
+    for (ShardIndex index : indexes) {
+      LongStream.range(1, index.documents()).forEach(n -> index.remove(key(n)));
+      LongStream.range(0, 20).forEach(_ -> put.accept(index, 0L));
+    }
+    heap.compare(what + ", shrunk and rewritten", before, settle(indexes));
+    indexes.forEach(ShardIndex::close);
+  }
+
+  private static Key key(long n) {
+    return Key.utf8("key:" + n);
+  }
+
+  /** Returns the estimate. */
+  private static long settle(List<ShardIndex> indexes) {
+    for (ShardIndex index : indexes) {
       while (index.needsTidying()) {
         index.tidy();
       }
       IndexFixture.searchAll(index);
     }
-    double used = usedHeap() - before;
-    long counted = indexes.stream().mapToLong(ShardIndex::bytes).sum();
-    indexes.forEach(ShardIndex::close);
-    return used / counted;
-  }
-
-  private static long usedHeap() {
-    System.gc();
-    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+    return indexes.stream().mapToLong(ShardIndex::bytes).sum();
   }
 }

@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.search.DocumentReader;
 import dev.memdi.search.IndexDefinition;
+import dev.memdi.search.SourceDocument;
+import dev.memdi.search.query.ParsedQuery;
+import dev.memdi.search.query.QueryNode;
 import dev.memdi.search.shard.Hit;
 import dev.memdi.search.shard.IndexRequest.Order;
 import dev.memdi.search.shard.IndexRequest.Scoring;
@@ -14,12 +18,16 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ShardIndexTest {
   private final IndexFixture docs = new IndexFixture("t TEXT INDEXEMPTY g TAG");
@@ -218,13 +226,47 @@ class ShardIndexTest {
   }
 
   @Test
+  void eachKindOfClauseHasARowThatMeasuresItsHeap() {
+    assertThat(QueryNode.class.getPermittedSubclasses())
+        .extracting(Class::getSimpleName)
+        .containsExactlyInAnyOrderElementsOf(QueryFootprintTest.ROWS.keySet());
+    Map<Bytes, Bytes> parameters = Map.of(Bytes.utf8("q"), IndexFixture.floats(0, 0));
+    try (var measured = new IndexFixture(QueryFootprintTest.SCHEMA)) {
+      QueryFootprintTest.ROWS.forEach((kind, query) ->
+          assertThat(
+                  ParsedQuery.parse(measured.definition, Bytes.utf8(query), parameters, 2).filter())
+              .asString()
+              .startsWith(kind + "["));
+    }
+  }
+
+  /** Otherwise the copy of a full node's indexes would not fit into an empty node. */
+  @ParameterizedTest
+  @ValueSource(ints = {8, 24, 80, 400})
+  void eightShardsCountHardlyMoreThanOne(int documents) {
+    assertThat(bytesOfShard(8, documents / 8) * 8).isLessThan(bytesOfShard(1, documents) * 21 / 20);
+  }
+
+  private static long bytesOfShard(int shards, int documents) {
+    var definition =
+        IndexDefinition.parse(Stream.of("i", "SCHEMA", "t", "TEXT").map(Bytes::utf8).toList());
+    String words = IntStream.range(0, 100).mapToObj(i -> "w" + i).collect(Collectors.joining(" "));
+    var values = new DocumentReader(definition).values(SourceDocument.hash(_ -> Bytes.utf8(words)));
+    try (ShardIndex index = IndexFactory.inMemory().open(definition, shards)) {
+      IntStream.range(0, documents).forEach(i -> index.put(Key.utf8("key" + i), 1, values));
+      return index.bytes();
+    }
+  }
+
+  @Test
   void factoryWorksWithoutLuceneAndNamesItsJars() throws Exception {
     URL[] classes = {IndexFactory.class.getProtectionDomain().getCodeSource().getLocation()};
     try (var loader = new URLClassLoader(classes, ClassLoader.getPlatformClassLoader())) {
       Class<?> type = loader.loadClass(IndexFactory.class.getName());
       Object factory = type.getMethod("inMemory").invoke(null);
-      var open = type.getMethod("open", loader.loadClass(IndexDefinition.class.getName()));
-      assertThatThrownBy(() -> open.invoke(factory, new Object[1]))
+      var open =
+          type.getMethod("open", loader.loadClass(IndexDefinition.class.getName()), int.class);
+      assertThatThrownBy(() -> open.invoke(factory, null, 1))
           .cause()
           .hasMessageContaining("lucene-core and lucene-analysis-common");
     }
