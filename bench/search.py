@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
 """Search: what an index costs, and vectors beside the vector sets of Redis 8, in about 15 minutes.
 
-    bench/search.py [--only writes,tags,vectors] [--vectors 100000] [--shards 1,8] [--out FILE]
+    bench/search.py [--only writes,tags,scaling,vectors] [--vectors 100000] [--shards 1,8] [--out FILE]
 
 writes   Three nodes on disk. HSET of three fields from 50 connections: without an index, outside an index, and inside.
          The time includes a final search, which waits for the leader's indexer. Then one connection writes a hash,
          and either reads it or searches for its tag.
 tags     One node. A search for a tag of one document, among 10,000 and among 100,000.
+scaling  One node, its CPU time. An aggregation over 20,000 and 200,000 hashes. SET outside 1 and 1,000 indexes. A change
+         of a member without a field, and a search, in documents of 1 KB and 1 MB.
 vectors  One node. HNSW with 768 dimensions, M 16 and EF_CONSTRUCTION 200, without quantization. The vectors are made
          up: overlapping clusters in 32 dimensions, projected, with noise. The server's CPU time for the 10 nearest is
          taken at the lowest EF with a recall of 0.95.
@@ -27,6 +29,8 @@ DIMENSIONS, NEAREST, RECALL, QUERIES = 768, 10, 0.95, 500
 NO_WARM_UP = ["--warm-up", "0s"]
 AIMS = {"writes outside an index / without": ("at least", 0.98), "writes inside an index / without": ("at least", 0.5),
         "write and search / write and read": ("under", 3), "search among 100,000 / 10,000": ("under", 2),
+        "aggregation of 200,000 / 20,000": ("under", 12), "write beside 1,000 indexes / 1": ("under", 1.2),
+        "change in 1 MB / 1 KB": ("under", 1.5),
         "shards=1: recall with the default EF": ("at least", RECALL), "shards=1: CPU of a query / Redis": ("under", 1.5)}
 
 
@@ -128,6 +132,41 @@ def tags(folder, _):
         yield "search among 100,000 / 10,000", large / small
 
 
+def scaling(folder, _):
+    with running(OneMemdi(folder, NO_WARM_UP)) as system:
+        server = Server(system, cpu=True)
+
+        def cpu(commands, pipelined=False):
+            start = time.clock_gettime(server.clock)
+            for batch in [commands] if pipelined else [[it] for it in commands]:
+                send(server, batch)
+            return time.clock_gettime(server.clock) - start
+
+        def aggregations(name, size):
+            create(server, name, "g TAG")
+            send(server, [["HSET", "%s:%d" % (name, i), "g", str(i % 10)] for i in range(size)])
+            count(server, name)
+            return lambda: cpu([["FT.AGGREGATE", name, *"* GROUPBY 1 @g REDUCE COUNT 0".split()]])
+
+        def changes(name, size):
+            call(server, *"FT.CREATE {0} ON JSON PREFIX 1 {0}: SCHEMA $.id AS id TAG".format(name).split())
+            call(server, "JSON.SET", name + ":1", "$", json.dumps({"id": "a", "n": 0, "log": ["x" * 100] * (size // 100)}))
+            return lambda: cpu([["JSON.NUMINCRBY", name + ":1", "$.n", "1"], ["FT.SEARCH", name, "@id:{a}", "NOCONTENT"]] * 300)
+
+        def writes_beside(indexes):
+            call(server, "FLUSHALL")
+            for i in range(indexes):
+                create(server, "t%d" % i)
+            count(server, "t%d" % (indexes - 1))
+            return cpu([["SET", "plain:%d" % i, "1"] for i in range(100000)], pipelined=True)
+        small, large = alternate([aggregations("small", 20000), aggregations("large", 200000)], 15)
+        yield "aggregation of 200,000 / 20,000", large / small
+        small, large = alternate([changes("short", 1000), changes("long", 1000000)], 15)
+        yield "change in 1 MB / 1 KB", large / small
+        one, many = alternate([lambda: writes_beside(1), lambda: writes_beside(1000)], 15)
+        yield "write beside 1,000 indexes / 1", many / one
+
+
 def embeddings(size):
     generator = numpy.random.default_rng(1)
 
@@ -208,7 +247,7 @@ def vectors(folder, args):
 
 
 def main():
-    parts = {part.__name__: part for part in (writes, tags, vectors)}
+    parts = {part.__name__: part for part in (writes, tags, scaling, vectors)}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--only", default=",".join(parts))
     parser.add_argument("--vectors", type=int, default=100000)
