@@ -176,7 +176,10 @@ class RestartBesideSilentMemberTest {
     LogLines.enableInfo(Joining.class);
     RealNode first = start(0, 2, fast);
     // Before that, a fast clock would cut the time that the members have for their answers.
-    LoggingTestKit.info("answers, and is in a cluster")
+    // The test kit also sees the logs of the other nodes.
+    LoggingTestKit.empty()
+        .withMessageRegex(
+            "(?s)this node, " + first.address() + ", .*answers, and is in a cluster.*")
         .withCheckExcess(false)
         .expect(first.kit.system(), () -> null);
     fast.speedUp();
