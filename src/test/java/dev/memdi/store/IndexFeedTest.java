@@ -20,8 +20,10 @@ import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.resharding.ReshardingMessage;
 import dev.memdi.api.resharding.ReshardingRules;
 import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.RandomCalls;
 import dev.memdi.engine.SimEngine;
+import dev.memdi.node.shard.OversizedIndexes;
 import dev.memdi.routing.memory.HeapGuard;
 import dev.memdi.search.StoredIndex;
 import dev.memdi.search.index.IndexFactory;
@@ -69,8 +71,9 @@ class IndexFeedTest {
   private static final long LIMIT = 4 << 20;
   private static final BatchId BATCH = new BatchId(0, 1, 1);
 
-  private final DataMemory memory = new DataMemory(LIMIT);
-  private final IndexMemory indexMemory = new IndexMemory(memory);
+  private final OversizedIndexes oversized = new OversizedIndexes(Peers.none(), null);
+  private DataMemory memory = new DataMemory(LIMIT);
+  private IndexMemory indexMemory = new IndexMemory(memory, oversized);
   private Supplier<List<IndexStatus>> status = List::of;
   private int reconciliations;
   private boolean breaks;
@@ -583,10 +586,7 @@ class IndexFeedTest {
   @ParameterizedTest(name = "a cache: {0}")
   @ValueSource(booleans = {false, true})
   void newIndexFailsBeforeAnotherKeyspaceEvictsOrIsRefused(boolean isCache) {
-    DataMemory.Share other = memory.share(1);
-    other.heldBy(true, _ -> false);
-    other.relievedBy(() -> isCache);
-    other.changed(LIMIT * (isCache ? 78 : 93) / 100);
+    DataMemory.Share other = otherKeyspace(isCache, isCache ? 82 : 93);
     fill(1500);
     create("i", "d:");
     settle();
@@ -597,12 +597,80 @@ class IndexFeedTest {
     assertThat(search("@t:{y}")).isEmpty();
   }
 
+  @ParameterizedTest(name = "a cache: {0}")
+  @ValueSource(booleans = {false, true})
+  void indexesThatGrowByAcceptedWritesFailBeforeAnotherKeyspaceSuffers(boolean isCache) {
+    otherKeyspace(isCache, 60);
+    IntStream.range(0, 30).forEach(i -> create("i" + i, "d:"));
+    settle();
+    for (int i = 0; i < 400; i++) {
+      put("d:" + i, "x");
+      settle();
+      assertThat((double) memory.used() / LIMIT).isLessThan(isCache ? 0.905 : 1.005);
+    }
+    assertThat(states()).containsOnly(IndexStatus.State.READY, IndexStatus.State.FAILED);
+  }
+
   @Test
-  void indexThatHasNeverFittedFailsAgainAfterARestartBeforeACacheEvicts() {
-    DataMemory.Share cache = memory.share(1);
-    cache.heldBy(true, _ -> false);
-    cache.relievedBy(() -> true);
-    cache.changed(LIMIT * 3 / 4);
+  void indexSurvivesSmallChangesWhenAnotherKeyspaceHasFilledTheNode() {
+    fill(1500);
+    create("i", "d:");
+    settle();
+    otherKeyspace(false, 100);
+    put("d:new", "y");
+    assertThat(search("@t:{y}")).hasSize(1);
+  }
+
+  @ParameterizedTest(name = "a cache: {0}, had failed: {1}")
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void afterARestartOnlyAnIndexThatHadFailedYields(boolean isCache, boolean hadFailed) {
+    otherKeyspace(isCache, hadFailed ? 82 : 0);
+    fill(1500);
+    create("i", "d:");
+    settle();
+
+    memory = new DataMemory(LIMIT);
+    indexMemory = new IndexMemory(memory, oversized);
+    otherKeyspace(isCache, 82);
+    startedAt = 1_000;
+    store = store(Optional.empty());
+    create("i", "d:");
+    settle(); // it catches up before the log is replayed
+    fill(1500);
+    settle();
+    assertThat(states())
+        .containsExactly(hadFailed ? IndexStatus.State.FAILED : IndexStatus.State.READY);
+  }
+
+  @ParameterizedTest(name = "dropped: {0}")
+  @ValueSource(booleans = {false, true})
+  void failureIsForgottenWhenTheIndexFitsOrIsDropped(boolean isDropped) {
+    long index = 31 + Bytes.utf8("i").hashCode();
+    DataMemory.Share other = otherKeyspace(false, 93);
+    fill(1500);
+    create("i", "d:");
+    settle();
+    assertThat(oversized.contains(index)).isTrue();
+    if (isDropped) {
+      write(new Operation.Delete(definitionKey("i"), Condition.ALWAYS));
+    } else {
+      other.changed(-LIMIT / 5);
+      assertThat(search("@t:{y}")).isEmpty();
+    }
+    assertThat(oversized.contains(index)).isFalse();
+  }
+
+  private DataMemory.Share otherKeyspace(boolean isCache, int percent) {
+    DataMemory.Share other = memory.share(1);
+    other.heldBy(true, _ -> false);
+    other.relievedBy(() -> isCache);
+    other.changed(LIMIT * percent / 100);
+    return other;
+  }
+
+  @Test
+  void indexLargerThanTheLimitFailsAfterARestartBeforeACacheEvicts() {
+    otherKeyspace(true, 75);
     startedAt = 1_000;
     store = store(Optional.empty());
     fill(20_000);

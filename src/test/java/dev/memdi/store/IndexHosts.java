@@ -2,6 +2,8 @@ package dev.memdi.store;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.cluster.peer.Peers;
+import dev.memdi.node.shard.OversizedIndexes;
 import dev.memdi.search.index.IndexFactory;
 import dev.memdi.store.capacity.DataMemory;
 import dev.memdi.store.search.IndexHost;
@@ -21,7 +23,7 @@ public final class IndexHosts {
         0,
         SearchRules.SOUND,
         IndexFactory.serial(),
-        new IndexMemory(new DataMemory(0)),
+        new IndexMemory(new DataMemory(0), new OversizedIndexes(Peers.none(), null)),
         _ -> {},
         _ -> {});
   }

@@ -24,7 +24,8 @@ public record PeerNote(Topic topic, int kind, long number, Bytes name, Bytes bod
     INITIAL_SHARDS,
     /** A node that has no catalog asks for its list of keyspaces. */
     KEYSPACES,
-    UNREADY_INDEXES
+    UNREADY_INDEXES,
+    OVERSIZED_INDEXES
   }
 
   /** The publishers of larger messages pause while a queue is full. */

@@ -3,6 +3,7 @@ package dev.memdi.node.shard;
 import com.typesafe.config.Config;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.config.Settings;
 import dev.memdi.node.parts.NodeParts;
@@ -26,16 +27,20 @@ final class NodeIndexes {
     this.unready = parts.board().unreadyIndexes();
     unready.shareWith(peers);
     this.parts = parts;
-    this.memory = new IndexMemory(parts.memory());
-    guard.relievedBy(memory::shedLargest);
     // With an executor that is not Pekko's, as in the simulator, indexes use no threads or files.
     boolean isSerial = !ofSystem.getString(Settings.INDEXERS + ".executor").endsWith("-executor");
+    Path data =
+        isSerial || !parts.settings().storesOnDisk()
+            ? null
+            : Path.of(parts.settings().node().storage().data());
+    var oversized =
+        new OversizedIndexes(peers, data == null ? null : data.resolve("search-oversized"));
+    peers.serve(PeerNote.Topic.OVERSIZED_INDEXES, oversized);
+    this.memory = new IndexMemory(parts.memory(), oversized);
+    guard.relievedBy(memory::shedLargest);
     this.inHeap = isSerial ? IndexFactory.serial() : IndexFactory.inMemory();
     this.besideEngine =
-        isSerial || !parts.settings().storesOnDisk()
-            ? inHeap
-            : IndexFactory.inDirectory(
-                Path.of(parts.settings().node().storage().data(), "search-scratch"));
+        data == null ? inHeap : IndexFactory.inDirectory(data.resolve("search-scratch"));
   }
 
   IndexHost host(Keyspace keyspace, int shard, boolean hasEngine, StoreListener listener) {

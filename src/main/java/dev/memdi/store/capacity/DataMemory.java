@@ -34,12 +34,21 @@ import org.jspecify.annotations.Nullable;
  * limits it. The heap does so only through large indexes, and then before any other shard. Each
  * node has its own engines, so its reports say which limit applies to a shard.
  *
+ * <p>A keyspace with large indexes is full a little earlier, so that the node's other keyspaces
+ * neither evict nor are refused because of it.
+ *
  * <p>Nodes of earlier versions publish no limit, and can't read a log in which writes were refused
  * for lack of memory. While there is such a node, there is no limit.
  */
 public final class DataMemory implements IndexMemory.NodeHeap {
   /** From this part of its limit on, a node that can evict reports its shards to their leaders. */
   private static final double NEARLY_FULL = 0.85;
+
+  /** Eviction keeps a node at this part of its limit. */
+  private static final double EVICTS_FROM = 0.9;
+
+  /** The space that a keyspace with large indexes leaves for the writes of the others. */
+  private static final double MARGIN = 0.05;
 
   /** The copy of a full node's data must fit into an empty one, also if it is a little larger. */
   private static final double MAX_FILL_BY_COPY = 1.1;
@@ -55,6 +64,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     private volatile boolean isStandby;
     private volatile Predicate<String> holders = _ -> false;
     private volatile @Nullable ReplicaStores stores;
+    private volatile @Nullable ShardGeneration keyspace; // known once it has had an index
     private volatile BooleanSupplier evicts = () -> false;
 
     private Share() {}
@@ -68,10 +78,16 @@ public final class DataMemory implements IndexMemory.NodeHeap {
       }
     }
 
+    @Override
+    public void belongsTo(ShardGeneration generation) {
+      keyspace = generation;
+    }
+
     /** Like {@link #changed}, for the shard's search indexes. */
     @Override
     public void indexChanged(long byBytes) {
       indexBytes.addAndGet(byBytes);
+      indexes.addAndGet(byBytes);
       if (isInEngine()) {
         indexesOfEngines.addAndGet(byBytes);
       }
@@ -95,7 +111,13 @@ public final class DataMemory implements IndexMemory.NodeHeap {
       if (isStandby) {
         return MAX_FILL_BY_COPY;
       }
-      return inEngine ? NEARLY_FULL : 1;
+      if (inEngine) {
+        return NEARLY_FULL;
+      }
+      ShardGeneration own = keyspace;
+      return own != null && hasLargeIndexes(own)
+          ? Math.min(1, fillThatHarmsOthers(own, true) - MARGIN)
+          : 1;
     }
 
     /** Names the test whether the shard's keyspace can free memory by eviction. */
@@ -135,6 +157,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   private final long limit;
   private final AtomicLong used = new AtomicLong();
   private final AtomicLong reserved = new AtomicLong();
+  private final AtomicLong indexes = new AtomicLong();
   private final AtomicLong indexesOfEngines = new AtomicLong();
   private final Map<Integer, Share> shares = new ConcurrentHashMap<>();
   private final KeySamples samples = new KeySamples();
@@ -238,7 +261,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
 
   /** Whether some shard evicts or is refused before the node is full. */
   private boolean actsEarly() {
-    return enginesHaveLargeIndexes()
+    return hasLargeIndexes()
         || shares.values().stream().anyMatch(share -> share.evicts.getAsBoolean());
   }
 
@@ -246,8 +269,22 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     return indexesOfEngines.get() > SMALL_INDEXES * limit;
   }
 
+  private boolean hasLargeIndexes() {
+    return indexes.get() > SMALL_INDEXES * limit;
+  }
+
+  private boolean hasLargeIndexes(ShardGeneration keyspace) {
+    long bytes = 0;
+    for (int shard = keyspace.first(); shard < keyspace.end(); shard++) {
+      Share share = shares.get(shard);
+      bytes += share == null ? 0 : share.indexBytes();
+    }
+    return bytes > SMALL_INDEXES * limit;
+  }
+
   @Override
-  public double fillThatHarmsOthers(ShardGeneration own, long indexBytes) {
+  public double fillThatHarmsOthers(ShardGeneration own, boolean orEvicts) {
+    boolean sparesCaches = orEvicts && hasLargeIndexes(own);
     double fill = Double.POSITIVE_INFINITY;
     for (Map.Entry<Integer, Share> entry : shares.entrySet()) {
       int shard = entry.getKey();
@@ -255,8 +292,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
       boolean isOwn = shard >= own.first() && shard < own.end();
       boolean isCatalog = shard >= Keyspaces.SYSTEM_SHARD && shard < Keyspaces.FIRST_LEADERLESS;
       if (!isOwn && !isCatalog && share.here && !share.isStandby && !share.isInEngine()) {
-        boolean evicts = indexBytes > SMALL_INDEXES * limit && share.evicts.getAsBoolean();
-        fill = Math.min(fill, evicts ? NEARLY_FULL : 1);
+        fill = Math.min(fill, sparesCaches && share.evicts.getAsBoolean() ? EVICTS_FROM : 1);
       }
     }
     return fill;
@@ -307,9 +343,9 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   /** False if no shard is full. Cheap enough for each request. */
   public boolean mayBeFull() {
     long min = smallest;
-    boolean limitsEngines =
-        enginesHaveLargeIndexes() && (used.get() >= NEARLY_FULL * min || !reported.isEmpty());
-    return (min >= 0 && (used.get() + reserved.get() >= min || limitsEngines))
+    boolean limitsIndexed =
+        hasLargeIndexes() && (used.get() >= NEARLY_FULL * min || !reported.isEmpty());
+    return (min >= 0 && (used.get() + reserved.get() >= min || limitsIndexed))
         || diskFullHere
         || othersAreFull;
   }

@@ -97,16 +97,25 @@ public final class IndexFeed {
   private void offer(StoredValue change, boolean wasAbsent, boolean keepsRevision) {
     if (change.startsWith(StoredIndex.PREFIX)) {
       definitionsChanged = true;
-      hasOldDefinitions |= isLoading || stamp.getAsLong() < host.startedAt();
+      hasOldDefinitions |= isReplaying();
     }
     PrefixTable.Entry entry = byPrefix.longestPrefixOf(change);
     if (entry != null && IndexScope.isInFirstDatabase(change)) {
+      boolean isReplayed = isReplaying();
       for (; entry != null; entry = entry.shorter) {
         for (int i = 0; i < entry.indexes.size(); i++) {
-          entry.indexes.get(i).changed(change, wasAbsent, keepsRevision);
+          IndexHandle index = entry.indexes.get(i);
+          index.changed(change, wasAbsent, keepsRevision);
+          if (isReplayed) {
+            index.countReplayed();
+          }
         }
       }
     }
+  }
+
+  private boolean isReplaying() {
+    return isLoading || stamp.getAsLong() < host.startedAt();
   }
 
   void activate(IndexHandle handle) {
@@ -137,6 +146,7 @@ public final class IndexFeed {
     definitionsChanged = true;
     hasOldDefinitions = true;
     needsRebuild |= isLoading; // a revision does not tell whether its key had all elements
+    handles.forEach(IndexHandle::countReplayed);
     if (host.rules().reconcilesAfterSnapshot()) {
       handles.forEach(IndexHandle::markAll);
     }
@@ -173,7 +183,7 @@ public final class IndexFeed {
     byName.forEach((name, before) -> {
       Known now = present.get(name);
       if (now == null) {
-        before.handle.close();
+        before.handle.drop();
       } else if (!now.handle.equals(before.handle)) {
         now.handle.succeed(before.handle);
       }

@@ -36,6 +36,7 @@ public final class IndexHandle {
   private IndexUpdate collected;
   private long created;
   private long removed;
+  private long replayed;
   private long postedRevision;
 
   /** The indexer is a child of the store, so a storage engine is never closed under it. */
@@ -178,6 +179,11 @@ public final class IndexHandle {
     }
   }
 
+  /** The latest change is older than the replica. */
+  void countReplayed() {
+    replayed++;
+  }
+
   void markAll() {
     collected.markAll();
     feed.activate(this);
@@ -190,7 +196,7 @@ public final class IndexHandle {
     boolean hasNews =
         collected.hasChanges() || (revision != postedRevision && status().progress() < 1);
     if (hasRequests || hasNews) {
-      IndexMemory.Turnover turnover = new IndexMemory.Turnover(created, removed);
+      IndexMemory.Turnover turnover = new IndexMemory.Turnover(created, removed, replayed);
       account.expect(turnover);
       if (hasRequests || isDue) {
         collected.setView(new DocumentView(scope, table.view(revision), revision, stamp, turnover));
@@ -219,6 +225,12 @@ public final class IndexHandle {
   /** Thread-safe. */
   void interrupt() {
     inbox.close();
+  }
+
+  /** Its definition was deleted. */
+  void drop() {
+    account.dropped();
+    close();
   }
 
   void close() {

@@ -52,23 +52,40 @@ public final class IndexMemory {
     void reserve(long byBytes);
 
     /**
-     * The part of the limit from which another keyspace suffers, if indexes of that size cause it.
-     * Infinite if the node has no other.
+     * The part of the limit from which another keyspace is refused; infinite if there is none.
+     *
+     * @param orEvicts whether eviction counts too, provided that the own indexes are large
      */
-    double fillThatHarmsOthers(ShardGeneration own, long indexBytes);
+    double fillThatHarmsOthers(ShardGeneration own, boolean orEvicts);
 
     ShardHeap share(int shard);
   }
 
   /** One shard's part of a {@link NodeHeap}. */
   public interface ShardHeap {
+    void belongsTo(ShardGeneration keyspace);
+
     void indexChanged(long byBytes);
 
     boolean isInEngine();
   }
 
+  /** Remembers which indexes have not fitted, beyond the life of their replicas. */
+  public interface Oversized {
+    /** Whether the index has failed here or on another node. */
+    boolean contains(long index);
+
+    /** Records this node's own result. */
+    void set(long index, boolean isOversized);
+  }
+
   private record GroupId(
-      ShardGeneration generation, Bytes name, long identity, List<Bytes> arguments) {}
+      ShardGeneration generation, Bytes name, long identity, List<Bytes> arguments) {
+    /** Stays the same through a restart, a resharding and {@code FT.ALTER}. */
+    long index() {
+      return identity * 31 + name.hashCode();
+    }
+  }
 
   /** The parts of one index in this node's shards. One is useless alone, so they fail together. */
   private static final class Group {
@@ -117,11 +134,17 @@ public final class IndexMemory {
   }
 
   private final NodeHeap memory;
+  private final Oversized oversized;
   private final Map<GroupId, Group> groups = new LinkedHashMap<>();
+
+  /** By how much a keyspace's indexes have grown since the node got too full for the others. */
+  private final Map<ShardGeneration, Long> excess = new LinkedHashMap<>();
+
   private long reserved;
 
-  public IndexMemory(NodeHeap memory) {
+  public IndexMemory(NodeHeap memory, Oversized oversized) {
     this.memory = memory;
+    this.oversized = oversized;
   }
 
   /**
@@ -133,6 +156,7 @@ public final class IndexMemory {
     GroupId id = new GroupId(host.generation(), index.name(), index.identity(), index.arguments());
     Group group = groups.computeIfAbsent(id, _ -> new Group(id, index));
     Account account = new Account(group, memory.share(host.shard()), wake);
+    account.share.belongsTo(host.generation());
     account.origin = origin;
     group.accounts.add(account);
     group.countDefinition();
@@ -173,7 +197,10 @@ public final class IndexMemory {
       }
     }
     long others = remaining - memory.deltaBytes();
-    failing.forEach(group -> group.fail(others));
+    for (Group group : failing) {
+      oversized.set(group.id.index(), true);
+      group.fail(others);
+    }
   }
 
   /** The real heap is full, whatever was counted: sheds the largest indexes, to free that much. */
@@ -195,9 +222,28 @@ public final class IndexMemory {
     EXISTING
   }
 
-  /** How many keys under an index's prefixes the store has created and removed so far. */
-  record Turnover(long created, long removed) {
-    static final Turnover NONE = new Turnover(0, 0);
+  /**
+   * How many keys under an index's prefixes the store has created and removed so far.
+   *
+   * @param replayed the changes that are older than the replica, from its log or a copy
+   */
+  record Turnover(long created, long removed, long replayed) {
+    static final Turnover NONE = new Turnover(0, 0, 0);
+  }
+
+  /** Why an index grows. */
+  private enum Growth {
+    /** It has not been seen to fit. */
+    TRIAL,
+    /** A trial that replaces an index with fewer fields. */
+    ALTERATION,
+    /** It regains a size for which the other keyspaces have already made room. */
+    REBUILD,
+    WRITES;
+
+    boolean isTrial() {
+      return this == TRIAL || this == ALTERATION;
+    }
   }
 
   /**
@@ -216,6 +262,8 @@ public final class IndexMemory {
     private boolean isBuilding;
     private final AtomicBoolean isShed = new AtomicBoolean();
     private Origin origin = Origin.EXISTING; // also after its first build
+    private boolean hasCaughtUp;
+    private Growth growth = Growth.REBUILD;
     private long wanted;
     private long retryAtKeys = Long.MIN_VALUE; // deletes in an engine free no heap
     private long ofDocuments;
@@ -262,16 +310,71 @@ public final class IndexMemory {
     /** {@code reached} is that of the view that the index equals; null if there is no such view. */
     void measured(long indexBytes, long indexKeys, boolean building, @Nullable Turnover reached) {
       synchronized (IndexMemory.this) {
+        long byBytes = indexBytes - bytes;
+        growth = presentGrowth();
         isBuilding = building;
         bytes = indexBytes;
         keys = indexKeys;
         if (reached != null) {
           origin = Origin.EXISTING;
+          hasCaughtUp = true;
           settled = reached;
           settledKeys = indexKeys;
         }
         countDocuments();
+        countExcess(growth == Growth.REBUILD ? Math.min(0, byBytes) : byBytes);
       }
+    }
+
+    /** The indexer has closed its documents. */
+    void emptied() {
+      synchronized (IndexMemory.this) {
+        hasCaughtUp = false;
+        measured(0, 0, false, null);
+        reserve(0);
+      }
+    }
+
+    private Growth presentGrowth() {
+      if (origin != Origin.EXISTING) {
+        return origin == Origin.ALTERED ? Growth.ALTERATION : Growth.TRIAL;
+      } else if (hasCaughtUp && latest.replayed == settled.replayed) {
+        return Growth.WRITES;
+      }
+      return oversized.contains(group.id.index()) || exceedsLimit() ? Growth.TRIAL : Growth.REBUILD;
+    }
+
+    private void countExcess(long byBytes) {
+      if (!isNearlyFull()) {
+        excess.clear();
+      } else if (memory.used() <= fillThatSparesOthers() * memory.limit()) {
+        excess.remove(group.id.generation);
+      } else {
+        excess.merge(
+            group.id.generation, Math.max(0, byBytes), (sum, _) -> Math.max(0, sum + byBytes));
+      }
+    }
+
+    /** A cache beside an altered index has made room for it before. */
+    private double fillThatSparesOthers() {
+      return memory.fillThatHarmsOthers(group.id.generation, growth != Growth.ALTERATION)
+          - NEGLIGIBLE;
+    }
+
+    /** The index has all documents that the replica had when it started, and has not failed. */
+    void fits() {
+      synchronized (IndexMemory.this) {
+        long index = group.id.index();
+        if (oversized.contains(index)
+            && group.accounts.stream().allMatch(account -> account.hasCaughtUp)
+            && groups.values().stream().noneMatch(it -> it.hasFailed() && it.id.index() == index)) {
+          oversized.set(index, false);
+        }
+      }
+    }
+
+    void dropped() {
+      oversized.set(group.id.index(), false);
     }
 
     /** The documents that the index will have when it has caught up, if it has caught up before. */
@@ -292,7 +395,10 @@ public final class IndexMemory {
         long before = wanted;
         wanted = Math.max(0, finalBytes - ofDocuments);
         group.wanted += wanted - before;
-        double maxFill = origin == Origin.EXISTING ? MAX_FILL_BY_WRITES : 1;
+        boolean yields =
+            growth.isTrial()
+                || (growth == Growth.WRITES && group.wanted > 0 && fillThatSparesOthers() < 1);
+        double maxFill = yields ? 1 : MAX_FILL_BY_WRITES;
         long needed = memory.used() + reserved - group.reserved + group.wanted;
         long change = (needed > maxFill * memory.limit() ? 0 : group.wanted) - group.reserved;
         group.reserved += change;
@@ -331,7 +437,8 @@ public final class IndexMemory {
 
     /**
      * The index has grown. Refusals and eviction bound its growth by writes, but nothing else
-     * bounds a build. A new index fails before it harms another keyspace.
+     * bounds a build. It fails before it harms another keyspace, except by a negligible excess: the
+     * other one may have filled the node.
      */
     void grew(boolean byBuild) {
       if (!isNearlyFull()) {
@@ -339,19 +446,18 @@ public final class IndexMemory {
       }
       synchronized (IndexMemory.this) {
         double maxFill = byBuild || share.isInEngine() ? MAX_FILL : MAX_FILL_BY_WRITES;
-        if (origin != Origin.EXISTING || hasNeverFitted()) {
-          // A cache beside an altered index has made room for it before.
-          long added = origin == Origin.ALTERED ? 0 : group.documentBytes();
-          maxFill = Math.min(maxFill, memory.fillThatHarmsOthers(group.id.generation, added));
+        long beyond = growth == Growth.WRITES ? excess.getOrDefault(group.id.generation, 0L) : 0;
+        if (growth.isTrial() || beyond > NEGLIGIBLE * memory.limit()) {
+          maxFill = Math.min(maxFill, fillThatSparesOthers());
         }
         if (memory.used() > maxFill * memory.limit()) {
-          makeRoom(group, byBuild || origin != Origin.EXISTING, maxFill * memory.limit());
+          makeRoom(group, byBuild || growth.isTrial(), maxFill * memory.limit());
         }
       }
     }
 
-    /** A restart forgets that an index has failed. One document must not decide this estimate. */
-    private boolean hasNeverFitted() {
+    /** As after a restart with less memory. One document must not decide this estimate. */
+    private boolean exceedsLimit() {
       long built = group.documentBytes();
       return isBuilding && built + group.wanted > memory.limit() && built > memory.limit() / 20;
     }
@@ -374,7 +480,7 @@ public final class IndexMemory {
 
     void close() {
       synchronized (IndexMemory.this) {
-        measured(0, 0, false, null);
+        emptied();
         countDefinition(0);
         group.accounts.remove(this);
         group.countDefinition();

@@ -186,6 +186,9 @@ final class Indexer {
         answerOverdue(next);
       }
     } else {
+      if (update.view().stamp() >= host.startedAt()) {
+        account.fits();
+      }
       answerInTurn(open, update, start);
       if (update.requests.isEmpty()) {
         current = null;
@@ -345,8 +348,7 @@ final class Indexer {
   private void closeIndex() {
     DerivedIndex open = derived;
     derived = null;
-    account.measured(0, 0, false, null);
-    account.reserve(0);
+    account.emptied();
     try {
       if (open != null) {
         open.index.close();

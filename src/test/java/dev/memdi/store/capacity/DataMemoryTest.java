@@ -6,6 +6,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Shortage;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.engine.SimEngine;
 import dev.memdi.table.layered.FlushRules;
 import dev.memdi.table.layered.ReplicaStores;
@@ -17,6 +18,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The memory of node n0. */
 class DataMemoryTest {
@@ -78,6 +81,22 @@ class DataMemoryTest {
     memory.reported(Map.of("n1", new Shortage(Map.of(1, 45L, 7, 41L), Set.of(1), false)));
     assertThat(memory.nodesThatLack(Room.FULL, 1)).containsExactly("n1");
     assertThat(isFull(0)).isFalse();
+  }
+
+  @ParameterizedTest(name = "{1} bytes of indexes beside {0}: full at {2}")
+  @CsvSource({"nothing, 6, 100", "data, 6, 95", "cache, 6, 85", "cache, 5, 100"})
+  void keyspaceWithLargeIndexesIsFullBeforeOthersSuffer(String other, long indexes, long max) {
+    nodesWith(100, 100);
+    if (!other.equals("nothing")) {
+      shard(7, 0, "n0", "n1").relievedBy(() -> other.equals("cache"));
+    }
+    DataMemory.Share documents = shard(0, max - indexes - 1, "n0", "n1");
+    documents.belongsTo(new ShardGeneration(0, 2));
+    documents.indexChanged(indexes);
+    assertThat(isFull(0)).isFalse();
+    shard(1, 1, "n0", "n1");
+    assertThat(isFull(0)).isTrue();
+    assertThat(isFull(7)).isFalse();
   }
 
   @Test
