@@ -71,7 +71,8 @@ class IndexFeedTest {
   private static final long LIMIT = 4 << 20;
   private static final BatchId BATCH = new BatchId(0, 1, 1);
 
-  private final OversizedIndexes oversized = new OversizedIndexes(Peers.none(), null);
+  private final OversizedIndexes oversized =
+      new OversizedIndexes(Peers.none(), null, Runnable::run);
   private DataMemory memory = new DataMemory(LIMIT);
   private IndexMemory indexMemory = new IndexMemory(memory, oversized);
   private Supplier<List<IndexStatus>> status = List::of;
@@ -609,6 +610,36 @@ class IndexFeedTest {
       assertThat((double) memory.used() / LIMIT).isLessThan(isCache ? 0.905 : 1.005);
     }
     assertThat(states()).containsOnly(IndexStatus.State.READY, IndexStatus.State.FAILED);
+  }
+
+  @Test
+  void newIndexFailsBeforeAKeyspaceThatIsFullEarlyForItsOwnIndexes() {
+    DataMemory.Share other = otherKeyspace(false, 0);
+    fill(300);
+    create("i", "d:");
+    settle();
+    long size = memory.used();
+    write(new Operation.Delete(definitionKey("i"), Condition.ALWAYS));
+    memory.share(0).heldBy(true, _ -> false);
+    other.belongsTo(new ShardGeneration(1, 1));
+    other.indexChanged(LIMIT * 96 / 100 - size);
+
+    create("i", "d:");
+    settle();
+
+    assertThat(states()).containsExactly(IndexStatus.State.FAILED);
+  }
+
+  @Test
+  void backlogThatWasCountedInTimeFailsNoIndex() {
+    fill(1500);
+    create("i", "d:");
+    settle();
+    IntStream.range(1500, 2500).forEach(i -> put("d:" + i, "x"));
+    store.pass(IndexFeed.INTERVAL.toMillis());
+    otherKeyspace(true, 0).changed(LIMIT * 9 / 10 - memory.used());
+    settle();
+    assertThat(states()).containsExactly(IndexStatus.State.READY);
   }
 
   @Test

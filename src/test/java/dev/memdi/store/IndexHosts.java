@@ -23,7 +23,7 @@ public final class IndexHosts {
         0,
         SearchRules.SOUND,
         IndexFactory.serial(),
-        new IndexMemory(new DataMemory(0), new OversizedIndexes(Peers.none(), null)),
+        new IndexMemory(new DataMemory(0), new OversizedIndexes(Peers.none(), null, Runnable::run)),
         _ -> {},
         _ -> {});
   }

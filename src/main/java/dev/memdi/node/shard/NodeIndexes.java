@@ -34,7 +34,10 @@ final class NodeIndexes {
             ? null
             : Path.of(parts.settings().node().storage().data());
     var oversized =
-        new OversizedIndexes(peers, data == null ? null : data.resolve("search-oversized"));
+        new OversizedIndexes(
+            peers,
+            data == null ? null : data.resolve("search-oversized"),
+            Thread::startVirtualThread);
     peers.serve(PeerNote.Topic.OVERSIZED_INDEXES, oversized);
     this.memory = new IndexMemory(parts.memory(), oversized);
     guard.relievedBy(memory::shedLargest);

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,19 +27,23 @@ public final class OversizedIndexes implements IndexMemory.Oversized, Peers.Serv
 
   private final Peers peers;
   private final @Nullable Path directory;
+  private final Executor writer;
+  private final Object files = new Object();
   private final Set<Long> own = new TreeSet<>();
+  private final Set<Long> announced = new TreeSet<>(); // they have failed in a present replica
   private final Map<NodeId, Set<Long>> ofOthers = new TreeMap<>();
 
   /**
    * @param directory gets an empty file for each index; null on a node without a data directory
+   * @param writer may block
    */
-  public OversizedIndexes(Peers peers, @Nullable Path directory) {
+  public OversizedIndexes(Peers peers, @Nullable Path directory, Executor writer) {
+    this.writer = writer;
     this.peers = peers;
     this.directory = directory;
     if (directory != null && Files.isDirectory(directory)) {
-      try (Stream<Path> files = Files.list(directory)) {
-        files
-            .map(file -> String.valueOf(file.getFileName()))
+      try (Stream<Path> all = Files.list(directory)) {
+        all.map(file -> String.valueOf(file.getFileName()))
             .filter(name -> name.matches("[0-9a-f]{1,16}"))
             .forEach(name -> own.add(Long.parseUnsignedLong(name, 16)));
       } catch (IOException e) {
@@ -54,15 +59,30 @@ public final class OversizedIndexes implements IndexMemory.Oversized, Peers.Serv
 
   @Override
   public synchronized void set(long index, boolean isOversized) {
-    if (!(isOversized ? own.add(index) : own.remove(index))) {
-      return;
+    announce(index, isOversized);
+    if ((isOversized ? own.add(index) : own.remove(index)) && directory != null) {
+      writer.execute(() -> store(directory, index));
     }
-    peers.nodes().forEach(node -> send(node, index));
-    if (directory != null) {
-      Path file = directory.resolve(Long.toHexString(index));
+  }
+
+  @Override
+  public synchronized void withdraw(long index) {
+    announce(index, false);
+  }
+
+  private void announce(long index, boolean isOversized) {
+    if (isOversized ? announced.add(index) : announced.remove(index)) {
+      peers.nodes().forEach(node -> send(node, index));
+    }
+  }
+
+  /** Writes the present state, so the order of such calls does not matter. */
+  private void store(Path parent, long index) {
+    Path file = parent.resolve(Long.toHexString(index));
+    synchronized (files) {
       try {
-        if (isOversized) {
-          Files.createDirectories(directory);
+        if (isOwn(index)) {
+          Files.createDirectories(parent);
           Files.write(file, new byte[0]);
         } else {
           Files.deleteIfExists(file);
@@ -71,6 +91,10 @@ public final class OversizedIndexes implements IndexMemory.Oversized, Peers.Serv
         LOG.warn("can't record which search indexes have failed: {}", e.toString());
       }
     }
+  }
+
+  private synchronized boolean isOwn(long index) {
+    return own.contains(index);
   }
 
   @Override
@@ -86,7 +110,7 @@ public final class OversizedIndexes implements IndexMemory.Oversized, Peers.Serv
 
   @Override
   public synchronized void greet(NodeId node) {
-    own.forEach(index -> send(node, index));
+    announced.forEach(index -> send(node, index));
   }
 
   @Override
@@ -95,7 +119,7 @@ public final class OversizedIndexes implements IndexMemory.Oversized, Peers.Serv
   }
 
   private void send(NodeId to, long index) {
-    int kind = own.contains(index) ? 1 : 0;
+    int kind = announced.contains(index) ? 1 : 0;
     peers.sendState(to, new PeerNote(PeerNote.Topic.OVERSIZED_INDEXES, kind, index, Bytes.EMPTY));
   }
 }

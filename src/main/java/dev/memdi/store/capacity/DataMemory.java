@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,7 +116,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
         return NEARLY_FULL;
       }
       ShardGeneration own = keyspace;
-      return own != null && hasLargeIndexes(own)
+      return own != null && !evicts.getAsBoolean() && hasLargeIndexes(own)
           ? Math.min(1, fillThatHarmsOthers(own, true) - MARGIN)
           : 1;
     }
@@ -285,14 +286,30 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   @Override
   public double fillThatHarmsOthers(ShardGeneration own, boolean orEvicts) {
     boolean sparesCaches = orEvicts && hasLargeIndexes(own);
+    return leastOfOthers(
+        own,
+        share -> {
+          if (share.isInEngine()) {
+            return Double.POSITIVE_INFINITY;
+          }
+          return sparesCaches && share.evicts.getAsBoolean() ? EVICTS_FROM : 1;
+        });
+  }
+
+  @Override
+  public double fillOfEarliestOther(ShardGeneration own) {
+    return leastOfOthers(own, share -> share.maxFill(share.isInEngine()));
+  }
+
+  private double leastOfOthers(ShardGeneration own, ToDoubleFunction<Share> fillOf) {
     double fill = Double.POSITIVE_INFINITY;
     for (Map.Entry<Integer, Share> entry : shares.entrySet()) {
       int shard = entry.getKey();
       Share share = entry.getValue();
       boolean isOwn = shard >= own.first() && shard < own.end();
       boolean isCatalog = shard >= Keyspaces.SYSTEM_SHARD && shard < Keyspaces.FIRST_LEADERLESS;
-      if (!isOwn && !isCatalog && share.here && !share.isStandby && !share.isInEngine()) {
-        fill = Math.min(fill, sparesCaches && share.evicts.getAsBoolean() ? EVICTS_FROM : 1);
+      if (!isOwn && !isCatalog && share.here && !share.isStandby) {
+        fill = Math.min(fill, fillOf.applyAsDouble(share));
       }
     }
     return fill;

@@ -58,6 +58,9 @@ public final class IndexMemory {
      */
     double fillThatHarmsOthers(ShardGeneration own, boolean orEvicts);
 
+    /** The earliest such part, also of keyspaces that are full early for their own indexes. */
+    double fillOfEarliestOther(ShardGeneration own);
+
     ShardHeap share(int shard);
   }
 
@@ -77,6 +80,9 @@ public final class IndexMemory {
 
     /** Records this node's own result. */
     void set(long index, boolean isOversized);
+
+    /** This node has no replica of the index any more, so its result is of no use to others. */
+    void withdraw(long index);
   }
 
   private record GroupId(
@@ -262,7 +268,8 @@ public final class IndexMemory {
     private boolean isBuilding;
     private final AtomicBoolean isShed = new AtomicBoolean();
     private Origin origin = Origin.EXISTING; // also after its first build
-    private boolean hasCaughtUp;
+    private boolean hasCaughtUp; // perhaps with a view from the middle of a replay
+    private boolean hasFitted;
     private Growth growth = Growth.REBUILD;
     private long wanted;
     private long retryAtKeys = Long.MIN_VALUE; // deletes in an engine free no heap
@@ -303,14 +310,13 @@ public final class IndexMemory {
           retryAtKeys = Long.MIN_VALUE;
           group.retryBelow = Long.MAX_VALUE;
         }
-        countDocuments();
+        countDocuments(presentGrowth());
       }
     }
 
     /** {@code reached} is that of the view that the index equals; null if there is no such view. */
     void measured(long indexBytes, long indexKeys, boolean building, @Nullable Turnover reached) {
       synchronized (IndexMemory.this) {
-        long byBytes = indexBytes - bytes;
         growth = presentGrowth();
         isBuilding = building;
         bytes = indexBytes;
@@ -321,8 +327,7 @@ public final class IndexMemory {
           settled = reached;
           settledKeys = indexKeys;
         }
-        countDocuments();
-        countExcess(growth == Growth.REBUILD ? Math.min(0, byBytes) : byBytes);
+        countDocuments(growth);
       }
     }
 
@@ -330,6 +335,7 @@ public final class IndexMemory {
     void emptied() {
       synchronized (IndexMemory.this) {
         hasCaughtUp = false;
+        hasFitted = false;
         measured(0, 0, false, null);
         reserve(0);
       }
@@ -364,9 +370,10 @@ public final class IndexMemory {
     /** The index has all documents that the replica had when it started, and has not failed. */
     void fits() {
       synchronized (IndexMemory.this) {
+        hasFitted = true;
         long index = group.id.index();
         if (oversized.contains(index)
-            && group.accounts.stream().allMatch(account -> account.hasCaughtUp)
+            && group.accounts.stream().allMatch(account -> account.hasFitted)
             && groups.values().stream().noneMatch(it -> it.hasFailed() && it.id.index() == index)) {
           oversized.set(index, false);
         }
@@ -417,13 +424,15 @@ public final class IndexMemory {
       return isShed.getAndSet(false);
     }
 
-    private void countDocuments() {
+    private void countDocuments(Growth cause) {
       long grown = keys < MIN_SAMPLE ? keys : settledKeys + latest.created - settled.created;
       long least = isBuilding ? keys : 0; // a build may never have had the removed keys
       long expected = Math.max(least, Math.max(keys, grown) - (latest.removed - settled.removed));
       long now = keys == 0 ? bytes : (long) ((double) bytes * expected / keys);
-      share.indexChanged(now - ofDocuments);
+      long byBytes = now - ofDocuments;
+      share.indexChanged(byBytes);
       ofDocuments = now;
+      countExcess(cause == Growth.REBUILD ? Math.min(0, byBytes) : byBytes);
     }
 
     private void countDefinition(long now) {
@@ -449,6 +458,9 @@ public final class IndexMemory {
         long beyond = growth == Growth.WRITES ? excess.getOrDefault(group.id.generation, 0L) : 0;
         if (growth.isTrial() || beyond > NEGLIGIBLE * memory.limit()) {
           maxFill = Math.min(maxFill, fillThatSparesOthers());
+        }
+        if (growth == Growth.TRIAL) {
+          maxFill = Math.min(maxFill, memory.fillOfEarliestOther(group.id.generation) - NEGLIGIBLE);
         }
         if (memory.used() > maxFill * memory.limit()) {
           makeRoom(group, byBuild || growth.isTrial(), maxFill * memory.limit());
@@ -486,6 +498,7 @@ public final class IndexMemory {
         group.countDefinition();
         if (group.accounts.isEmpty()) {
           groups.remove(group.id, group);
+          oversized.withdraw(group.id.index());
         }
       }
     }

@@ -16,20 +16,20 @@ class OversizedIndexesTest {
   @Test
   void survivesARestart(@TempDir Path data) throws IOException {
     Path directory = data.resolve("oversized");
-    var before = new OversizedIndexes(Peers.none(), directory);
+    var before = new OversizedIndexes(Peers.none(), directory, Runnable::run);
     before.set(-1, true);
     before.set(2, true);
     before.set(2, false);
     Files.createFile(directory.resolve(".DS_Store"));
 
-    var after = new OversizedIndexes(Peers.none(), directory);
+    var after = new OversizedIndexes(Peers.none(), directory, Runnable::run);
     assertThat(after.contains(-1)).isTrue();
     assertThat(after.contains(2)).isFalse();
   }
 
   @Test
   void failureOfAnotherNodeCountsUntilThatNodeIsGone() {
-    var indexes = new OversizedIndexes(Peers.none(), null);
+    var indexes = new OversizedIndexes(Peers.none(), null, Runnable::run);
     NodeId other = new NodeId("b", 1);
     indexes.handle(other, new PeerNote(PeerNote.Topic.OVERSIZED_INDEXES, 1, 5, Bytes.EMPTY));
     indexes.set(5, false);
