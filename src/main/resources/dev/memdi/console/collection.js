@@ -208,10 +208,11 @@ const showRows = list(byId('elements'), (first) => {
   const caption = label(first.caption ?? first.name);
   const branch = first.isExpanded === undefined ? undefined : element('button', { type: 'button', class: 'branch', click: () => toggle(shown) }, caption);
   const heading = element('th', { scope: 'row', title: text }, branch ?? caption, note);
-  heading.style.setProperty('--depth', first.depth ?? 0);
   const cells = [heading, ...(first.value ? [preview] : []), element('td', { class: 'buttons' }, ...buttons)];
+  const root = element('tr', { 'data-element': first.name }, ...cells);
+  root.style.setProperty('--depth', first.depth ?? 0);
   return {
-    root: element('tr', { 'data-element': first.name }, ...cells),
+    root,
     update(now) {
       shown = now;
       branch?.setAttribute('aria-expanded', now.isExpanded);

@@ -2,6 +2,7 @@
 // colon.
 
 import { json } from './api.js';
+import { DOCUMENT } from './document.js';
 import { SEPARATOR, nameOf } from './names.js';
 
 const ROWS = 50;
@@ -44,9 +45,26 @@ export async function readPage(keyspace, folder, after) {
 }
 
 const withoutSizes = new Set(); // keyspaces in which the user may not count elements
+const withoutMemory = new Set(); // and those in which the user may not measure memory
 
-/** Lists keys, with the number of elements of each collection if the user may know it. */
+/** Lists keys, with the elements of collections and the memory of documents if the user may know them. */
 export async function withSizes(query) {
+  const page = await withElements(query);
+  const documents = page.entries.filter(({ type }) => type === DOCUMENT);
+  if (documents.length && !withoutMemory.has(query.keyspace)) {
+    const { entries } = await json('kv', { query: { ...query, show: 'names', type: DOCUMENT, largest: documents.length } }).catch(({ status }) => {
+      if (status === 403) { // a denial is audited, so ask once
+        withoutMemory.add(query.keyspace);
+      }
+      return { entries: [] };
+    });
+    const memory = new Map(entries.map((entry) => [nameOf(entry), entry.memoryBytes]));
+    documents.forEach((entry) => (entry.memoryBytes = memory.get(nameOf(entry))));
+  }
+  return page;
+}
+
+async function withElements(query) {
   const sizes = !withoutSizes.has(query.keyspace);
   try {
     return await json('kv', { query: { ...query, sizes } });

@@ -1,7 +1,9 @@
 // The search indexes of a keyspace with their state, and a query of one of them.
 
-import { byId, element, list, row, say } from './dom.js';
-import { lettersOf, readable, replyTo, split } from './resp.js';
+import { byId, element, list, say } from './dom.js';
+import { linkTo } from './keys.js';
+import { folderAround, label, nameOfBytes } from './names.js';
+import { lettersOf, octetsOf, readable, replyTo, split } from './resp.js';
 import { bytes, counted, whole } from './units.js';
 
 const REFRESH = 3000;
@@ -15,9 +17,28 @@ let search;
 const pairs = (items) => Array.from({ length: items.length / 2 }, (_, i) => items.slice(2 * i, 2 * i + 2));
 const fieldsOf = (items) => Object.fromEntries(pairs(items));
 
-const showIndexes = list(byId('index-rows'), () => row('', '', 'number', 'number roomy', 'words roomy'));
+/** Like `row`, but the first text is in the element `name`. */
+function namedRow(name, ...classes) {
+  const cells = classes.map((each) => element('td', { class: each }));
+  return {
+    root: element('tr', {}, element('th', { scope: 'row' }, name), ...cells),
+    update: ({ texts }) => [name, ...cells].forEach((cell, i) => say(cell, texts[i])),
+  };
+}
+
+const showIndexes = list(byId('index-rows'), () => namedRow(element('span', { class: 'name' }), '', 'number', 'number roomy', 'words roomy'));
 const showChoices = list(byId('index'), ({ name }) => ({ root: element('option', { value: name }, readable(name)), update() {} }));
-const showHits = list(byId('hit-rows'), () => row('words', 'words'));
+const showHits = list(byId('hit-rows'), ({ href }) => {
+  const { root, update } = namedRow(element('a', { class: 'name words', href }), 'words');
+  const note = root.firstChild.appendChild(element('small'));
+  return {
+    root,
+    update(hit) {
+      update(hit);
+      say(note, hit.score ? `score ${hit.score}` : '');
+    },
+  };
+});
 
 function stateOf(info) {
   const errors = fieldsOf(info['Index Errors']);
@@ -74,12 +95,13 @@ function preview(value) {
 function hitRow(hit) {
   const { id, score, extra_attributes: fields = [] } = fieldsOf(hit);
   const lines = pairs(fields).map(([name, value]) => `${readable(name)}: ${preview(value)}`);
-  return { id, texts: [readable(id) + (score ? `\nscore ${score}` : ''), lines.join('\n')] };
+  const key = nameOfBytes(octetsOf(id));
+  return { href: linkTo(search.keyspace, folderAround(key), key), score, texts: [label(key), lines.join('\n')] };
 }
 
 function showResult(news, hits = [], hasPrevious = false, hasNext = false) {
   say(byId('hit-news'), news);
-  showHits(hits.map(hitRow), ({ id }) => id);
+  showHits(hits.map(hitRow), ({ href }) => href);
   byId('hits').hidden = !hits.length;
   byId('hits-previous').hidden = !hasPrevious;
   byId('hits-next').hidden = !hasNext;

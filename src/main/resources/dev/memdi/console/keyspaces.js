@@ -17,7 +17,7 @@ const showRows = list(byId('keyspace-rows'), ({ texts: [keyspace] }) => {
   const label = `Reshard ${keyspace}`;
   const reshard = element('button', { type: 'button', 'aria-label': label, click: () => openResharding(keyspace, shards) }, 'Reshard');
   const button = element('button', { type: 'button', click: () => (frozen ? thaw : freeze)(keyspace) });
-  root.append(element('td', { class: 'roomy number' }, button, ' ', reshard));
+  root.append(element('td', { class: 'commands' }, button, ' ', reshard));
   return {
     root,
     update(item) {

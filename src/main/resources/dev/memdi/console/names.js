@@ -18,14 +18,16 @@ export function base64Of(bytes) {
 }
 
 /** The name of a key in an answer of the node: `key` if it is text, or else `keyBase64`. */
-export function nameOf({ key, keyBase64 }) {
-  if (key !== undefined) {
-    return encode(key);
-  }
+export const nameOf = ({ key, keyBase64 }) => (key === undefined ? nameOfBytes(bytesOf(keyBase64)) : encode(key));
+
+export function nameOfBytes(bytes) {
   const letter = (byte) =>
     byte < 128 ? encode(String.fromCharCode(byte)) : `%${byte.toString(16).toUpperCase()}`;
-  return Array.from(bytesOf(keyBase64), letter).join('');
+  return Array.from(bytes, letter).join('');
 }
+
+/** The innermost folder that has the key; empty if it is in none. */
+export const folderAround = (name) => (name.includes(SEPARATOR) ? name.slice(0, name.lastIndexOf(SEPARATOR) + SEPARATOR.length) : '');
 
 /** Browsers show control characters as empty boxes, or not at all. Tabs and line ends are text. */
 export const hasControls = (text) => /[^\P{Cc}\t\n\r]/u.test(text);

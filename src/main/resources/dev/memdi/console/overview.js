@@ -49,6 +49,7 @@ async function refresh() {
     own = node.node;
     say(byId('whereabouts'), `${own}, version ${node.version}`);
   }
+  const serving = cluster.shards.filter((shard) => serves(shard, keyspaces));
   nodes = cluster.nodes.map((member, i) => ({
     ...member,
     // the membership notices a crash only after many seconds
@@ -59,11 +60,10 @@ async function refresh() {
     isOwn: member.node === own,
     isPrimary: member.node === cluster.primary,
     load: load.nodes.find(({ node: name }) => name === member.node),
-    leads: cluster.shards.filter(({ leader }) => leader?.node === member.node).length,
+    leads: serving.filter(({ leader }) => leader?.node === member.node).length,
   }));
   showHealth(health, [...(health.warnings ?? []), ...(cluster.warnings ?? [])]);
   showNodes(nodes);
-  const serving = cluster.shards.filter((shard) => serves(shard, keyspaces));
   showShards(serving, nodes);
   const sizes = new Map(load.nodes.flatMap(({ leads }) => leads.map((size) => [size.shard, size])));
   showKeyspaces(keyspaces, serving.map(({ shard, keyspace }) => ({ keyspace, ...sizes.get(shard) })));

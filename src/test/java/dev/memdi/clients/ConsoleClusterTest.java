@@ -46,6 +46,13 @@ class ConsoleClusterTest {
       return card.scrollWidth - card.clientWidth;
       """;
 
+  private static final String LEADS_WITHOUT_A_LISTED_SHARD =
+      """
+      const leads = [...document.querySelectorAll('#nodes td:nth-child(8)')];
+      return leads.reduce((sum, cell) => sum + Number(cell.textContent), 0)
+        - document.querySelectorAll('#shards .leader').length;
+      """;
+
   private static final String HAS_OLD_SAMPLE =
       """
       return fetch('/cluster/history').then((response) => response.json()).then(({ samples }) =>
@@ -221,25 +228,42 @@ class ConsoleClusterTest {
     browser.text("#shards", text -> text.contains("carts, 2 shards"));
     browser.text("#operation-rows", text -> text.contains("create-keyspace carts"));
     browser.click("#answer-close"); // it may lie over the table
+    cluster.node(0).keyspace("carts").texts().set("ada", "tea");
+    browser.resize(390);
     browser.click("#keyspace-rows button[aria-label='Freeze carts']");
     browser.type("#dialog-typed", "carts");
     browser.click("#dialog-yes");
-    browser.text("#keyspace-rows", text -> text.contains("carts leader, frozen"));
+    browser.text("#keyspace-rows", text -> text.contains("carts\nleader, frozen"));
     browser.text("#answer-text", text -> text.contains("carts"));
     browser.click("#answer-close");
     startAndCancelResharding();
+    browser.resize(1400);
     browser.click("#keyspace-rows button[aria-label='Thaw carts']");
     browser.click("#dialog-yes");
     browser.text("#keyspace-rows", text -> text.contains("carts leader memory"));
+    reshardAndCountLeaders();
     browser.click("#to-keys");
     browser.text("#keyspace", text -> text.contains("carts"));
+  }
+
+  /** The old shards keep their leaders for a minute after the switch. */
+  private void reshardAndCountLeaders() {
+    browser.click("#answer-close");
+    browser.click("#keyspace-rows button[aria-label='Reshard carts']");
+    browser.type("#reshard-form [name=shards]", "1");
+    browser.click("#reshard-start");
+    browser.text("#shards", text -> text.contains("carts, 1 shard"));
+    assertThat(browser.run(LEADS_WITHOUT_A_LISTED_SHARD)).isEqualTo(0L);
   }
 
   private void startAndCancelResharding() {
     browser.click("#keyspace-rows button[aria-label='Reshard carts']");
     browser.type("#reshard-form [name=shards]", "3");
+    browser.text("#reshard-verdict", "Keyspace carts can go from 2 shards to 3"::equals);
+    browser.text("#reshard-needs", text -> text.matches("(?s).*node-2 needs .* of memory.*"));
     browser.click("#reshard-start");
     browser.text("#reshardings", text -> text.contains("from 2 shards to 3; it is frozen"));
+    browser.text("#reshardings small", "0 %"::equals);
     browser.click("#answer-close");
     browser.click("#reshardings button");
     browser.click("#dialog-yes");

@@ -314,29 +314,40 @@ class ConsoleKeysTest {
   void indexIsListedWithItsStateAndQueried() {
     browser.openTab(cluster.console(0, "#commands"));
     replies(
-        "ft.create <b>ikes prefix 1 bike: schema name text price numeric",
-        "eval \"for i = 1, 25 do redis.call('hset', 'bike:' .. i, 'name', '<i>vélo', 'price', i) end\" 0",
+        "ft.create <b>ikes_of_all_customers prefix 1 bike: schema name text price numeric",
+        "eval \"for i = 1, 25 do redis.call('hset', 'bike:<u>vélo/électrique:' .. i, 'name', '<i>vélo', 'price', i) end\" 0",
         "hset bike:bad price cheap");
     browser.click("#to-indexes");
     browser.text(
         "#index-rows tr",
         text ->
             text.matches(
-                "(?s)<b>ikes\\s+ready; 1 document left out \\(bike:bad: .*\\s25\\s+[\\d.]+ .?i?B.*@price NUMERIC"));
+                "(?s)<b>ikes_of_all_customers\\s+ready; 1 document left out \\(bike:bad: .*\\s25\\s+[\\d.]+ .?i?B.*@price NUMERIC"));
 
     browser.type("#index-options", "SORTBY price DESC RETURN 1 name");
     browser.type("#index-query", "vélo @price:[3 +inf]" + Keys.ENTER);
     browser.text("#hit-news", "1 to 20 of 23 documents"::equals);
     browser.click("#hits-next");
-    browser.text("#hit-rows tr", text -> text.matches("bike:5\\s+name: <i>vélo"));
+    browser.text(
+        "#hit-rows tr", text -> text.matches("bike:<u>vélo/électrique:5\\s+name: <i>vélo"));
     assertThat(browser.isShown("#hits-next")).isFalse();
+    for (int width : List.of(920, 700, 390)) {
+      browser.resize(width);
+      assertThat(browser.all("#indexes .name"))
+          .hasSize(4)
+          .allMatch(name -> name.getRect().height < 30, "one line at %d pixels".formatted(width));
+    }
+    browser.click("#hit-rows a");
+    browser.text("#collection-name", "bike:<u>vélo/électrique:5"::equals);
+    browser.text("#elements", text -> text.contains("<i>vélo"));
+    browser.click("#to-indexes");
 
     browser.type("#index-query", "(vélo" + Keys.ENTER);
     browser.text("#hit-news", text -> text.contains("Syntax error at offset"));
     assertThat(browser.isShown("#hits")).isFalse();
 
     browser.click("#to-terminal");
-    assertThat(replies("del bike:bad", "ft.dropindex <b>ikes dd")).endsWith("OK");
+    assertThat(replies("del bike:bad", "ft.dropindex <b>ikes_of_all_customers dd")).endsWith("OK");
   }
 
   @Test
@@ -936,6 +947,11 @@ class ConsoleKeysTest {
                 "{\"id\":12345678901234567890,\"list\":[0,1.10,\"new\"],\"<b>\\\"ä\\n\":2}"));
     browser.type("#element-search", "new" + Keys.ENTER);
     browser.text("#elements th", "$.list[2]"::equals);
+
+    browser.resize(390);
+    assertThat(browser.all("#elements .preview").getFirst().getRect().width).isGreaterThan(280);
+    browser.open(keys("tree"));
+    browser.text("#rows [data-key='tree'] .size", text -> text.matches("[\\d.]+ (Ki)?B"));
   }
 
   @Test
