@@ -240,11 +240,20 @@ public final class Readiness {
     boolean isWithoutData = view.isWithoutData(node.id());
     int missing =
         settings.expect() - Math.max(isWithoutData ? 0 : 1, view.holders().nodes().size());
-    return missing <= 0 || initialised
-        ? (isWithoutData ? "shard %d has no leader" : "waiting for shard %d to add this node")
-            .formatted(replica.shard())
-        : "waiting for %d more node%s (expect=%d)"
-            .formatted(missing, missing == 1 ? "" : "s", settings.expect());
+    if (missing > 0 && !initialised) {
+      return "waiting for %d more node%s (expect=%d)"
+          .formatted(missing, missing == 1 ? "" : "s", settings.expect());
+    }
+    // With shards = auto, the configured shards may never serve, so their numbers would mislead.
+    return settings
+        .keyspaces()
+        .of(replica.shard())
+        .map(Keyspace::name)
+        .filter(keyspace -> !initialised && settings.hasAutoShards(keyspace))
+        .map("waiting for the shards of keyspace "::concat)
+        .orElse(
+            (isWithoutData ? "shard %d has no leader" : "waiting for shard %d to add this node")
+                .formatted(replica.shard()));
   }
 
   /**

@@ -148,6 +148,17 @@ class ReadinessTest {
   }
 
   @Test
+  void automaticShardIsNamedOnlyOnceItIsKnownToServe() {
+    Status.Node blank = node("a", unborn(0), unborn(1));
+    Status.Node leading = node("b", leader(0, 1, "b", "c"), leader(1, 1, "b", "c"));
+
+    assertThat(readiness(Reports.AUTO_SHARDS, THREE, blank))
+        .isEqualTo("waiting for the shards of keyspace default");
+    assertThat(readiness(Reports.AUTO_SHARDS, THREE, blank, leading))
+        .isEqualTo("waiting for shard 0 to add this node");
+  }
+
+  @Test
   void aNodeThatComesBackWaitsForItsShardsAndNotForMoreNodes() {
     Status.Node leading = node("b", leader(0, 1, "b", "a"), leader(1, 1, "b", "a"));
     assertThat(readiness(view("a", "b"), node("a", unborn(0), unborn(1)), leading))

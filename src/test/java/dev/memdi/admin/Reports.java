@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 public final class Reports {
   private static final Keyspaces ONE = Keyspaces.single(2, Durability.MEMORY);
   static final ClusterSettings SETTINGS = settings(ONE);
+  static final ClusterSettings AUTO_SHARDS = settings(ONE, "default");
 
   /** The settings with a second keyspace, which has a third shard. */
   public static final ClusterSettings TWO_KEYSPACES =
@@ -36,7 +37,7 @@ public final class Reports {
                       Ack.QUORUM,
                       Consistency.LINEARIZABLE))));
 
-  private static ClusterSettings settings(Keyspaces keyspaces) {
+  private static ClusterSettings settings(Keyspaces keyspaces, String... autoShards) {
     return new ClusterSettings(
         "127.0.0.1",
         1,
@@ -49,7 +50,7 @@ public final class Reports {
         ClusterSettings.Leaders.AUTO,
         new ClusterSettings.Link(true, 0, 16 << 20),
         new ClusterSettings.Discovery(List.of(), "", Optional.empty(), true, false, ""),
-        List.of());
+        List.of(autoShards));
   }
 
   private Reports() {}
