@@ -30,6 +30,11 @@
       <fileMode>0755</fileMode>
     </file>
     <file>
+      <source>examples/shop/run</source>
+      <outputDirectory>examples/shop</outputDirectory>
+      <fileMode>0755</fileMode>
+    </file>
+    <file>
       <source>LICENSE</source>
       <fileMode>0644</fileMode>
     </file>
@@ -49,7 +54,7 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
-    <!-- The manual and the .proto files, at the paths that the links use. -->
+    <!-- The manual and all files that it links to, at the paths that the links use. -->
     <fileSet>
       <directory>${project.basedir}</directory>
       <outputDirectory>/</outputDirectory>
@@ -58,7 +63,23 @@
         <include>docs/**</include>
         <include>src/main/proto/**</include>
         <include>src/main/resources/reference.conf</include>
+        <include>compose.yaml</include>
+        <include>examples/**</include>
+        <include>src/test/java/dev/memdi/example/*.java</include>
+        <include>multi-jvm-tests/projects/spring-boot/src/main/java/example/*.java</include>
+        <include>bench/README.md</include>
+        <include>bench/artery/**</include>
+        <include>bench/journal/**</include>
+        <include>bench/results/**</include>
+        <include>src/test/resources/dev/memdi/earlier/README.md</include>
+        <include>src/test/times.tsv</include>
       </includes>
+      <excludes>
+        <exclude>examples/*/data/**</exclude>
+        <exclude>examples/*/target/**</exclude>
+        <!-- It is among the files above, which make it executable. -->
+        <exclude>examples/shop/run</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

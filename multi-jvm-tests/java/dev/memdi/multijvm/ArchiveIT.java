@@ -3,6 +3,7 @@ package dev.memdi.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Ports;
+import dev.memdi.documents.MarkdownPages;
 import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.net.URI;
@@ -41,6 +42,8 @@ class ArchiveIT {
     Path home = unpack(folder);
     assertThat(List.of("README.md", "docs/running.md", "docs/internals/raft.md"))
         .allMatch(page -> Files.isRegularFile(home.resolve(page)));
+    assertThat(MarkdownPages.linksToMissingFiles(home)).as("see archive.xml").isEmpty();
+    assertThat(home.resolve("examples/shop/run")).isExecutable();
     try (Stream<Path> protos = Files.list(Path.of("src/main/proto/memdi/v1"))) {
       assertThat(protos)
           .isNotEmpty()

@@ -1,5 +1,6 @@
 package dev.memdi.documents;
 
+import static dev.memdi.documents.MarkdownPages.LINK;
 import static dev.memdi.documents.MarkdownPages.files;
 import static dev.memdi.documents.MarkdownPages.pages;
 import static dev.memdi.documents.MarkdownPages.prose;
@@ -57,8 +58,6 @@ class DocumentationTest {
 
   private static final Pattern NAMED =
       Pattern.compile("`(?:[a-z][\\w.]*\\.)?(" + CLASS_NAME + ")(?:[.#(][^`]*)?`");
-
-  private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");
 
   private static Set<String> classes;
 

@@ -5,11 +5,28 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds and reads the Markdown pages of the repository. */
-final class MarkdownPages {
+public final class MarkdownPages {
+  /** A relative link, with its file and its heading. */
+  static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");
+
   private MarkdownPages() {}
+
+  /** The relative links of all pages below a folder that lead to no file. */
+  public static List<String> linksToMissingFiles(Path folder) throws IOException {
+    List<String> broken = new ArrayList<>();
+    for (Path page : files(folder, ".md")) {
+      LINK.matcher(String.join("\n", prose(page)))
+          .results()
+          .map(link -> link.group(1))
+          .filter(file -> !Files.exists(page.resolveSibling(file)))
+          .forEach(file -> broken.add(folder.relativize(page) + ": " + file));
+    }
+    return broken;
+  }
 
   static List<Path> files(Path below, String ending) throws IOException {
     try (Stream<Path> all = Files.walk(below)) {
