@@ -48,7 +48,7 @@ class RedisPageExamplesTest {
   /** What redis-cli says to a person: a pipe would have it leave out what kind of answer it is. */
   private static String run(String command, int port) throws Exception {
     String here =
-        command.replace("redis-cli -p 6379", "redis-cli --no-raw -h 127.0.0.1 -p " + port);
+        command.replaceAll("redis-cli -p \\d+", "redis-cli --no-raw -h 127.0.0.1 -p " + port);
     return ShellPage.run(here).lines().filter(line -> !line.isBlank()).collect(joining("\n"));
   }
 }
