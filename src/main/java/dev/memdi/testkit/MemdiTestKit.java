@@ -13,16 +13,22 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.typed.Cluster;
 
 /**
  * A memdi cluster in this JVM, for tests with any framework. With JUnit, use {@link MemdiCluster}.
@@ -43,6 +49,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  */
 public final class MemdiTestKit implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration ROUND = Duration.ofSeconds(1);
   private static final int USUAL_REPLICAS = 3;
 
   private final IntFunction<Config> settings;
@@ -63,6 +70,7 @@ public final class MemdiTestKit implements AutoCloseable {
 
   /**
    * Starts a cluster of {@code nodes} nodes, and returns when all are ready and have the catalog.
+   * Fails if a node stops, or if no node makes progress for a minute.
    */
   public static MemdiTestKit start(int nodes) {
     return start(nodes, ConfigFactory.empty());
@@ -242,7 +250,7 @@ public final class MemdiTestKit implements AutoCloseable {
     for (TestNode node : starting) {
       node.launch(settingsOf(node), runningNodes(), fullyEquipped);
     }
-    starting.forEach(MemdiTestKit::awaitReady);
+    awaitReady(starting);
     for (TestNode node : starting) {
       for (Protocol protocol : Protocol.values()) {
         if (requested.contains(protocol) || hasOwnPort(node, protocol)) {
@@ -268,14 +276,61 @@ public final class MemdiTestKit implements AutoCloseable {
         && nodes.stream().filter(other -> other.explicitPort(protocol).equals(port)).count() == 1;
   }
 
-  private static void awaitReady(TestNode node) {
-    try {
-      await(node.memdi().whenReady());
-    } catch (CompletionException e) {
-      Status.Node status = await(node.memdi().administration().node());
-      throw new IllegalStateException(
-          "%s is not ready after %s: %s".formatted(node.name, TIMEOUT, status.readiness()), e);
+  /** Waits for as long as any node makes progress. */
+  private void awaitReady(List<TestNode> starting) {
+    StartProgress progress = new StartProgress(TIMEOUT, ROUND);
+    Map<String, String> readiness = new ConcurrentSkipListMap<>();
+    CompletableFuture<Boolean> outcome = new CompletableFuture<>();
+    AtomicInteger missing = new AtomicInteger(starting.size());
+    for (TestNode node : starting) {
+      readiness.put(node.name, "does not answer");
+      var _ =
+          node.memdi()
+              .whenReady()
+              .whenComplete((_, failure) -> {
+                if (failure != null) {
+                  outcome.completeExceptionally(
+                      new IllegalStateException(
+                          node.name + " stopped before it was ready: see its log", failure));
+                } else if (missing.decrementAndGet() == 0) {
+                  outcome.complete(true);
+                }
+              });
     }
+    while (!isReadyWithinRound(outcome)) {
+      runningNodes().forEach(node -> observe(node, progress, readiness));
+      if (progress.endRound()) {
+        throw new IllegalStateException(
+            "the nodes are not ready, and have made no progress for %d s: %s"
+                .formatted(TIMEOUT.toSeconds(), readiness));
+      }
+    }
+  }
+
+  private static boolean isReadyWithinRound(CompletableFuture<Boolean> outcome) {
+    try {
+      return outcome
+          .copy()
+          .completeOnTimeout(false, ROUND.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof IllegalStateException stopped ? stopped : e;
+    }
+  }
+
+  private static void observe(
+      TestNode node, StartProgress progress, Map<String, String> readiness) {
+    for (Member member : Cluster.get(node.memdi().system()).state().getMembers()) {
+      progress.note(node.name, member.address() + " " + member.status());
+    }
+    var _ =
+        node.memdi()
+            .administration()
+            .node()
+            .thenAccept(status -> {
+              readiness.put(node.name, status.readiness());
+              progress.note(status);
+            });
   }
 
   static <T> T await(CompletionStage<T> stage) {
