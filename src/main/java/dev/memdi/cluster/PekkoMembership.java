@@ -53,11 +53,21 @@ public final class PekkoMembership {
     cluster.manager().tell(new Join(cluster.selfMember().address()));
   }
 
-  /** Asks these nodes to let this one join. If it is the first of them, it may start a cluster. */
-  public void join(List<Address> seeds) {
-    cluster
-        .manager()
-        .tell(new JoinSeedNodes(seeds.stream().map(seed -> parse(seed.toString())).toList()));
+  /**
+   * Asks a member once to let this node join. The caller has compared their settings. The member's
+   * welcome counts whenever it arrives.
+   */
+  public void join(Address member) {
+    cluster.manager().tell(new Join(parse(member.toString())));
+    stopJoining();
+  }
+
+  /**
+   * Ends Pekko's own attempts to join, and restarts its time limit for them. While it tries one
+   * member, it ignores the welcome of any other.
+   */
+  public void stopJoining() {
+    cluster.manager().tell(new JoinSeedNodes(List.<org.apache.pekko.actor.Address>of()));
   }
 
   /** This node leaves the cluster, and then stops. */

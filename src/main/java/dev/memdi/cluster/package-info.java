@@ -8,7 +8,7 @@
  * its incarnation is declared dead. Its next incarnation can join then.
  *
  * <pre>
- *   Joining ──JoinSeedNodes──► Pekko Cluster ──events──► Members ──ClusterView──► its receiver
+ *   Joining ───────Join──────► Pekko Cluster ──events──► Members ──ClusterView──► its receiver
  *   PekkoMembership ─Leave,Down─►   ▲                                                  │
  *                                   │ Down                                             ▼
  *                                Downing ◄───dead(node)─── CrashDetector ◄──────── ClusterView

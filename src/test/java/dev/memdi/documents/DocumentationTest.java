@@ -38,7 +38,7 @@ class DocumentationTest {
           "HashSet",
           "HttpResponse",
           "IdentityHashMap",
-          "JoinSeedNodes",
+          "InitJoin",
           "KeyValue",
           "LoggingCacheErrorHandler",
           "MasterReplica",

@@ -126,7 +126,7 @@ final class ClusterSearch {
     boolean isFirst = found.getFirst().equals(rule.self());
     boolean joins = now.compareTo(joinsAgain) >= 0;
     if (joins) {
-      joinsAgain = now.plus(Joining.patience(now.minus(foundSince)));
+      joinsAgain = now.plus(Joining.retryInterval(now.minus(foundSince)));
     }
     return new Round(round, false, isFirst ? others : List.of(), joins ? others : List.of());
   }

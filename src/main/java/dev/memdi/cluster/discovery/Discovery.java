@@ -57,6 +57,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
   private final Clock clock;
   private final Cluster cluster;
   private final PekkoMembership membership;
+  private final MembershipProbe probe;
   private final Address self;
   private final NodeSource source;
   private final ActorRef<Object> reader;
@@ -90,6 +91,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
     this.begun = clock.nanos();
     this.cluster = Cluster.get(context.getSystem());
     this.membership = new PekkoMembership(context.getSystem());
+    this.probe = new MembershipProbe(context, _ -> {});
     this.self = membership.self();
     this.source = source;
     var me = context.getSelf();
@@ -253,7 +255,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
     round.ask().forEach(node -> send(node, new PeerMessage.Question(round.number(), self)));
     List<Address> join = round.join().stream().filter(admission::mayJoin).toList();
     if (!join.isEmpty()) {
-      membership.join(join);
+      probe.join(join);
     }
   }
 

@@ -38,14 +38,7 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
   private record Answered(MembershipProbe.Answer answer) implements Command {}
 
   private static final Duration TICK_INTERVAL = Duration.ofMillis(250);
-  private static final Duration RAREST_QUESTION = Duration.ofSeconds(5);
-
-  /**
-   * How long the first seed also asks at the short interval, for nodes that start together with it.
-   * Each new question restarts its wait for answers, so it must stop at some point.
-   */
-  private static final Duration FIRST_ASKS_FOR = Duration.ofMillis(1500);
-
+  private static final Duration RAREST_QUESTION = Duration.ofSeconds(2);
   private static final Duration BEGINS_ALONE_AFTER = Duration.ofSeconds(3);
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
@@ -67,10 +60,11 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
   private final long begun;
   private boolean member;
   private List<Address> asked;
-  private List<Address> sent = List.of(); // to Pekko
+  private List<Address> sent = List.of(); // those of asked that are allowed
 
   private final Map<Address, ProbeConnection.Event> answers = new TreeMap<>(Address.ORDER);
   private final MemberSeeds members = new MemberSeeds();
+  private final Map<Address, Duration> free = new TreeMap<>(Address.ORDER); // when each said so
   private final MembershipProbe question;
   private boolean probing;
   private int round;
@@ -93,7 +87,8 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
     this.expect = expect;
     this.report = new SeedReport(self, this.configured);
     this.asked = this.configured;
-    this.question = new MembershipProbe(context, Answered::new);
+    var me = context.getSelf();
+    this.question = new MembershipProbe(context, answer -> me.tell(new Answered(answer)));
     this.bootstrap = bootstrap(this.configured);
   }
 
@@ -155,7 +150,7 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
       }
       case Answered(MembershipProbe.Answer answer) -> {
         if (report.seeds().contains(answer.node())) {
-          members.hear(answer);
+          hear(answer);
         }
         yield this;
       }
@@ -190,8 +185,11 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
   private void ask(List<Address> seeds) {
     asked = seeds;
     sent = allowed(seeds);
-    nextQuestion = waited().plus(untilNextQuestion());
-    membership.join(sent);
+    nextQuestion = waited().plus(retryInterval(waited()));
+    question.join(sent.stream().filter(seed -> !seed.equals(self)).toList());
+    if (sent.equals(List.of(self))) {
+      membership.startCluster();
+    }
   }
 
   /**
@@ -206,24 +204,20 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
         : allowed;
   }
 
-  /**
-   * If no seed answers for {@code seed-node-timeout}, Pekko starts a cluster. But silence is no
-   * proof that there is none, so the first seed asks again before that.
-   */
-  private Duration untilNextQuestion() {
-    boolean mayBegin = bootstrap.isPresent() && asked.contains(self);
-    return mayBegin && waited().compareTo(FIRST_ASKS_FOR) >= 0
-        ? bootstrap.get().patience().dividedBy(2)
-        : patience(waited());
+  /** Silence is no proof that a seed is in no cluster, so each of them must have said so lately. */
+  private void beginIfAllAreFree() {
+    if (member || bootstrap.isEmpty() || !sent.contains(self) || !members.all().isEmpty()) {
+      return;
+    }
+    Duration oldest = waited().minus(bootstrap.get().patience());
+    free.values().removeIf(at -> at.compareTo(oldest) < 0);
+    if (sent.stream().allMatch(seed -> seed.equals(self) || free.containsKey(seed))) {
+      membership.startCluster();
+    }
   }
 
-  /**
-   * How long the seeds have for an answer. Pekko resends the question only after {@code
-   * seed-node-timeout}. That is also how long the first seed waits for the other seeds' answers, so
-   * it should be long, while this time should be short. But after a new question, Pekko ignores
-   * answers to the one before. So where answers are slow, this time grows.
-   */
-  static Duration patience(Duration waited) {
+  /** The time until the next attempt to join. It is short for nodes that start together. */
+  static Duration retryInterval(Duration waited) {
     Duration quarter = waited.dividedBy(4);
     Duration longer = quarter.compareTo(TICK_INTERVAL) > 0 ? quarter : TICK_INTERVAL;
     return longer.compareTo(RAREST_QUESTION) < 0 ? longer : RAREST_QUESTION;
@@ -248,6 +242,16 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
           getContext(),
           ProbeConnection.probe(
               seed, PROBE_TIMEOUT, event -> me.tell(new Probed(current, seed, event))));
+    }
+  }
+
+  private void hear(MembershipProbe.Answer answer) {
+    members.hear(answer);
+    if (answer.isMember()) {
+      free.remove(answer.node());
+    } else {
+      free.put(answer.node(), waited());
+      beginIfAllAreFree();
     }
   }
 

@@ -58,7 +58,7 @@ final class MemberSeeds {
     List<String> gone = members.stream().filter(silent::contains).map(Address::toString).toList();
     return "\n  seeds in a cluster that does not let this node in: "
         + members
-        + "; start its silent nodes, or remove them"
+        + "; they are busy, or wait for a member: memdi status at one of them shows which"
         + (gone.isEmpty()
             ? ""
             : "; if %s is gone for good, restart this node".formatted(String.join(" and ", gone)));

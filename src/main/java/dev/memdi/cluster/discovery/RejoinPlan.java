@@ -37,7 +37,6 @@ final class RejoinPlan {
 
   private final Address self;
   private final boolean holdsData;
-  private int joinRounds;
   private SortedMap<Address, Run> runs = new TreeMap<>(Address.ORDER);
 
   RejoinPlan(Address self, boolean holdsData) {
@@ -71,11 +70,7 @@ final class RejoinPlan {
             .map(Map.Entry::getKey)
             .toList();
     if (!members.isEmpty()) {
-      if (isMember) {
-        return new Merge(members);
-      }
-      // A new request discards the answers to the last one, and a busy node answers late.
-      return joinRounds++ % OVERDUE == 0 ? new Join(members) : new Wait();
+      return isMember ? new Merge(members) : new Join(members);
     }
     return !isMember && begins(outsiders.holders()) ? new Begin() : new Wait();
   }

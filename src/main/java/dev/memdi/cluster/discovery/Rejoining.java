@@ -61,10 +61,10 @@ public final class Rejoining {
     this.timers = timers;
     this.merging = merging;
     this.membership = new PekkoMembership(context.getSystem());
-    this.probe = new MembershipProbe(context, Answered::new);
     this.plan = new RejoinPlan(membership.self(), holdsData);
     health.watch(() -> findings);
     ActorRef<Command> self = context.getSelf();
+    this.probe = new MembershipProbe(context, answer -> self.tell(new Answered(answer)));
     AdmissionStatus.of(context.getSystem()).watchOutsiders(now -> self.tell(new Changed(now)));
   }
 
@@ -112,7 +112,7 @@ public final class Rejoining {
   private void take(RejoinPlan.Step step) {
     switch (step) {
       case RejoinPlan.Wait _ -> {}
-      case RejoinPlan.Join(List<Address> members) -> membership.join(members);
+      case RejoinPlan.Join(List<Address> members) -> probe.join(members);
       case RejoinPlan.Begin _ -> {
         context.getLog().info("starts the cluster again: most of its nodes have returned");
         membership.startCluster();

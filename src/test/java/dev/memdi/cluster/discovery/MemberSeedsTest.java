@@ -62,6 +62,14 @@ class MemberSeedsTest {
     assertThat(members.all()).isEmpty();
   }
 
+  /** A node outside of a cluster does not know whether that has silent members. */
+  @Test
+  void adviceClaimsNoSilentNodes() {
+    probed(THERE);
+
+    assertThat(members.text()).contains("busy", "memdi status").doesNotContain("silent nodes");
+  }
+
   @Test
   void latestWordOfASeedCounts() {
     probed(THERE);

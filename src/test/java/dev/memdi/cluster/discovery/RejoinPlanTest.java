@@ -58,7 +58,7 @@ class RejoinPlanTest {
   }
 
   @Test
-  void memberHasSeveralRoundsToAnswerARequestToJoin() {
+  void nodeTriesToJoinInEachRoundOnceTheAnswerIsSteady() {
     RejoinPlan plan = new RejoinPlan(address(0), true);
     Outsiders other = outsiders(List.of(1), 3);
 
@@ -67,7 +67,9 @@ class RejoinPlanTest {
       steps.add(plan.next(false, other, Map.of(address(1), true)));
     }
 
-    assertThat(steps).filteredOn(RejoinPlan.Join.class::isInstance).hasSize(2);
+    assertThat(steps)
+        .filteredOn(RejoinPlan.Join.class::isInstance)
+        .hasSize(2 * RejoinPlan.OVERDUE - 1);
   }
 
   @Test
