@@ -27,7 +27,6 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -39,7 +38,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
  */
 public record NodeStart(
     ActorSystem<?> system, Peer self, LiveSettings live, Settings settings, StatusBoard board) {
-  private static final Duration STARTS_WITHIN = Duration.ofSeconds(30);
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
   /**
    * Starts them, and joins the cluster.
@@ -84,16 +83,12 @@ public record NodeStart(
             GenerationRules.SOUND,
             Optional.of(this::describe),
             engines);
+    StartWait wait = new StartWait(system, REPORT_INTERVAL);
+    DispatcherSelector dataPath = DispatcherSelector.fromConfig(Settings.DATA_PATH);
     ActorRef<NodeGuardian.Command> guardian =
-        system.systemActorOf(
-            NodeGuardian.create(parts),
-            NodeGuardian.NAME,
-            DispatcherSelector.fromConfig(Settings.DATA_PATH));
+        system.systemActorOf(wait.observe(NodeGuardian.create(parts)), NodeGuardian.NAME, dataPath);
     cluster.follow(guardian, admission, memory, board.findings());
-    NodeGuardian.Sessions sessions =
-        NodeGuardian.ask(system, guardian, "memdi-start", NodeGuardian.DescribeSessions::new)
-            .orTimeout(STARTS_WITHIN.toSeconds(), TimeUnit.SECONDS)
-            .join();
+    NodeGuardian.Sessions sessions = wait.await(guardian, dataPath);
     new PlannedStop(system, guardian, board::node, cluster, sessions.leaders().primary()).prepare();
     cluster.started();
     return sessions;
