@@ -28,6 +28,7 @@
     <scala.binary.version>2.13</scala.binary.version>
     <pekko.version>1.7.0</pekko.version>
     <pekko-http.version>1.4.2</pekko-http.version>
+    <pekko-projection.version>1.0.0</pekko-projection.version>
     <jackson.version>2.23.1</jackson.version>
     <netty.version>4.2.22.Final</netty.version>
     <micrometer.version>1.18.1</micrometer.version>
@@ -178,14 +179,6 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-typed_${scala.binary.version}</artifactId>
-      <exclusions>
-        <!-- LMDB and its native code serve Distributed Data's durable keys, which memdi has none of:
-             memdi's own log is what lasts. -->
-        <exclusion>
-          <groupId>org.lmdbjava</groupId>
-          <artifactId>lmdbjava</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -424,6 +417,13 @@
       <version>${jcache.version}</version>
       <scope>provided</scope>
     </dependency>
+    <!-- Only who runs a projection has it. -->
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-projection-core_${scala.binary.version}</artifactId>
+      <version>${pekko-projection.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- For one class, which only Spring Boot loads. -->
     <dependency>
       <groupId>org.springframework</groupId>
@@ -458,6 +458,12 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-testkit_${scala.binary.version}</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-projection-eventsourced_${scala.binary.version}</artifactId>
+      <version>${pekko-projection.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- the contract of journals and snapshot stores; brings ScalaTest, which nothing else may use -->
@@ -902,6 +908,9 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <!-- LMDB and its native code serve Distributed Data's durable keys, which only applications
+                   have. archive.xml leaves them out too. -->
+              <excludeGroupIds>org.lmdbjava,com.github.jnr,org.ow2.asm</excludeGroupIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <silent>true</silent>
             </configuration>

@@ -2221,6 +2221,22 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
         '503': {$ref: '#/components/responses/unavailable'}
 
+  /health/stoppable:
+    get:
+      operationId: stoppable
+      tags: [probes]
+      summary: Check whether every shard keeps its majority if the node stops
+      parameters:
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: Each shard of the node has a majority of ready replicas elsewhere
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Health'}
+        '400': {$ref: '#/components/responses/invalid'}
+        '503': {$ref: '#/components/responses/unavailable'}
+
   /metrics:
     get:
       operationId: metrics
@@ -3450,4 +3466,4 @@ components:
       type: object
       required: [status]
       properties:
-        status: {type: string, enum: [live, ready, serving]}
+        status: {type: string, enum: [live, ready, serving, stoppable]}

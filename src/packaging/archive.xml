@@ -98,6 +98,11 @@
     <dependencySet>
       <useProjectArtifact>false</useProjectArtifact>
       <scope>runtime</scope>
+      <excludes>
+        <exclude>org.lmdbjava:*</exclude>
+        <exclude>com.github.jnr:*</exclude>
+        <exclude>org.ow2.asm:*</exclude>
+      </excludes>
       <outputDirectory>lib</outputDirectory>
       <outputFileNameMapping>${artifact.artifactId}-${artifact.version}${dashClassifier?}.${artifact.extension}</outputFileNameMapping>
       <fileMode>0644</fileMode>

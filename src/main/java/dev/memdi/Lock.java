@@ -31,7 +31,7 @@ public final class Lock implements AutoCloseable {
   private final KeyValues store;
   private final Duration effectiveTimeout;
   private final Key key;
-  private final Bytes token = Bytes.utf8(UUID.randomUUID().toString());
+  private final Bytes token;
   private final Duration lease;
   private final ReentrantLock writing = new ReentrantLock();
   private long fence;
@@ -43,19 +43,20 @@ public final class Lock implements AutoCloseable {
   private volatile boolean closed;
   private final CountDownLatch ended = new CountDownLatch(1); // it is closed, or another has it
 
-  private Lock(KeyValues store, Key key, Duration lease) {
+  private Lock(KeyValues store, Key key, Duration lease, String owner) {
     if (lease.compareTo(SHORTEST) < 0) {
       throw new IllegalArgumentException("the lease of a lock is at least a second: " + lease);
     }
     this.store = store.with(Consistency.LINEARIZABLE).withinAtMost(lease.dividedBy(3));
     this.effectiveTimeout = this.store.effectiveTimeout();
     this.key = key;
+    this.token = Bytes.utf8((owner.isEmpty() ? "" : owner + " ") + UUID.randomUUID());
     this.lease = lease;
   }
 
   /** Takes the lock if nobody has it. */
-  static Optional<Lock> tryLock(KeyValues store, Key key, Duration lease) {
-    Lock lock = new Lock(store, key, lease);
+  static Optional<Lock> tryLock(KeyValues store, Key key, Duration lease, String owner) {
+    Lock lock = new Lock(store, key, lease, owner);
     if (!lock.take()) {
       return Optional.empty();
     }

@@ -26,6 +26,7 @@ import dev.memdi.metrics.ReshardingMeters;
 import dev.memdi.metrics.StatusBoard;
 import dev.memdi.node.NodeGuardian;
 import dev.memdi.node.NodeStart;
+import dev.memdi.node.OwnDrain;
 import dev.memdi.node.catalog.CatalogActors;
 import dev.memdi.node.embedded.EmbeddedBackend;
 import dev.memdi.node.embedded.GatewayConnector;
@@ -61,11 +62,13 @@ import dev.memdi.tls.Tls;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
@@ -210,6 +213,7 @@ public final class Memdi implements Extension {
    * each result for one actor system only.
    *
    * @throws dev.memdi.config.InvalidConfigException lists every problem under {@code memdi}
+   * @throws CannotStartException if the version of Pekko is too old
    */
   public static Config configure(Config config) {
     return NodeConfig.of(config);
@@ -370,6 +374,17 @@ public final class Memdi implements Extension {
   /** Whether this node can serve now, as {@code /health/ready} answers. */
   public CompletionStage<Boolean> isReady() {
     return administration.node().thenApply(Status.Node::ready);
+  }
+
+  /**
+   * Moves all replicas of this node to others, and completes when it has none. It gets none again
+   * until {@link Administration#takeBackDrain}. The stage fails, and the drain is cancelled, if too
+   * few other nodes hold data, or after the timeout.
+   */
+  public CompletionStage<Done> drain(Duration timeout) {
+    return settings.node().holdsData()
+        ? new OwnDrain(administration, id.name(), settings.cluster().replicas()).run(timeout)
+        : CompletableFuture.completedStage(Done.getInstance());
   }
 
   /** Returns the Java API of the default keyspace. */

@@ -250,7 +250,12 @@ public final class Texts {
 
   /** Takes a lock like {@link #lock}, or returns nothing if somebody else has it. */
   public Optional<Lock> tryLock(String key, Duration lease) {
-    return Lock.tryLock(store, Key.utf8(key), lease);
+    return tryLock(key, lease, "");
+  }
+
+  /** Like {@link #tryLock(String, Duration)}, and the key's value begins with the owner's name. */
+  public Optional<Lock> tryLock(String key, Duration lease, String owner) {
+    return Lock.tryLock(store, Key.utf8(key), lease, owner);
   }
 
   private static void pause() {

@@ -13,6 +13,8 @@ import java.util.regex.Pattern;
  * @param holdsData false if the node serves requests, but never has a replica
  * @param clientMemory the bytes for the replies, messages and open transactions of all clients
  * @param warmUp the length of the training run before a server starts; empty for {@code auto}
+ * @param enabled whether an application's extension starts the node
+ * @param drainOnStop how long that node may move its replicas away when the application stops
  */
 public record NodeSettings(
     String name,
@@ -25,7 +27,9 @@ public record NodeSettings(
     RespReplica respReplica,
     Grpc grpc,
     long clientMemory,
-    Optional<Duration> warmUp) {
+    Optional<Duration> warmUp,
+    boolean enabled,
+    Duration drainOnStop) {
   private static final Duration LONGEST_WARM_UP = Duration.ofMinutes(1);
   private static final Duration LONGEST_SLOW_READER = Duration.ofDays(1);
   static final Pattern EVENTS = Pattern.compile("[KEAg$lshzxetdnm]*");
@@ -296,7 +300,9 @@ public record NodeSettings(
         reader
             .bytesOrShare("memdi.node.client-memory", "the heap")
             .of(Runtime.getRuntime().maxMemory()),
-        reader.durationOrAuto("memdi.node.warm-up"));
+        reader.durationOrAuto("memdi.node.warm-up"),
+        reader.flag("memdi.node.enabled"),
+        reader.duration("memdi.node.drain-on-stop"));
   }
 
   /** Seeds decide whether a new cluster starts, so they have to be nodes that hold data. */
@@ -348,6 +354,8 @@ public record NodeSettings(
         "off",
         "needs a cluster to join: set memdi.cluster.seeds to nodes that hold data, without this node",
         "memdi.cluster.seeds");
+    problems.expect(
+        !drainOnStop.isNegative(), "memdi.node.drain-on-stop", drainOnStop, "must not be negative");
     http.check(problems);
     resp.check(problems, limits, cluster);
     sentinel.check(problems);

@@ -1,8 +1,11 @@
 package dev.memdi.pekko;
 
+import dev.memdi.KeyValues;
 import dev.memdi.Streams;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.api.ReplyValue;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -10,14 +13,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a range of one stream of the {@link EventLog}. */
 final class EventCursor extends StreamCursor {
-  /** Where entries may be missing. Anywhere else, that fails the stream. */
+  /**
+   * Where entries may be missing. Anywhere else, that fails the stream, unless they were erased.
+   */
   enum Gaps {
     ANYWHERE,
     AT_START,
     NOWHERE
+  }
+
+  /** The stream is no longer the one to which the reader's offset belongs. */
+  static final class EventsGoneException extends IllegalStateException {
+    private static final long serialVersionUID = 1L;
+
+    EventsGoneException(String message) {
+      super(message);
+    }
   }
 
   /** The entries of a stream above {@code after}, up to {@code last}. */
@@ -45,6 +60,8 @@ final class EventCursor extends StreamCursor {
   private final long last;
   private long after;
   private Gaps gaps;
+  private Streams.@Nullable Entry latest; // that it has read
+  private boolean doubtsOffset;
 
   private EventCursor(Range range, long last, boolean live) {
     super(live);
@@ -53,39 +70,103 @@ final class EventCursor extends StreamCursor {
     this.after = Math.max(0, range.after);
     this.last = last;
     this.gaps = range.gaps;
+    this.doubtsOffset = gaps == Gaps.NOWHERE && after > 0;
   }
 
   @Override
   CompletionStage<Optional<List<Streams.Entry>>> read(int limit) {
-    if (after >= last) {
+    if (doubtsOffset) {
+      return checkOffset().thenApply(checked -> Optional.of(List.of()));
+    } else if (after >= last) {
       return CompletableFuture.completedStage(Optional.empty());
     }
     return connection
         .store()
         .thenCompose(store ->
-            live
-                ? await(store.streams().read(stream, EventLog.entryId(after), limit, WAIT))
-                : store
-                    .streams()
-                    .range(stream, EventLog.entryId(after + 1), EventLog.entryId(last), limit))
-        .thenApply(page -> {
-          page.forEach(entry -> advanceTo(numberOf(entry)));
-          if (!live && page.size() < limit && after < last) {
-            advanceTo(last + 1);
-            after = last;
+            page(store, limit)
+                .thenCompose(
+                    page -> checkLatest(store, page).thenCompose(checked -> advance(page, limit))));
+  }
+
+  private CompletionStage<List<Streams.Entry>> page(KeyValues store, int limit) {
+    return live
+        ? await(store.streams().read(stream, EventLog.entryId(after), limit, WAIT))
+        : store.streams().range(stream, EventLog.entryId(after + 1), EventLog.entryId(last), limit);
+  }
+
+  /** A stream's last ID never falls, unless the stream was deleted. */
+  private CompletionStage<Void> checkOffset() {
+    return new EventLog(connection, connection.keys)
+        .highest(stream.bytes())
+        .thenAccept(highest -> {
+          if (highest < after) {
+            throw gone();
           }
-          return Optional.of(page.stream().filter(entry -> numberOf(entry) <= last).toList());
+          doubtsOffset = false;
         });
   }
 
-  private void advanceTo(long number) {
-    if (gaps == Gaps.NOWHERE && number != after + 1) {
-      throw new IllegalStateException(
-          "the events %d to %d of %s were deleted: to skip them, continue from offset %2$d"
-              .formatted(after + 1, number - 1, stream));
+  /** A stream that was deleted may have grown beyond the offset again, with other entries. */
+  private CompletionStage<Void> checkLatest(KeyValues store, List<Streams.Entry> page) {
+    Streams.Entry known = latest;
+    if (page.isEmpty() && (known != null || gaps == Gaps.NOWHERE)) {
+      return checkOffset();
+    } else if (known == null || !live) {
+      return CompletableFuture.completedStage(null);
     }
-    gaps = gaps == Gaps.AT_START ? Gaps.NOWHERE : gaps;
-    after = number;
+    return store
+        .streams()
+        .range(stream, known.id(), known.id(), 1)
+        .thenAccept(found -> {
+          if (!found.isEmpty() && !found.getFirst().equals(known)) {
+            throw gone();
+          }
+        });
+  }
+
+  private EventsGoneException gone() {
+    return new EventsGoneException(
+        ("the events of %s up to offset %d are gone: it was flushed, erased or restored. Rebuild what"
+                + " was made from them, and start without an offset")
+            .formatted(stream, after));
+  }
+
+  private CompletionStage<Optional<List<Streams.Entry>>> advance(
+      List<Streams.Entry> page, int limit) {
+    List<Long> numbers = new ArrayList<>(page.stream().map(EventCursor::numberOf).toList());
+    long reached = page.isEmpty() ? after : numbers.getLast();
+    boolean ends = !live && page.size() < limit && reached < last;
+    if (ends) {
+      numbers.add(last + 1);
+    }
+    CompletionStage<?> checked = CompletableFuture.completedStage(true);
+    long before = gaps == Gaps.AT_START && !numbers.isEmpty() ? numbers.getFirst() - 1 : after;
+    for (long number : gaps == Gaps.ANYWHERE ? List.<Long>of() : numbers) {
+      long from = before + 1;
+      checked = number == from ? checked : checked.thenCompose(ok -> checkErased(from, number - 1));
+      before = number;
+    }
+    return checked.thenApply(ok -> {
+      after = ends ? last : reached;
+      if (!page.isEmpty()) {
+        latest = page.getLast();
+        gaps = gaps == Gaps.AT_START ? Gaps.NOWHERE : gaps;
+      }
+      return Optional.of(page.stream().filter(entry -> numberOf(entry) <= last).toList());
+    });
+  }
+
+  /** A reader skips the events of an erased entity, and no others. */
+  private CompletionStage<Void> checkErased(long from, long to) {
+    return connection
+        .call("ZCOUNT", connection.keys.erased(stream.bytes()), from, to)
+        .thenAccept(erased -> {
+          if (!erased.equals(ReplyValue.integer(to - from + 1))) {
+            throw new IllegalStateException(
+                "the events %d to %d of %s were deleted: to skip them, continue from offset %2$d"
+                    .formatted(from, to, stream));
+          }
+        });
   }
 
   static long numberOf(Streams.Entry entry) {

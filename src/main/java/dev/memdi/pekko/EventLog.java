@@ -6,9 +6,11 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -29,8 +31,8 @@ final class EventLog {
    * Stores the writes of several entities, and returns the error of each, or "". A script keeps its
    * changes after an error, so only the first event of a write may fail. The keys are the streams
    * of the tags, of the IDs, and of each entity. The arguments are the number of tags, and each
-   * write's persistence ID and number of events. After these, each event has its number, its bytes,
-   * and the positions of its tags.
+   * write's persistence ID, number of events, and whether it may create its stream. After these,
+   * each event has its number, its bytes, and the positions of its tags.
    */
   static final String APPEND =
       """
@@ -42,10 +44,11 @@ final class EventLog {
         end
       end
       for k = ids + 1, #KEYS do
-        local id, first, add = ARGV[at], at + 2, redis.pcall
+        local id, first, add = ARGV[at], at + 3, redis.pcall
         local isNew = redis.call('exists', KEYS[k]) == 0
-        at, errors[k - ids] = first + 3 * ARGV[at + 1], ''
-        for i = first, at - 1, 3 do
+        local isGone = isNew and ARGV[at + 2] == 'false'
+        at, errors[k - ids] = first + 3 * ARGV[at + 1], isGone and 'GONE' or ''
+        for i = first, isGone and 0 or at - 1, 3 do
           local added = add('xadd', KEYS[k], '0-' .. ARGV[i], 'event', ARGV[i + 1])
           if added.err then errors[k - ids] = added.err break end
           if isNew then redis.call('xadd', KEYS[ids], '0-*', 'id', id) end
@@ -61,10 +64,16 @@ final class EventLog {
   /** A request with more bytes of events has only one atomic write. */
   static final int MAX_BYTES = 256 << 10;
 
+  /** If an entity is forgotten, its first write may fail once. */
+  private static final int MAX_UNWRITTEN = 10_000;
+
   private final StoreCommands commands;
   private final KeyNames keys;
   private final Executor afterBurst;
   private final Map<List<String>, Group> gathering = new HashMap<>(); // guarded by this
+
+  /** The latest entities that have recovered without a stream. Guarded by this. */
+  private final SequencedSet<String> unwritten = new LinkedHashSet<>();
 
   EventLog(StoreCommands commands, KeyNames keys) {
     this(commands, keys, Runnable::run);
@@ -77,16 +86,53 @@ final class EventLog {
     this.afterBurst = afterBurst;
   }
 
+  /** The stream has that number, or a later one. */
+  static final class NumberTakenException extends IllegalStateException {
+    private static final long serialVersionUID = 1L;
+
+    NumberTakenException(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
+
   record Event(long sequenceNr, Bytes stored, List<String> tags) {}
 
-  /** Stores all events and their tags, or nothing. Fails if the first number is taken. */
+  /** The entity's highest number. Call it for each recovery. */
+  CompletionStage<Long> recover(String persistenceId) {
+    return highest(keys.events(persistenceId))
+        .thenApply(highest -> {
+          if (highest == 0) {
+            mayBeginAnywhere(persistenceId);
+          }
+          return highest;
+        });
+  }
+
+  /** Its first event need not be number 1: it may follow a snapshot or a rejected one. */
+  synchronized void mayBeginAnywhere(String persistenceId) {
+    unwritten.addLast(persistenceId);
+    if (unwritten.size() > MAX_UNWRITTEN) {
+      unwritten.removeFirst();
+    }
+  }
+
+  /**
+   * Stores all events and their tags, or nothing. Fails if the first number is taken, or if the
+   * earlier events are gone.
+   */
   CompletionStage<?> append(String persistenceId, List<Event> events) {
     Event first = events.getFirst();
     boolean isPlain = events.size() == 1 && first.tags.isEmpty() && first.sequenceNr > 1;
     return (isPlain ? appendPlain(persistenceId, first) : appendByScript(persistenceId, events))
         .exceptionally(failure -> {
+          if (errorOf(failure).equals(Optional.of("GONE"))) {
+            throw new IllegalStateException(
+                "the events of %s before number %d are gone: they were erased or flushed"
+                    .formatted(persistenceId, first.sequenceNr),
+                failure);
+          }
           throw errorOf(failure).filter(line -> line.contains("equal or smaller")).isPresent()
-              ? new IllegalStateException(
+              ? new NumberTakenException(
                   "another incarnation of %s has stored event %d or a later one"
                       .formatted(persistenceId, first.sequenceNr),
                   failure)
@@ -129,7 +175,7 @@ final class EventLog {
     private final List<Bytes> streams = new ArrayList<>();
     private final List<Object> arguments = new ArrayList<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
-    private final CompletionStage<ReplyValue> errors = closed.thenCompose(_ -> call());
+    private final CompletionStage<ReplyValue> errors = closed.thenCompose(none -> call());
     private long bytes;
 
     Group(List<String> tags) {
@@ -140,7 +186,8 @@ final class EventLog {
       int position = streams.size();
       streams.add(keys.events(persistenceId));
       bytes += sizeOf(events);
-      arguments.addAll(List.of(KeyNames.escape(persistenceId), events.size()));
+      boolean mayCreate = unwritten.remove(persistenceId) || events.getFirst().sequenceNr == 1;
+      arguments.addAll(List.of(KeyNames.escape(persistenceId), events.size(), mayCreate));
       for (Event event : events) {
         String positions =
             event.tags.stream()

@@ -36,6 +36,15 @@ record KeyNames(String prefix) {
     return key("lease:", name);
   }
 
+  /** The offsets of a tag's stream whose events were erased. */
+  Bytes erased(Bytes tagStream) {
+    return Bytes.utf8(prefix + "erased:" + tagStream.utf8().substring(tag("").utf8().length()));
+  }
+
+  Bytes projection(String name, String key) {
+    return key("projection:" + escape(name).replace(":", "%003a") + ":", key);
+  }
+
   private Bytes key(String kind, String name) {
     return Bytes.utf8(prefix + kind + escape(name));
   }

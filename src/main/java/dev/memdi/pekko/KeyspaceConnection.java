@@ -2,12 +2,12 @@ package dev.memdi.pekko;
 
 import com.typesafe.config.Config;
 import dev.memdi.KeyValues;
-import dev.memdi.Memdi;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
 import dev.memdi.api.EvictionPolicy;
+import dev.memdi.api.Key;
 import dev.memdi.api.KeyspaceInfo;
 import dev.memdi.api.ReplyValue;
 import java.util.List;
@@ -33,6 +33,7 @@ final class KeyspaceConnection implements StoreCommands {
   final KeyNames keys;
   final Executor executor;
   private final ActorSystem<?> system;
+  private final @Nullable OwnNode node;
   private final String url;
   private final String keyspace;
   private volatile @Nullable CompletableFuture<KeyValues> opened;
@@ -46,16 +47,24 @@ final class KeyspaceConnection implements StoreCommands {
     this.url = config.getString("url");
     this.keyspace = config.getString("keyspace");
     this.keys = new KeyNames(config.getString("prefix"));
-    if (isEmbedded() && !Memdi.isConfigured(system) && !MemdiNode.isListedIn(system)) {
-      throw new ConfigurationException(
-          ("this actor system has no memdi node. Add the line pekko.actor.typed.extensions +="
-                  + " \"%s\", or name a cluster with %s.url = \"memdi://HOST:PORT\"")
-              .formatted(MemdiNode.class.getName(), DEFAULTS));
-    }
+    this.node = url.isEmpty() ? OwnNode.of(system) : null;
+  }
+
+  /** That of the adapter with this section. */
+  static KeyspaceConnection of(ActorSystem<?> system, String section) {
+    return new KeyspaceConnection(system, system.settings().config().getConfig(section));
   }
 
   boolean isEmbedded() {
-    return url.isEmpty();
+    return node != null;
+  }
+
+  /** Whether the node is ready, or the separate cluster answers a read. */
+  CompletionStage<Boolean> isReady() {
+    Key any = new Key(keys.persistenceIds());
+    return node != null
+        ? node.isReady()
+        : anyStore().thenCompose(store -> store.contains(any)).thenApply(found -> true);
   }
 
   /** Fails while the keyspace could lose data. Its eviction policy may change at any time. */
@@ -98,17 +107,14 @@ final class KeyspaceConnection implements StoreCommands {
     CompletableFuture<KeyValues> known = opened;
     if (known == null || known.isCompletedExceptionally()) {
       known =
-          (isEmbedded() ? ofNode() : SharedClients.get(system).keyspace(url, keyspace))
+          (node != null
+                  ? node.keyspace(keyspace)
+                  : SharedClients.get(system).keyspace(url, keyspace))
               .thenApplyAsync(store -> store.with(Consistency.LINEARIZABLE), executor)
               .toCompletableFuture();
       opened = known;
     }
     return known;
-  }
-
-  private CompletionStage<KeyValues> ofNode() {
-    Memdi node = Memdi.get(system);
-    return node.whenReady().thenApply(_ -> node.keyspace(keyspace));
   }
 
   private void warn(KeyspaceInfo info) {
@@ -140,6 +146,6 @@ final class KeyspaceConnection implements StoreCommands {
   }
 
   <T> CompletionStage<T> onDispatcher(CompletionStage<T> stage) {
-    return stage.whenCompleteAsync((_, _) -> {}, executor);
+    return stage.whenCompleteAsync((result, failure) -> {}, executor);
   }
 }

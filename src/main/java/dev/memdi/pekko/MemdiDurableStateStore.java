@@ -22,14 +22,14 @@ import scala.concurrent.Future;
  * keeps its revision, so that an earlier incarnation can't write it again. Tags are not stored.
  */
 public final class MemdiDurableStateStore
-    implements DurableStateStoreProvider, DurableStateUpdateStore<Object> {
+    implements DurableStateStoreProvider, DurableStateUpdateStore<Object>, NoSlices.OfStates {
   /**
    * The arguments are the expected revision, the next one, and the state unless it is deleted.
-   * Returns the revision that it has found.
+   * Returns the revision that it has found. A new state may begin at any revision.
    */
   private static final String WRITE =
       """
-      local found = redis.call('hget', KEYS[1], 'revision') or '0'
+      local found = redis.call('hget', KEYS[1], 'revision') or (ARGV[3] and ARGV[1] or '0')
       if found == ARGV[1] then
         redis.call('hset', KEYS[1], 'revision', ARGV[2], 'state', ARGV[3] or '')
       end
@@ -68,16 +68,25 @@ public final class MemdiDurableStateStore
         .thenCompose(stored -> write(persistenceId, revision, stored, IllegalStateException::new));
   }
 
+  /** Revision 0 deletes the revision too. */
   @Override
   public CompletionStage<Done> deleteObject(String persistenceId, long revision) {
-    return write(persistenceId, revision, List.of(), DeleteRevisionException::new);
+    return revision == 0
+        ? deleteWhole(persistenceId)
+        : write(persistenceId, revision, List.of(), DeleteRevisionException::new);
   }
 
   /** Deletes the revision too. */
   @Override
   @Deprecated
   public CompletionStage<Done> deleteObject(String persistenceId) {
-    return connection.call("DEL", connection.keys.state(persistenceId)).thenApply(_ -> Done.done());
+    return deleteWhole(persistenceId);
+  }
+
+  private CompletionStage<Done> deleteWhole(String persistenceId) {
+    return connection
+        .call("DEL", connection.keys.state(persistenceId))
+        .thenApply(reply -> Done.done());
   }
 
   private CompletionStage<Done> write(
@@ -111,7 +120,8 @@ public final class MemdiDurableStateStore
   }
 
   private record ForScala(MemdiDurableStateStore store)
-      implements org.apache.pekko.persistence.state.scaladsl.DurableStateUpdateStore<Object> {
+      implements org.apache.pekko.persistence.state.scaladsl.DurableStateUpdateStore<Object>,
+          NoSlices.OfScalaStates {
     @Override
     public Future<org.apache.pekko.persistence.state.scaladsl.GetObjectResult<Object>> getObject(
         String persistenceId) {

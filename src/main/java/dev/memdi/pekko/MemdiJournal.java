@@ -66,12 +66,12 @@ public final class MemdiJournal extends AsyncWriteJournal {
     }
     CompletionStage<?> written = CompletableFuture.completedStage(true);
     for (WriteBatch batch : batches) {
-      written = written.thenCompose(_ -> log.append(batch.persistenceId, batch.events));
+      written = written.thenCompose(before -> log.append(batch.persistenceId, batch.events));
     }
     for (WriteBatch batch : batches) {
       noteInFlight(batch.persistenceId, written);
     }
-    return ScalaFutures.of(written.thenApply(_ -> rejections));
+    return ScalaFutures.of(written.thenApply(done -> rejections));
   }
 
   private List<EventLog.Event> encode(AtomicWrite write) {
@@ -92,19 +92,21 @@ public final class MemdiJournal extends AsyncWriteJournal {
 
   private void noteInFlight(String persistenceId, CompletionStage<?> write) {
     inFlight.put(persistenceId, write);
-    var _ = write.whenComplete((_, _) -> inFlight.remove(persistenceId, write));
+    var unusedStage =
+        write.whenComplete((result, failure) -> inFlight.remove(persistenceId, write));
   }
 
   private <T> CompletionStage<T> afterWrites(
       String persistenceId, Supplier<CompletionStage<T>> read) {
     CompletionStage<?> write = inFlight.get(persistenceId);
-    return write == null ? read.get() : write.handle((_, _) -> true).thenCompose(_ -> read.get());
+    return write == null
+        ? read.get()
+        : write.handle((result, failure) -> true).thenCompose(ended -> read.get());
   }
 
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long from) {
-    return ScalaFutures.of(
-        afterWrites(persistenceId, () -> log.highest(connection.keys.events(persistenceId))));
+    return ScalaFutures.of(afterWrites(persistenceId, () -> log.recover(persistenceId)));
   }
 
   @Override

@@ -31,7 +31,7 @@ public final class MemdiLease extends Lease {
   private final KeyspaceConnection connection;
   private final Executor blocking;
   private volatile @Nullable Lock lock;
-  private volatile Consumer<Optional<Throwable>> whenLost = _ -> {};
+  private volatile Consumer<Optional<Throwable>> whenLost = cause -> {};
   private CompletionStage<?> last = CompletableFuture.completedStage(true); // guarded by this
 
   /** Pekko calls this. */
@@ -61,13 +61,13 @@ public final class MemdiLease extends Lease {
 
   @Override
   public CompletionStage<Boolean> acquire() {
-    return acquire(_ -> {});
+    return acquire(cause -> {});
   }
 
   @Override
   public CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> callback) {
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    var _ =
+    var unusedStage =
         inTurn(() -> take(callback, answer))
             .exceptionally(failure -> answer.completeExceptionally(EventLog.causeOf(failure)));
     Duration timeout = settings.timeoutSettings().getOperationTimeout();
@@ -86,7 +86,7 @@ public final class MemdiLease extends Lease {
         .store()
         .thenApplyAsync(
             store -> {
-              Lock taken = store.texts().tryLock(key, ttl).orElse(null);
+              Lock taken = store.texts().tryLock(key, ttl, settings.ownerName()).orElse(null);
               lock = taken;
               whenLost = callback;
               if (!answer.complete(taken != null)) {
@@ -136,7 +136,8 @@ public final class MemdiLease extends Lease {
   }
 
   private synchronized CompletionStage<Boolean> inTurn(Supplier<CompletionStage<Boolean>> step) {
-    CompletionStage<Boolean> next = last.handle((_, _) -> true).thenCompose(_ -> step.get());
+    CompletionStage<Boolean> next =
+        last.handle((result, failure) -> true).thenCompose(ended -> step.get());
     last = next;
     return next;
   }

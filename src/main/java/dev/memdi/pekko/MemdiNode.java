@@ -4,11 +4,9 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.Memdi;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
-import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
@@ -28,14 +26,22 @@ public final class MemdiNode extends ExtensionId<Memdi> {
   /** The section with the Pekko settings of the node's own actor system. */
   private static final String OWN_SYSTEM = "memdi-node";
 
-  /** The reason of a coordinated shutdown after the node has stopped by itself. */
-  private enum Reason implements CoordinatedShutdown.Reason {
-    MEMDI_NODE_STOPPED
-  }
+  /**
+   * Pekko looks for this field before it calls {@link #getInstance}. So a disabled node needs no
+   * instance of {@link Memdi}.
+   */
+  @SuppressWarnings("unused")
+  private static final ExtensionId<Extension> MODULE$ =
+      new ExtensionId<>() {
+        @Override
+        public Extension createExtension(ActorSystem<?> system) {
+          return OwnNode.isDisabled(system) ? new Extension() {} : INSTANCE.apply(system);
+        }
+      };
 
   private MemdiNode() {}
 
-  /** Pekko loads the extension with this method. */
+  /** The ID of the extension. */
   public static MemdiNode getInstance() {
     return INSTANCE;
   }
@@ -50,6 +56,22 @@ public final class MemdiNode extends ExtensionId<Memdi> {
 
   @Override
   public Memdi createExtension(ActorSystem<?> system) {
+    if (OwnNode.isDisabled(system)) {
+      throw new IllegalStateException(OwnNode.DISABLED);
+    }
+    try {
+      return start(system);
+    } catch (RuntimeException e) {
+      if (system.settings().config().getBoolean("pekko.coordinated-shutdown.exit-jvm")) {
+        // Else the JVM would exit with 0, and perhaps before the exception is shown.
+        system.log().error("memdi can't start: {}", e.getMessage());
+        var _ = CoordinatedShutdown.get(system).runAll(Failure.MEMDI_NODE_FAILED);
+      }
+      throw e;
+    }
+  }
+
+  private static Memdi start(ActorSystem<?> system) {
     if (Memdi.isConfigured(system)) {
       Memdi node = Memdi.get(system);
       var _ = node.serveResp();
@@ -59,7 +81,7 @@ public final class MemdiNode extends ExtensionId<Memdi> {
     }
     Memdi node =
         Memdi.start(ofOwnSystem(system.settings().config(), system.dynamicAccess().classLoader()));
-    stopTogether(system, node.system());
+    OrderlyStop.prepare(system, node);
     return node;
   }
 
@@ -74,23 +96,5 @@ public final class MemdiNode extends ExtensionId<Memdi> {
         .withFallback(application.withoutPath("pekko"))
         .withFallback(defaults.withOnlyPath("pekko"))
         .withFallback(ConfigFactory.parseString("pekko = null")); // ends all further fallbacks
-  }
-
-  private static void stopTogether(ActorSystem<?> application, ActorSystem<?> node) {
-    CoordinatedShutdown shutdown = CoordinatedShutdown.get(application);
-    Supplier<CompletionStage<Done>> stopNode =
-        () -> CoordinatedShutdown.get(node).runAll(CoordinatedShutdown.unknownReason());
-    // The stop may outlast the timeout of the first phase, so the last one waits for it too.
-    shutdown.addTask(
-        CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "memdi-stops", stopNode);
-    shutdown.addTask(CoordinatedShutdown.PhaseActorSystemTerminate(), "memdi-stopped", stopNode);
-    var _ = application.getWhenTerminated().thenRun(node::terminate);
-    var _ =
-        node.getWhenTerminated()
-            .thenRun(() -> {
-              if (!application.whenTerminated().isCompleted()) {
-                var _ = shutdown.runAll(Reason.MEMDI_NODE_STOPPED);
-              }
-            });
   }
 }

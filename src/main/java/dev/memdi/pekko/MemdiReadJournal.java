@@ -6,6 +6,7 @@ import dev.memdi.Streams;
 import dev.memdi.pekko.EventCursor.Gaps;
 import dev.memdi.pekko.EventCursor.Range;
 import java.util.List;
+import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -41,7 +42,8 @@ public final class MemdiReadJournal
         EventsByPersistenceIdQuery,
         CurrentEventsByPersistenceIdQuery,
         EventsByTagQuery,
-        CurrentEventsByTagQuery {
+        CurrentEventsByTagQuery,
+        NoSlices.OfEvents {
   /** The ID of this plugin. */
   public static final String ID = "memdi-cluster-query";
 
@@ -55,6 +57,10 @@ public final class MemdiReadJournal
   /** Pekko calls this. */
   public MemdiReadJournal(ExtendedActorSystem system, Config config) {
     String journal = config.getString("write-plugin");
+    if (!system.settings().config().hasPath(journal)) {
+      throw new ConfigurationException(
+          "the write-plugin %s must be in the actor system's configuration".formatted(journal));
+    }
     connection =
         new KeyspaceConnection(
             Adapter.toTyped(system),

@@ -1,11 +1,8 @@
 package dev.memdi.pekko;
 
 import com.typesafe.config.ConfigFactory;
-import dev.memdi.Memdi;
-import dev.memdi.api.Key;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 
 /**
@@ -17,22 +14,15 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  * }</pre>
  */
 public final class MemdiReadinessCheck implements Supplier<CompletionStage<Boolean>> {
-  private final ActorSystem<?> system;
   private final KeyspaceConnection connection;
 
   /** Pekko Management calls this. */
   public MemdiReadinessCheck(org.apache.pekko.actor.ActorSystem classic) {
-    system = Adapter.toTyped(classic);
-    connection = new KeyspaceConnection(system, ConfigFactory.empty());
+    connection = new KeyspaceConnection(Adapter.toTyped(classic), ConfigFactory.empty());
   }
 
   @Override
   public CompletionStage<Boolean> get() {
-    Key any = new Key(connection.keys.persistenceIds());
-    CompletionStage<Boolean> ready =
-        connection.isEmbedded()
-            ? Memdi.get(system).isReady()
-            : connection.anyStore().thenCompose(store -> store.contains(any)).thenApply(_ -> true);
-    return connection.onDispatcher(ready).exceptionally(_ -> false);
+    return connection.onDispatcher(connection.isReady()).exceptionally(failure -> false);
   }
 }

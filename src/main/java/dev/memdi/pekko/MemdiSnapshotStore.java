@@ -60,9 +60,14 @@ public final class MemdiSnapshotStore extends SnapshotStore {
                 return isInTime(stored, criteria)
                     ? CompletableFuture.completedStage(
                         Optional.of(format.decodeSnapshot(persistenceId, newest, stored)))
-                    : load(persistenceId, criteria.limit(newest - 1));
+                    : load(persistenceId, upTo(newest - 1, criteria));
               });
         });
+  }
+
+  private static SnapshotSelectionCriteria upTo(long number, SnapshotSelectionCriteria all) {
+    return new SnapshotSelectionCriteria(
+        number, all.maxTimestamp(), all.minSequenceNr(), all.minTimestamp());
   }
 
   @Override
@@ -79,7 +84,7 @@ public final class MemdiSnapshotStore extends SnapshotStore {
             .thenCompose(numbers -> {
               CompletionStage<Boolean> done = CompletableFuture.completedStage(true);
               for (long number : numbers) {
-                done = done.thenCompose(_ -> deleteIfInTime(key, number, criteria));
+                done = done.thenCompose(before -> deleteIfInTime(key, number, criteria));
               }
               return done;
             }));
@@ -95,7 +100,7 @@ public final class MemdiSnapshotStore extends SnapshotStore {
                 .thenApply(it -> it instanceof ReplyValue.Bulk(var old) && isInTime(old, criteria));
     return matches.thenCompose(yes ->
         yes
-            ? connection.call("HDEL", key, number).thenApply(_ -> true)
+            ? connection.call("HDEL", key, number).thenApply(reply -> true)
             : CompletableFuture.completedStage(false));
   }
 

@@ -50,27 +50,32 @@ public final class MemdiSources {
                   prefix,
                   change -> offer(new Changed(change), queue),
                   gap -> offer(new Missed(gap), queue));
-          var _ =
+          var unusedClose =
               queue
                   .watchCompletion()
                   .handleAsync(
-                      (_, _) -> begun.thenAccept(Watch::close), Thread::startVirtualThread);
-          var _ =
+                      (done, failure) -> begun.thenAccept(Watch::close),
+                      Thread::startVirtualThread);
+          var unusedFailure =
               begun
                   .thenCompose(Watch::ended)
-                  .whenComplete((_, failure) -> {
+                  .whenComplete((done, failure) -> {
                     if (failure != null) {
                       queue.fail(EventLog.causeOf(failure));
                     }
                   });
-          return begun.thenApply(_ -> Done.done());
+          return begun.thenApply(watch -> Done.done());
         });
   }
 
   /** Blocks the thread of the watch until the stream has buffer space, or has ended. */
   private static void offer(WatchEvent event, SourceQueueWithComplete<WatchEvent> queue) {
     // by default, Pekko's stages use the common pool
-    queue.offer(event).handleAsync((_, _) -> true, Runnable::run).toCompletableFuture().join();
+    queue
+        .offer(event)
+        .handleAsync((result, failure) -> true, Runnable::run)
+        .toCompletableFuture()
+        .join();
   }
 
   /**

@@ -10,7 +10,7 @@ final class ScalaFutures {
 
   static <T> Future<T> of(CompletionStage<? extends T> stage) {
     Promise<T> promise = Promise.apply();
-    var _ =
+    var unusedStage =
         stage.handle((result, failure) ->
             failure == null
                 ? promise.trySuccess(result)
@@ -19,6 +19,6 @@ final class ScalaFutures {
   }
 
   static Future<Void> ofVoid(CompletionStage<?> stage) {
-    return of(stage.thenAccept(_ -> {}));
+    return of(stage.thenAccept(result -> {}));
   }
 }

@@ -18,7 +18,8 @@ public final class ScalaReadJournal
         EventsByPersistenceIdQuery,
         CurrentEventsByPersistenceIdQuery,
         EventsByTagQuery,
-        CurrentEventsByTagQuery {
+        CurrentEventsByTagQuery,
+        NoSlices.OfScalaEvents {
   private final MemdiReadJournal queries;
 
   ScalaReadJournal(MemdiReadJournal queries) {

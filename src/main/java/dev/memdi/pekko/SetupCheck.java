@@ -2,6 +2,7 @@ package dev.memdi.pekko;
 
 import com.typesafe.config.Config;
 import dev.memdi.api.Internal;
+import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -16,10 +17,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
 @Internal
 public final class SetupCheck extends ExtensionId<Extension> {
   private static final SetupCheck INSTANCE = new SetupCheck();
-
-  private enum Reason implements CoordinatedShutdown.Reason {
-    MEMDI_KEYSPACE_REFUSED
-  }
+  private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
 
   private SetupCheck() {}
 
@@ -34,20 +32,32 @@ public final class SetupCheck extends ExtensionId<Extension> {
     for (String kind : List.of("journal", "snapshot-store", "state")) {
       String plugin = config.getString("pekko.persistence." + kind + ".plugin");
       if (!plugin.isBlank()
+          && !OwnNode.isDisabled(system)
           && config.hasPath(plugin + ".class")
           && config.getString(plugin + ".class").startsWith(getClass().getPackageName())) {
-        var _ =
-            new KeyspaceConnection(system, config.getConfig(plugin))
-                .store()
-                .whenComplete((_, failure) -> {
-                  // Any other failure may pass: the cluster is away, or the keyspace comes later.
-                  if (EventLog.causeOf(failure) instanceof ConfigurationException refused) {
-                    system.log().error("{} can't start: {}", plugin, refused.getMessage());
-                    var _ = CoordinatedShutdown.get(system).runAll(Reason.MEMDI_KEYSPACE_REFUSED);
-                  }
-                });
+        check(system, plugin, KeyspaceConnection.of(system, plugin));
       }
     }
     return new Extension() {};
+  }
+
+  /** Any other failure may pass: the node starts slowly, or the keyspace comes later. */
+  private static void check(ActorSystem<?> system, String plugin, KeyspaceConnection connection) {
+    var unusedStage =
+        connection
+            .store()
+            .whenComplete((store, failure) -> {
+              if (EventLog.causeOf(failure) instanceof ConfigurationException refused) {
+                system.log().error("{} can't start: {}", plugin, refused.getMessage());
+                CoordinatedShutdown.get(system).runAll(Failure.MEMDI_KEYSPACE_REFUSED);
+              } else if (failure != null) {
+                system
+                    .scheduler()
+                    .scheduleOnce(
+                        RETRY_AFTER,
+                        () -> check(system, plugin, connection),
+                        system.executionContext());
+              }
+            });
   }
 }

@@ -41,13 +41,14 @@ final class SharedClients implements Extension {
   CompletionStage<KeyValues> keyspace(String url, String name) {
     return clients
         .compute(
-            url, (_, old) -> old == null || old.isCompletedExceptionally() ? connect(url) : old)
+            url, (same, old) -> old == null || old.isCompletedExceptionally() ? connect(url) : old)
         .thenApplyAsync(client -> client.keyspace(name), blocking);
   }
 
   private CompletableFuture<MemdiClient> connect(String url) {
     var client = CompletableFuture.supplyAsync(() -> MemdiClient.connect(url), blocking);
-    var _ = client.thenAcceptBoth(system.getWhenTerminated(), (open, _) -> open.close());
+    var unusedStage =
+        client.thenAcceptBoth(system.getWhenTerminated(), (open, done) -> open.close());
     return client;
   }
 

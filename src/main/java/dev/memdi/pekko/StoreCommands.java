@@ -22,14 +22,19 @@ interface StoreCommands {
 
   /** Each argument is bytes, text or a number, or a list of these. */
   default CompletionStage<ReplyValue> call(Object... arguments) {
+    return run(words(arguments));
+  }
+
+  static List<Bytes> words(Object... arguments) {
     List<Bytes> command = new ArrayList<>();
     add(List.of(arguments), command);
-    return run(command);
+    return command;
   }
 
   private static void add(Object argument, List<Bytes> command) {
     switch (argument) {
       case Bytes bytes -> command.add(bytes);
+      case byte[] array -> command.add(Bytes.wrap(array.clone()));
       case List<?> several -> several.forEach(each -> add(each, command));
       default -> command.add(Bytes.utf8(argument.toString()));
     }

@@ -82,7 +82,7 @@ record StoredFormat(Serialization serialization) {
 
   Object decodeState(Bytes stored) {
     ByteReader in = open(stored);
-    var _ = in.takeLong();
+    var unusedTime = in.takeLong();
     return takeObject(in);
   }
 

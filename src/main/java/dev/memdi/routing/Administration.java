@@ -66,6 +66,11 @@ public interface Administration {
         .thenApply(node -> node.ready() ? Optional.empty() : Optional.of(node.readiness()));
   }
 
+  /** Why a stop of this node would cost a shard its majority now; empty if it would not. */
+  default CompletionStage<Optional<String>> stopObstacle() {
+    return node().thenCombine(nodes(), StopSafety::obstacle);
+  }
+
   /** Whether each shard of a keyspace has a leader, and all nodes that are there know it. */
   default CompletionStage<Boolean> isServing(Keyspace keyspace) {
     return cluster()

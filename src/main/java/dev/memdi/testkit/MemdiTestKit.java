@@ -27,8 +27,6 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.typed.Cluster;
 
 /**
  * A memdi cluster in this JVM, for tests with any framework. With JUnit, use {@link MemdiCluster}.
@@ -320,9 +318,12 @@ public final class MemdiTestKit implements AutoCloseable {
 
   private static void observe(
       TestNode node, StartProgress progress, Map<String, String> readiness) {
-    for (Member member : Cluster.get(node.memdi().system()).state().getMembers()) {
-      progress.note(node.name, member.address() + " " + member.status());
-    }
+    var _ =
+        node.memdi()
+            .administration()
+            .cluster()
+            .thenAccept(
+                cluster -> cluster.nodes().forEach(it -> progress.note(node.name, it.address())));
     var _ =
         node.memdi()
             .administration()

@@ -198,7 +198,8 @@ record PackageImports(String name, List<String> mayImport) {
               "pekko",
               ROOT,
               "api",
-              "edge.http"), // the root returns the routes as a type of that edge
+              "edge.http", // the root returns the routes as a type of that edge
+              "routing"), // and its administration
           row("jcache", ROOT, "api"),
           row("catalog", "access", "admin", "api", "cluster", "config", "routing"),
           row("placement", "api", "catalog", "cluster", "placement.core", "routing"),

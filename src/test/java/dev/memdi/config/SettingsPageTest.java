@@ -23,9 +23,7 @@ class SettingsPageTest {
   void pageListsAllSettings() throws IOException {
     String page = Files.readString(PAGE);
     String listed =
-        page.substring(0, page.indexOf(GENERATED))
-            + GENERATED
-            + SettingsPage.of(Files.readAllLines(REFERENCE));
+        page.substring(0, page.indexOf(GENERATED)) + GENERATED + SettingsPage.of(withIncludes());
     if (Boolean.getBoolean("docs.rewrite")) {
       Files.writeString(PAGE, listed);
     } else {
@@ -40,5 +38,13 @@ class SettingsPageTest {
             .map(entry -> "**`" + entry.getKey() + " = ")
             .toList();
     assertThat(listed).contains(keys);
+  }
+
+  private static List<String> withIncludes() throws IOException {
+    String adapters = Files.readString(REFERENCE.resolveSibling("memdi-adapters.conf"));
+    return Files.readString(REFERENCE)
+        .replace("include \"memdi-adapters.conf\"", adapters)
+        .lines()
+        .toList();
   }
 }

@@ -93,7 +93,9 @@ class SettingsTest {
                     new NodeSettings.RespReplica(false, "127.0.0.1", 6380, Optional.empty()),
                     new NodeSettings.Grpc(false, "127.0.0.1", 50051, 10_000, 1024),
                     (long) (Runtime.getRuntime().maxMemory() * 0.1),
-                    Optional.empty()),
+                    Optional.empty(),
+                    true,
+                    Duration.ZERO),
                 settings.node()),
         () ->
             assertEquals(

@@ -97,6 +97,19 @@ class EmbeddingPageTest {
   }
 
   @Test
+  void theSmallArtifactHasTheVersionAndTheSettingsOfMemdi() throws IOException {
+    String own = Files.readString(Path.of("pekko", "pom.xml"));
+    String page = Files.readString(Path.of("docs", "persistence.md"));
+
+    assertThat(version(page, "memdi-pekko"))
+        .isEqualTo(version(own, "memdi-pekko"))
+        .isEqualTo(version(Files.readString(Path.of("pom.xml")), "memdi"));
+    assertThat(Path.of("src/main/resources/reference.conf"))
+        .content()
+        .contains(Files.readString(Path.of("pekko/src/main/resources/reference.conf")));
+  }
+
+  @Test
   void theEnginesPageHasTheVersionOfRocksDb() throws IOException {
     assertThat(version(Files.readString(Path.of("docs", "engines.md")), "rocksdbjni"))
         .isEqualTo(first(Files.readString(Path.of("pom.xml")), "<rocksdb.version>"));

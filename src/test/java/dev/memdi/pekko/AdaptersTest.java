@@ -22,6 +22,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,11 +42,14 @@ import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.persistence.testkit.PersistenceTestKitSnapshotPlugin;
+import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -111,6 +115,33 @@ class AdaptersTest {
 
     assertThat(lastWrite).isCompletedWithValue(1L);
     assertThat(node.whenTerminated()).isDone();
+  }
+
+  @Test
+  void unitTestStartsNoNode(@TempDir Path folder) {
+    Config application =
+        ConfigFactory.parseString(
+            Applications.OWN_NODE
+                + """
+                pekko.persistence.snapshot-store.plugin = memdi-cluster-snapshot-store
+                pekko.persistence.state.plugin = memdi-cluster-state
+                memdi.cluster.durability = sync
+                memdi.node { enabled = off, data = "%s" }
+                """
+                    .formatted(folder.resolve("data")));
+    ActorTestKit kit =
+        ActorTestKit.create(
+            EventSourcedBehaviorTestKit.config()
+                .withFallback(PersistenceTestKitSnapshotPlugin.config())
+                .withFallback(ConfigFactory.load(application)));
+    systems.add(kit.system());
+    TestProbe<String> probe = kit.createTestProbe();
+
+    kit.spawn(Notebook.create("n")).tell(new Notebook.Write(List.of("a"), probe.getRef()));
+
+    probe.expectMessage(TIMEOUT, "a ");
+    assertThat(folder).isEmptyDirectory();
+    assertThatThrownBy(() -> Memdi.get(kit.system())).hasMessageContaining("enabled is off");
   }
 
   @Test

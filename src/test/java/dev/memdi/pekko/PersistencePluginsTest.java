@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.KeyValues;
 import dev.memdi.Memdi;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.testing.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.apache.pekko.NotUsed;
@@ -17,9 +20,11 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.PersistenceQuery;
+import org.apache.pekko.persistence.query.typed.javadsl.EventsBySliceQuery;
 import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
 import org.apache.pekko.persistence.state.exception.DeleteRevisionException;
 import org.apache.pekko.persistence.typed.PersistenceId;
@@ -34,6 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Typed entities and queries, in an application whose configuration starts its node. */
 @Tag("cluster")
@@ -198,6 +204,103 @@ class PersistencePluginsTest {
 
     probe.expectTerminated(notebook, TIMEOUT);
     assertThat(write(actors.spawn(Notebook.create("n")), "-")).isEqualTo("- ");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-plain", "tagged"})
+  void entityFailsAfterAFlush(String word) {
+    ActorRef<Notebook.Write> notebook = actors.spawn(Notebook.create("n"));
+    write(notebook, "-1");
+    empty();
+
+    notebook.tell(new Notebook.Write(List.of(word), probe.getRef()));
+
+    probe.expectTerminated(notebook, TIMEOUT);
+    assertThat(await(store.call("DBSIZE"))).isEqualTo(ReplyValue.integer(0));
+    assertThat(write(actors.spawn(Notebook.create("n")), "-new")).isEqualTo("-new ");
+  }
+
+  @Test
+  void readersFailAfterAFlushAlsoIfTheTagHasGrownAgain() {
+    write(actors.spawn(Notebook.create("n")), "a1", "a2");
+    var running = queries.eventsByTag("a", Offset.noOffset()).runWith(Sink.queue(), system);
+    await(running.pull());
+    await(running.pull());
+    empty();
+
+    assertThatThrownBy(() -> await(all(queries.eventsByTag("a", Offset.sequence(2)))))
+        .hasMessageContaining("up to offset 2 are gone");
+    assertThatThrownBy(() -> await(all(queries.currentEventsByTag("a", Offset.sequence(2)))))
+        .hasMessageContaining("up to offset 2 are gone");
+    write(actors.spawn(Notebook.create("n")), "a1", "a2", "a3");
+    assertThatThrownBy(() -> await(running.pull())).hasMessageContaining("are gone");
+  }
+
+  @Test
+  void erasedEntityLeavesNoTraceAndReadersSkipIt() {
+    ActorRef<Notebook.Write> secret = actors.spawn(new Notebook("{secret}", 2));
+    write(secret, "a-secret", "b-secret");
+    write(actors.spawn(Notebook.create("other")), "a-other");
+    write(secret, "a-secret", "*-secret");
+    Await.that("the snapshot", () -> keysAsText().contains("snapshots:"));
+    actors.stop(secret);
+
+    await(MemdiEntities.of(system).erase(Set.of("{secret}")));
+
+    assertThat(keysAsText()).doesNotContain("secret");
+    assertThat(await(all(queries.currentPersistenceIds()))).containsExactly("other");
+    assertThat(shown(all(queries.currentEventsByTag("a", Offset.sequence(0)))))
+        .containsExactly("Sequence(2) other/1 a-other");
+    assertThat(await(all(queries.currentEventsByTag("b", Offset.sequence(0))))).isEmpty();
+    assertThat(await(all(queries.currentEventsByTag("*", Offset.sequence(0))))).isEmpty();
+  }
+
+  private static String keysAsText() {
+    return StoreCommands.items(await(store.call("KEYS", "*"))).stream()
+        .map(StoreCommands::bytes)
+        .map(Bytes::utf8)
+        .toList()
+        .toString();
+  }
+
+  @Test
+  void importedEntityContinuesAtItsOldNumber() {
+    MemdiEntities entities = MemdiEntities.of(system);
+    var event = EventEnvelope.apply(Offset.noOffset(), "n", 8, "a8", 1234);
+
+    await(entities.importSnapshot(new SnapshotMetadata("n", 7, 1000), "old "));
+    assertThat(await(entities.importEvent(event, Set.of("a")))).isTrue();
+    assertThat(await(entities.importEvent(event, Set.of("a")))).isFalse();
+    await(entities.importSnapshot(new SnapshotMetadata("no events", 7, 1000), "old "));
+
+    assertThat(write(actors.spawn(Notebook.create("n")), "a9")).isEqualTo("old a8 a9 ");
+    assertThat(write(actors.spawn(Notebook.create("no events")), "-")).isEqualTo("old - ");
+    assertThat(shown(all(queries.currentEventsByTag("a", Offset.noOffset()))))
+        .containsExactly("Sequence(1) n/8 a8", "Sequence(2) n/9 a9");
+  }
+
+  @Test
+  void durableStateMayBeginAtAnyRevision() {
+    var states =
+        DurableStateStoreRegistry.get(system)
+            .getDurableStateStoreFor(MemdiDurableStateStore.class, "memdi-cluster-state");
+
+    await(states.upsertObject("s", 7, "moved", ""));
+
+    assertThatThrownBy(() -> await(states.upsertObject("s", 7, "stale", "")))
+        .hasMessageContaining("has revision 7");
+    await(states.deleteObject("s", 0));
+    assertThat(await(states.getObject("s")).revision()).isZero();
+  }
+
+  @Test
+  void queryBySliceNamesTheAlternative() {
+    var slices =
+        PersistenceQuery.get(system)
+            .getReadJournalFor(EventsBySliceQuery.class, MemdiReadJournal.ID);
+
+    assertThatThrownBy(() -> slices.eventsBySlices("cart", 0, 1023, Offset.noOffset()))
+        .hasMessageContaining("use eventsByTag");
   }
 
   @ParameterizedTest

@@ -145,6 +145,9 @@ class PluginBoundariesTest {
     MemdiLease former = lease("short-lease", "former");
     MemdiLease next = lease("memdi-lease", "next");
     assertThat(await(next.acquire())).isTrue();
+    assertThat(
+            StoreCommands.bytes(await(connection.call("GET", connection.keys.lease("l")))).utf8())
+        .startsWith("next ");
     long firstFence = next.fence().orElseThrow();
     assertThat(await(next.release())).isTrue();
     var lost = new CompletableFuture<Optional<Throwable>>();

@@ -51,6 +51,7 @@ public final class NodeConfig {
 
   /** Implements {@code Memdi.configure}. */
   public static Config of(Config config) {
+    PekkoVersion.require();
     Config given =
         UnusedInitialShards.keep(
             withNeedsOfPekko(config.withFallback(ConfigFactory.load()).resolve()));

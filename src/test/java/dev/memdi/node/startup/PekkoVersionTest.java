@@ -1,6 +1,7 @@
 package dev.memdi.node.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +21,13 @@ class PekkoVersionTest {
   @Test
   void versionOnTheClassPathCausesNoWarning() {
     assertThat(PekkoVersion.warning()).isEmpty();
+  }
+
+  @Test
+  void onlyVersionsThatCannotWorkAreRefused() {
+    assertThatThrownBy(() -> PekkoVersion.require("1.1.5")).hasMessageContaining("memdi-pekko");
+    PekkoVersion.require("1.2.1");
+    PekkoVersion.require("1.10.0");
   }
 
   @Test

@@ -68,6 +68,12 @@ public final class ProbeRoutes {
             Need.NOTHING,
             Set.of("keyspace", "timeout"),
             this::serving),
+        new Route(
+            HttpMethods.GET,
+            "/health/stoppable",
+            Need.NOTHING,
+            Set.of("timeout"),
+            context -> answer(context, "stoppable", node.stopObstacle())),
         new Route(HttpMethods.GET, "/metrics", Need.STATUS, none, this::metrics));
   }
 
