@@ -11,15 +11,22 @@
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <memdi.version>0.5.0-SNAPSHOT</memdi.version>
-    <!-- All Pekko modules need the same version: that of memdi. -->
+    <!-- That of memdi. -->
     <pekko.version>1.7.0</pekko.version>
     <!-- Netty and Pekko would cause warnings without these. -->
     <jvm.options>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</jvm.options>
   </properties>
 
-  <!-- Pekko's serializer does not start with Jackson modules of different versions. -->
+  <!-- Pekko does not start with its own or Jackson's modules in different versions. -->
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-bom_2.13</artifactId>
+        <version>${pekko.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
@@ -39,12 +46,15 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-sharding-typed_2.13</artifactId>
-      <version>${pekko.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-serialization-jackson_2.13</artifactId>
-      <version>${pekko.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-projection-eventsourced_2.13</artifactId>
+      <version>1.0.0</version>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
@@ -54,7 +64,6 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-actor-testkit-typed_2.13</artifactId>
-      <version>${pekko.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -78,6 +87,8 @@
             </goals>
             <configuration>
               <version>[${maven.compiler.release},)</version>
+              <!-- Also if it is Maven's own JDK: else the shop would get any java of the PATH. -->
+              <useJdk>Never</useJdk>
             </configuration>
           </execution>
         </executions>
@@ -103,7 +114,9 @@
         <version>3.6.4</version>
         <configuration>
           <executable>java</executable>
-          <commandlineArgs>${jvm.options} -cp %classpath shop.Main ${nodes}</commandlineArgs>
+          <!-- Tells ./deploy the JDK and the class path. -->
+          <commandlineArgs>-cp %classpath -XshowSettings:properties -version</commandlineArgs>
+          <outputFile>target/jvm.properties</outputFile>
         </configuration>
       </plugin>
     </plugins>

@@ -27,11 +27,10 @@ final class ShopRoutes extends AllDirectives {
   }
 
   Route all() {
-    Sales sales = new Sales(system);
     Route memdi = MemdiRoutes.of(system);
     return concat(
         pathPrefix(segment("carts").slash(segment()), this::cart),
-        path("sales", () -> get(() -> json(sales.counts()))),
+        path("sales", () -> get(() -> json(Sales.counts(system)))),
         pathPrefix("memdi", () -> memdi));
   }
 

@@ -38,11 +38,11 @@ class CartTest {
       assertEquals(new Cart.State(Map.of("milk", 1), Map.of("tea", 1)), state);
       ask(2, cart, Cart.CheckOut::new, TIMEOUT);
     }
-    Sales sales = new Sales(memdi.node(1).system());
+    var system = memdi.node(1).system();
     probe.awaitAssert(
         TIMEOUT,
         () -> {
-          assertEquals(Map.of("milk", 6L, "tea", 6L), sales.counts().toCompletableFuture().join());
+          assertEquals(Map.of("milk", 6L, "tea", 6L), Sales.counts(system).toCompletableFuture().join());
           return true;
         });
   }
