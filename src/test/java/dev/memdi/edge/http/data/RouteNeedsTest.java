@@ -161,6 +161,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
           Map.entry("GET /health/live", new Example("/health/live")),
           Map.entry("GET /health/ready", new Example("/health/ready")),
           Map.entry("GET /health/serving", new Example("/health/serving")),
+          Map.entry("GET /health/stoppable", new Example("/health/stoppable")),
           Map.entry("GET /metrics", new Example("/metrics")),
           Map.entry("GET /access/me", new Example("/access/me")),
           Map.entry("GET /", new Example("/")),
