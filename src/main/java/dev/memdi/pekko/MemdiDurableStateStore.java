@@ -9,12 +9,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.persistence.query.DurableStateChange;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.typed.javadsl.DurableStateStoreBySliceQuery;
 import org.apache.pekko.persistence.state.DurableStateStoreProvider;
 import org.apache.pekko.persistence.state.exception.DeleteRevisionException;
 import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
 import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
+import org.apache.pekko.stream.javadsl.Source;
+import scala.collection.immutable.Range;
+import scala.collection.immutable.Seq;
 import scala.concurrent.Future;
 
 /**
@@ -22,7 +30,9 @@ import scala.concurrent.Future;
  * keeps its revision, so that an earlier incarnation can't write it again. Tags are not stored.
  */
 public final class MemdiDurableStateStore
-    implements DurableStateStoreProvider, DurableStateUpdateStore<Object>, NoSlices.OfStates {
+    implements DurableStateStoreProvider,
+        DurableStateUpdateStore<Object>,
+        DurableStateStoreBySliceQuery<Object> {
   /**
    * The arguments are the expected revision, the next one, and the state unless it is deleted.
    * Returns the revision that it has found. A new state may begin at any revision.
@@ -109,6 +119,28 @@ public final class MemdiDurableStateStore
   }
 
   @Override
+  public Source<DurableStateChange<Object>, NotUsed> changesBySlices(
+      String type, int min, int max, Offset offset) {
+    throw NoSlices.refusal();
+  }
+
+  @Override
+  public Source<DurableStateChange<Object>, NotUsed> currentChangesBySlices(
+      String type, int min, int max, Offset offset) {
+    throw NoSlices.refusal();
+  }
+
+  @Override
+  public int sliceForPersistenceId(String id) {
+    throw NoSlices.refusal();
+  }
+
+  @Override
+  public List<Pair<Integer, Integer>> sliceRanges(int count) {
+    throw NoSlices.refusal();
+  }
+
+  @Override
   public DurableStateUpdateStore<Object> javadslDurableStateStore() {
     return this;
   }
@@ -121,7 +153,7 @@ public final class MemdiDurableStateStore
 
   private record ForScala(MemdiDurableStateStore store)
       implements org.apache.pekko.persistence.state.scaladsl.DurableStateUpdateStore<Object>,
-          NoSlices.OfScalaStates {
+          org.apache.pekko.persistence.query.typed.scaladsl.DurableStateStoreBySliceQuery<Object> {
     @Override
     public Future<org.apache.pekko.persistence.state.scaladsl.GetObjectResult<Object>> getObject(
         String persistenceId) {
@@ -143,6 +175,28 @@ public final class MemdiDurableStateStore
     @Deprecated
     public Future<Done> deleteObject(String persistenceId) {
       return ScalaFutures.of(store.deleteObject(persistenceId));
+    }
+
+    @Override
+    public org.apache.pekko.stream.scaladsl.Source<DurableStateChange<Object>, NotUsed>
+        changesBySlices(String type, int min, int max, Offset offset) {
+      throw NoSlices.refusal();
+    }
+
+    @Override
+    public org.apache.pekko.stream.scaladsl.Source<DurableStateChange<Object>, NotUsed>
+        currentChangesBySlices(String type, int min, int max, Offset offset) {
+      throw NoSlices.refusal();
+    }
+
+    @Override
+    public int sliceForPersistenceId(String id) {
+      throw NoSlices.refusal();
+    }
+
+    @Override
+    public Seq<Range> sliceRanges(int count) {
+      throw NoSlices.refusal();
     }
   }
 }

@@ -10,6 +10,7 @@ import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.japi.Pair;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.EventAdapters;
@@ -23,6 +24,8 @@ import org.apache.pekko.persistence.query.javadsl.CurrentPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.javadsl.EventsByPersistenceIdQuery;
 import org.apache.pekko.persistence.query.javadsl.EventsByTagQuery;
 import org.apache.pekko.persistence.query.javadsl.PersistenceIdsQuery;
+import org.apache.pekko.persistence.query.typed.javadsl.CurrentEventsBySliceQuery;
+import org.apache.pekko.persistence.query.typed.javadsl.EventsBySliceQuery;
 import org.apache.pekko.stream.javadsl.Source;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -43,7 +46,8 @@ public final class MemdiReadJournal
         CurrentEventsByPersistenceIdQuery,
         EventsByTagQuery,
         CurrentEventsByTagQuery,
-        NoSlices.OfEvents {
+        EventsBySliceQuery,
+        CurrentEventsBySliceQuery {
   /** The ID of this plugin. */
   public static final String ID = "memdi-cluster-query";
 
@@ -151,5 +155,29 @@ public final class MemdiReadJournal
   @Override
   public org.apache.pekko.persistence.query.scaladsl.ReadJournal scaladslReadJournal() {
     return new ScalaReadJournal(this);
+  }
+
+  @Override
+  public <E>
+      Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> eventsBySlices(
+          String type, int min, int max, Offset offset) {
+    throw NoSlices.refusal();
+  }
+
+  @Override
+  public <E>
+      Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed>
+          currentEventsBySlices(String type, int min, int max, Offset offset) {
+    throw NoSlices.refusal();
+  }
+
+  @Override
+  public int sliceForPersistenceId(String id) {
+    throw NoSlices.refusal();
+  }
+
+  @Override
+  public List<Pair<Integer, Integer>> sliceRanges(int count) {
+    throw NoSlices.refusal();
   }
 }

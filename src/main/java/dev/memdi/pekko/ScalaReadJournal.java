@@ -9,7 +9,11 @@ import org.apache.pekko.persistence.query.scaladsl.CurrentPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.scaladsl.EventsByPersistenceIdQuery;
 import org.apache.pekko.persistence.query.scaladsl.EventsByTagQuery;
 import org.apache.pekko.persistence.query.scaladsl.PersistenceIdsQuery;
+import org.apache.pekko.persistence.query.typed.scaladsl.CurrentEventsBySliceQuery;
+import org.apache.pekko.persistence.query.typed.scaladsl.EventsBySliceQuery;
 import org.apache.pekko.stream.scaladsl.Source;
+import scala.collection.immutable.Range;
+import scala.collection.immutable.Seq;
 
 /** {@link MemdiReadJournal} for Scala. */
 public final class ScalaReadJournal
@@ -19,7 +23,8 @@ public final class ScalaReadJournal
         CurrentEventsByPersistenceIdQuery,
         EventsByTagQuery,
         CurrentEventsByTagQuery,
-        NoSlices.OfScalaEvents {
+        EventsBySliceQuery,
+        CurrentEventsBySliceQuery {
   private final MemdiReadJournal queries;
 
   ScalaReadJournal(MemdiReadJournal queries) {
@@ -55,5 +60,30 @@ public final class ScalaReadJournal
   @Override
   public Source<EventEnvelope, NotUsed> currentEventsByTag(String tag, Offset offset) {
     return queries.currentEventsByTag(tag, offset).asScala();
+  }
+
+  @Override
+  public <E>
+      Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> eventsBySlices(
+          String type, int min, int max, Offset offset) {
+    throw NoSlices.refusal();
+  }
+
+  @Override
+  public <E>
+      org.apache.pekko.stream.scaladsl.Source<
+              org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed>
+          currentEventsBySlices(String type, int min, int max, Offset offset) {
+    throw NoSlices.refusal();
+  }
+
+  @Override
+  public int sliceForPersistenceId(String id) {
+    throw NoSlices.refusal();
+  }
+
+  @Override
+  public Seq<Range> sliceRanges(int count) {
+    throw NoSlices.refusal();
   }
 }

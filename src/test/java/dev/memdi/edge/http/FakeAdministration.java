@@ -77,6 +77,11 @@ public final class FakeAdministration implements Administration {
             new Status.Memory(1200, 5000)));
   }
 
+  @Override
+  public CompletionStage<Optional<String>> stopObstacle() {
+    return done(Optional.empty());
+  }
+
   private static Status.Peer peer() {
     return new Status.Peer(N2, false, Optional.empty());
   }
