@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
  * Compares what connections are charged with the live heap, which includes what they add to shared
  * objects. {@link ConnectionMemoryTest} finds the commands that leave a state.
  */
+@Tag("cluster")
 @Tag("long")
 class ConnectionFootprintTest {
   private static final int CONNECTIONS = 10;
