@@ -35,6 +35,11 @@
       <fileMode>0755</fileMode>
     </file>
     <file>
+      <source>examples/shop/deploy</source>
+      <outputDirectory>examples/shop</outputDirectory>
+      <fileMode>0755</fileMode>
+    </file>
+    <file>
       <source>LICENSE</source>
       <fileMode>0644</fileMode>
     </file>
@@ -77,8 +82,9 @@
       <excludes>
         <exclude>examples/*/data/**</exclude>
         <exclude>examples/*/target/**</exclude>
-        <!-- It is among the files above, which make it executable. -->
+        <!-- They are among the files above, which make them executable. -->
         <exclude>examples/shop/run</exclude>
+        <exclude>examples/shop/deploy</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
