@@ -44,6 +44,7 @@ class ArchiveIT {
         .allMatch(page -> Files.isRegularFile(home.resolve(page)));
     assertThat(MarkdownPages.linksToMissingFiles(home)).as("see archive.xml").isEmpty();
     assertThat(home.resolve("examples/shop/run")).isExecutable();
+    assertThat(home.resolve("examples/shop/deploy")).isExecutable();
     try (Stream<Path> protos = Files.list(Path.of("src/main/proto/memdi/v1"))) {
       assertThat(protos)
           .isNotEmpty()
