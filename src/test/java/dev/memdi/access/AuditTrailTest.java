@@ -23,7 +23,17 @@ class AuditTrailTest {
 
   private final Logger logger = (Logger) LoggerFactory.getLogger("memdi.audit");
   private final List<Appender<ILoggingEvent>> console = new ArrayList<>();
-  private final ListAppender<ILoggingEvent> appender = new ListAppender<>();
+  private final Thread thread = Thread.currentThread();
+  private final ListAppender<ILoggingEvent> appender =
+      new ListAppender<>() {
+        /** The nodes of other tests write to the same logger. */
+        @Override
+        protected void append(ILoggingEvent event) {
+          if (Thread.currentThread() == thread) {
+            super.append(event);
+          }
+        }
+      };
   private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
   private final Caller shop =
       new Caller(HOME, () -> new User("shop", List.of("writer"), Grants.NONE));

@@ -8,9 +8,11 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 @Tag("cluster")
 @SharesClusters
+@ResourceLock("memdi.audit")
 class ScriptAuditTest {
   private static final String ANY = "return redis.pcall(unpack(ARGV))";
 
