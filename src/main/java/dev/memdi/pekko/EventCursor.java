@@ -35,6 +35,15 @@ final class EventCursor extends StreamCursor {
     }
   }
 
+  /** Events that the reader has not read were deleted. */
+  static final class EventsTrimmedException extends IllegalStateException {
+    private static final long serialVersionUID = 1L;
+
+    EventsTrimmedException(String message) {
+      super(message);
+    }
+  }
+
   /** The entries of a stream above {@code after}, up to {@code last}. */
   record Range(KeyspaceConnection connection, Bytes stream, long after, long last, Gaps gaps) {
     Source<Streams.Entry, NotUsed> stored() {
@@ -162,7 +171,7 @@ final class EventCursor extends StreamCursor {
         .call("ZCOUNT", connection.keys.erased(stream.bytes()), from, to)
         .thenAccept(erased -> {
           if (!erased.equals(ReplyValue.integer(to - from + 1))) {
-            throw new IllegalStateException(
+            throw new EventsTrimmedException(
                 "the events %d to %d of %s were deleted: to skip them, continue from offset %2$d"
                     .formatted(from, to, stream));
           }

@@ -33,7 +33,7 @@ record OffsetStore(StoreCommands commands, Bytes key) {
       return redis.call('hset', KEYS[1], 'offset', ARGV[2], 'done', 0)
       """;
 
-  /** {@code offset} is empty before the first envelope. */
+  /** {@code offset} is a {@link ProjectionPosition}, and empty before the first envelope. */
   record State(Bytes offset, boolean isPaused) {}
 
   CompletionStage<State> read() {

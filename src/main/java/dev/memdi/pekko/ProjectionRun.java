@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -38,6 +39,9 @@ import scala.jdk.javaapi.OptionConverters;
  */
 final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionManagement<O> {
   private static final Logger LOG = LoggerFactory.getLogger(ProjectionRun.class);
+
+  /** An envelope, and the position after it. */
+  private record Step<E>(E envelope, ProjectionPosition position) {}
 
   private final ProjectionPlan<O, E> plan;
   private final ProjectionId id;
@@ -88,7 +92,10 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
     Source<Done, NotUsed> progress =
         envelopes(handler::start, stored)
             .mapAsync(
-                1, it -> process(it, () -> handler.process(it), Done.done()).thenApply(done -> it))
+                1,
+                step ->
+                    process(step.envelope, () -> handler.process(step.envelope), Done.done())
+                        .thenApply(done -> step))
             .groupedWithin(
                 settings.getInt("at-least-once.save-offset-after-envelopes"),
                 settings.getDuration("at-least-once.save-offset-after-duration"))
@@ -106,9 +113,9 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
         envelopes(nothing, stored)
             .mapAsync(
                 1,
-                envelope ->
-                    process(envelope, () -> writesOf(handler, envelope), List.of())
-                        .thenCompose(writes -> commit(envelope, writes, stored)));
+                step ->
+                    process(step.envelope, () -> writesOf(handler, step.envelope), List.of())
+                        .thenCompose(writes -> commit(step, writes, stored)));
     return observed(progress, nothing);
   }
 
@@ -120,24 +127,47 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
         .thenApply(done -> List.copyOf(writes));
   }
 
-  /** The envelopes after the stored offset, which it puts into {@code stored}. */
-  private Source<E, NotUsed> envelopes(
+  /** The envelopes after the stored position, which it puts into {@code stored}. */
+  private Source<Step<E>, NotUsed> envelopes(
       Supplier<CompletionStage<Done>> startHandler, AtomicReference<Bytes> stored) {
     return Source.lazyCompletionStage(
             () -> {
               observer.started(id);
               return startHandler.get().thenCompose(started -> offsets.read());
             })
-        .mapAsync(
-            1,
-            state -> {
-              stored.set(state.offset());
-              return state.isPaused()
-                  ? CompletableFuture.completedStage(Source.<E>never())
-                  : plan.source().source(() -> CompletableFuture.completedStage(decode(state)));
-            })
-        .flatMapConcat(source -> source)
+        .flatMapConcat(state -> {
+          stored.set(state.offset());
+          return state.isPaused()
+              ? Source.<Step<E>>never()
+              : steps(ProjectionPosition.decode(state.offset()));
+        })
         .via(input.flow());
+  }
+
+  private Source<Step<E>, NotUsed> steps(ProjectionPosition start) {
+    AtomicReference<ProjectionPosition> position = new AtomicReference<>(start);
+    return restOfEvent(start)
+        .concatLazy(after(start.offset()))
+        .map(it -> new Step<>(it, position.updateAndGet(last -> last.next(offsetOf(it)))));
+  }
+
+  /**
+   * The envelopes that share the position's offset and are not done. A trim may have taken them.
+   */
+  private Source<E, NotUsed> restOfEvent(ProjectionPosition position) {
+    return position.envelopes() == 0
+        ? Source.empty()
+        : after(position.previous())
+            .takeWhile(envelope -> offsetOf(envelope).equals(position.offset()))
+            .drop(position.envelopes())
+            .mapError(CompletionException.class, EventLog::causeOf)
+            .recoverWithRetries(1, EventCursor.EventsTrimmedException.class, Source::empty);
+  }
+
+  private Source<E, NotUsed> after(Bytes offset) {
+    return Source.lazyCompletionStage(
+            () -> plan.source().source(() -> CompletableFuture.completedStage(decode(offset))))
+        .flatMapConcat(source -> source);
   }
 
   private <T> CompletionStage<T> process(
@@ -157,13 +187,13 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
 
   /** A failure ends the attempt, since only a new read can tell whether the write was done. */
   private CompletionStage<Done> commit(
-      E envelope, List<List<Bytes>> writes, AtomicReference<Bytes> stored) {
-    Bytes next = encode(plan.source().extractOffset(envelope));
+      Step<E> step, List<List<Bytes>> writes, AtomicReference<Bytes> stored) {
+    Bytes next = step.position.encode();
     return offsets
         .advance(Objects.requireNonNull(stored.get()), next, writes)
         .thenApply(done -> {
           stored.set(next);
-          observer.offsetProgress(id, envelope);
+          observer.offsetProgress(id, step.envelope);
           return Done.done();
         });
   }
@@ -215,12 +245,17 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
 
   @Override
   public Future<Option<O>> getOffset() {
-    return ScalaFutures.of(offsets.read().thenApply(it -> OptionConverters.toScala(decode(it))));
+    return ScalaFutures.of(
+        offsets
+            .read()
+            .thenApply(state -> decode(ProjectionPosition.decode(state.offset()).offset()))
+            .thenApply(OptionConverters::toScala));
   }
 
   @Override
   public Future<Done> setOffset(Option<O> offset) {
-    return done(offsets.set(offset.isEmpty() ? Bytes.EMPTY : encode(offset.get())));
+    Bytes encoded = offset.isEmpty() ? Bytes.EMPTY : encode(offset.get());
+    return done(offsets.set(ProjectionPosition.at(encoded).encode()));
   }
 
   @Override
@@ -238,15 +273,17 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
     return ScalaFutures.of(stage.thenApply(reply -> Done.done()));
   }
 
+  private Bytes offsetOf(E envelope) {
+    return encode(plan.source().extractOffset(envelope));
+  }
+
   /** Without a time, so that equal offsets have equal bytes. */
   private Bytes encode(O offset) {
     return format.encodeState(offset, 0);
   }
 
   @SuppressWarnings("unchecked") // this projection has stored it
-  private Optional<O> decode(OffsetStore.State state) {
-    return Optional.of(state.offset())
-        .filter(it -> !it.isEmpty())
-        .map(it -> (O) format.decodeState(it));
+  private Optional<O> decode(Bytes offset) {
+    return Optional.of(offset).filter(it -> !it.isEmpty()).map(it -> (O) format.decodeState(it));
   }
 }

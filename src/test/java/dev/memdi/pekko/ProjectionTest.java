@@ -13,8 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
@@ -23,12 +25,15 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.persistence.journal.EventSeq;
+import org.apache.pekko.persistence.journal.ReadEventAdapter;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.projection.ProjectionBehavior;
 import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.eventsourced.EventEnvelope;
 import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
 import org.apache.pekko.projection.javadsl.ActorHandler;
+import org.apache.pekko.projection.javadsl.Handler;
 import org.apache.pekko.projection.javadsl.ProjectionManagement;
 import org.apache.pekko.projection.javadsl.SourceProvider;
 import org.junit.jupiter.api.AfterAll;
@@ -51,12 +56,24 @@ class ProjectionTest {
 
   private final TestProbe<String> probe = actors.createTestProbe();
 
+  /** Splits an event at each plus sign. */
+  public static final class Parts implements ReadEventAdapter {
+    @Override
+    public EventSeq fromJournal(Object event, String manifest) {
+      return EventSeq.create((Object[]) event.toString().split("\\+"));
+    }
+  }
+
   @BeforeAll
   static void start() {
     system =
         Applications.start(
             Applications.OWN_NODE
                 + """
+                memdi-cluster-journal {
+                  event-adapters.parts = "dev.memdi.pekko.ProjectionTest$Parts"
+                  event-adapter-bindings."java.lang.String" = parts
+                }
                 pekko.projection {
                   restart-backoff { min-backoff = 20ms, max-backoff = 100ms }
                   at-least-once.save-offset-after-duration = 20ms
@@ -73,7 +90,10 @@ class ProjectionTest {
   }
 
   private SourceProvider<Offset, EventEnvelope<String>> events(String tag, int count) {
-    List<String> words = IntStream.rangeClosed(1, count).mapToObj(i -> tag + i).toList();
+    return events(tag, IntStream.rangeClosed(1, count).mapToObj(i -> tag + i).toList());
+  }
+
+  private SourceProvider<Offset, EventEnvelope<String>> events(String tag, List<String> words) {
     actors.spawn(Notebook.create(tag)).tell(new Notebook.Write(words, probe.getRef()));
     probe.receiveMessage(TIMEOUT);
     return EventSourcedProvider.eventsByTag(system, MemdiReadJournal.ID, tag);
@@ -114,6 +134,63 @@ class ProjectionTest {
     awaitOffset(id, 20);
 
     assertThat(list("a")).isEqualTo(IntStream.rangeClosed(1, 20).mapToObj(i -> "a" + i).toList());
+  }
+
+  @Test
+  void restartBetweenThePartsOfAnEventContinuesWithTheNextPart() {
+    Set<String> failed = ConcurrentHashMap.newKeySet();
+    var projection =
+        MemdiProjection.exactlyOnce(
+            ProjectionId.of("parts", "g"),
+            events("g", List.of("g1+2+3", "g4", "g5+6", "g7")),
+            (envelope, writes) -> {
+              if (failed.add(envelope.event())) {
+                throw new IllegalStateException("once for each part");
+              }
+              writes.add("RPUSH", "g", envelope.event());
+              return DONE;
+            },
+            system);
+    actors.spawn(ProjectionBehavior.create(projection));
+
+    awaitOffset(projection.projectionId(), 4);
+
+    assertThat(list("g")).containsExactly("g1", "2", "3", "g4", "g5", "6", "g7");
+  }
+
+  @Test
+  void failureBetweenThePartsOfAnEventLosesNoneForAnyHandler() {
+    CompletableFuture<Done> second = new CompletableFuture<>();
+    Handler<EventEnvelope<String>> handler =
+        Handler.fromFunction(envelope -> {
+          probe.getRef().tell(envelope.event());
+          return envelope.event().equals("2") && !second.isDone() ? second : DONE;
+        });
+    ProjectionId id = ProjectionId.of("parts", "h");
+    var projection =
+        MemdiProjection.atLeastOnce(id, events("h", List.of("h1+2+3")), () -> handler, system);
+    actors.spawn(ProjectionBehavior.create(projection));
+    assertThat(probe.receiveSeveralMessages(2, TIMEOUT)).containsExactly("h1", "2");
+    awaitOffset(id, 1);
+
+    second.completeExceptionally(new IllegalStateException("in the middle"));
+
+    assertThat(probe.receiveSeveralMessages(2, TIMEOUT)).containsExactly("2", "3");
+  }
+
+  @Test
+  void restartAfterATrimUpToTheOffsetContinues() {
+    ProjectionId id = ProjectionId.of("trimmed", "i");
+    var projection = MemdiProjection.exactlyOnce(id, events("i", 2), (_, _) -> DONE, system);
+    actors.spawn(ProjectionBehavior.create(projection));
+    awaitOffset(id, 2);
+    await(ProjectionManagement.get(system).pause(id));
+
+    await(store.call("XTRIM", store.keys.tag("i"), "MAXLEN", 0));
+    events("i", 1);
+    await(ProjectionManagement.get(system).resume(id));
+
+    awaitOffset(id, 3);
   }
 
   @Test
