@@ -21,7 +21,7 @@ final class FullNodes {
   private final NodeRefs refs;
   private final SortedMap<String, Integer> ticksLeft = new TreeMap<>();
   private final SortedMap<String, Shortage> reports = new TreeMap<>();
-  private boolean reportedFullDisk;
+  private Shortage lastReport = Shortage.NONE;
 
   FullNodes(NodeId self, NodeReport board, NodeRefs refs) {
     this.self = self;
@@ -52,16 +52,20 @@ final class FullNodes {
     }
   }
 
-  /** A change of the disk is reported at once, since the leaders have no estimate of it. */
+  /**
+   * A change of the disk is reported at once, since the leaders have no estimate of it. So is the
+   * end of a shortage: the last report would refuse writes until it expires.
+   */
   void changed(ClusterView view) {
     Shortage own = board.shortage();
-    if (own.diskIsFull() != reportedFullDisk) {
+    boolean hasEnded = own.equals(Shortage.NONE) && !lastReport.equals(Shortage.NONE);
+    if (hasEnded || own.diskIsFull() != lastReport.diskIsFull()) {
       report(own, view);
     }
   }
 
   private void report(Shortage own, ClusterView view) {
-    reportedFullDisk = own.diskIsFull();
+    lastReport = own;
     view.nodes().stream()
         .filter(node -> !node.id().equals(self) && Feature.FULL_DISKS.isOn(node))
         .forEach(

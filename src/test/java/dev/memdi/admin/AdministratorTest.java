@@ -258,6 +258,23 @@ class AdministratorTest {
   }
 
   @Test
+  void endOfAFullHeapIsReportedAtOnce() throws Exception {
+    shares = new Shortage(Map.of(0, 100L), Set.of(), false);
+    see(withLaterB(THREE));
+    awaitAdministrator();
+    time.timePasses(Administrator.TICK);
+    colleague("b").expectMessage(new Administrator.Full(id("a"), shares));
+
+    shares = Shortage.NONE;
+    shortageChanged.run();
+    shortageChanged.run();
+
+    colleague("b").expectMessage(new Administrator.Full(id("a"), Shortage.NONE));
+    awaitAdministrator();
+    colleague("b").expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
   void reportOfAFullNodeEndsUnlessItIsRepeated() throws Exception {
     see(THREE);
     administrator.tell(

@@ -45,6 +45,9 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   /** From this part of its limit on, a node that can evict reports its shards to their leaders. */
   private static final double NEARLY_FULL = 0.85;
 
+  /** Below this part of its limit, a node withdraws its report without waiting for it to expire. */
+  private static final double RELIEVED = 0.8;
+
   /** Eviction keeps a node at this part of its limit. */
   private static final double EVICTS_FROM = 0.9;
 
@@ -74,6 +77,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
       bytes.addAndGet(byBytes);
       long now = used.addAndGet(byBytes);
       if ((now >= limit && now - byBytes < limit)
+          || (now < RELIEVED * limit && now - byBytes >= RELIEVED * limit)
           || (isNearlyFull(now) && !isNearlyFull(now - byBytes) && actsEarly())) {
         listener.run();
       }
@@ -222,7 +226,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     }
   }
 
-  /** Runs {@code changed} on any thread when the heap gets full, or the disk gets full or free. */
+  /** Runs {@code changed} on any thread when the heap or the disk gets full or free. */
   public void onShortage(Runnable changed) {
     listener = changed;
   }

@@ -214,6 +214,19 @@ class DataMemoryTest {
   }
 
   @Test
+  void listenerHearsOfAHeapThatIsFarFromFullAgain() {
+    DataMemory.Share share = shard(0, 100, "n0");
+    AtomicInteger calls = new AtomicInteger();
+    memory.onShortage(calls::incrementAndGet);
+
+    share.changed(-10);
+    assertThat(calls).hasValue(0);
+    share.changed(-40);
+    share.changed(-1);
+    assertThat(calls).hasValue(1);
+  }
+
+  @Test
   void isFullAtItsLimitUntilSomethingIsDeleted() {
     DataMemory.Share share = shard(0, 99, "n0");
     assertThat(isFull(0)).isFalse();
