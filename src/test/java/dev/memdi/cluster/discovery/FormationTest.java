@@ -174,13 +174,13 @@ class FormationTest {
   void simulationNoticesAMistakeInTheRule(FormationBug bug) {
     long notedSeed =
         switch (bug) {
-          case DOES_NOT_WAIT -> 33;
-          case ASKS_FOR_NO_AGREEMENT -> 592;
-          case OVERLOOKS_CLUSTERS -> 34;
+          case DOES_NOT_WAIT -> 195;
+          case ASKS_FOR_NO_AGREEMENT -> 3946;
+          case OVERLOOKS_CLUSTERS -> 373;
           case NEEDS_NO_MAJORITY -> 2675;
           case FORGETS_ITS_CLUSTER, DOES_NOT_ASK_FOR_THE_VOTERS -> 237;
           case LETS_THE_NUMBER_DECIDE -> 382;
-          case GOES_BY_THE_OLDEST_LOG -> 3041;
+          case GOES_BY_THE_OLDEST_LOG -> 1167;
           case NONE -> throw new AssertionError(bug);
         };
     new PlantedBug(bug.name(), "two clusters", notedSeed)
