@@ -60,7 +60,7 @@ public final class KeyspaceEvents {
       watching.complete(null);
       whenWatching.run();
     } else if (watched) {
-      whenWatching.run();
+      var _ = watching.thenRun(whenWatching);
     } else {
       watching = new CompletableFuture<>();
       var _ = watching.thenRun(whenWatching);

@@ -37,6 +37,7 @@ import java.util.function.Consumer;
 public final class ConfigCommands {
   private static final String MIN_REPLICAS = "min-replicas-to-write";
 
+  private static final String EVENTS = "notify-keyspace-events";
   private static final String PASSWORD = "requirepass";
 
   private ConfigCommands() {}
@@ -67,7 +68,7 @@ public final class ConfigCommands {
           backend.live().redelivers(call.client().router().keyspace()) ? "yes" : "no";
       case MemoryParameters.LIMIT -> Long.toString(MemoryParameters.limit(call));
       case MemoryParameters.POLICY -> MemoryParameters.policy(call).text();
-      case "notify-keyspace-events" -> backend.events().classes().text();
+      case EVENTS -> backend.events().classes().text();
       default -> backend.parameters().value(row, backend.live());
     };
   }
@@ -137,7 +138,7 @@ public final class ConfigCommands {
       Runnable ok = () -> whenDone.accept(Reply.OK);
       Runnable last =
           wanted.containsKey(MIN_REPLICAS) ? () -> backend.minReplicas().refresh().thenRun(ok) : ok;
-      Runnable all = () -> backend.parameters().apply(backend, last);
+      Runnable all = () -> apply(backend, wanted.containsKey(EVENTS), last);
       for (var each : parameters.entrySet()) {
         Runnable next = all;
         all = () -> setParameter(call, each.getKey(), each.getValue(), whenDone, next);
@@ -150,6 +151,14 @@ public final class ConfigCommands {
       }
       all.run();
     });
+  }
+
+  /** Only a change of the notifications waits for the shards, which may have no leader. */
+  private static void apply(RespBackend backend, boolean changesEvents, Runnable next) {
+    backend.parameters().apply(backend, changesEvents ? next : () -> {});
+    if (!changesEvents) {
+      next.run();
+    }
   }
 
   /**
