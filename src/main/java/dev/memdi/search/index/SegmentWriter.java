@@ -50,6 +50,10 @@ final class SegmentWriter implements Closeable {
 
   private static final int MAX_SEGMENTS = 48;
   private static final int MAX_COMPOUND_MB = 64;
+
+  /** Below this size, the open segments take more heap than their content, so there are fewer. */
+  private static final int SMALL_BYTES = 256 << 10;
+
   private static final FieldType WITH_POSITIONS = new FieldType();
 
   static {
@@ -59,6 +63,7 @@ final class SegmentWriter implements Closeable {
   }
 
   private final Executor merges;
+  private final TieredMergePolicy policy;
   private final IndexWriter writer;
   private final Tokens tokens = new Tokens();
   private final List<@Nullable IndexedDocument> byId = new ArrayList<>();
@@ -74,12 +79,11 @@ final class SegmentWriter implements Closeable {
   SegmentWriter(Executor merges, @Nullable Path path) throws IOException {
     this.merges = merges;
     // A merge needs room for a copy of its segments, so those on the heap stay small.
-    var policy =
+    policy =
         new TieredMergePolicy()
             .setMaxMergedSegmentMB(path == null ? 64 : 2048)
             .setFloorSegmentMB(0.25)
-            .setDeletesPctAllowed(30)
-            .setSegmentsPerTier(4);
+            .setDeletesPctAllowed(30);
     // Each file is one mapping, and Linux allows a process 65,530 of them.
     policy.setNoCFSRatio(path == null ? 0 : 1);
     policy.setMaxCFSSegmentSizeMB(MAX_COMPOUND_MB);
@@ -109,6 +113,7 @@ final class SegmentWriter implements Closeable {
       writer.addDocument(fields(content));
     }
     hasAdded = true;
+    policy.setSegmentsPerTier(bytes < SMALL_BYTES ? 2 : 4);
     if (writer.ramBytesUsed() > maxBuffered) {
       reopen();
     }
