@@ -340,7 +340,13 @@
       <classifier>linux64</classifier>
       <optional>true</optional>
     </dependency>
-    <!-- Search indexes. The second jar has the stemmer. -->
+    <!-- Regular expressions in JSON paths. Logs are replayed, so a new version must match alike. -->
+    <dependency>
+      <groupId>com.google.re2j</groupId>
+      <artifactId>re2j</artifactId>
+      <version>1.8</version>
+    </dependency>
+    <!-- Search indexes. The second jar has the stemmers. -->
     <dependency>
       <groupId>org.apache.lucene</groupId>
       <artifactId>lucene-core</artifactId>

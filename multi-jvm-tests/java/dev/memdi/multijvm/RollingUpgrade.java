@@ -133,6 +133,9 @@ abstract class RollingUpgrade {
     create(isFirst ? upgraded : last, created, "shards=1");
     application.ask("features %1$s %1$s/".formatted(created));
     useSeveralShards(upgraded, hasAllTypes || upgraded == last);
+    if (hasSearch) {
+      useNewOptions(upgraded, upgraded == last);
+    }
     useDocuments(upgraded, hasSearch || upgraded == last);
     if (hasSearch || upgraded == last) {
       useSearch(upgraded);
@@ -198,6 +201,23 @@ abstract class RollingUpgrade {
     for (Node asked : List.of(cluster.nodes().getFirst(), cluster.nodes().getLast())) {
       assertThat(Commands.memdi(asked, "import", "--replace", file.toString()).text())
           .contains("upgrade all nodes first. Nothing was changed");
+    }
+  }
+
+  /**
+   * The filters of paths keep their results until the last node, and the new options wait for it.
+   */
+  private static void useNewOptions(Node upgraded, boolean isLast) {
+    assertThat(call(upgraded, "JSON.SET lists $ [[1,2],[1]]")).isEqualTo("+OK");
+    String filter = "JSON.GET lists $[?@[*]==1]";
+    String create = "FT.CREATE german PREFIX 1 de: LANGUAGE german SCHEMA t TEXT";
+    if (isLast) {
+      Await.value("the new options", () -> call(upgraded, create), "+OK"::equals);
+      assertThat(call(upgraded, filter)).isEqualTo("[[1,2],[1]]");
+    } else {
+      assertThat(call(upgraded, filter)).isEqualTo("[[1]]");
+      assertThat(List.of(create, "FT.SEARCH shops * INKEYS 1 k", "FT.CONFIG SET DEFAULT_DIALECT 2"))
+          .allSatisfy(command -> assertThat(call(upgraded, command)).contains("upgrade all nodes"));
     }
   }
 

@@ -70,6 +70,8 @@ record CommandRules(List<String> rules, List<RuledCommand> table) {
             : hasAllKeys(new Grants(all)) // for backups, and to drop keyspaces
                 && allowed.contains("flushall")
                 && table.stream()
+                    .filter(
+                        it -> !it.name().equals("ft.config|set")) // -@search denies only searches
                     .noneMatch(it -> it.need() == Need.OPERATE && denied.contains(it.name()));
     // every role may send INFO, but gets only a part without this verb
     User ofStatus = byGrants.grants().allows(Verb.STATUS) ? byGrants : User.NOBODY;

@@ -8,6 +8,7 @@ import dev.memdi.api.feature.Feature;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * A command on keys, declared in one line such as {@code read("llen", 2, ListCommands::length,
@@ -37,6 +38,11 @@ public record DataCommand(
 
     /** What all nodes need for these arguments, besides the feature of the command. */
     default Feature featureOf(List<Bytes> arguments) {
+      return Feature.COMMANDS;
+    }
+
+    /** What corrects the result for these arguments. It runs as before while a node lacks that. */
+    default Feature correctionOf(List<Bytes> arguments) {
       return Feature.COMMANDS;
     }
   }
@@ -131,6 +137,16 @@ public record DataCommand(
 
   /** The step that runs this command. Throws the command's error if the arguments name no key. */
   public Step.Call step(List<Bytes> arguments, int database, long epochMillis, long seed) {
+    return step(arguments, database, epochMillis, seed, _ -> true);
+  }
+
+  /** The same in a cluster whose nodes all have the features that {@code isOnAll} accepts. */
+  public Step.Call step(
+      List<Bytes> arguments,
+      int database,
+      long epochMillis,
+      long seed,
+      Predicate<Feature> isOnAll) {
     checkArity(arguments);
     List<KeySpec.Use> uses = keys.find(arguments);
     if (uses.isEmpty()) {
@@ -142,7 +158,9 @@ public record DataCommand(
     for (int i = 0; i < positions.length; i++) {
       positions[i] = uses.get(i).position();
     }
-    int level = feature.and(action.featureOf(arguments)).level();
+    Feature needed = feature.and(action.featureOf(arguments));
+    Feature corrected = needed.and(action.correctionOf(arguments));
+    int level = corrected != needed && isOnAll.test(corrected) ? corrected.level() : needed.level();
     return new Step.Call(
         new CommandCall(arguments, List.of(positions), database, epochMillis, seed, level),
         has(Trait.WRITE));

@@ -56,6 +56,14 @@ public record SettingRow(
         scope, key, Optional.empty(), List.of(), text -> text, _ -> "", Feature.STRINGS, false);
   }
 
+  /** No configuration file has these keys. */
+  static SettingRow ofCatalog(
+      Scope scope, String names, UnaryOperator<String> parser, Object initial) {
+    return row(scope, "memdi.redis." + names.split(" ", 2)[0])
+        .redis(names, parser, _ -> initial)
+        .needs(Feature.CATALOG_PARAMETERS);
+  }
+
   SettingRow atLeast(Minimum min) {
     return new SettingRow(
         scope, key, Optional.of(min), names, parser, reader, feature, needsStatus);

@@ -24,7 +24,7 @@ public final class SettingTable {
   private static final UnaryOperator<String> SWITCH = RedisValues::yesOrNo;
   private static final UnaryOperator<String> TEXT = UnaryOperator.identity();
 
-  public static final List<SettingRow> ROWS =
+  private static final List<SettingRow> OF_CORE =
       List.of(
           row(Scope.CLUSTER, "memdi.placement.balance"),
           row(Scope.CLUSTER, "memdi.placement.replace-in-memory-after"),
@@ -107,22 +107,17 @@ public final class SettingTable {
           noEffect("zset-max-listpack-entries zset-max-ziplist-entries", COUNT, 128),
           noEffect("zset-max-listpack-value zset-max-ziplist-value", BYTES, 64));
 
+  public static final List<SettingRow> ROWS =
+      Stream.concat(OF_CORE.stream(), SearchParameters.BY_EARLIER_NAME.values().stream()).toList();
+
   private SettingTable() {}
 
   private static SettingRow parameter(String name, UnaryOperator<String> parser, long initial) {
-    return ofCatalog(Scope.PARAMETER, name, parser, initial);
+    return SettingRow.ofCatalog(Scope.PARAMETER, name, parser, initial);
   }
 
   private static SettingRow noEffect(String names, UnaryOperator<String> parser, Object initial) {
-    return ofCatalog(Scope.NO_EFFECT, names, parser, initial);
-  }
-
-  /** No configuration file has these keys. */
-  private static SettingRow ofCatalog(
-      Scope scope, String names, UnaryOperator<String> parser, Object initial) {
-    return row(scope, "memdi.redis." + names.split(" ", 2)[0])
-        .redis(names, parser, _ -> initial)
-        .needs(Feature.CATALOG_PARAMETERS);
+    return SettingRow.ofCatalog(Scope.NO_EFFECT, names, parser, initial);
   }
 
   /** The row of a parameter of Redis, by one of its names in lower case. */

@@ -14,6 +14,15 @@ public final class JsonPath {
   public static final JsonPath ROOT = new JsonPath(Bytes.utf8("."), List.of());
 
   private static final int STEPS_PER_SELECTOR = 16;
+  private static final int FEW_VALUES = 1024;
+
+  /** What the filters of a path may do. */
+  public enum Filters {
+    /** As in memdi 0.4: no {@code =~}, and only operands with a single value are compared. */
+    OF_SINGLE_VALUES,
+    WITHOUT_PATTERNS,
+    ALL
+  }
 
   /** A union of selectors. After {@code ..} it applies to a value and all its descendants. */
   record Segment(boolean descends, List<PathSelector> selectors) {}
@@ -28,7 +37,12 @@ public final class JsonPath {
 
   /** Throws {@link DocumentException} if the path is invalid. */
   public static JsonPath parse(Bytes text) {
-    return new JsonPath(text, new JsonPathParser(text).parse());
+    return parse(text, Filters.ALL, DocumentBudget.UNLIMITED);
+  }
+
+  /** Like {@link #parse(Bytes)}, within a budget for its regular expressions. */
+  public static JsonPath parse(Bytes text, Filters filters, DocumentBudget budget) {
+    return new JsonPath(text, new JsonPathParser(text, filters, budget).parse());
   }
 
   /** Whether a path has a filter, if it is valid. Unlike parsing, this allocates nothing. */
@@ -104,6 +118,21 @@ public final class JsonPath {
         root,
         match -> {
           root.budget().hold(DocumentBudget.ITEM_BYTES);
+          return found.add(match);
+        });
+    return found;
+  }
+
+  /** All values of an operand. Most have one, whose memory is free again at once. */
+  static List<JsonValue> findAll(List<Segment> segments, JsonValue from, JsonValue root) {
+    List<JsonValue> found = new ArrayList<>(1);
+    visit(
+        segments,
+        0,
+        from,
+        root,
+        match -> {
+          root.budget().hold(found.size() < FEW_VALUES ? 0 : DocumentBudget.ITEM_BYTES);
           return found.add(match);
         });
     return found;

@@ -4,6 +4,9 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 
 /** Parses a path by recursive descent. */
 final class JsonPathParser {
@@ -16,11 +19,17 @@ final class JsonPathParser {
   private static final long MAX_INDEX = Integer.MAX_VALUE;
 
   private final byte[] in;
+  private final JsonPath.Filters allowed;
+  private final boolean comparesAny;
+  private final DocumentBudget budget;
   private int at;
   private int filters;
   private int parentheses;
 
-  JsonPathParser(Bytes text) {
+  JsonPathParser(Bytes text, JsonPath.Filters allowed, DocumentBudget budget) {
+    this.allowed = allowed;
+    this.comparesAny = allowed != JsonPath.Filters.OF_SINGLE_VALUES;
+    this.budget = budget;
     this.in = text.array();
   }
 
@@ -161,27 +170,69 @@ final class JsonPathParser {
 
   private PathFilter comparison() {
     boolean isPath = peek() == '@' || peek() == '$';
-    PathFilter.Operand left = operand();
+    PathFilter.Operand left = operand(false);
     for (PathFilter.Operator operator : PathFilter.Operator.values()) {
       if (takeToken(operator.symbol)) {
-        return PathFilter.comparing(left, operator, operand());
+        return comparesAny
+            ? PathFilter.comparingAny(left, operator, operand(true))
+            : PathFilter.comparing(left, operator, operand(true));
       }
     }
     if (takeToken("=~")) {
-      at -= 2;
-      throw unsupported("regular expressions (=~) are not supported: use a comparison");
+      return matching(left);
     } else if (!isPath) {
       throw error("expected a comparison");
     }
     return (current, root) -> !left.find(current, root).isEmpty();
   }
 
-  private PathFilter.Operand operand() {
+  private PathFilter matching(PathFilter.Operand left) {
+    if (allowed != JsonPath.Filters.ALL) {
+      at -= 2;
+      throw unsupported(
+          comparesAny
+              ? "regular expressions (=~) are not supported in indexes and searches"
+              : "regular expressions (=~) need the upgrade of all nodes");
+    }
+    int start = at;
+    if (isAt("\"") || isAt("'")) {
+      PathPattern pattern =
+          PathPattern.compile(JsonValue.of(string(), budget).string(), start, budget);
+      return (current, root) -> left.find(current, root).stream().anyMatch(pattern::isIn);
+    }
+    PathFilter.Operand patterns = operand(true);
+    Map<Bytes, PathPattern> compiled = new ConcurrentSkipListMap<>(); // within the budget
+    return (current, root) -> {
+      for (JsonValue text : patterns.find(current, root)) {
+        if (text.kind() == JsonKind.STRING) {
+          PathPattern pattern =
+              compiled.computeIfAbsent(
+                  text.string(), it -> PathPattern.compile(it, start, root.budget()));
+          if (left.find(current, root).stream().anyMatch(pattern::isIn)) {
+            return true;
+          }
+        }
+      }
+      return false;
+    };
+  }
+
+  private boolean isAt(String token) {
+    boolean follows = takeToken(token);
+    at -= follows ? token.length() : 0;
+    return follows;
+  }
+
+  /** A test of existence needs no more than the first values. */
+  private PathFilter.Operand operand(boolean isCompared) {
     boolean isRelative = takeToken("@");
     if (isRelative || take('$')) {
       List<JsonPath.Segment> segments = new ArrayList<>(1);
       addSegments(segments);
-      PathFilter.Operand path = (current, root) -> JsonPath.findSome(segments, current, root, 2);
+      PathFilter.Operand path =
+          comparesAny && (isCompared || Stream.of("=", "!=", "<", ">").anyMatch(this::isAt))
+              ? (current, root) -> JsonPath.findAll(segments, current, root)
+              : (current, root) -> JsonPath.findSome(segments, current, root, 2);
       return isRelative ? path : PathFilter.atRoot(path);
     }
     Bytes literal = peek() == '"' || peek() == '\'' ? string() : scalar();

@@ -9,7 +9,7 @@ interface PathFilter {
 
   boolean accepts(JsonValue current, JsonValue root);
 
-  /** A literal or a path. Two matches are enough to tell that it has no single value. */
+  /** A literal or a path. */
   interface Operand {
     List<JsonValue> find(JsonValue current, JsonValue root);
   }
@@ -53,7 +53,9 @@ interface PathFilter {
       List<JsonValue> found = root.operands().get(path);
       if (found == null) {
         root.budget().hold(DocumentBudget.ITEM_BYTES);
-        found = path.find(root, root).stream().map(PathFilter::copyIfShort).toList();
+        found = path.find(root, root);
+        root.budget().hold((long) DocumentBudget.ITEM_BYTES * Math.max(0, found.size() - 2));
+        found = found.size() > 2 ? found : found.stream().map(PathFilter::copyIfShort).toList();
         root.operands().put(path, found);
       }
       return found;
@@ -65,7 +67,24 @@ interface PathFilter {
     return value.length() > MAX_COPIED_BYTES ? value : JsonValue.of(value.text(), value.budget());
   }
 
-  /** An operand without a single value is unequal to everything. */
+  /** Holds if any two values of the operands do. An operand without a value is unequal to all. */
+  static PathFilter comparingAny(Operand left, Operator operator, Operand right) {
+    return (current, root) -> {
+      List<JsonValue> all = left.find(current, root);
+      List<JsonValue> others = right.find(current, root);
+      for (JsonValue a : all) {
+        for (JsonValue b : others) {
+          if (operator.holds(a, b)) {
+            return true;
+          }
+          root.budget().work(all.size() + others.size() > 2 ? STEPS_PER_CONDITION : 0);
+        }
+      }
+      return operator == Operator.UNEQUAL && (all.isEmpty() || others.isEmpty());
+    };
+  }
+
+  /** As memdi 0.4 does: an operand without a single value is unequal to everything. */
   static PathFilter comparing(Operand left, Operator operator, Operand right) {
     return (current, root) -> {
       List<JsonValue> a = left.find(current, root);

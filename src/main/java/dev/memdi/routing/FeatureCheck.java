@@ -18,6 +18,7 @@ import dev.memdi.command.control.ControlCodec;
 import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.search.shard.IndexCodec;
+import dev.memdi.search.shard.IndexRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -91,15 +92,25 @@ public final class FeatureCheck {
       case Operation.Call call -> Feature.ofCommand(call.call().level());
       case Operation.Exec exec
           when exec.steps().steps().stream().anyMatch(FeatureCheck::mayWriteDocument) ->
-          Feature.DOCUMENTS;
+          exec.steps().steps().stream()
+              .filter(FeatureCheck::mayWriteDocument)
+              .map(FeatureCheck::needed)
+              .reduce(Feature.DOCUMENTS, Feature::and);
       case Operation.Exec exec
           when exec.steps().steps().stream().anyMatch(FeatureCheck::isOnIndex) ->
-          Feature.SEARCH;
+          exec.steps().steps().stream()
+              .filter(FeatureCheck::isOnIndex)
+              .map(step -> IndexCommand.featureOf(((Step.Script) step).words()))
+              .reduce(Feature.SEARCH, Feature::and);
       case Operation.Exec exec when ControlCodec.isBlind(exec) -> Feature.ORDERED_PIPELINES;
       case Operation.Exec exec
           when exec.steps().steps().stream().anyMatch(FeatureCheck::isTraced) ->
           Feature.SCRIPT_TRACES;
-      case Operation.Fetch fetch when IndexCodec.isRequest(fetch) -> Feature.SEARCH;
+      case Operation.Fetch fetch when IndexCodec.isRequest(fetch) ->
+          IndexCodec.readRequest(fetch).body() instanceof IndexRequest.Search search
+                  && search.hasNewOptions()
+              ? Feature.SEARCH_OPTIONS
+              : Feature.SEARCH;
       case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ -> Feature.TRANSACTIONS;
       case SetRun _ -> Feature.SET_RUNS;
       case Operation.UnchangedSince _ -> Feature.UNCHANGED_SINCE;

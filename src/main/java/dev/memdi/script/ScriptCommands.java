@@ -154,7 +154,9 @@ final class ScriptCommands {
 
   private static ReplyValue onKeys(ScriptRun run, DataCommand command, List<Bytes> arguments) {
     ScriptTally.Calls calls = admit(run, command, arguments);
-    Step.Call step = command.step(arguments, run.database, run.epochMillis, run.random.nextLong());
+    Step.Call step =
+        command.step(
+            arguments, run.database, run.epochMillis, run.random.nextLong(), run.scripts.host::has);
     checkPermissions(run, run.request.permissions().refuse(step.call()));
     checkWrite(run, step.writes());
     if (step.writes()) {

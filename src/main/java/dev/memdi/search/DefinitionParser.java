@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -38,6 +39,10 @@ final class DefinitionParser {
     boolean isJson = false;
     List<Bytes> prefixes = List.of();
     double score = 1;
+    Language language = Language.ENGLISH;
+    Optional<Bytes> languageField = Optional.empty();
+    Optional<Bytes> scoreField = Optional.empty();
+    Set<IndexDefinition.Tuning> tunings = EnumSet.noneOf(IndexDefinition.Tuning.class);
     SortedSet<Bytes> stopWords = TextTokenizer.STOP_WORDS;
     while (!in.accept("SCHEMA")) {
       if (!in.hasNext()) {
@@ -48,10 +53,15 @@ final class DefinitionParser {
         case "ON" -> isJson = choice(option, "HASH", "JSON").equals("JSON");
         case "PREFIX" -> prefixes = list(option);
         case "SCORE" -> score = in.number(option);
-        case "LANGUAGE" -> choice(option, "ENGLISH");
+        case "SCORE_FIELD" -> scoreField = Optional.of(name(option));
+        case "LANGUAGE" -> language = Language.named(in.next(option));
+        case "LANGUAGE_FIELD" -> languageField = Optional.of(name(option));
         case "STOPWORDS" ->
             stopWords = new TreeSet<>(list(option).stream().map(TextTokenizer::lowerCase).toList());
-        default -> throw SearchException.unsupported("FT.CREATE option " + option);
+        default ->
+            tunings.add(
+                Optional.ofNullable(find(option, IndexDefinition.Tuning.values()))
+                    .orElseThrow(() -> SearchException.unsupported("FT.CREATE option " + option)));
       }
     }
     if (score > 1) {
@@ -59,7 +69,14 @@ final class DefinitionParser {
     }
     prefixes = prefixes.isEmpty() ? List.of(Bytes.EMPTY) : prefixes;
     stopWords = Collections.unmodifiableSortedSet(stopWords);
-    return addFields(new IndexDefinition(name, isJson, prefixes, score, stopWords, List.of()));
+    if (isJson) {
+      languageField.ifPresent(DocumentReader::path);
+      scoreField.ifPresent(DocumentReader::path);
+    }
+    var defaults = new DocumentDefaults(language, languageField, score, scoreField);
+    tunings = Collections.unmodifiableSet(tunings);
+    return addFields(
+        new IndexDefinition(name, isJson, prefixes, defaults, tunings, stopWords, List.of()));
   }
 
   IndexDefinition alter(IndexDefinition old) {
@@ -87,7 +104,13 @@ final class DefinitionParser {
     fields = List.copyOf(fields);
     IndexDefinition definition =
         new IndexDefinition(
-            old.name(), old.isJson(), old.prefixes(), old.score(), old.stopWords(), fields);
+            old.name(),
+            old.isJson(),
+            old.prefixes(),
+            old.defaults(),
+            old.tunings(),
+            old.stopWords(),
+            fields);
     checkSize(definition.arguments());
     return definition;
   }

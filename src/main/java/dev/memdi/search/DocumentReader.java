@@ -1,6 +1,7 @@
 package dev.memdi.search;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.document.DocumentBudget;
 import dev.memdi.document.DocumentException;
 import dev.memdi.document.JsonKind;
@@ -13,6 +14,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,8 @@ public final class DocumentReader {
 
   private final IndexDefinition definition;
   private final List<JsonPath> paths;
+  private final Selector language;
+  private final Selector score;
 
   /** Reads one value for {@code RETURN} or {@code LOAD}; null if the document lacks it. */
   public interface Selector {
@@ -39,11 +43,21 @@ public final class DocumentReader {
         definition.isJson()
             ? definition.fields().stream().map(field -> path(field.identifier())).toList()
             : List.of();
+    this.language = definition.defaults().languageField().map(this::atIdentifier).orElse(_ -> null);
+    this.score = definition.defaults().scoreField().map(this::atIdentifier).orElse(_ -> null);
+  }
+
+  private Selector atIdentifier(Bytes identifier) {
+    return definition.isJson()
+        ? first(path(identifier))
+        : document -> document.fields().apply(identifier);
   }
 
   /** Estimates the heap that the parsed paths take. */
   public long bytes() {
     long length = definition.fields().stream().mapToLong(it -> it.identifier().length()).sum();
+    length += definition.defaults().languageField().map(Bytes::length).orElse(0);
+    length += definition.defaults().scoreField().map(Bytes::length).orElse(0);
     return definition.isJson() ? BYTES_PER_PATH_BYTE * length : 0;
   }
 
@@ -52,7 +66,7 @@ public final class DocumentReader {
       throw new SearchException("A JSONPath is limited to " + MAX_PATH_BYTES + " bytes");
     }
     try {
-      return JsonPath.parse(text);
+      return JsonPath.parse(text, JsonPath.Filters.WITHOUT_PATTERNS, DocumentBudget.UNLIMITED);
     } catch (DocumentException e) {
       throw new SearchException(
           "Invalid JSONPath '" + SearchException.show(text) + "': " + e.getMessage());
@@ -73,11 +87,31 @@ public final class DocumentReader {
             "Field `" + SearchException.show(field.name()) + "`: " + e.getMessage());
       }
     }
+    if (definition.defaults().hasFields()) {
+      values.add(traits(document));
+    }
     return values;
   }
 
-  /** Selects a field of the schema by its name, or else any field of a hash or any JSON path. */
-  public Selector selector(Bytes name) {
+  /** As in Redis, a document with an unknown language or an invalid score has the default. */
+  public IndexedValue.Traits traits(SourceDocument document) {
+    DocumentDefaults defaults = definition.defaults();
+    return new IndexedValue.Traits(
+        Optional.ofNullable(language.read(document))
+            .flatMap(Language::find)
+            .orElse(defaults.language()),
+        Optional.ofNullable(score.read(document))
+            .map(SearchNumbers::parse)
+            .filter(number -> number >= 0 && number <= Float.MAX_VALUE)
+            .orElse(defaults.score()));
+  }
+
+  /**
+   * Selects a field of the schema by its name, or else any field of a hash or any JSON path.
+   *
+   * @param asArray whether a path gives a JSON array of all its matches, in place of the first
+   */
+  public Selector selector(Bytes name, boolean asArray) {
     IndexField field = definition.field(name);
     if (!definition.isJson()) {
       return document -> document.fields().apply(field == null ? name : field.identifier());
@@ -86,9 +120,38 @@ public final class DocumentReader {
     }
     JsonPath path = field == null ? path(name) : paths.get(field.position());
     if (path.isRoot()) {
-      return SourceDocument::text;
+      return document -> whole(document, asArray);
     }
+    return asArray ? document -> all(path, document) : first(path);
+  }
+
+  /** A whole JSON document, as {@link #selector} gives it. */
+  public static Bytes whole(SourceDocument document, boolean asArray) {
+    return asArray ? array(List.of(document.text())) : document.text();
+  }
+
+  private static Selector first(JsonPath path) {
     return document -> text(path.findFirst(new Budget().open(document, 1)));
+  }
+
+  private static @Nullable Bytes all(JsonPath path, SourceDocument document) {
+    Budget budget = new Budget();
+    List<Bytes> texts = new ArrayList<>();
+    for (JsonValue match : path.find(budget.open(document, 1))) {
+      texts.add(match.text());
+      budget.hold(texts.getLast().length());
+    }
+    return texts.isEmpty() ? null : array(texts);
+  }
+
+  private static Bytes array(List<Bytes> texts) {
+    ByteWriter out = new ByteWriter();
+    for (Bytes text : texts) {
+      out.putByte(out.size() == 0 ? '[' : ',');
+      out.putRaw(text.array(), 0, text.length());
+    }
+    out.putByte(']');
+    return out.toBytes();
   }
 
   private static @Nullable Bytes text(@Nullable JsonValue value) {
@@ -111,9 +174,13 @@ public final class DocumentReader {
       budget.hold(value == null ? 0 : value.length());
       return value == null ? null : List.of(value);
     }
+    List<JsonValue> matches = paths.get(field.position()).find(root);
+    if (field.type() == IndexField.Type.VECTOR) {
+      return blobs(field, matches, budget);
+    }
     List<JsonValue> scalars = new ArrayList<>();
     int arrays = 0;
-    for (JsonValue match : paths.get(field.position()).find(root)) {
+    for (JsonValue match : matches) {
       if (match.isArray()) {
         arrays++;
         scalars.addAll(match.children());
@@ -123,11 +190,6 @@ public final class DocumentReader {
     }
     if (arrays == 0 && scalars.isEmpty()) {
       return null;
-    } else if (field.type() == IndexField.Type.VECTOR) {
-      if (arrays > 1) {
-        throw SearchException.unsupported("more than one vector in a field");
-      }
-      return List.of(blob(field, scalars));
     }
     List<Bytes> elements = new ArrayList<>(scalars.size());
     for (JsonValue scalar : scalars) {
@@ -153,6 +215,25 @@ public final class DocumentReader {
     }
   }
 
+  /** A path may match the numbers of one vector, several vectors, or an array of vectors. */
+  private static @Nullable List<Bytes> blobs(
+      IndexField field, List<JsonValue> matches, Budget budget) {
+    List<JsonValue> values = matches.stream().filter(it -> it.kind() != JsonKind.NULL).toList();
+    if (values.stream().noneMatch(JsonValue::isArray)) {
+      return values.isEmpty() ? null : List.of(blob(field, values));
+    }
+    List<Bytes> blobs = new ArrayList<>();
+    for (JsonValue value : values) {
+      List<JsonValue> items = value.isArray() ? value.children() : List.of(value);
+      boolean isNested = !items.isEmpty() && items.stream().allMatch(JsonValue::isArray);
+      for (JsonValue vector : isNested ? items : List.of(value)) {
+        budget.hold(DocumentBudget.ITEM_BYTES + (long) field.vector().storedLength());
+        blobs.add(blob(field, isNested ? vector.children() : items));
+      }
+    }
+    return blobs;
+  }
+
   private static Bytes blob(IndexField field, List<JsonValue> numbers) {
     VectorOptions vector = field.vector();
     if (numbers.size() != vector.dimensions()) {
@@ -163,11 +244,7 @@ public final class DocumentReader {
     ByteBuffer buffer = ByteBuffer.wrap(blob).order(ByteOrder.LITTLE_ENDIAN);
     for (JsonValue number : numbers) {
       checkKind(field.type(), number.kind());
-      if (vector.type() == VectorOptions.ElementType.FLOAT32) {
-        buffer.putFloat((float) number.number());
-      } else {
-        buffer.putDouble(number.number());
-      }
+      vector.type().write(number.number(), buffer);
     }
     return Bytes.wrap(blob);
   }
@@ -178,7 +255,8 @@ public final class DocumentReader {
       case TEXT -> new IndexedValue.Texts(elements, sortKey(field, elements));
       case NUMERIC -> new IndexedValue.Numbers(elements.stream().map(e -> number(e)).toList());
       case GEO -> new IndexedValue.Points(elements.stream().map(e -> point(e)).toList());
-      case VECTOR -> new IndexedValue.Vector(field.vector().checked(elements.getFirst()));
+      case VECTOR ->
+          new IndexedValue.Vectors(elements.stream().map(field.vector()::checked).toList());
     };
   }
 
@@ -199,7 +277,7 @@ public final class DocumentReader {
       for (int end = 0; end <= string.length(); end++) {
         if (end == string.length() || string.at(end) == field.separator().at(0)) {
           budget.hold(DocumentBudget.ITEM_BYTES + (long) end - start);
-          tags.add(field.tag(trim(string, start, end)));
+          tags.add(field.tag(TextTokenizer.trim(string, start, end)));
           start = end + 1;
         }
       }
@@ -208,16 +286,6 @@ public final class DocumentReader {
       tags.remove(Bytes.EMPTY);
     }
     return List.copyOf(tags);
-  }
-
-  private static Bytes trim(Bytes text, int from, int to) {
-    while (from < to && TextTokenizer.isSpace(text.at(from))) {
-      from++;
-    }
-    while (from < to && TextTokenizer.isSpace(text.at(to - 1))) {
-      to--;
-    }
-    return Bytes.copyOf(text.array(), from, to);
   }
 
   private static double number(Bytes text) {
@@ -229,17 +297,11 @@ public final class DocumentReader {
   }
 
   private static IndexedValue.Point point(Bytes text) {
-    for (int i = 0; i < text.length(); i++) {
-      if (text.at(i) == ',' || text.at(i) == ' ') {
-        double latitude = SearchNumbers.parse(trim(text, i + 1, text.length()));
-        var point = new IndexedValue.Point(SearchNumbers.parse(trim(text, 0, i)), latitude);
-        if (point.isValid()) {
-          return point;
-        }
-        break;
-      }
+    IndexedValue.Point point = IndexedValue.Point.parse(text);
+    if (point == null) {
+      throw new SearchException("invalid geo value: expected longitude,latitude");
     }
-    throw new SearchException("invalid geo value: expected longitude,latitude");
+    return point;
   }
 
   /**

@@ -3,23 +3,36 @@ package dev.memdi.search;
 import dev.memdi.api.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What {@code FT.CREATE} defines.
  *
  * @param prefixes at least one; the empty prefix covers all keys
- * @param score the factor of each document's score
  * @param stopWords in lower case
  */
 public record IndexDefinition(
     Bytes name,
     boolean isJson,
     List<Bytes> prefixes,
-    double score,
+    DocumentDefaults defaults,
+    Set<Tuning> tunings,
     SortedSet<Bytes> stopWords,
     List<IndexField> fields) {
+  /**
+   * The options that save memory in Redis, at the cost of some queries. They have no effect here.
+   */
+  public enum Tuning {
+    NOFREQS,
+    NOFIELDS,
+    NOOFFSETS,
+    NOHL,
+    MAXTEXTFIELDS
+  }
 
   /** Parses the arguments of {@code FT.CREATE}, from the index's name on. */
   public static IndexDefinition parse(List<Bytes> arguments) {
@@ -29,6 +42,30 @@ public record IndexDefinition(
   /** Applies the arguments of {@code FT.ALTER} that follow the index's name. */
   public IndexDefinition alter(List<Bytes> arguments) {
     return new DefinitionParser(arguments).alter(this);
+  }
+
+  /**
+   * Whether the arguments of a definition or of its change may have an option that memdi 0.4 can't
+   * parse. A prefix with such a name counts too.
+   */
+  public static boolean mayHaveNewOptions(List<Bytes> arguments) {
+    List<String> words = arguments.stream().map(SearchArguments::keywordOf).toList();
+    Set<String> options = new TreeSet<>(List.of("LANGUAGE_FIELD", "SCORE_FIELD"));
+    Stream.of(Tuning.values()).map(Tuning::name).forEach(options::add);
+    int schema = words.lastIndexOf("SCHEMA");
+    for (int at = 0; at + 1 < words.size(); at++) {
+      String next = words.get(at + 1);
+      boolean isNew =
+          switch (words.get(at)) {
+            case "LANGUAGE" -> at < schema && !next.equals("ENGLISH");
+            case "TYPE" -> List.of("FLOAT16", "BFLOAT16", "INT8", "UINT8").contains(next);
+            default -> at < schema && options.contains(words.get(at));
+          };
+      if (isNew) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The field with this name in queries. */
@@ -59,7 +96,13 @@ public record IndexDefinition(
     List<Bytes> words = new ArrayList<>();
     add(words, name, "ON", isJson ? "JSON" : "HASH", "PREFIX", prefixes.size());
     words.addAll(prefixes);
-    add(words, "SCORE", score);
+    add(words, "SCORE", defaults.score());
+    defaults.scoreField().ifPresent(field -> add(words, "SCORE_FIELD", field));
+    if (defaults.language() != Language.ENGLISH) {
+      add(words, "LANGUAGE", defaults.language());
+    }
+    defaults.languageField().ifPresent(field -> add(words, "LANGUAGE_FIELD", field));
+    add(words, tunings.toArray());
     if (!hasDefaultStopWords()) {
       add(words, "STOPWORDS", stopWords.size());
       words.addAll(stopWords);

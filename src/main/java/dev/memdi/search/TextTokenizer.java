@@ -1,6 +1,7 @@
 package dev.memdi.search;
 
 import dev.memdi.api.Bytes;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Splits a text into words in lower case, by Redis' rules. Each ASCII character other than a
  * letter, a digit or an underscore separates words, unless a backslash precedes it.
+ *
+ * <p>Chinese has no spaces. Each pair of adjacent ideographs is a word there, and so is a lone one.
+ * All punctuation separates.
  */
 public final class TextTokenizer {
   private static final String ENGLISH =
@@ -19,26 +23,35 @@ public final class TextTokenizer {
           + " there these they this to was will with";
 
   static final SortedSet<Bytes> STOP_WORDS =
-      Collections.unmodifiableSortedSet(new TreeSet<>(words(Bytes.utf8(ENGLISH), Set.of())));
+      Collections.unmodifiableSortedSet(
+          new TreeSet<>(words(Bytes.utf8(ENGLISH), Set.of(), Language.ENGLISH)));
 
   /** Decoding needs many times the memory of a text. */
   private static final int MAX_DECODED_BYTES = 64 << 10;
 
   private final byte[] text;
   private final Set<Bytes> stopWords;
+  private final boolean isChinese;
   private int at;
+  private int start;
+  private int end;
 
-  public TextTokenizer(Bytes text, Set<Bytes> stopWords) {
+  public TextTokenizer(Bytes text, Set<Bytes> stopWords, Language language) {
     this.text = text.array();
+    this.isChinese = language == Language.CHINESE;
     this.stopWords = stopWords;
   }
 
   /** The next word that is no stop word; null at the end. */
   public @Nullable Bytes next() {
     while (at < text.length) {
-      int start = at;
-      int end = endOfWord(text, start);
-      at = end + 1;
+      start = at;
+      if (isChinese) {
+        takeChinese();
+      } else {
+        end = endOfWord(text, start);
+        at = end + 1;
+      }
       if (end > start) {
         Bytes word = lowerCase(unescape(text, start, end));
         if (!stopWords.contains(word)) {
@@ -49,9 +62,57 @@ public final class TextTokenizer {
     return null;
   }
 
+  /** The offset of the last word in the text. */
+  public int start() {
+    return start;
+  }
+
+  /** The offset behind the last word. In Chinese, the next word may start before it. */
+  public int end() {
+    return end;
+  }
+
+  private void takeChinese() {
+    if (isIdeographAt(text, start)) {
+      int second = behind(start);
+      end = isIdeographAt(text, second) ? behind(second) : second;
+      at = isIdeographAt(text, end) ? second : end;
+      return;
+    }
+    end = start;
+    while (isWordAt(text, end) && (text[end] >= 0 || isAlphabetic(letterAt(text, end)))) {
+      end = behind(text[end] == '\\' ? end + 1 : end);
+    }
+    at = end > start ? end : behind(start);
+  }
+
+  private static boolean isAlphabetic(int letter) {
+    return !Character.isIdeographic(letter)
+        && (Character.isLetterOrDigit(letter)
+            || Character.getType(letter) == Character.NON_SPACING_MARK);
+  }
+
+  public static boolean isIdeographAt(byte[] text, int at) {
+    return at < text.length && text[at] < 0 && Character.isIdeographic(letterAt(text, at));
+  }
+
+  private static int letterAt(byte[] text, int at) {
+    return new String(text, at, Math.min(4, text.length - at), StandardCharsets.UTF_8)
+        .codePointAt(0);
+  }
+
+  /** The offset of the next character. */
+  private int behind(int offset) {
+    int next = offset + 1;
+    while (next < text.length && (text[next] & 0xc0) == 0x80) {
+      next++;
+    }
+    return next;
+  }
+
   /** All words at once, which take many times the memory of the text. */
-  public static List<Bytes> words(Bytes text, Set<Bytes> stopWords) {
-    TextTokenizer tokenizer = new TextTokenizer(text, stopWords);
+  public static List<Bytes> words(Bytes text, Set<Bytes> stopWords, Language language) {
+    TextTokenizer tokenizer = new TextTokenizer(text, stopWords, language);
     List<Bytes> words = new ArrayList<>();
     for (Bytes word = tokenizer.next(); word != null; word = tokenizer.next()) {
       words.add(word);
@@ -78,6 +139,17 @@ public final class TextTokenizer {
 
   public static boolean isSpace(int letter) {
     return letter == ' ' || (letter >= '\t' && letter <= '\r');
+  }
+
+  /** Copies a range without the spaces around it. */
+  static Bytes trim(Bytes text, int from, int to) {
+    while (from < to && isSpace(text.at(from))) {
+      from++;
+    }
+    while (from < to && isSpace(text.at(to - 1))) {
+      to--;
+    }
+    return Bytes.copyOf(text.array(), from, to);
   }
 
   /** Copies a range without the backslashes that escape another byte. */

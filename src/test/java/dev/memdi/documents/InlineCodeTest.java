@@ -38,6 +38,7 @@ class InlineCodeTest {
           "PFDEBUG",
           "PFSELFTEST",
           "REFCOUNT",
+          "SKIPINITIALSCAN",
           "GETKEYSINSLOT",
           "REPLICAOF",
           "SCRIPT DEBUG",

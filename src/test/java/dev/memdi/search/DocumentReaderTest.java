@@ -11,9 +11,12 @@ import dev.memdi.search.IndexedValue.Point;
 import dev.memdi.search.IndexedValue.Points;
 import dev.memdi.search.IndexedValue.Tags;
 import dev.memdi.search.IndexedValue.Texts;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DocumentReaderTest {
   private static final String VECTOR = "VECTOR FLAT 6 DIM 2 DISTANCE_METRIC L2 TYPE FLOAT32";
@@ -41,6 +44,30 @@ class DocumentReaderTest {
   }
 
   @Test
+  void pathMayMatchSeveralVectors() {
+    var both = new IndexedValue.Vectors(words("\0\0\0@\0\0\0\0 \0\0\0\0\0\0\0@"));
+    assertThat(ofJson("$[*] " + VECTOR, "[[2,0],null,[0,2]]")).isEqualTo(both);
+    assertThat(ofJson("$ " + VECTOR, "[[2,0],[0,2]]")).isEqualTo(both);
+    assertThat(ofJson("$..v " + VECTOR, "[{'v':[2,0]},{'v':[0,2]}]")).isEqualTo(both);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "FLOAT16, 003c00c1, '[1,-2.5]'",
+    "BFLOAT16, 803f20c0, '[1.001,-2.5]'",
+    "INT8, 01fe, '[1,-2]'",
+    "UINT8, 01fe, '[1,254]'"
+  })
+  void smallElementsBecomeFloats(String type, String blob, String json) {
+    String field = VECTOR.replace("FLOAT32", type);
+    IndexedValue floats = ofJson("$ " + VECTOR, json.replace("1.001", "1"));
+    var hash = SourceDocument.hash(_ -> Bytes.wrap(HexFormat.of().parseHex(blob)));
+
+    assertThat(reader("SCHEMA f " + field).values(hash)).containsExactly(floats);
+    assertThat(ofJson("$ " + field, json)).isEqualTo(floats);
+  }
+
+  @Test
   void badValueFailsTheDocument() {
     for (String number : List.of("", "nan", "1d", "1 ", "1e")) {
       assertFails(() -> ofHash("NUMERIC", number), "Field `f`: invalid numeric");
@@ -52,7 +79,10 @@ class DocumentReaderTest {
     assertFails(() -> ofJson("$ " + VECTOR, "[1]"), "but got 1");
     assertFails(() -> ofJson("$ " + VECTOR, "[1,null]"), "JSON null");
     assertFails(() -> ofJson("$ " + VECTOR, "[1,1e39]"), "finite");
-    assertFails(() -> ofJson("$[*] " + VECTOR, "[[1],[2]]"), "more than one vector");
+    assertFails(() -> ofJson("$[*] " + VECTOR, "[[1,2],[2]]"), "but got 1");
+    assertFails(() -> ofJson("$ " + VECTOR.replace("FLOAT32", "INT8"), "[1,128]"), "of INT8");
+    assertFails(() -> ofJson("$ " + VECTOR.replace("FLOAT32", "UINT8"), "[1,0.5]"), "of UINT8");
+    assertFails(() -> ofJson("$ " + VECTOR.replace("FLOAT32", "FLOAT16"), "[1,7e4]"), "finite");
     assertFails(() -> ofJson("$ NUMERIC", "'1'"), "JSON string");
     assertFails(() -> ofJson("$ TEXT", "{}"), "JSON object");
   }
@@ -64,7 +94,7 @@ class DocumentReaderTest {
     assertFails(() -> ofHash("TAG", ",".repeat(400_000)), "too many values");
     String largest = "[" + "-0.012345678901234567,".repeat(32_767) + "1]";
     assertThat(ofJson("$ " + VECTOR.replace("DIM 2", "DIM 32768"), largest))
-        .isInstanceOf(IndexedValue.Vector.class);
+        .isInstanceOf(IndexedValue.Vectors.class);
   }
 
   @Test
@@ -72,11 +102,13 @@ class DocumentReaderTest {
     DocumentReader reader = reader("ON JSON SCHEMA $.a[*] AS x TAG");
     SourceDocument document = json("{'a':['P','q'],'b':[1.50],'c':true,'d':null}");
     assertThat(words("x $.b $.c"))
-        .map(name -> reader.selector(name).read(document))
+        .map(name -> reader.selector(name, false).read(document))
         .isEqualTo(words("P [1.50] 1"));
-    assertThat(words("a $.d $.e")).allMatch(name -> reader.selector(name).read(document) == null);
+    assertThat(words("a $.d $.e"))
+        .allMatch(name -> reader.selector(name, false).read(document) == null);
     assertThat(words("x f other"))
-        .map(name -> reader("SCHEMA f AS x TAG").selector(name).read(SourceDocument.hash(f -> f)))
+        .map(name ->
+            reader("SCHEMA f AS x TAG").selector(name, false).read(SourceDocument.hash(f -> f)))
         .isEqualTo(words("f f other"));
   }
 

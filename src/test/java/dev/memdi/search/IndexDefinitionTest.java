@@ -75,11 +75,11 @@ class IndexDefinitionTest {
           i SCHEMA v VECTOR FLAT 2 DIM 3, are mandatory
           i SCHEMA v VECTOR FLAT 2 DIM 32769, Bad arguments for DIM
           i SCHEMA v VECTOR FLAT 2 M 3, M needs HNSW
-          i SCHEMA v VECTOR FLAT 2 TYPE INT8, INT8 is not supported
+          i SCHEMA v VECTOR FLAT 2 TYPE INT4, INT4 is not supported
           i SCHEMA v VECTOR SVS-VAMANA 0, SVS-VAMANA is not supported
           i SCHEMA a GEOSHAPE, GEOSHAPE is not supported
           i SCHEMA a TEXT PHONETIC dm:en, PHONETIC is not supported
-          i LANGUAGE german SCHEMA a TEXT, GERMAN is not supported
+          i LANGUAGE klingon SCHEMA a TEXT, No such language
           i SKIPINITIALSCAN SCHEMA a TEXT, SKIPINITIALSCAN is not supported
           """)
   void errorNamesTheFault(String arguments, String error) {

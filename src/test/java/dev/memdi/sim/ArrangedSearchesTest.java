@@ -349,7 +349,9 @@ class ArrangedSearchesTest {
     for (IndexRequest.Scoring scoring : IndexRequest.Scoring.values()) {
       for (int i = 0; i < 20; i++) {
         ModelQuery query = ModelQuery.draw(random);
-        String options = "DIALECT 2 WITHSCORES SCORER %s LIMIT %d 5 ".formatted(scoring, i % 3);
+        String options =
+            "DIALECT 2 WITHSCORES SCORER %s LIMIT %d 5 "
+                .formatted(scoring.name().replace('_', '.'), i % 3);
         String text =
             SearchRequests.fill(List.of("w%|w?", "w% ~w?", "w*", "w% -w?").get(i % 4), random);
         pages.add(run.await(SearchRequests.search(run.reads(), "hashes", text, options)));

@@ -11,6 +11,7 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.ReshardingRecord;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.catalog.CatalogFollower;
@@ -145,7 +146,9 @@ class AutoShardsTest {
   @Tag("long")
   void existingClusterInMemoryKeepsItsShardsInARollingUpgrade() {
     try (Run run = new Run(2, MEMORY, "8")) {
-      run.world.nodes().forEach(machine -> run.restart(machine, "8", LATEST - 1));
+      run.world
+          .nodes()
+          .forEach(machine -> run.restart(machine, "8", Feature.RESHARDING.level() - 1));
       run.call(run.world.node("n1"), SET);
       for (SimNode machine : run.world.nodes()) {
         run.await(() -> run.cluster.isWhole(3));

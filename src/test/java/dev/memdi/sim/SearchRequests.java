@@ -77,7 +77,7 @@ final class SearchRequests {
             .map(one ->
                 one.startsWith("FT.")
                     ? IndexCommand.step(words(one))
-                    : CommandSteps.step(words(one), 0, 1, 1))
+                    : CommandSteps.step(words(one), 0, 1, 1, _ -> true))
             .toList();
     return steps.size() == 1
         ? CommandSteps.operation(steps.getFirst())
@@ -104,7 +104,7 @@ final class SearchRequests {
 
   static SearchOptions parse(String query, String options) {
     return SearchOptions.parse(
-        Stream.concat(Stream.of(Bytes.utf8(query)), words(options).stream()).toList());
+        Stream.concat(Stream.of(Bytes.utf8(query)), words(options).stream()).toList(), 1);
   }
 
   static CompletableFuture<IndexAnswer.Hits> search(

@@ -386,7 +386,7 @@ class IndexFeedTest {
     assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(250_000);
 
     step(RandomCalls.of("JSON.SET d $.t \"y\""));
-    ask("i", SearchOptions.parse(words("@t:{y}", "RETURN", "1", "t")).search());
+    ask("i", SearchOptions.parse(words("@t:{y}", "RETURN", "1", "t"), 1).search());
     store.index(ALL);
     assertThat(lines(answers())).containsExactly("d t y");
   }
@@ -473,7 +473,7 @@ class IndexFeedTest {
   }
 
   private List<IndexAnswer.Body> answersDuringBuild(String... search) {
-    ask("i", SearchOptions.parse(words(search)).search());
+    ask("i", SearchOptions.parse(words(search), 1).search());
     store.index(3);
     assertThat(states()).containsExactly(IndexStatus.State.BUILDING);
     return answers();
@@ -934,7 +934,7 @@ class IndexFeedTest {
   }
 
   private static IndexRequest.Body query(String text) {
-    return SearchOptions.parse(words(text, "LIMIT", "0", "1000")).search();
+    return SearchOptions.parse(words(text, "LIMIT", "0", "1000"), 1).search();
   }
 
   private static List<Bytes> words(String... words) {

@@ -60,7 +60,10 @@ public enum Feature {
   KILL_BY_AGE(9, "CLIENT KILL MAXAGE"),
   RESHARDING(9, "resharding", Mode.LEADER),
   SEARCH(9, "search indexes", Mode.LEADER),
-  PIPELINED_COMMITS(9, "pipelined commits of scripts", Mode.LEADER);
+  PIPELINED_COMMITS(9, "pipelined commits of scripts", Mode.LEADER),
+  SEARCH_OPTIONS(10, "this option of search", Mode.LEADER),
+  SEARCH_PARAMETERS(10, "the parameters of search"),
+  PATH_FILTERS(10, "regular expressions and several values in the filters of paths", Mode.COMMANDS);
 
   private enum Mode {
     /** For all keyspaces. */

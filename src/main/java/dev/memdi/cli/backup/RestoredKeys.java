@@ -10,6 +10,7 @@ import dev.memdi.api.feature.Feature;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeClient.RefusedException;
 import dev.memdi.cli.client.Retry;
+import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.json.ImportLimitsJson;
 import dev.memdi.search.StoredIndex;
 import java.io.IOException;
@@ -91,10 +92,18 @@ public final class RestoredKeys {
 
   /** Asks for the route without a body first: a node may reset a connection with an unread body. */
   private void postStrings(List<Result.Entry> entries) throws IOException {
-    if (entries.stream().anyMatch(it -> StoredIndex.isKey(it.key().bytes())) && !hasSearch()) {
+    Optional<Feature> needed =
+        entries.stream()
+            .filter(it -> StoredIndex.isKey(it.key().bytes()))
+            .map(it ->
+                IndexCommand.featureOf(
+                    List.of(Bytes.utf8(IndexCommand.RESTORE.word()), it.value())))
+            .reduce(Feature::and);
+    if (needed.isPresent() && !has(needed.get())) {
       throw new RefusedException(
-          409, false, Feature.SEARCH.refusal().message(), "urn:memdi:impossible");
+          409, false, needed.get().refusal().message(), "urn:memdi:impossible");
     }
+
     String target = "/strings" + parameters + (hasLeaders ? "" : "&read=quorum");
     boolean hadRoute = hasStringsRoute;
     hasStringsRoute = false; // a retry may reach another node
@@ -113,9 +122,9 @@ public final class RestoredKeys {
   }
 
   /** An earlier release would store a definition as a plain string, perhaps in the wrong shard. */
-  private boolean hasSearch() throws IOException {
+  private boolean has(Feature ofSearch) throws IOException {
     try {
-      return Feature.SEARCH.isIn(node.get("/import", ImportLimitsJson.class).level());
+      return ofSearch.isIn(node.get("/import", ImportLimitsJson.class).level());
     } catch (RefusedException e) {
       if (e.isNotFound() || e.is("method-not-allowed")) {
         return false;

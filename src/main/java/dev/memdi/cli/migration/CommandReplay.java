@@ -466,11 +466,11 @@ final class CommandReplay implements RdbListener {
     return key;
   }
 
-  /** The node sets the time and the seed. */
+  /** The node sets the time, the seed and the feature level. */
   static Step step(int database, List<Bytes> arguments) {
     return ScriptCommand.of(arguments)
         .<Step>map(script -> script.step(arguments, new CommandContext.InShard(database, 0, 0)))
-        .orElseGet(() -> DataCommands.step(arguments, database, 0, 0));
+        .orElseGet(() -> DataCommands.step(arguments, database, 0, 0, _ -> false));
   }
 
   /** Returns the number of arguments if the option is not among them. */

@@ -12,6 +12,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.config.Limits;
 import dev.memdi.document.DocumentException;
 import dev.memdi.document.JsonPath;
@@ -118,7 +119,7 @@ final class LimitCheck implements ImportTarget {
 
   @Override
   public void changeIndex(List<Bytes> command) {
-    requireFeature(Feature.SEARCH);
+    requireFeature(IndexCommand.featureOf(command));
   }
 
   private boolean isLive(long expiresAt) {

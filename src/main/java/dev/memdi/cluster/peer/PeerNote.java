@@ -25,7 +25,8 @@ public record PeerNote(Topic topic, int kind, long number, Bytes name, Bytes bod
     /** A node that has no catalog asks for its list of keyspaces. */
     KEYSPACES,
     UNREADY_INDEXES,
-    OVERSIZED_INDEXES
+    OVERSIZED_INDEXES,
+    AGGREGATE_CURSORS
   }
 
   /** The publishers of larger messages pause while a queue is full. */

@@ -137,9 +137,12 @@ public final class Peers {
     return self;
   }
 
-  /** The first service of a topic stays: that of the first Redis server, if there are several. */
-  public void serve(Topic topic, Service service) {
-    services.putIfAbsent(topic, service);
+  /**
+   * The first service of a topic stays: that of the first Redis server, if there are several.
+   * Returns it.
+   */
+  public Service serve(Topic topic, Service service) {
+    return services.computeIfAbsent(topic, _ -> service);
   }
 
   /** The other nodes. */

@@ -6,6 +6,7 @@ import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
 import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
@@ -67,7 +68,9 @@ final class DocumentCall {
     budget.allowFor(text.length());
     budget.hold((long) COST_OF_PATH * text.length());
     budget.work((long) COST_OF_PATH / 4 * text.length());
-    return JsonPath.parse(text);
+    boolean isNew = Feature.PATH_FILTERS.isIn(in.context().level());
+    return JsonPath.parse(
+        text, isNew ? JsonPath.Filters.ALL : JsonPath.Filters.OF_SINGLE_VALUES, budget);
   }
 
   ParsedJson json(int at) {

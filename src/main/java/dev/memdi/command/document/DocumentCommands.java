@@ -27,6 +27,11 @@ public final class DocumentCommands {
     }
 
     @Override
+    public Feature correctionOf(List<Bytes> arguments) {
+      return action.correctionOf(arguments);
+    }
+
+    @Override
     public ReplyValue inResp3(List<Bytes> arguments, ReplyValue reply) {
       return converter.apply(reply);
     }
@@ -110,12 +115,32 @@ public final class DocumentCommands {
   }
 
   private DataCommand.Action of(Function<DocumentCall, ReplyValue> command) {
-    return (in, keys) -> {
-      try {
-        return command.apply(new DocumentCall(in, keys, layout));
-      } catch (DocumentException invalid) {
-        throw DocumentCall.errorOf(invalid);
+    return new DataCommand.Action() {
+      @Override
+      public ReplyValue run(Arguments in, Keys keys) {
+        try {
+          return command.apply(new DocumentCall(in, keys, layout));
+        } catch (DocumentException invalid) {
+          throw DocumentCall.errorOf(invalid);
+        }
+      }
+
+      @Override
+      public Feature correctionOf(List<Bytes> arguments) {
+        return hasFilter(arguments) ? Feature.PATH_FILTERS : Feature.DOCUMENTS;
       }
     };
+  }
+
+  /** Only paths are scanned, since values may be large. */
+  private static boolean hasFilter(List<Bytes> arguments) {
+    String name = Arguments.lower(arguments.getFirst());
+    int step = name.equals("json.mset") ? 3 : name.endsWith("get") ? 1 : arguments.size();
+    for (int at = 2; at < arguments.size(); at += step) {
+      if (JsonPath.hasFilter(arguments.get(at))) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -9,6 +9,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -42,6 +43,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** All commands on keys. A new group of commands needs a line here. */
@@ -144,10 +146,20 @@ public final class DataCommands {
 
   /** The step that runs a command. Throws {@link CommandException}. */
   public static Step.Call step(List<Bytes> arguments, int database, long epochMillis, long seed) {
+    return step(arguments, database, epochMillis, seed, _ -> true);
+  }
+
+  /** The same in a cluster whose nodes all have the features that {@code isOnAll} accepts. */
+  public static Step.Call step(
+      List<Bytes> arguments,
+      int database,
+      long epochMillis,
+      long seed,
+      Predicate<Feature> isOnAll) {
     if (arguments.isEmpty()) {
       throw new CommandException("ERR a command needs at least its name");
     }
-    return of(arguments).step(arguments, database, epochMillis, seed);
+    return of(arguments).step(arguments, database, epochMillis, seed, isOnAll);
   }
 
   /** The outcome of an {@link #operation}, with a {@link Result.Replied} if it is done. */

@@ -50,6 +50,7 @@ import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.command.NodeCursors;
 import dev.memdi.routing.memory.InputBudget;
+import dev.memdi.routing.search.AggregateCursors;
 import dev.memdi.routing.watch.LegacyWatches;
 import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.tls.ClientTls;
@@ -205,6 +206,8 @@ public final class RespEdge {
             new LegacyPolls(LegacyWatches.serve(channels.peers(), clock), threads.next()),
             new NodeParameters(),
             NodeCursors.of(system),
+            AggregateCursors.of(
+                channels.peers(), clock, ClientMemory.of(system, settings).aggregations()),
             new SessionNumbers(
                 new SecureRandom(), AdmissionStatus.of(system).seals(), clock.nanos()),
             new ConcurrentHashMap<>(),

@@ -60,7 +60,7 @@ public final class CommandSubmission {
       Consumer<Outcome> whenDone) {
     Step step;
     try {
-      step = CommandSteps.step(arguments, database, epochMillis, seed);
+      step = CommandSteps.step(arguments, database, epochMillis, seed, router::has);
       checkKeys(step.keys().size(), maxKeys);
       if (router.keyspace().isLeaderless()) {
         var command = new LeaderlessCommand(router, step.keys(), epochMillis, seed);

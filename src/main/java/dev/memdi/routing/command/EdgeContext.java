@@ -31,7 +31,7 @@ public interface EdgeContext extends CommandContext {
     if (command.action() instanceof Planner planner && planner.sendsSteps(this)) {
       return planner.plan(new Arguments(command.name(), arguments, this));
     }
-    Step.Call step = command.step(arguments, database(), epochMillis(), seed());
+    Step.Call step = command.step(arguments, database(), epochMillis(), seed(), this::has);
     if (router().keyspace().isLeaderless()) {
       throw new CommandException(FeatureCheck.CANNOT_MERGE);
     }

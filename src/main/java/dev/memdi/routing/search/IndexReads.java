@@ -127,8 +127,39 @@ public final class IndexReads {
 
   /** The number of matches, and the hits from the offset up to the search's limit. */
   public CompletableFuture<Hits> search(Bytes index, Search search, int offset) {
-    return attempt(index, 1, rounds -> page(rounds, search, offset))
+    return withBestScore(index, search)
+        .thenCompose(scaled -> attempt(index, 1, rounds -> page(rounds, scaled, offset)))
         .thenApply(this::withinOneReply);
+  }
+
+  /**
+   * {@code BM25STD.NORM} divides by the best score of all matches, which takes a search of its own.
+   */
+  private CompletableFuture<Search> withBestScore(Bytes index, Search search) {
+    if (search.query().scoring() != IndexRequest.Scoring.BM25STD_NORM) {
+      return CompletableFuture.completedFuture(search);
+    } else if (!search.content().scores()) { // the order is the same
+      return CompletableFuture.completedFuture(
+          search.with(search.query().scoredBy(IndexRequest.Scoring.BM25STD, 1)));
+    }
+    var best =
+        new Search(
+            search.query().scoredBy(IndexRequest.Scoring.BM25STD, 1),
+            new Order.ByRank(),
+            1,
+            new Content(true, false, List.of()),
+            Optional.empty());
+    return attempt(index, 1, rounds -> hits(rounds, best, _ -> best.content(), maxBytesEach))
+        .thenApply(found -> {
+          // The shards return all their nearest, and only the merge finds which of them match.
+          double score =
+              HitMerge.merge(found.shards(), best.order(), 0, Integer.MAX_VALUE).hits().stream()
+                  .mapToDouble(Hit::score)
+                  .max()
+                  .orElse(0);
+          return search.with(
+              search.query().scoredBy(IndexRequest.Scoring.BM25STD_NORM, score > 0 ? score : 1));
+        });
   }
 
   private Hits withinOneReply(Hits page) {
@@ -203,13 +234,19 @@ public final class IndexReads {
   /**
    * Passes all matches in pages to a consumer on the worker, until that returns false. They come in
    * the order of keys, and each key at most once, but each page is a read of its own. The matches
-   * of a KNN query are one page, with the nearest first. The search's order is ignored, and its
-   * limit only sizes the first page. Returns the number of matches at that page.
+   * of a KNN query are one page, with the nearest first. Of the search's order, only the key after
+   * which it starts counts. Its limit only sizes the first page. Returns the number of matches at
+   * that page.
    */
   public CompletableFuture<Long> scan(Bytes index, Search search, Predicate<List<Hit>> consumer) {
     MatchScan scan = new MatchScan(index, consumer);
-    scan.read(search, Optional.empty(), search.limit());
-    return scan.done;
+    Optional<Key> after =
+        search.order() instanceof Order.ByKey byKey ? byKey.after() : Optional.empty();
+    return withBestScore(index, search)
+        .thenCompose(scaled -> {
+          scan.read(scaled, after, search.limit());
+          return scan.done;
+        });
   }
 
   private final class MatchScan {

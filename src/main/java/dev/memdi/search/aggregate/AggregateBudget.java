@@ -16,6 +16,7 @@ public final class AggregateBudget {
   private final AtomicLong nodeBytes;
   private final BooleanSupplier isLate;
   private long bytes;
+  private long rowBytes;
   private int steps;
 
   /** {@code maxBytes} also bounds {@code nodeBytes}, the memory of all running aggregations. */
@@ -45,6 +46,25 @@ public final class AggregateBudget {
     if (ofAll > maxBytes && bytes > GUARANTEED_BYTES) {
       throw new SearchException("BUSY other aggregations use this node's memory: retry later");
     }
+  }
+
+  /** Claims memory for a computed value, until {@link #endRow}. */
+  void claimForRow(long more) {
+    rowBytes += more;
+    claim(more);
+  }
+
+  /** A step that keeps the row has claimed its memory again. */
+  void endRow() {
+    if (rowBytes > 0) {
+      release(rowBytes);
+      rowBytes = 0;
+    }
+  }
+
+  /** Whether a page of a cursor should end. */
+  boolean isTight() {
+    return bytes > maxBytes / 8;
   }
 
   void release(long fewer) {

@@ -5,6 +5,7 @@ import dev.memdi.search.SearchArguments;
 import dev.memdi.search.SearchException;
 import dev.memdi.search.TextTokenizer;
 import dev.memdi.search.shard.IndexRequest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,9 @@ public final class AggregatePlan {
   private static final int MAX_PROPERTIES = 1024;
   private static final int MAX_TEXT_BYTES = 1 << 17;
   private static final int DEFAULT_SORTED_ROWS = 10;
+  private static final int MAX_SAMPLE = 1000;
+  private static final int DEFAULT_PAGE = 1000;
+  private static final int MAX_IDLE_MILLIS = 300_000;
 
   sealed interface Clause {}
 
@@ -37,11 +41,25 @@ public final class AggregatePlan {
 
   record Limit(long offset, long count) implements Clause {}
 
-  record Reduce(Reducer.Kind kind, Optional<Bytes> property, Bytes name) {}
+  /** {@code number} is the quantile or the size of the sample, and {@code by} is of FIRST_VALUE. */
+  record Reduce(
+      Reducer.Kind kind,
+      Optional<Bytes> property,
+      double number,
+      Optional<SortKey> by,
+      Bytes name) {}
 
   record SortKey(Bytes property, boolean descending) {}
 
+  /**
+   * The options of {@code WITHCURSOR}: the rows of a page, and how long the cursor may be unused.
+   */
+  public record Paging(int count, Duration maxIdle) {}
+
   private final SearchArguments in;
+  private final List<Bytes> fusedScores = new ArrayList<>();
+  private Optional<Paging> paging = Optional.empty();
+  private boolean isHybrid;
   private final List<Clause> steps = new ArrayList<>();
   private boolean loadsAll;
   private boolean addsScores;
@@ -70,8 +88,8 @@ public final class AggregatePlan {
         case "SORTBY" -> plan.sortBy();
         case "LIMIT" -> plan.steps.add(new Limit(plan.count(keyword), plan.count(keyword)));
         case "REDUCE" -> throw new SearchException("REDUCE must follow a GROUPBY");
-        case "FORMAT", "INORDER", "SLOP", "WITHCOUNT", "WITHCURSOR", "WITHOUTCOUNT", "WITHSCHEMA" ->
-            throw SearchException.unsupported(keyword);
+        case "WITHCURSOR" -> plan.withCursor();
+        case "EXPLAINSCORE", "WITHSCHEMA" -> throw SearchException.unsupported(keyword);
         default -> {
           if (!queryOption.test(keyword)) {
             throw new SearchException("Unknown argument `" + keyword + "`");
@@ -81,6 +99,50 @@ public final class AggregatePlan {
       checkLimit(plan.steps.size(), MAX_STEPS, "steps");
     }
     return plan;
+  }
+
+  /**
+   * Adds what {@code FT.HYBRID} does by default: it loads the key and the score, and returns ten
+   * rows.
+   *
+   * @param scores the names of the scores that its hits have as their first fields
+   * @param alias of the fused score
+   */
+  void addHybridDefaults(List<Bytes> scores, Optional<Bytes> alias) {
+    if (paging.isPresent()) {
+      throw SearchException.unsupported("WITHCURSOR in FT.HYBRID");
+    }
+    isHybrid = true;
+    fusedScores.addAll(scores);
+    List<IndexRequest.Returned> loaded = new ArrayList<>();
+    boolean loads = loadsAll || steps.stream().anyMatch(Load.class::isInstance);
+    if (!loads) {
+      loaded.add(new IndexRequest.Returned(DocumentRows.KEY, DocumentRows.KEY));
+    }
+    if (!loads || alias.isPresent()) {
+      loaded.add(new IndexRequest.Returned(DocumentRows.SCORE, alias.orElse(DocumentRows.SCORE)));
+    }
+    steps.addFirst(new Load(loaded));
+    if (steps.stream().noneMatch(Limit.class::isInstance)) {
+      steps.add(new Limit(0, DEFAULT_SORTED_ROWS));
+    }
+  }
+
+  boolean isHybrid() {
+    return isHybrid;
+  }
+
+  List<Bytes> fusedScores() {
+    return fusedScores;
+  }
+
+  public Optional<Paging> paging() {
+    return paging;
+  }
+
+  /** Whether each row is complete before the next match is read. */
+  boolean streams() {
+    return steps.stream().noneMatch(step -> step instanceof GroupBy || step instanceof SortBy);
   }
 
   List<Clause> steps() {
@@ -122,6 +184,21 @@ public final class AggregatePlan {
       keepsPositions &= step instanceof Apply || step instanceof Load;
     }
     return max > 0 ? max : DEFAULT_SORTED_ROWS;
+  }
+
+  private void withCursor() {
+    int count = DEFAULT_PAGE;
+    int millis = MAX_IDLE_MILLIS;
+    while (in.peek(0).equals("COUNT") || in.peek(0).equals("MAXIDLE")) {
+      String option = in.keyword("WITHCURSOR");
+      int value = (int) count(option);
+      if (option.equals("COUNT")) {
+        count = value == 0 ? DEFAULT_PAGE : value;
+      } else {
+        millis = value == 0 ? MAX_IDLE_MILLIS : Math.min(value, MAX_IDLE_MILLIS);
+      }
+    }
+    paging = Optional.of(new Paging(count, Duration.ofMillis(millis)));
   }
 
   private void load() {
@@ -169,22 +246,46 @@ public final class AggregatePlan {
             .findFirst()
             .orElseThrow(() -> SearchException.unsupported("REDUCE " + name));
     List<Bytes> arguments = in.counted(name);
-    int expected = kind == Reducer.Kind.COUNT ? 0 : 1;
-    if (arguments.size() != expected) {
+    SearchArguments list = new SearchArguments(arguments);
+    checkLimit(++properties, MAX_PROPERTIES, "properties");
+    int expected =
+        kind == Reducer.Kind.COUNT
+            ? 0
+            : kind == Reducer.Kind.QUANTILE || kind == Reducer.Kind.RANDOM_SAMPLE ? 2 : 1;
+    if (arguments.size() != expected && kind != Reducer.Kind.FIRST_VALUE) {
       throw new SearchException("Bad arguments for " + name + ": their number must be " + expected);
     }
-    checkLimit(++properties, MAX_PROPERTIES, "properties");
-    Optional<Bytes> property = arguments.stream().findFirst().map(this::property);
-    Bytes generated = Bytes.utf8("__generated_alias" + name).concat(property.orElse(Bytes.EMPTY));
-    return new Reduce(kind, property, alias(in, TextTokenizer.lowerCase(generated)));
+    Optional<Bytes> property =
+        expected == 0 ? Optional.empty() : Optional.of(property(list.next(name)));
+    double number =
+        switch (kind) {
+          case QUANTILE -> list.number(name);
+          case RANDOM_SAMPLE -> list.integer(name, 0, MAX_SAMPLE);
+          default -> 0;
+        };
+    Optional<SortKey> by = list.accept("BY") ? Optional.of(sortKey(list, "BY")) : Optional.empty();
+    if (list.hasNext()) {
+      throw SearchArguments.bad(name, "expected PROPERTY [BY PROPERTY [ASC|DESC]]");
+    } else if (kind == Reducer.Kind.QUANTILE && number > 1) {
+      throw SearchArguments.bad(name, "expected a number from 0 to 1");
+    }
+    Bytes generated = Bytes.utf8("__generated_alias" + name);
+    for (int i = 0; i < arguments.size(); i++) {
+      generated =
+          generated.concat(Bytes.utf8(i == 0 ? "" : ",")).concat(withoutAtSign(arguments.get(i)));
+    }
+    return new Reduce(kind, property, number, by, alias(in, TextTokenizer.lowerCase(generated)));
+  }
+
+  private SortKey sortKey(SearchArguments list, String what) {
+    return new SortKey(property(list.next(what)), !list.accept("ASC") && list.accept("DESC"));
   }
 
   private void sortBy() {
     List<SortKey> keys = new ArrayList<>();
     SearchArguments list = new SearchArguments(in.counted("SORTBY"));
     do {
-      keys.add(
-          new SortKey(property(list.next("SORTBY")), !list.accept("ASC") && list.accept("DESC")));
+      keys.add(sortKey(list, "SORTBY"));
     } while (list.hasNext());
     steps.add(new SortBy(keys, in.accept("MAX") ? count("MAX") : 0));
   }
@@ -203,7 +304,11 @@ public final class AggregatePlan {
 
   private Bytes property(Bytes word) {
     checkLimit(++properties, MAX_PROPERTIES, "properties");
-    return bounded(word).isEmpty() || word.at(0) != '@' ? word : word.from(1);
+    return withoutAtSign(bounded(word));
+  }
+
+  static Bytes withoutAtSign(Bytes word) {
+    return word.isEmpty() || word.at(0) != '@' ? word : word.from(1);
   }
 
   private Bytes bounded(Bytes text) {

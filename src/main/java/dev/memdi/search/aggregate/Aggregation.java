@@ -1,6 +1,7 @@
 package dev.memdi.search.aggregate;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.SearchException;
@@ -8,10 +9,13 @@ import dev.memdi.search.query.ParsedQuery;
 import dev.memdi.search.shard.Hit;
 import dev.memdi.search.shard.IndexRequest;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of {@code FT.AGGREGATE}. Its result depends only on the hits and their order, and not on
@@ -21,13 +25,18 @@ public final class Aggregation {
   private final DocumentRows documents;
   private final Map<Bytes, Bytes> parameters;
   private final AggregateBudget budget;
+  private final boolean streams;
   private final List<RowStage> stages = new ArrayList<>();
   private final List<List<ReplyValue>> results = new ArrayList<>();
   private Columns columns;
   private boolean isGrouped;
+  private boolean isPaged;
   private boolean hasStopped;
   private long hitsRead;
   private long total;
+  private long[] limited; // the rows that have reached each step, if it is a LIMIT
+  private int pageSize = Integer.MAX_VALUE;
+  private @Nullable Key lastOfPage;
 
   /**
    * The result of an aggregation.
@@ -37,15 +46,27 @@ public final class Aggregation {
    */
   public record Rows(long total, List<List<ReplyValue>> rows) {}
 
+  /**
+   * Where a later run continues.
+   *
+   * @param after the key of the last match that was read
+   * @param limited the rows that have reached each step, if it is a {@code LIMIT}
+   */
+  public record Bookmark(Key after, List<Long> limited) {}
+
   public Aggregation(
       AggregatePlan plan,
       IndexDefinition index,
       ParsedQuery query,
-      Map<Bytes, Bytes> parameters,
-      AggregateBudget budget) {
-    this.parameters = parameters;
+      IndexRequest.QueryText text,
+      AggregateBudget budget,
+      RandomGenerator random) {
+    this.parameters = text.parameters();
+    boolean ranksAll = plan.addsScores() && text.scoring() == IndexRequest.Scoring.BM25STD_NORM;
+    this.streams = plan.streams() && query.knn() == null && !ranksAll;
+    this.limited = new long[plan.steps().size()];
     this.budget = budget;
-    documents = new DocumentRows(index, query, plan);
+    documents = new DocumentRows(index, query, plan, text.returnsArrays());
     columns = documents.columns();
     for (int at = 0; at < plan.steps().size(); at++) {
       switch (plan.steps().get(at)) {
@@ -57,6 +78,7 @@ public final class Aggregation {
             stages.add(
                 limit(
                     limit,
+                    at,
                     plan.steps().stream()
                         .limit(at)
                         .anyMatch(AggregatePlan.Filter.class::isInstance)));
@@ -68,7 +90,7 @@ public final class Aggregation {
                     plan.sortedRows(at, sort.max()),
                     budget));
         case AggregatePlan.GroupBy groupBy -> {
-          GroupStage group = new GroupStage(groupBy, name -> column(name, false), budget);
+          GroupStage group = new GroupStage(groupBy, name -> column(name, false), budget, random);
           stages.add(group);
           columns = group.output();
           isGrouped = true;
@@ -82,11 +104,32 @@ public final class Aggregation {
     return documents.content();
   }
 
+  /**
+   * Ends this run after one page, if its steps allow a later run to continue. Returns whether they
+   * do. The first hit must be the one after the bookmark.
+   */
+  public boolean endsAfter(int rows, Optional<Bookmark> from) {
+    pageSize = rows;
+    from.ifPresent(it -> limited = it.limited().stream().mapToLong(Long::longValue).toArray());
+    isPaged = streams;
+    return streams;
+  }
+
+  /** Empty unless the run has ended at a full page. */
+  public Optional<Bookmark> bookmark() {
+    return Optional.ofNullable(lastOfPage)
+        .map(key -> new Bookmark(key, Arrays.stream(limited).boxed().toList()));
+  }
+
   /** Takes the next hits, and returns whether it needs more. */
   public boolean add(List<Hit> hits) {
     for (Hit hit : hits) {
       hitsRead++;
-      if (!pass(documents.row(hit), 0)) {
+      boolean needsMore = passWhole(documents.row(hit), 0);
+      if (needsMore && isPaged && (results.size() >= pageSize || budget.isTight())) {
+        lastOfPage = hit.key();
+      }
+      if (!needsMore || lastOfPage != null) {
         hasStopped = true;
         return false;
       }
@@ -102,9 +145,16 @@ public final class Aggregation {
       if (stages.get(at) instanceof GroupStage group) {
         total = group.size();
       }
-      stages.get(at).finish(row -> pass(row, next));
+      stages.get(at).finish(row -> passWhole(row, next));
     }
     return new Rows(total, results);
+  }
+
+  /** Passes a row through the remaining steps, and then frees what they have computed for it. */
+  private boolean passWhole(Datum[] row, int stage) {
+    boolean needsMore = pass(row, stage);
+    budget.endRow();
+    return needsMore;
   }
 
   private boolean pass(Datum[] row, int stage) {
@@ -120,7 +170,7 @@ public final class Aggregation {
           if (row[column] != Datum.None.MISSING) {
             budget.claim(name.length());
             fields.add(ReplyValue.bulk(name));
-            fields.add(row[column].reply());
+            fields.add(row[isGrouped ? column : documents.shownAs(column)].reply());
           }
         });
     if (!isGrouped) {
@@ -149,23 +199,18 @@ public final class Aggregation {
     };
   }
 
-  private static RowStage limit(AggregatePlan.Limit limit, boolean followsFilter) {
-    return new RowStage() {
-      private long seen;
-
-      @Override
-      public boolean add(Datum[] row, Predicate<Datum[]> next) {
-        if (limit.count() == 0) {
-          return followsFilter; // only the total is wanted, which a filter may still lower
-        }
-        return ++seen <= limit.offset()
-            || (next.test(row) && seen < limit.offset() + limit.count());
+  private RowStage limit(AggregatePlan.Limit limit, int step, boolean followsFilter) {
+    return (row, next) -> {
+      if (limit.count() == 0) {
+        return followsFilter; // only the total is wanted, which a filter may still lower
       }
+      long seen = ++limited[step];
+      return seen <= limit.offset() || (next.test(row) && seen < limit.offset() + limit.count());
     };
   }
 
   private Function<Datum[], Datum> compile(Bytes expression) {
-    return RowExpression.compile(expression, parameters, name -> column(name, true));
+    return RowExpression.compile(expression, parameters, name -> column(name, true), budget);
   }
 
   private int column(Bytes name, boolean forExpression) {

@@ -5,6 +5,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.search.SearchNumbers;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The value of one property in a row. */
 sealed interface Datum {
@@ -64,6 +65,11 @@ sealed interface Datum {
       case Text(Bytes text) -> text.isEmpty() ? 0 : SearchNumbers.parse(text);
       case Items _, None _ -> Double.NaN;
     };
+  }
+
+  /** A text or a number as a reply has it; null for anything else. */
+  default @Nullable Bytes asText() {
+    return reply() instanceof ReplyValue.Bulk(Bytes text) ? text : null;
   }
 
   default boolean isTrue() {

@@ -17,7 +17,8 @@ import java.util.function.Function;
 
 /** Collects the fields that an aggregation needs from the shards, and turns hits into rows. */
 final class DocumentRows {
-  private static final Bytes KEY = Bytes.utf8("__key");
+  static final Bytes KEY = Bytes.utf8("__key");
+  static final Bytes SCORE = Bytes.utf8("__score");
 
   private record Loaded(int column, Function<Bytes, Datum> convert) {}
 
@@ -25,13 +26,17 @@ final class DocumentRows {
   private final AggregatePlan plan;
   private final Columns columns = new Columns();
   private final int wholeColumn = columns.defineUnnamed();
-  private final int scoreColumn;
+  private final boolean returnsArrays;
+  private final List<Integer> scoreColumns = new ArrayList<>();
+  private final Map<Integer, Integer> shownAs = new HashMap<>(); // the column with a path's array
   private final List<Integer> keyColumns = new ArrayList<>();
   private final List<Bytes> distances = new ArrayList<>();
   private final List<IndexRequest.Returned> requested = new ArrayList<>();
   private final Map<Bytes, Loaded> byLabel = new HashMap<>();
 
-  DocumentRows(IndexDefinition index, ParsedQuery query, AggregatePlan plan) {
+  DocumentRows(
+      IndexDefinition index, ParsedQuery query, AggregatePlan plan, boolean returnsArrays) {
+    this.returnsArrays = returnsArrays && index.isJson();
     this.index = index;
     this.plan = plan;
     if (query.knn() != null) {
@@ -39,7 +44,19 @@ final class DocumentRows {
     }
     query.namedRanges().forEach(it -> distances.add(Objects.requireNonNull(it.distanceName())));
     distances.forEach(name -> load(name, name));
-    scoreColumn = plan.addsScores() ? columns.define(Bytes.utf8("__score")) : -1;
+    if (plan.addsScores()) {
+      scoreColumns.add(columns.define(SCORE));
+    }
+    for (Bytes name : plan.fusedScores()) {
+      byLabel.put(
+          labelOfScore(name),
+          new Loaded(columns.define(name), text -> numberOrText(text, Bytes.EMPTY)));
+    }
+  }
+
+  /** The name under which a hit of {@code FT.HYBRID} has one of its scores. */
+  static Bytes labelOfScore(Bytes name) {
+    return Bytes.utf8("\0=\0").concat(name);
   }
 
   Columns columns() {
@@ -57,18 +74,33 @@ final class DocumentRows {
     }
     if (source.equals(KEY)) {
       keyColumns.add(columns.define(name));
+    } else if (source.equals(SCORE) && plan.isHybrid()) {
+      scoreColumns.add(columns.define(name));
     } else {
-      request(source, name, converter(source));
+      int column = columns.define(name);
+      request(source, false, new Loaded(column, converter(source)));
+      if (returnsArrays && !distances.contains(source)) {
+        int array = columns.defineUnnamed();
+        shownAs.put(column, array);
+        request(source, true, new Loaded(array, Datum.Text::new));
+      }
     }
+  }
+
+  /** The column whose value a reply has. Steps use the first match of a path in all dialects. */
+  int shownAs(int column) {
+    return shownAs.getOrDefault(column, column);
   }
 
   /** Loads a property that no {@code LOAD} names, in the cases in which Redis does. */
   void loadImplicitly(Bytes name, boolean forExpression) {
     IndexField field = index.field(name);
-    if (plan.loadsAll() && !index.isJson()) {
+    if ((plan.loadsAll() && !index.isJson())
+        || (plan.isHybrid() && (name.equals(KEY) || name.equals(SCORE)))) {
       load(name, name);
     } else if (field != null && isNormalized(field)) {
-      request(name, name, text -> new Datum.Text(field.tag(text)));
+      request(
+          name, false, new Loaded(columns.define(name), text -> new Datum.Text(field.tag(text))));
     } else if (field != null && (!forExpression || field.has(IndexField.Flag.SORTABLE))) {
       load(name, name);
     }
@@ -82,10 +114,10 @@ final class DocumentRows {
   }
 
   /** The label tells a requested field from the fields of {@code LOAD *}. */
-  private void request(Bytes source, Bytes name, Function<Bytes, Datum> convert) {
+  private void request(Bytes source, boolean asArray, Loaded loaded) {
     Bytes label = Bytes.utf8("\0@\0" + requested.size());
-    requested.add(new IndexRequest.Returned(source, label));
-    byLabel.put(label, new Loaded(columns.define(name), convert));
+    requested.add(new IndexRequest.Returned(source, label, asArray));
+    byLabel.put(label, loaded);
   }
 
   private Function<Bytes, Datum> converter(Bytes source) {
@@ -115,7 +147,7 @@ final class DocumentRows {
       Loaded loaded = byLabel.get(name);
       if (loaded != null) {
         row[loaded.column] = loaded.convert.apply(value);
-      } else if (!columns.named().containsKey(name)) {
+      } else if (!columns.named().containsKey(name) && !name.equals(HybridPlan.DISTANCE)) {
         whole.add(new Datum.Text(name));
         whole.add(new Datum.Text(value));
       }
@@ -123,9 +155,7 @@ final class DocumentRows {
     if (plan.loadsAll()) {
       row[wholeColumn] = new Datum.Items(whole);
     }
-    if (plan.addsScores()) {
-      row[scoreColumn] = Datum.of(hit.score());
-    }
+    scoreColumns.forEach(column -> row[column] = Datum.of(hit.score()));
     keyColumns.forEach(column -> row[column] = new Datum.Text(hit.key().bytes()));
     return row;
   }

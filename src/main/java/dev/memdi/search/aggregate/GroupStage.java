@@ -7,23 +7,35 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.random.RandomGenerator;
 
 /** {@code GROUPBY} with its reducers. Groups are passed on in the order of their keys. */
 final class GroupStage implements RowStage {
   private final List<AggregatePlan.Reduce> reducers;
   private final int[] keyColumns;
   private final int[] reducedColumns;
+  private final int[] orderColumns;
+  private final RandomGenerator random;
   private final Columns output = new Columns();
   private final AggregateBudget budget;
   private final TreeMap<Datum[], List<Reducer>> groups =
       new TreeMap<>((a, b) -> Arrays.compare(a, b, Datum::compare));
 
-  GroupStage(AggregatePlan.GroupBy step, ToIntFunction<Bytes> input, AggregateBudget budget) {
+  GroupStage(
+      AggregatePlan.GroupBy step,
+      ToIntFunction<Bytes> input,
+      AggregateBudget budget,
+      RandomGenerator random) {
+    this.random = random;
     this.budget = budget;
     reducers = step.reducers();
     keyColumns = step.properties().stream().mapToInt(input).toArray();
     reducedColumns =
         reducers.stream().mapToInt(it -> it.property().map(input::applyAsInt).orElse(-1)).toArray();
+    orderColumns =
+        reducers.stream()
+            .mapToInt(it -> it.by().map(by -> input.applyAsInt(by.property())).orElse(-1))
+            .toArray();
     step.properties().forEach(output::define);
     reducers.forEach(it -> output.define(it.name()));
   }
@@ -56,12 +68,16 @@ final class GroupStage implements RowStage {
     List<Reducer> group = groups.get(key);
     if (group == null) {
       budget.claim(bytes(key));
-      group = reducers.stream().map(it -> new Reducer(it.kind())).toList();
+      group = reducers.stream().map(it -> Reducer.of(it, random)).toList();
       groups.put(key.clone(), group);
     }
     for (int i = 0; i < reducedColumns.length; i++) {
-      group.get(i).add(reducedColumns[i] < 0 ? Datum.None.NULL : row[reducedColumns[i]], budget);
+      group.get(i).add(value(row, reducedColumns[i]), value(row, orderColumns[i]), budget);
     }
+  }
+
+  private static Datum value(Datum[] row, int column) {
+    return column < 0 ? Datum.None.NULL : row[column];
   }
 
   @Override

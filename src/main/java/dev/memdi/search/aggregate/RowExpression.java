@@ -3,6 +3,9 @@ package dev.memdi.search.aggregate;
 import dev.memdi.api.Bytes;
 import dev.memdi.search.SearchException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -23,18 +26,27 @@ final class RowExpression {
   private final String text; // one character for each byte
   private final Map<Bytes, Bytes> parameters;
   private final ToIntFunction<Bytes> columns;
+  private final AggregateBudget budget;
   private int at;
   private int operands;
 
-  private RowExpression(Bytes text, Map<Bytes, Bytes> parameters, ToIntFunction<Bytes> columns) {
+  private RowExpression(
+      Bytes text,
+      Map<Bytes, Bytes> parameters,
+      ToIntFunction<Bytes> columns,
+      AggregateBudget budget) {
+    this.budget = budget;
     this.text = new String(text.array(), StandardCharsets.ISO_8859_1);
     this.parameters = parameters;
     this.columns = columns;
   }
 
   static Function<Datum[], Datum> compile(
-      Bytes text, Map<Bytes, Bytes> parameters, ToIntFunction<Bytes> columns) {
-    RowExpression parser = new RowExpression(text, parameters, columns);
+      Bytes text,
+      Map<Bytes, Bytes> parameters,
+      ToIntFunction<Bytes> columns,
+      AggregateBudget budget) {
+    RowExpression parser = new RowExpression(text, parameters, columns, budget);
     Function<Datum[], Datum> whole = parser.expression(0, 0);
     if (parser.at < text.length()) {
       throw parser.error("expected an operator");
@@ -96,10 +108,10 @@ final class RowExpression {
       return constant(new Datum.Text(quoted(text.charAt(at - 1))));
     }
     String number = match(NUMBER);
-    return number.isEmpty() ? word() : constant(Datum.of(Double.parseDouble(number)));
+    return number.isEmpty() ? word(depth) : constant(Datum.of(Double.parseDouble(number)));
   }
 
-  private Function<Datum[], Datum> word() {
+  private Function<Datum[], Datum> word(int depth) {
     int start = at;
     String word = match(NAME);
     if (word.equalsIgnoreCase("inf")) {
@@ -113,7 +125,7 @@ final class RowExpression {
       throw error("expected a number, a quoted string or a @property");
     }
     if (!word.equalsIgnoreCase("exists")) {
-      throw SearchException.unsupported("The function " + SearchException.show(bytes(word)));
+      return call(word.toLowerCase(Locale.ROOT), depth);
     }
     if (!accept("@")) {
       throw SearchException.unsupported("The function exists without a @property");
@@ -121,6 +133,33 @@ final class RowExpression {
     int column = columns.applyAsInt(name());
     expect(")");
     return row -> Datum.of(!(row[column] instanceof Datum.None));
+  }
+
+  private Function<Datum[], Datum> call(String name, int depth) {
+    if (name.equals("case")) { // it evaluates only the chosen branch
+      List<Function<Datum[], Datum>> parts = arguments(name, 3, 3, depth);
+      return row -> parts.get(parts.getFirst().apply(row).isTrue() ? 1 : 2).apply(row);
+    }
+    RowFunction function = RowFunction.named(name, budget);
+    List<Function<Datum[], Datum>> arguments =
+        arguments(name, function.minArguments(), function.maxArguments(), depth);
+    return row -> {
+      budget.checkTime();
+      return function.body().apply(arguments.stream().map(it -> it.apply(row)).toList());
+    };
+  }
+
+  private List<Function<Datum[], Datum>> arguments(String function, int min, int max, int depth) {
+    List<Function<Datum[], Datum>> all = new ArrayList<>();
+    do {
+      all.add(expression(0, depth + 1));
+    } while (accept(","));
+    if (all.size() < min || all.size() > max) {
+      throw error(
+          "%s takes %s arguments".formatted(function, min == max ? min : min + " to " + max));
+    }
+    expect(")");
+    return all;
   }
 
   private Function<Datum[], Datum> property(Bytes name) {

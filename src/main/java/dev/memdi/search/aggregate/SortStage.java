@@ -50,14 +50,16 @@ final class SortStage implements RowStage {
     }
   }
 
-  /** Rows without a value are last in both directions. */
+  /** What has no value is last in both directions. */
+  static int compare(Datum a, Datum b, boolean descending) {
+    boolean reverses = descending && !(a instanceof Datum.None || b instanceof Datum.None);
+    return reverses ? Datum.compare(b, a) : Datum.compare(a, b);
+  }
+
   private int compare(Position left, Position right) {
     for (int i = 0; i < columns.length; i++) {
-      Datum a = left.row.get(columns[i]);
-      Datum b = right.row.get(columns[i]);
-      boolean reverses =
-          keys.get(i).descending() && !(a instanceof Datum.None || b instanceof Datum.None);
-      int order = reverses ? Datum.compare(b, a) : Datum.compare(a, b);
+      int order =
+          compare(left.row.get(columns[i]), right.row.get(columns[i]), keys.get(i).descending());
       if (order != 0) {
         return order;
       }

@@ -1,10 +1,12 @@
 package dev.memdi.search.index;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.search.DocumentDefaults;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.IndexField;
 import dev.memdi.search.IndexField.Flag;
 import dev.memdi.search.IndexedValue;
+import dev.memdi.search.Language;
 import dev.memdi.search.SearchException;
 import dev.memdi.search.TextTokenizer;
 import java.nio.ByteBuffer;
@@ -41,13 +43,21 @@ final class AnalyzedDocument {
   boolean isOversized;
 
   long heapBytes = 200;
+  private final Language language;
   private int position;
 
   /** Also sets the document's statistics and size. */
   AnalyzedDocument(
       IndexedDocument document, IndexDefinition definition, List<IndexedValue> values) {
     this.document = document;
-    columns = new Bytes[values.size()];
+    DocumentDefaults defaults = definition.defaults();
+    var traits =
+        values.getLast() instanceof IndexedValue.Traits own
+            ? own
+            : new IndexedValue.Traits(defaults.language(), defaults.score());
+    language = traits.language();
+    document.score = traits.score();
+    columns = new Bytes[definition.fields().size()];
     for (IndexField field : definition.fields()) {
       IndexedValue value = values.get(field.position());
       Bytes column = column(field, value);
@@ -66,7 +76,7 @@ final class AnalyzedDocument {
               numbers.numbers().forEach(number -> add(field, number));
           case IndexedValue.Points points ->
               points.points().forEach(point -> add(field, point.latitude()));
-          case IndexedValue.Absent _, IndexedValue.Vector _ -> {}
+          case IndexedValue.Absent _, IndexedValue.Vectors _, IndexedValue.Traits _ -> {}
         }
       }
     }
@@ -104,19 +114,20 @@ final class AnalyzedDocument {
         yield Bytes.copyOf(key.array(), 0, Math.min(key.length(), keptSortBytes(field)));
       }
       case IndexedValue.Numbers _, IndexedValue.Points _ -> packed(value);
-      case IndexedValue.Absent _, IndexedValue.Vector _ -> null;
+      case IndexedValue.Absent _, IndexedValue.Vectors _, IndexedValue.Traits _ -> null;
     };
   }
 
   private void addTexts(IndexField field, List<Bytes> texts, Set<Bytes> stopWords) {
     Map<Bytes, Word> known = new HashMap<>();
     for (Bytes text : texts) {
-      var words = new TextTokenizer(text, stopWords);
+      var words = new TextTokenizer(text, stopWords, language);
       Bytes next = text.isEmpty() && field.has(Flag.INDEXEMPTY) ? text : words.next();
       for (; next != null; next = words.next()) {
         Word word = known.computeIfAbsent(next, first -> new Word(field, first));
         document.maxFrequency = Math.max(document.maxFrequency, ++word.frequency);
         document.length++;
+        document.weightedLength += (float) field.weight();
         add(word.plain);
         if (word.stem != null) {
           add(word.stem);
@@ -161,7 +172,7 @@ final class AnalyzedDocument {
     int frequency;
 
     Word(IndexField field, Bytes text) {
-      Bytes stemmed = field.has(Flag.NOSTEM) ? text : TermKind.stem(text);
+      Bytes stemmed = field.has(Flag.NOSTEM) ? text : Stemmers.stem(text, language);
       plain = term(TermKind.PLAIN, field, text);
       stem = stemmed.equals(text) ? null : term(TermKind.STEM, field, stemmed);
     }

@@ -1,33 +1,27 @@
 package dev.memdi.search.index;
 
+import dev.memdi.search.index.WordPositions.Positions;
 import dev.memdi.search.query.QueryNode;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.ToLongFunction;
-import java.util.stream.IntStream;
-import org.apache.lucene.index.PostingsEnum;
 
 /**
  * Divides a TFIDF score by the distance between the query's outermost clauses in the document, as
  * Redis does. That distance is the root of the sum of the squared gaps between neighbours.
  */
-record DistancePenalty(IndexSegment segment, boolean isVerbatim, QueryBudget budget) {
-  private static final int[] NOWHERE = {};
+final class DistancePenalty {
+  private DistancePenalty() {}
 
-  /** The ascending positions of a clause's words; none if these words do not match. */
-  private interface Positions {
-    int[] in(int doc) throws IOException;
-  }
-
-  DocumentMatcher applyTo(DocumentMatcher matcher, List<QueryNode> nodes) throws IOException {
+  static DocumentMatcher applyTo(
+      DocumentMatcher matcher, List<QueryNode> nodes, WordPositions words) throws IOException {
     if (nodes.size() < 2) {
       return matcher;
     }
-    List<Positions> clauses = positions(nodes);
+    List<Positions> clauses = words.of(nodes);
     return matcher.with(doc -> {
       double score = matcher.test().score(doc);
       return score > 0 ? score / distance(clauses, doc) : score;
@@ -37,6 +31,9 @@ record DistancePenalty(IndexSegment segment, boolean isVerbatim, QueryBudget bud
   /** As in Redis, a union loses its unknown words, and an intersection starts with the rarest. */
   static List<QueryNode> measuredClauses(
       QueryNode query, IdentityHashMap<QueryNode.Word, Long> matching) {
+    if (query instanceof QueryNode.Near near) {
+      return measuredClauses(near.all(), matching);
+    }
     List<QueryNode> clauses = clauses(query);
     if (query instanceof QueryNode.And) {
       IdentityHashMap<QueryNode, Long> estimates = new IdentityHashMap<>();
@@ -54,6 +51,7 @@ record DistancePenalty(IndexSegment segment, boolean isVerbatim, QueryBudget bud
     return switch (node) {
       case QueryNode.Word word -> matching.getOrDefault(word, 0L);
       case QueryNode.And and -> and.children().stream().mapToLong(ofChild).min().orElse(0);
+      case QueryNode.Near near -> estimate(near.all(), matching);
       case QueryNode.Or or -> or.children().stream().mapToLong(ofChild).sum();
       default -> Integer.MAX_VALUE;
     };
@@ -80,7 +78,7 @@ record DistancePenalty(IndexSegment segment, boolean isVerbatim, QueryBudget bud
   private static double distance(List<Positions> clauses, int doc) throws IOException {
     double squares = 0;
     int gaps = 0;
-    int[] previous = NOWHERE;
+    int[] previous = {};
     for (Positions clause : clauses) {
       int[] current = clause.in(doc);
       if (current.length > 0 && previous.length > 0) {
@@ -100,49 +98,5 @@ record DistancePenalty(IndexSegment segment, boolean isVerbatim, QueryBudget bud
       gap = Math.min(gap, left[i] < right[j] ? right[j] - left[i++] : left[i] - right[j++]);
     }
     return gap;
-  }
-
-  private List<Positions> positions(List<QueryNode> nodes) throws IOException {
-    List<Positions> all = new ArrayList<>();
-    for (QueryNode node : nodes) {
-      List<Positions> parts =
-          switch (node) {
-            case QueryNode.And and -> positions(and.children());
-            case QueryNode.Or or -> positions(or.children());
-            case QueryNode.Maybe maybe -> positions(List.of(maybe.child()));
-            case QueryNode.Weighted weighted -> positions(List.of(weighted.child()));
-            case QueryNode.Word word ->
-                new TermLookup(budget)
-                    .positions(segment, word, isVerbatim).stream().map(this::read).toList();
-            default -> List.of();
-          };
-      if (!parts.isEmpty() || node instanceof QueryNode.Word) {
-        all.add(doc -> merge(parts, node instanceof QueryNode.And, doc));
-      }
-    }
-    return all;
-  }
-
-  private Positions read(PostingsEnum postings) {
-    return doc -> {
-      int[] found = new int[DocumentMatcher.advance(postings, doc) == doc ? postings.freq() : 0];
-      for (int i = 0; i < found.length; i++) {
-        found[i] = postings.nextPosition();
-      }
-      return found;
-    };
-  }
-
-  private int[] merge(List<Positions> parts, boolean needsAll, int doc) throws IOException {
-    BitSet merged = new BitSet();
-    for (Positions part : parts) {
-      int[] found = part.in(doc);
-      if (needsAll && found.length == 0) {
-        return NOWHERE;
-      }
-      IntStream.of(found).forEach(merged::set);
-      budget.spend(1L + found.length + merged.length() / Long.SIZE);
-    }
-    return merged.stream().toArray();
   }
 }

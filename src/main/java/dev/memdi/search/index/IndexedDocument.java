@@ -1,17 +1,29 @@
 package dev.memdi.search.index;
 
 import dev.memdi.api.Key;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** What an index keeps on the heap for one version of a key. */
 final class IndexedDocument {
+  static final StoredVector[] NO_VECTORS = {};
+
   final Key key;
   final @Nullable ValueDigest digest;
-  final @Nullable StoredVector[] vectors;
+
+  /** Its distinct vectors in each vector field. */
+  final StoredVector[][] vectors;
+
   long revision;
 
   /** The number of its words. */
   int length;
+
+  /** The sum of the weights of its words' fields. */
+  float weightedLength;
+
+  /** The factor of its score. */
+  double score;
 
   /** The occurrences of its most frequent word. */
   int maxFrequency;
@@ -38,7 +50,8 @@ final class IndexedDocument {
     this.key = key;
     this.revision = revision;
     this.digest = digest;
-    vectors = new StoredVector[vectorFields];
+    vectors = new StoredVector[vectorFields][];
+    Arrays.fill(vectors, NO_VECTORS);
   }
 
   boolean hasFailed() {

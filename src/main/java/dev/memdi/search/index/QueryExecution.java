@@ -62,7 +62,7 @@ final class QueryExecution {
     this.request = request;
     this.values = values;
     this.budget = budget;
-    plan = new QueryPlan(index, query.filter(), request.query(), budget);
+    plan = new QueryPlan(index, query, request.query(), budget);
     order = HitMerge.order(request.order(), query.knn() != null);
     best = new PriorityQueue<>(order.reversed());
     limit = request.limit();
@@ -107,6 +107,8 @@ final class QueryExecution {
     Key after = request.order() instanceof Order.ByKey byKey ? byKey.after().orElse(null) : null;
     if (query.filter() instanceof QueryNode.All
         && after == null
+        && (index.definition().defaults().scoreField().isEmpty()
+            || request.order() instanceof Order.ByKey)
         && !(request.order() instanceof Order.ByField)) {
       // All scores are equal, so the first keys are the first hits.
       total = index.documents();
@@ -114,7 +116,7 @@ final class QueryExecution {
         IndexedDocument document = rest.next();
         budget.spend(16);
         if (!document.hasFailed()) {
-          offer(hit(document, index.definition().score(), 0, null));
+          offer(hit(document, plan.scoreWithoutWords(document), 0, null));
         }
       }
       return;

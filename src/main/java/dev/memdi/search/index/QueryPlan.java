@@ -1,8 +1,13 @@
 package dev.memdi.search.index;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.search.DocumentDefaults;
 import dev.memdi.search.IndexField;
 import dev.memdi.search.IndexField.Flag;
+import dev.memdi.search.IndexedValue;
+import dev.memdi.search.Language;
+import dev.memdi.search.query.ParsedQuery;
 import dev.memdi.search.query.QueryNode;
 import dev.memdi.search.query.QueryNode.Match;
 import dev.memdi.search.shard.IndexRequest;
@@ -16,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.DoubleBinaryOperator;
@@ -25,17 +31,19 @@ import java.util.function.Predicate;
 
 /**
  * Translates a query's tree into a matcher for each segment. Only words add to a score. Except for
- * TFIDF, a word counts as one term, with all its fields, stems and expansions.
+ * TFIDF and BM25, a word counts as one term, with all its fields, stems and expansions.
  */
 final class QueryPlan {
   private static final double BM25_K1 = 1.2;
   private static final double BM25_B = 0.75;
-  private static final double EARTH_RADIUS_METERS = 6372797.560856;
   private static final int MANY_TAGS = 16;
   private static final int MAX_SCORED_EXPANSIONS = 200;
 
   /** A parsed clause, its condition and its matcher, without any postings. */
   private static final int CLAUSE_BYTES = 300;
+
+  /** A key of {@code INKEYS}, in the parsed query and among the documents. */
+  private static final int KEY_BYTES = 64;
 
   private interface Condition {
     DocumentMatcher in(IndexSegment segment) throws IOException;
@@ -50,22 +58,23 @@ final class QueryPlan {
   private final List<CountedWord> words = new ArrayList<>();
   private final NavigableSet<Bytes> countedNames = new TreeSet<>();
   private final QueryNode query;
+  private final Language language;
   private Condition root;
   private WordCounts counts = new WordCounts(1, 1, Map.of());
 
-  QueryPlan(ShardIndex index, QueryNode query, IndexRequest.QueryText options, QueryBudget budget) {
+  QueryPlan(
+      ShardIndex index, ParsedQuery query, IndexRequest.QueryText options, QueryBudget budget) {
     this.index = index;
-    this.query = query;
+    this.query = query.filter();
+    this.language = query.language();
     this.options = options;
     this.budget = budget;
     lookup = new TermLookup(budget);
-    root = translate(query);
+    root = translate(query.filter());
   }
 
   boolean needsCounts() {
-    return !words.isEmpty()
-        && options.scoring() != Scoring.DISMAX
-        && options.scoring() != Scoring.DOCSCORE;
+    return !words.isEmpty() && options.scoring().needsCounts();
   }
 
   /** Counts each word's documents. Lucene's own statistics would include removed documents. */
@@ -86,7 +95,7 @@ final class QueryPlan {
   }
 
   private long count(CountedWord word, List<IndexSegment> segments) throws IOException {
-    Object identity = Map.entry(word.node(), word.isStemmed());
+    Object identity = List.of(word.node(), word.isStemmed(), language);
     long documents = 0;
     for (IndexSegment segment : segments) {
       documents += segment.count(identity, word.frequency().in(segment).candidates(), budget);
@@ -97,7 +106,7 @@ final class QueryPlan {
 
   void scoreWith(WordCounts ofAllShards) {
     counts = ofAllShards;
-    if (options.scoring() == Scoring.TFIDF) {
+    if (options.scoring().favorsNearWords()) {
       IdentityHashMap<QueryNode.Word, Long> matching = new IdentityHashMap<>();
       for (int i = 0; i < words.size(); i++) {
         matching.put(words.get(i).node(), counts.frequencies().getOrDefault(nameOfWord(i), 0L));
@@ -105,22 +114,44 @@ final class QueryPlan {
       List<QueryNode> clauses = DistancePenalty.measuredClauses(query, matching);
       countedNames.addAll(counts.frequencies().keySet());
       Condition plain = root;
-      root =
-          segment ->
-              new DistancePenalty(segment, options.verbatim(), budget)
-                  .applyTo(plain.in(segment), clauses);
+      root = segment -> DistancePenalty.applyTo(plain.in(segment), clauses, positions(segment));
     }
+  }
+
+  private WordPositions positions(IndexSegment segment) {
+    return new WordPositions(
+        segment, options.verbatim() ? Optional.empty() : Optional.of(language), budget);
   }
 
   /** Replaces the matcher of the previous segment. */
   DocumentMatcher matcher(IndexSegment segment) throws IOException {
     budget.endSegment();
     DocumentMatcher matcher = root.in(segment);
-    double factor = index.definition().score();
-    if (words.isEmpty() || options.scoring() == Scoring.DOCSCORE) {
-      return matcher.with(doc -> 0 * matcher.test().score(doc) + factor);
+    if (words.isEmpty()
+        || options.scoring() == Scoring.DOCSCORE
+        || options.scoring() == Scoring.HAMMING) {
+      return matcher.with(
+          doc -> 0 * matcher.test().score(doc) + scoreWithoutWords(document(segment, doc)));
+    } else if (options.scoring() == Scoring.DISMAX) {
+      return matcher;
     }
-    return options.scoring() == Scoring.DISMAX ? matcher : matcher.times(factor);
+    return matcher.with(doc ->
+        normalized(
+            Math.min(matcher.test().score(doc) * document(segment, doc).score, Float.MAX_VALUE)));
+  }
+
+  /** {@code HAMMING} compares payloads, which no document has. */
+  double scoreWithoutWords(IndexedDocument document) {
+    return options.scoring() == Scoring.HAMMING ? 0 : normalized(document.score);
+  }
+
+  private double normalized(double score) {
+    return switch (options.scoring()) {
+      case BM25STD_TANH -> StrictMath.tanh(score / options.scoreDivisor());
+      case BM25STD_NORM ->
+          Math.min(1, score / options.scoreDivisor()); // a write may have raised it
+      default -> score;
+    };
   }
 
   private Condition translate(QueryNode node) {
@@ -129,6 +160,16 @@ final class QueryPlan {
       case QueryNode.All _ -> _ -> DocumentMatcher.ALL;
       case QueryNode.None _ -> _ -> DocumentMatcher.NONE;
       case QueryNode.And(var children) -> allOf(children.stream().map(this::translate).toList());
+      case QueryNode.Near near -> {
+        Condition all = translate(near.all());
+        yield segment -> positions(segment).near(all.in(segment), near);
+      }
+      case QueryNode.Keys(var keys) -> {
+        budget.reserve(KEY_BYTES * (long) keys.size());
+        List<IndexedDocument> documents =
+            keys.stream().map(Key::new).map(index.byKey()::get).filter(Objects::nonNull).toList();
+        yield segment -> lookup.documents(segment, documents).times(0);
+      }
       case QueryNode.Or(var children) -> union(children);
       case QueryNode.Not(var child) ->
           everywhere(child, score -> Double.isNaN(score) ? 0 : DocumentMatcher.NO_MATCH);
@@ -186,7 +227,7 @@ final class QueryPlan {
   }
 
   private Condition word(QueryNode.Word word, boolean isStemmed) {
-    Bytes stem = isStemmed ? TermKind.stem(word.text()) : word.text();
+    Bytes stem = isStemmed ? Stemmers.stem(word.text(), language) : word.text();
     Condition frequency =
         inAny(
             word.fields(),
@@ -197,14 +238,19 @@ final class QueryPlan {
                   }
                   DocumentMatcher plain = lookup.term(segment, TermKind.PLAIN.term(field, stem));
                   DocumentMatcher derived = lookup.term(segment, TermKind.STEM.term(field, stem));
-                  return DocumentMatcher.anyOf(List.of(plain, derived), Double::sum);
+                  DocumentMatcher any = DocumentMatcher.anyOf(List.of(plain, derived), Double::sum);
+                  return mixesLanguages() // the word itself may have another stem in a document
+                      ? DocumentMatcher.anyOf(
+                          List.of(any, lookup.text(segment, field, word.text(), Match.WHOLE)),
+                          Math::max)
+                      : any;
                 });
     Bytes name = nameOfWord(words.size());
     words.add(new CountedWord(word, isStemmed, frequency));
     Condition anyForm = segment -> scored(frequency.in(segment), segment, name);
     if (isScoredByExpansion(word)) {
       return segment -> byFirstExpansion(word, name, anyForm.in(segment), segment);
-    } else if (options.scoring() != Scoring.TFIDF || stem.equals(word.text())) {
+    } else if (!options.scoring().favorsNearWords() || stem.equals(word.text())) {
       return anyForm;
     }
     // Redis scores the word and its stem as two terms, so the exact form ranks first.
@@ -214,8 +260,13 @@ final class QueryPlan {
         DocumentMatcher.anyOf(matchers(List.of(anyForm, exact), segment), Double::sum);
   }
 
+  private boolean mixesLanguages() {
+    DocumentDefaults defaults = index.definition().defaults();
+    return defaults.languageField().isPresent() || defaults.language() != language;
+  }
+
   private boolean isScoredByExpansion(QueryNode.Word word) {
-    return options.scoring() == Scoring.TFIDF && word.match() != Match.WHOLE;
+    return options.scoring().favorsNearWords() && word.match() != Match.WHOLE;
   }
 
   private CountedWord expansion(QueryNode.Word word, Bytes text) {
@@ -245,14 +296,22 @@ final class QueryPlan {
     double matching = (double) Math.max(1, counts.frequencies().getOrDefault(name, 0L));
     double all = Math.max(matching, (double) counts.documents());
     double meanLength = Math.max(1, counts.length()) / all;
+    double rarity = Math.getExponent(1 + all / matching); // Redis rounds the logarithm down
     return switch (options.scoring()) {
-      case DISMAX, DOCSCORE -> word;
-      case TFIDF -> {
-        double idf = Math.getExponent(1 + all / matching); // Redis rounds the logarithm down
-
-        yield word.with(doc -> idf * word.test().score(doc) / document(segment, doc).maxFrequency);
-      }
-      case BM25STD, BM25 -> {
+      case DISMAX, DOCSCORE, HAMMING -> word;
+      case TFIDF ->
+          word.with(doc -> rarity * word.test().score(doc) / document(segment, doc).maxFrequency);
+      case TFIDF_DOCNORM ->
+          word.with(doc ->
+              rarity
+                  * word.test().score(doc)
+                  / Math.max(Float.MIN_NORMAL, document(segment, doc).weightedLength));
+      case BM25 -> // Redis' older formula, which ignores the length of the document
+          word.with(doc -> {
+            double frequency = word.test().score(doc);
+            return rarity * frequency / (frequency + (float) BM25_K1 * (1 + meanLength) / 2);
+          });
+      case BM25STD, BM25STD_NORM, BM25STD_TANH -> {
         double idf = StrictMath.log1p((all - matching + 0.5) / (matching + 0.5));
         yield word.with(doc -> {
           double frequency = word.test().score(doc);
@@ -275,23 +334,16 @@ final class QueryPlan {
 
   /** The tree narrows the points to a band of latitudes, and the haversine formula decides. */
   private Condition circle(QueryNode.Circle circle) {
-    double angle = circle.meters() / EARTH_RADIUS_METERS;
+    double angle = circle.meters() / IndexedValue.Point.EARTH_RADIUS_METERS;
     double band = Math.toDegrees(angle) + 1e-9;
     double middle = circle.center().latitude();
-    double scale = StrictMath.cos(Math.toRadians(middle));
     return range(
         circle.field(),
         middle - band,
         middle + band,
-        point -> {
-          double east =
-              StrictMath.sin(Math.toRadians(point.getDouble() - circle.center().longitude()) / 2);
-          double latitude = point.getDouble();
-          double north = StrictMath.sin(Math.toRadians(latitude - middle) / 2);
-          double sum =
-              north * north + scale * StrictMath.cos(Math.toRadians(latitude)) * east * east;
-          return 2 * StrictMath.asin(Math.min(1, Math.sqrt(sum))) <= angle;
-        });
+        point ->
+            circle.center().metersTo(new IndexedValue.Point(point.getDouble(), point.getDouble()))
+                <= circle.meters());
   }
 
   private Condition range(

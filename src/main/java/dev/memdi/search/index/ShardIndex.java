@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A {@link SearchException} fails only its query. After any other exception, close the index.
  */
 public final class ShardIndex implements AutoCloseable {
-  private static final int DOCUMENT_BYTES = 200;
+  private static final int DOCUMENT_BYTES = 210;
 
   /** The lists and tables that the first document fills only in part. */
   public static final int FIRST_DOCUMENT_BYTES = 500;
@@ -102,8 +102,8 @@ public final class ShardIndex implements AutoCloseable {
     unchecked(() -> {
       // Added before the old document goes, so that an unchanged vector stays in its graph.
       for (var field : vectors.entrySet()) {
-        if (values.get(field.getKey()) instanceof IndexedValue.Vector vector) {
-          field.getValue().add(document, vector.blob(), ValueDigest.of(digest, List.of(vector)));
+        if (values.get(field.getKey()) instanceof IndexedValue.Vectors(var blobs)) {
+          field.getValue().add(document, blobs, digest);
         }
       }
       release(documents.put(key, document));

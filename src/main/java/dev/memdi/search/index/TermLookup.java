@@ -4,11 +4,12 @@ import static org.apache.lucene.search.DocIdSetIterator.NO_MORE_DOCS;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.search.IndexField;
+import dev.memdi.search.Language;
+import dev.memdi.search.SearchException;
 import dev.memdi.search.query.QueryNode;
 import dev.memdi.search.query.QueryNode.Match;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class TermLookup {
   /** The buffers with which Lucene decodes one term's postings. */
   private static final int POSTINGS_BYTES = 5 << 10;
+
+  /** The most terms of a segment that a fuzzy word or a pattern may match. */
+  private static final int MAX_EXPANSIONS = 10_000;
 
   private final QueryBudget budget;
 
@@ -51,14 +55,22 @@ final class TermLookup {
       Match match,
       IndexSegment.TermVisitor visitor)
       throws IOException {
-    BytesRef prefix = TermKind.PLAIN.term(field, match == Match.PREFIX ? text : Bytes.EMPTY);
+    TermPattern pattern = new TermPattern(text, match, budget);
+    int[] found = {0};
     segment.scan(
-        prefix,
+        TermKind.PLAIN.term(field, pattern.prefix()),
         (term, postings) -> {
-          budget.spend(1);
-          if (match == Match.PREFIX || contains(term, text, match == Match.SUFFIX)) {
-            visitor.visit(term, postings);
+          if (!pattern.matches(
+              term.bytes, term.offset + TermKind.HEADER_BYTES, term.offset + term.length)) {
+            return;
+          } else if (pattern.isOpenEnded()
+              && segment.hasAny(postings.get())
+              && ++found[0] > MAX_EXPANSIONS) {
+            throw new SearchException(
+                "`%s` matches more than %d words or tags: make it more specific"
+                    .formatted(SearchException.show(text), MAX_EXPANSIONS));
           }
+          visitor.visit(term, postings);
         });
   }
 
@@ -83,8 +95,8 @@ final class TermLookup {
   }
 
   /** The postings, with positions, of all terms that a word matches. */
-  List<PostingsEnum> positions(IndexSegment segment, QueryNode.Word word, boolean isVerbatim)
-      throws IOException {
+  List<PostingsEnum> positions(
+      IndexSegment segment, QueryNode.Word word, Optional<Language> stemming) throws IOException {
     List<PostingsEnum> all = new ArrayList<>();
     IOConsumer<BytesRef> add =
         term ->
@@ -93,10 +105,13 @@ final class TermLookup {
     for (IndexField field : word.fields()) {
       if (word.match() != Match.WHOLE) {
         expand(segment, field, word.text(), word.match(), (term, _) -> add.accept(term));
-      } else if (isVerbatim || field.has(IndexField.Flag.NOSTEM)) {
+      } else if (stemming.isEmpty() || field.has(IndexField.Flag.NOSTEM)) {
         add.accept(TermKind.PLAIN.term(field, word.text()));
       } else {
-        Bytes stem = TermKind.stem(word.text());
+        Bytes stem = Stemmers.stem(word.text(), stemming.get());
+        if (!stem.equals(word.text())) { // in another language, the word has another stem
+          add.accept(TermKind.PLAIN.term(field, word.text()));
+        }
         add.accept(TermKind.PLAIN.term(field, stem));
         add.accept(TermKind.STEM.term(field, stem));
       }
@@ -113,6 +128,17 @@ final class TermLookup {
           segment.postings(TermKind.PLAIN.term(tag.field(), tag.text()), PostingsEnum.FREQS),
           found);
     }
+    return DocumentMatcher.of(found.postings());
+  }
+
+  /** Matches those of the documents that the segment has. */
+  DocumentMatcher documents(IndexSegment segment, List<IndexedDocument> documents) {
+    budget.spend(documents.size());
+    budget.reserveForSegment(2L * Long.BYTES * documents.size());
+    var found = new TermOccurrences();
+    documents.stream()
+        .filter(it -> segment.equals(it.segment))
+        .forEach(it -> found.add(it.number, 0));
     return DocumentMatcher.of(found.postings());
   }
 
@@ -167,18 +193,5 @@ final class TermLookup {
         found.add(postings.docID(), 0);
       }
     }
-  }
-
-  private boolean contains(BytesRef term, Bytes text, boolean onlyAtEnd) {
-    int length = text.length();
-    int first = term.offset + TermKind.HEADER_BYTES;
-    int last = term.offset + term.length - length;
-    for (int at = onlyAtEnd ? Math.max(first, last) : first; at <= last; at++) {
-      budget.spend(1);
-      if (Arrays.equals(term.bytes, at, at + length, text.array(), 0, length)) {
-        return true;
-      }
-    }
-    return false;
   }
 }

@@ -32,7 +32,8 @@ record ValueDigest(long high, long low) {
         case IndexedValue.Texts texts -> parts.addAll(texts.texts());
         case IndexedValue.Numbers _, IndexedValue.Points _ ->
             parts.add(AnalyzedDocument.packed(value));
-        case IndexedValue.Vector vector -> parts.add(vector.blob());
+        case IndexedValue.Vectors vectors -> parts.addAll(vectors.blobs());
+        case IndexedValue.Traits traits -> parts.add(Bytes.utf8(traits.toString()));
       }
       digest.update(length.putInt(0, parts.size()).array());
       for (Bytes part : parts) {

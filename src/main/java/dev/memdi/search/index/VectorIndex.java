@@ -1,12 +1,15 @@
 package dev.memdi.search.index;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.search.IndexedValue;
 import dev.memdi.search.VectorOptions;
 import dev.memdi.search.query.ParsedQuery;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,6 +30,9 @@ final class VectorIndex implements Closeable {
 
   private static final int DEFAULT_EF = 100;
 
+  /** What links a document and one of its vectors. */
+  private static final int REFERENCE_BYTES = 64;
+
   private record Neighbor(IndexedDocument document, double distance) {}
 
   private static final Comparator<Neighbor> FARTHEST_FIRST =
@@ -41,6 +47,7 @@ final class VectorIndex implements Closeable {
   private Map<ValueDigest, StoredVector> vectors = new LinkedHashMap<>();
   private SequencedSet<StoredVector> unlinked = new LinkedHashSet<>();
   private int mostVectors;
+  private long references; // from documents to vectors
   private @Nullable VectorGraph graph;
 
   /** Lucene's graphs can't drop a node, so the used ones move from this graph into a new one. */
@@ -52,36 +59,41 @@ final class VectorIndex implements Closeable {
     this.options = options;
     this.slot = slot;
     space = new VectorSpace(options, file);
-    long bytes = 200L + (file == null ? options.blobLength() : 0);
+    long bytes = 160L + (file == null ? options.storedLength() : 0);
     bytesPerVector = hasGraphs() ? (bytes + 100 + 16L * options.m()) * 5 / 4 : bytes;
   }
 
-  void add(IndexedDocument document, Bytes blob, ValueDigest digest) throws IOException {
-    StoredVector vector = vectors.get(digest);
-    if (vector == null) {
-      vector = space.store(blob);
-      vector.digest = digest;
-      vectors.put(digest, vector);
-      unlinked.add(vector);
-      mostVectors = Math.max(mostVectors, vectors.size());
+  void add(IndexedDocument document, List<Bytes> blobs, MessageDigest hash) throws IOException {
+    Set<StoredVector> distinct = new LinkedHashSet<>();
+    for (Bytes blob : blobs) {
+      ValueDigest digest = ValueDigest.of(hash, List.of(new IndexedValue.Vectors(List.of(blob))));
+      StoredVector vector = vectors.get(digest);
+      if (vector == null) {
+        vector = space.store(blob);
+        vector.digest = digest;
+        vectors.put(digest, vector);
+        unlinked.add(vector);
+      }
+      distinct.add(vector);
     }
-    vector.add(document);
-    document.vectors[slot] = vector;
+    distinct.forEach(vector -> vector.add(document));
+    document.vectors[slot] = distinct.toArray(StoredVector[]::new);
+    references += distinct.size();
+    mostVectors = Math.max(mostVectors, vectors.size());
   }
 
   void remove(IndexedDocument document) {
-    StoredVector vector = document.vectors[slot];
-    if (vector == null) {
-      return;
-    }
-    vector.remove(document);
-    document.vectors[slot] = null;
-    if (vector.documents.isEmpty()) {
-      vectors.remove(vector.digest);
-      if (unlinked.remove(vector)) {
-        space.free(vector);
+    for (StoredVector vector : document.vectors[slot]) {
+      references--;
+      vector.remove(document);
+      if (vector.documents.isEmpty()) {
+        vectors.remove(vector.digest);
+        if (unlinked.remove(vector)) {
+          space.free(vector);
+        }
       }
     }
+    document.vectors[slot] = IndexedDocument.NO_VECTORS;
     if (vectors.size() < mostVectors / 8) { // hash tables never shrink
       vectors = new LinkedHashMap<>(vectors);
       unlinked = new LinkedHashSet<>(unlinked);
@@ -90,7 +102,7 @@ final class VectorIndex implements Closeable {
   }
 
   long bytes() {
-    return vectors.size() * bytesPerVector;
+    return vectors.size() * bytesPerVector + references * REFERENCE_BYTES;
   }
 
   boolean needsTidying() {
@@ -155,10 +167,22 @@ final class VectorIndex implements Closeable {
     return document -> distance(query, document.vectors[slot], bound, budget);
   }
 
+  /** The distance of the nearest of these vectors, or NaN if none is within the bound. */
   private double distance(
-      StoredVector query, @Nullable StoredVector vector, double bound, QueryBudget budget) {
+      StoredVector query, StoredVector[] all, double bound, QueryBudget budget) {
+    budget.spend(1);
+    double nearest = Double.NaN;
+    for (StoredVector vector : all) {
+      double distance = distance(query, vector, Double.isNaN(nearest) ? bound : nearest, budget);
+      nearest = Double.isNaN(distance) ? nearest : distance;
+    }
+    return nearest;
+  }
+
+  private double distance(
+      StoredVector query, StoredVector vector, double bound, QueryBudget budget) {
     budget.spend(1 + options.dimensions() / 16);
-    if (vector == null || space.exceeds(query, vector, bound)) {
+    if (space.exceeds(query, vector, bound)) {
       return Double.NaN;
     }
     double distance = space.distance(query, vector);
@@ -183,6 +207,7 @@ final class VectorIndex implements Closeable {
     private final QueryBudget budget;
     private final StoredVector query;
     private final Object mark = new Object();
+    private final Set<IndexedDocument> offered = new HashSet<>();
     private final PriorityQueue<Neighbor> best = new PriorityQueue<>(FARTHEST_FIRST);
 
     NearestSearch(ParsedQuery.Knn knn, @Nullable List<IndexedDocument> among, QueryBudget budget) {
@@ -196,14 +221,20 @@ final class VectorIndex implements Closeable {
       if (among != null) {
         among.forEach(document -> document.matchedBy = mark);
       }
-      Set<StoredVector> found = searchGraphs();
+      int asked = knn.efRuntime() > 0 ? knn.efRuntime() : Math.max(DEFAULT_EF, options.efRuntime());
+      int ef = Math.max(asked, knn.count());
+      Set<StoredVector> found = searchGraphs(ef);
+      while (!found.isEmpty() && !hasEnoughDocuments(found)) { // few documents have these vectors
+        ef = Math.clamp(4L * ef, 1, Integer.MAX_VALUE);
+        found = searchGraphs(ef);
+      }
       if (!found.isEmpty()) {
         found.forEach(this::offer);
         unlinked.forEach(this::offer);
       } else if (among == null) {
         vectors.values().forEach(this::offer);
       } else {
-        among.forEach(document -> offer(document, distanceIfNear(document.vectors[slot])));
+        among.forEach(document -> offer(document, distanceOf(document)));
       }
       Map<IndexedDocument, Double> nearest = new LinkedHashMap<>();
       best.forEach(neighbor -> nearest.put(neighbor.document(), neighbor.distance()));
@@ -211,10 +242,8 @@ final class VectorIndex implements Closeable {
     }
 
     /** Returns nothing if a scan is cheaper, or if a graph reaches too few accepted vectors. */
-    private Set<StoredVector> searchGraphs() throws IOException {
+    private Set<StoredVector> searchGraphs(int ef) throws IOException {
       int scanned = among == null ? vectors.size() : Math.min(among.size(), vectors.size());
-      int asked = knn.efRuntime() > 0 ? knn.efRuntime() : Math.max(DEFAULT_EF, options.efRuntime());
-      int ef = Math.max(asked, knn.count());
       // The fewer vectors a filter accepts, the more nodes are visited for each result.
       if (scanned <= MAX_SCANNED || 8.0 * ef * vectors.size() / scanned > scanned) {
         return Set.of();
@@ -233,6 +262,18 @@ final class VectorIndex implements Closeable {
       return found;
     }
 
+    private boolean hasEnoughDocuments(Set<StoredVector> found) {
+      Set<IndexedDocument> documents = new HashSet<>();
+      for (StoredVector vector : found) {
+        for (IndexedDocument document : vector.documents) {
+          if (accepts(document) && documents.add(document) && documents.size() == knn.count()) {
+            return true;
+          }
+        }
+      }
+      return false;
+    }
+
     private boolean accepts(StoredVector vector) {
       return among == null
           ? !vector.documents.isEmpty()
@@ -244,16 +285,26 @@ final class VectorIndex implements Closeable {
       return among == null || mark.equals(document.matchedBy);
     }
 
-    private double distanceIfNear(@Nullable StoredVector vector) {
-      double bound =
-          best.size() < knn.count() ? Double.POSITIVE_INFINITY : best.element().distance();
-      return distance(query, vector, bound, budget);
+    private double bound() {
+      return best.size() < knn.count() ? Double.POSITIVE_INFINITY : best.element().distance();
     }
 
+    private double distanceOf(IndexedDocument document) {
+      return distance(query, document.vectors[slot], bound(), budget);
+    }
+
+    /** A document with several vectors is offered once, by the nearest of them all. */
     private void offer(StoredVector vector) {
-      double distance = among == null || accepts(vector) ? distanceIfNear(vector) : Double.NaN;
-      if (!Double.isNaN(distance)) {
-        vector.documents.forEach(document -> offer(document, distance));
+      double distance =
+          among == null || accepts(vector) ? distance(query, vector, bound(), budget) : Double.NaN;
+      for (IndexedDocument document :
+          Double.isNaN(distance) ? Set.<IndexedDocument>of() : vector.documents) {
+        if (document.vectors[slot].length == 1) {
+          offer(document, distance);
+        } else if (accepts(document) && offered.add(document)) {
+          budget.reserve(REFERENCE_BYTES);
+          offer(document, distanceOf(document));
+        }
       }
     }
 

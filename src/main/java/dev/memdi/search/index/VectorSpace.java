@@ -33,7 +33,7 @@ final class VectorSpace implements Closeable {
   VectorSpace(VectorOptions options, @Nullable Path path) {
     this.options = options;
     this.path = path;
-    isFloat = options.type() == VectorOptions.ElementType.FLOAT32;
+    isFloat = options.type() != VectorOptions.ElementType.FLOAT64;
     ValueLayout element =
         isFloat ? ValueLayout.JAVA_FLOAT_UNALIGNED : ValueLayout.JAVA_DOUBLE_UNALIGNED;
     layout = element.withOrder(ByteOrder.LITTLE_ENDIAN);

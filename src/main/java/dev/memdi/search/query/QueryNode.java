@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.search.IndexField;
 import dev.memdi.search.IndexedValue;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,12 +12,17 @@ import org.jspecify.annotations.Nullable;
  * have the case of the index. Each field is indexed and has the type that its node needs.
  */
 public sealed interface QueryNode {
-  /** The part of a word or tag that must equal the text. */
+  /** How a word or tag is compared with the text. */
   enum Match {
     WHOLE,
     PREFIX,
     SUFFIX,
-    INFIX
+    INFIX,
+    /** The text has the wildcards {@code *} and {@code ?}, which a backslash escapes. */
+    PATTERN,
+    ONE_EDIT,
+    TWO_EDITS,
+    THREE_EDITS
   }
 
   record All() implements QueryNode {}
@@ -24,6 +30,11 @@ public sealed interface QueryNode {
   record None() implements QueryNode {}
 
   record And(List<QueryNode> children) implements QueryNode {}
+
+  /** An intersection whose words must be near each other. */
+  record Near(And all, Proximity proximity) implements QueryNode {}
+
+  record Keys(Set<Bytes> keys) implements QueryNode {}
 
   record Or(List<QueryNode> children) implements QueryNode {}
 
@@ -39,7 +50,13 @@ public sealed interface QueryNode {
   record Word(List<IndexField> fields, Bytes text, Match match) implements QueryNode {}
 
   /** One or more adjacent words, which are not stemmed. */
-  record Phrase(List<IndexField> fields, List<Bytes> words) implements QueryNode {}
+  record Phrase(List<IndexField> fields, List<Bytes> words) implements QueryNode {
+    /** Its words, in any order and at any distance. */
+    public And anywhere() {
+      return new And(
+          words.stream().<QueryNode>map(it -> new Word(fields, it, Match.WHOLE)).toList());
+    }
+  }
 
   record Tag(IndexField field, Bytes text, Match match) implements QueryNode {}
 

@@ -5,6 +5,7 @@ import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.IndexField;
 import dev.memdi.search.IndexField.Flag;
 import dev.memdi.search.IndexedValue;
+import dev.memdi.search.Language;
 import dev.memdi.search.SearchArguments;
 import dev.memdi.search.SearchException;
 import dev.memdi.search.TextTokenizer;
@@ -12,6 +13,8 @@ import dev.memdi.search.query.QueryNode.Match;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -34,10 +37,15 @@ final class QueryParser {
   private static final String OPERATORS = "()[]{}|-~*@$%:;\"";
 
   private static final QueryNode NONE = new QueryNode.None();
+  private static final List<Match> EDITS =
+      List.of(Match.ONE_EDIT, Match.TWO_EDITS, Match.THREE_EDITS);
 
   private final IndexDefinition definition;
   private final QueryScanner in;
   private final boolean isDialect1;
+  private final QueryModifiers modifiers;
+  private final Language language;
+  private final Set<Bytes> onlyFields;
   private final List<QueryNode.VectorRange> namedRanges = new ArrayList<>();
   private int depth;
   private int clauses;
@@ -49,30 +57,48 @@ final class QueryParser {
     }
   }
 
-  /** The attributes of one clause. */
-  private static final class Attributes {
-    double weight = 1;
-    int efRuntime;
-    @Nullable Bytes distanceName;
-  }
-
-  QueryParser(IndexDefinition definition, QueryScanner in, int dialect) {
+  QueryParser(IndexDefinition definition, QueryScanner in, int dialect, QueryModifiers modifiers) {
     this.definition = definition;
     this.in = in;
     this.isDialect1 = dialect == 1;
+    this.modifiers = modifiers;
+    this.language = modifiers.language().orElse(definition.defaults().language());
+    this.onlyFields = new TreeSet<>(modifiers.fields());
   }
 
   ParsedQuery parse() {
     List<IndexField> scope =
         definition.fields().stream()
             .filter(field -> field.type() == IndexField.Type.TEXT && !field.has(Flag.NOINDEX))
+            .filter(this::isInFields)
             .toList();
-    QueryNode filter = peek() == QueryScanner.END ? null : expression(scope);
+    List<QueryNode> all = new ArrayList<>(List.of(filter(scope)));
     ParsedQuery.Knn knn = in.take("=>") ? knn() : null;
+    expectEnd();
+    for (Bytes text : modifiers.filters()) {
+      in.restart(text);
+      all.add(new QueryNode.Weighted(filter(scope), 0));
+      expectEnd();
+    }
+    if (!modifiers.keys().isEmpty()) {
+      all.add(new QueryNode.Keys(new TreeSet<>(modifiers.keys())));
+    }
+    QueryNode filter = Objects.requireNonNull(join(all, QueryNode.And::new));
+    return new ParsedQuery(filter, knn, List.copyOf(namedRanges), language);
+  }
+
+  private QueryNode filter(List<IndexField> scope) {
+    return Objects.requireNonNullElse(peek() == QueryScanner.END ? null : expression(scope), NONE);
+  }
+
+  private void expectEnd() {
     if (in.peekToken() != QueryScanner.END) {
       throw in.error("expected the end of the query");
     }
-    return new ParsedQuery(filter == null ? NONE : filter, knn, List.copyOf(namedRanges));
+  }
+
+  private boolean isInFields(IndexField field) {
+    return onlyFields.isEmpty() || onlyFields.contains(field.name());
   }
 
   /** Skips separators, and returns the first byte of the next word or operator. */
@@ -106,7 +132,14 @@ final class QueryParser {
     do {
       add(children, operand.get());
     } while (peek() != QueryScanner.END && "|)=".indexOf(peek()) < 0);
-    return join(children, QueryNode.And::new);
+    return join(children, this::near);
+  }
+
+  private QueryNode near(List<QueryNode> children) {
+    var all = new QueryNode.And(children);
+    return modifiers.proximity().equals(Proximity.ANY)
+        ? all
+        : new QueryNode.Near(all, modifiers.proximity());
   }
 
   private static void add(List<QueryNode> children, @Nullable QueryNode child) {
@@ -156,7 +189,7 @@ final class QueryParser {
     } else if (first == '"' || first == '\'') {
       return phrase(scope);
     } else if (first == '%') {
-      throw in.unsupported("fuzzy matching");
+      return fuzzy(scope);
     } else if (first == '*' && !in.isWord(1) && !in.isParameter(1)) {
       count(1);
       in.skip();
@@ -169,17 +202,19 @@ final class QueryParser {
     do {
       add(words, word(scope));
     } while (isRun && isPlainWord());
-    return join(words, QueryNode.And::new);
+    return join(words, this::near);
   }
 
   private boolean isPlainWord() {
     peek();
-    return in.isWord(0) && !in.isPrefix() && !in.isAt("ismissing(");
+    return in.isWord(0) && !in.isPrefix() && !in.isAt("ismissing(") && !isPattern();
   }
 
   private @Nullable QueryNode word(List<IndexField> scope) {
-    refuseWildcard();
     count(scope.size());
+    if (isPattern()) {
+      return word(scope, TextTokenizer.lowerCase(pattern()), Match.PATTERN);
+    }
     boolean isSuffix = in.takeAdjacent('*');
     Bytes word = TextTokenizer.lowerCase(in.isParameter(0) ? in.parameter() : in.word());
     Match match = match(word, isSuffix);
@@ -188,13 +223,69 @@ final class QueryParser {
     } else if (match == Match.WHOLE && definition.stopWords().contains(word)) {
       return null;
     }
-    return scope.isEmpty() ? NONE : new QueryNode.Word(scope, word, match);
+    return language == Language.CHINESE ? chinese(scope, word, match) : word(scope, word, match);
   }
 
-  private void refuseWildcard() {
-    if (in.isAt("w'") && !isDialect1) {
-      throw in.unsupported("wildcard matching");
+  private static QueryNode word(List<IndexField> scope, Bytes text, Match match) {
+    return scope.isEmpty() ? NONE : new QueryNode.Word(scope, text, match);
+  }
+
+  /** A run of ideographs is a phrase of their pairs, and a single one may be in any pair. */
+  private @Nullable QueryNode chinese(List<IndexField> scope, Bytes word, Match match) {
+    var tokenizer = new TextTokenizer(word, definition.stopWords(), language);
+    List<List<Bytes>> runs = new ArrayList<>();
+    int end = 0;
+    for (Bytes next = tokenizer.next(); next != null; next = tokenizer.next()) {
+      count(scope.size());
+      if (tokenizer.start() >= end) {
+        runs.add(new ArrayList<>());
+      }
+      runs.getLast().add(next);
+      end = tokenizer.end();
     }
+    if (scope.isEmpty() || runs.stream().noneMatch(run -> isIdeographic(run.getFirst()))) {
+      return word(scope, word, match);
+    }
+    List<QueryNode> parts = new ArrayList<>();
+    for (List<Bytes> run : runs) {
+      Bytes first = run.getFirst();
+      boolean isSingle = isIdeographic(first) && first.utf8().codePoints().count() == 1;
+      parts.add(
+          run.size() > 1
+              ? new QueryNode.Phrase(scope, run)
+              : word(scope, first, isSingle ? Match.INFIX : Match.WHOLE));
+    }
+    return join(parts, QueryNode.And::new);
+  }
+
+  private static boolean isIdeographic(Bytes word) {
+    return TextTokenizer.isIdeographAt(word.array(), 0);
+  }
+
+  private QueryNode fuzzy(List<IndexField> scope) {
+    count(scope.size());
+    int edits = 0;
+    while (edits < EDITS.size() && in.takeAdjacent('%')) {
+      edits++;
+    }
+    Bytes word = TextTokenizer.lowerCase(in.isParameter(0) ? in.parameter() : in.word());
+    in.expect("%".repeat(edits));
+    return word(scope, word, EDITS.get(edits - 1));
+  }
+
+  private boolean isPattern() {
+    return in.isAt("w'") && !isDialect1;
+  }
+
+  private Bytes pattern() {
+    in.expect("w");
+    if (!in.isParameter(1)) {
+      return in.quoted();
+    }
+    in.skip();
+    Bytes pattern = in.parameter();
+    in.expect("'");
+    return pattern;
   }
 
   private Match match(Bytes text, boolean isSuffix) {
@@ -219,7 +310,7 @@ final class QueryParser {
       count(scope.size());
       return new QueryNode.Word(indexingEmpty(scope), text, Match.WHOLE);
     }
-    TextTokenizer tokenizer = new TextTokenizer(text, definition.stopWords());
+    TextTokenizer tokenizer = new TextTokenizer(text, definition.stopWords(), language);
     List<Bytes> words = new ArrayList<>();
     for (Bytes word = tokenizer.next(); word != null; word = tokenizer.next()) {
       count(scope.size());
@@ -232,7 +323,7 @@ final class QueryParser {
   private List<IndexField> indexingEmpty(List<IndexField> fields) {
     List<IndexField> found = fields.stream().filter(field -> field.has(Flag.INDEXEMPTY)).toList();
     if (found.isEmpty()) {
-      throw in.error("a search for the empty string needs a field with INDEXEMPTY");
+      throw in.error("Use `INDEXEMPTY` in field creation to search for the empty string");
     }
     return found;
   }
@@ -288,12 +379,12 @@ final class QueryParser {
       in.expect("]");
       return range;
     } else if ("<>=!".indexOf(in.peekToken()) >= 0) {
-      throw in.unsupported("a comparison operator in place of @field:[min max]");
+      return comparison(name);
     }
     List<IndexField> scope = new ArrayList<>();
     while (name != null) {
       IndexField field = searchable(name, IndexField.Type.TEXT);
-      if (field != null) {
+      if (field != null && isInFields(field)) {
         scope.add(field);
       }
       name = in.take("|") ? fieldName() : null;
@@ -303,13 +394,15 @@ final class QueryParser {
   }
 
   private QueryNode tag(@Nullable IndexField field) {
-    refuseWildcard();
     count(1);
+    if (isPattern()) {
+      Bytes pattern = pattern();
+      return field == null ? NONE : new QueryNode.Tag(field, field.tag(pattern), Match.PATTERN);
+    }
     boolean isSuffix = in.takeAdjacent('*');
     Bytes text;
     if (in.isQuoted()) {
-      Bytes quoted = in.quoted();
-      text = TextTokenizer.unescape(quoted.array(), 0, quoted.length());
+      text = in.quotedTag();
     } else {
       text = in.value("{}|*", "a tag");
     }
@@ -338,10 +431,32 @@ final class QueryParser {
     if (isPlain && !in.isAt("]") && in.peekToken() != QueryScanner.END) {
       return circle(name, new IndexedValue.Point(min, max));
     }
+    return numbers(name, min, excludesMin, max, excludesMax);
+  }
+
+  private QueryNode comparison(FieldName name) {
+    if (in.isAt("==") || in.isAt("!=")) {
+      boolean isEqual = in.take("==") || !in.take("!=");
+      double number = in.bareNumber();
+      QueryNode equal = numbers(name, number, false, number, false);
+      return isEqual ? equal : new QueryNode.Not(equal);
+    }
+    boolean isAbove = in.take(">");
+    if (!isAbove && !in.take("<")) {
+      throw in.error("expected ==, !=, <, <=, > or >=");
+    }
+    boolean excludes = !in.takeAdjacent('=');
+    return isAbove
+        ? numbers(name, in.bareNumber(), excludes, Double.POSITIVE_INFINITY, false)
+        : numbers(name, Double.NEGATIVE_INFINITY, false, in.bareNumber(), excludes);
+  }
+
+  private QueryNode numbers(
+      FieldName name, double min, boolean excludesMin, double max, boolean excludesMax) {
     IndexField field = searchable(name, IndexField.Type.NUMERIC);
     double from = excludesMin ? Math.nextUp(min) + 0.0 : min;
     double to = excludesMax ? Math.nextDown(max) : max;
-    boolean isEmpty = from > to || (min == max && !isPlain);
+    boolean isEmpty = from > to || (min == max && (excludesMin || excludesMax));
     return field == null || isEmpty ? NONE : new QueryNode.Range(field, from, to);
   }
 
@@ -378,21 +493,12 @@ final class QueryParser {
     in.expect("@");
     IndexField field = field(fieldName(), IndexField.Type.VECTOR);
     Bytes blob = blob(field);
-    Attributes found = new Attributes();
-
-    Consumer<String> attribute =
-        name -> {
-          switch (name) {
-            case "EF_RUNTIME" -> found.efRuntime = in.count(1);
-            case "AS", "YIELD_DISTANCE_AS" -> found.distanceName = distanceName();
-            default -> throw in.unsupported("the KNN attribute " + name);
-          }
-        };
+    var found = new ClauseAttributes(in, this::distanceName);
     while (!in.take("]")) {
       count(1);
-      attribute.accept(in.keyword("']'"));
+      found.ofKnn(in.keyword("']'"));
     }
-    attributes(attribute);
+    attributes(found::ofKnn);
     Bytes name = found.distanceName;
     if (name == null) {
       name = Bytes.utf8("__").concat(field.name()).concat(Bytes.utf8("_score"));
@@ -401,23 +507,10 @@ final class QueryParser {
   }
 
   private @Nullable QueryNode withAttributes(@Nullable QueryNode clause) {
-    Attributes found = new Attributes();
+    var found = new ClauseAttributes(in, this::distanceName);
     boolean isRange = clause instanceof QueryNode.VectorRange r && r.distanceName() == null;
-    attributes(name -> {
-      if (name.equals("WEIGHT")) {
-        found.weight = in.nonNegative();
-        if (Double.isInfinite(found.weight)) {
-          throw in.error("expected a finite weight");
-        }
-      } else if (isRange && name.equals("YIELD_DISTANCE_AS")) {
-        found.distanceName = distanceName();
-      } else if (isRange && name.equals("EPSILON")) {
-        in.nonNegative(); // ranges are exact, which satisfies any tolerance
-      } else {
-        throw in.unsupported("the attribute $" + name + " on this clause");
-      }
-    });
-    QueryNode node = clause;
+    attributes(name -> found.ofClause(name, isRange));
+    QueryNode node = clause == null ? null : found.near(clause);
     if (found.distanceName != null && clause instanceof QueryNode.VectorRange range) {
       namedRanges.add(
           new QueryNode.VectorRange(

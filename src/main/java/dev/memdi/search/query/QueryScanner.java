@@ -7,6 +7,7 @@ import dev.memdi.search.SearchNumbers;
 import dev.memdi.search.TextTokenizer;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Reads the tokens of a query. The value of a parameter is one token, and is never scanned. */
 final class QueryScanner {
@@ -15,7 +16,7 @@ final class QueryScanner {
   /** Each use of a parameter counts, since the parser copies or checks its value. */
   static final int MAX_BYTES = 1 << 20;
 
-  private final byte[] text;
+  private byte[] text;
   private final Map<Bytes, Bytes> parameters;
   private int at;
   private int tokenStart;
@@ -25,6 +26,14 @@ final class QueryScanner {
     this.text = text.array();
     this.parameters = parameters;
     countBytes(text);
+  }
+
+  /** Continues with another text, which counts towards the same limit. */
+  void restart(Bytes other) {
+    text = other.array();
+    at = 0;
+    tokenStart = 0;
+    countBytes(other);
   }
 
   /** The byte so many places ahead, or {@link #END}. */
@@ -154,6 +163,24 @@ final class QueryScanner {
     return Bytes.copyOf(text, start, at - 1);
   }
 
+  /**
+   * The text between quotes. A backslash escapes only punctuation and spaces, and otherwise stays.
+   */
+  Bytes quotedTag() {
+    byte[] quoted = quoted().array();
+    int length = 0;
+    int from = 0;
+    while (from < quoted.length) {
+      boolean escapes =
+          quoted[from] == '\\'
+              && quoted[from + 1] >= 0
+              && !Character.isLetterOrDigit(quoted[from + 1]);
+      from += escapes ? 1 : 0;
+      quoted[length++] = quoted[from++];
+    }
+    return Bytes.copyOf(quoted, 0, length);
+  }
+
   private int closingQuote() {
     int end = at + 1;
     while (end < text.length && text[end] != text[at]) {
@@ -192,8 +219,17 @@ final class QueryScanner {
   }
 
   double number() {
+    return number(() -> argument("a number"));
+  }
+
+  /** A number outside of brackets, which any operator may follow. */
+  double bareNumber() {
+    return number(() -> value(" \t\r\n;()[]{}|=@", "a number"));
+  }
+
+  private double number(Supplier<Bytes> token) {
     boolean isNegated = peekToken() == '-' && isParameter(1) && takeAdjacent('-');
-    double number = SearchNumbers.parse(argument("a number"));
+    double number = SearchNumbers.parse(token.get());
     if (Double.isNaN(number)) {
       throw error("expected a number");
     }

@@ -8,6 +8,9 @@ import dev.memdi.api.Result;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.search.Language;
+import dev.memdi.search.query.Proximity;
+import dev.memdi.search.query.QueryModifiers;
 import dev.memdi.search.shard.IndexAnswer.Header;
 import dev.memdi.search.shard.IndexRequest.Content;
 import dev.memdi.search.shard.IndexRequest.Order;
@@ -15,6 +18,7 @@ import dev.memdi.search.shard.IndexRequest.QueryText;
 import dev.memdi.search.shard.IndexRequest.Returned;
 import dev.memdi.search.shard.IndexRequest.Scoring;
 import dev.memdi.search.shard.IndexRequest.Search;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +26,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Encodes an {@link IndexRequest} as a fetch, and an {@link IndexAnswer} as its result. */
 public final class IndexCodec {
@@ -39,7 +44,9 @@ public final class IndexCodec {
   private static final int BY_FIELD = 1;
   private static final int BY_KEY = 2;
 
-  private static final List<Scoring> SCORINGS = List.of(Scoring.values());
+  /** By their codes. memdi 0.4 sends the second for {@code BM25}, and scores it as the first. */
+  private static final List<Scoring> SCORINGS =
+      Stream.concat(Stream.of(Scoring.BM25STD), Stream.of(Scoring.values())).toList();
 
   private IndexCodec() {}
 
@@ -62,6 +69,9 @@ public final class IndexCodec {
       case Search search -> {
         out.putByte(SEARCH);
         putSearch(search, out);
+        if (search.hasNewOptions() || search.query().modifiers().language().isPresent()) {
+          putNewOptions(search, out);
+        }
       }
     }
     return new Operation.Fetch(out.toBytes());
@@ -84,7 +94,7 @@ public final class IndexCodec {
         switch (in.takeByte()) {
           case INFO -> new IndexRequest.Info();
           case TAGS -> new IndexRequest.TagValues(in.takeBytes());
-          case SEARCH -> takeSearch(in);
+          case SEARCH -> withNewOptions(takeSearch(in), in);
           default -> throw new MalformedBytesException("unknown request to an index");
         });
   }
@@ -141,9 +151,79 @@ public final class IndexCodec {
             in.takeBoolean(),
             in.takeBoolean(),
             in.takeList("fields", () -> new Returned(in.takeBytes(), in.takeBytes())),
+            Optional.empty(),
             in.takeInt(),
             in.takeInt()),
         takeOptional(in, () -> takeCounts(in)));
+  }
+
+  /** These follow what memdi 0.4 reads. */
+  private static void putNewOptions(Search search, ByteWriter out) {
+    QueryModifiers modifiers = search.query().modifiers();
+    out.putLong(Double.doubleToLongBits(search.query().scoreDivisor()));
+    putOptional(modifiers.language(), language -> out.putText(language.name()), out);
+    putAll(modifiers.fields(), out::putBytes, out);
+    putAll(modifiers.keys(), out::putBytes, out);
+    out.putInt(modifiers.proximity().slop());
+    out.putBoolean(modifiers.proximity().inOrder());
+    putAll(modifiers.filters(), out::putBytes, out);
+    search.content().fields().forEach(field -> out.putBoolean(field.asArray()));
+    putOptional(
+        search.content().highlight(),
+        highlight -> {
+          putAll(highlight.fields(), out::putBytes, out);
+          out.putBytes(highlight.open());
+          out.putBytes(highlight.close());
+        },
+        out);
+  }
+
+  private static Search withNewOptions(Search search, ByteReader in) {
+    if (in.remaining() == 0) {
+      return search;
+    }
+    QueryText old = search.query();
+    double divisor = Double.longBitsToDouble(in.takeLong());
+    var modifiers =
+        new QueryModifiers(
+            takeOptional(
+                in,
+                () ->
+                    Language.find(in.takeBytes())
+                        .orElseThrow(() -> new MalformedBytesException("unknown language"))),
+            in.takeList("fields", in::takeBytes),
+            in.takeList("keys", in::takeBytes),
+            new Proximity(in.takeInt(), in.takeBoolean()),
+            in.takeList("filters", in::takeBytes));
+    Content content = search.content();
+    List<Returned> fields = new ArrayList<>();
+    content
+        .fields()
+        .forEach(it -> fields.add(new Returned(it.source(), it.name(), in.takeBoolean())));
+    Optional<IndexRequest.Highlight> highlight =
+        takeOptional(
+            in,
+            () ->
+                new IndexRequest.Highlight(
+                    in.takeList("fields", in::takeBytes), in.takeBytes(), in.takeBytes()));
+    return search
+        .with(
+            new QueryText(
+                old.text(),
+                old.parameters(),
+                old.dialect(),
+                old.verbatim(),
+                old.scoring(),
+                divisor,
+                modifiers))
+        .with(
+            new Content(
+                content.scores(),
+                content.whole(),
+                fields,
+                highlight,
+                content.from(),
+                content.to()));
   }
 
   public static Result toResult(IndexAnswer answer) {

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.query.ParsedQuery;
+import dev.memdi.search.query.QueryModifiers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -46,28 +47,84 @@ public record IndexRequest(Bytes index, Duration timeout, long maxBytes, Body bo
       return new Search(query, order, limit, other, counts);
     }
 
+    public Search with(QueryText other) {
+      return new Search(other, order, limit, content, counts);
+    }
+
+    /** Whether it has options that a node of memdi 0.4 would ignore. */
+    public boolean hasNewOptions() {
+      return query.hasNewOptions() || content.highlight().isPresent();
+    }
+
     public boolean needsScores() {
       return content.scores() || (order instanceof Order.ByRank && limit > 0);
     }
   }
 
-  /** A query as the client sent it. Each shard parses it against its own definition. */
+  /**
+   * A query as the client sent it. Each shard parses it against its own definition.
+   *
+   * @param scoreDivisor for {@code BM25STD.TANH}, or the best score for {@code BM25STD.NORM}; else
+   *     1
+   */
   public record QueryText(
-      Bytes text, Map<Bytes, Bytes> parameters, int dialect, boolean verbatim, Scoring scoring) {
+      Bytes text,
+      Map<Bytes, Bytes> parameters,
+      int dialect,
+      boolean verbatim,
+      Scoring scoring,
+      double scoreDivisor,
+      QueryModifiers modifiers) {
+    public QueryText(
+        Bytes text, Map<Bytes, Bytes> parameters, int dialect, boolean verbatim, Scoring scoring) {
+      this(text, parameters, dialect, verbatim, scoring, 1, QueryModifiers.NONE);
+    }
+
+    public QueryText scoredBy(Scoring other, double divisor) {
+      return new QueryText(text, parameters, dialect, verbatim, other, divisor, modifiers);
+    }
 
     /** Throws {@link dev.memdi.search.SearchException}. */
     public ParsedQuery parse(IndexDefinition definition) {
-      return ParsedQuery.parse(definition, text, parameters, dialect);
+      return ParsedQuery.parse(definition, text, parameters, dialect, modifiers);
+    }
+
+    /** See {@link Search#hasNewOptions}. */
+    public boolean hasNewOptions() {
+      return returnsArrays()
+          || scoring.compareTo(Scoring.DOCSCORE) > 0
+          || modifiers.changeEnglishQuery();
+    }
+
+    /** Whether a JSON path returns an array of all its matches. */
+    public boolean returnsArrays() {
+      return dialect >= 3;
     }
   }
 
-  /** The values of {@code SCORER}. Their order is part of the wire format. */
+  /** The values of {@code SCORER}. memdi 0.4 has those up to {@code DOCSCORE}. */
   public enum Scoring {
     BM25STD,
-    BM25,
     TFIDF,
     DISMAX,
-    DOCSCORE
+    DOCSCORE,
+    BM25,
+    TFIDF_DOCNORM,
+    BM25STD_NORM,
+    BM25STD_TANH,
+    HAMMING;
+
+    /** Whether scores depend on the {@link WordCounts} of all shards. */
+    public boolean needsCounts() {
+      return this != DISMAX && this != DOCSCORE && this != HAMMING;
+    }
+
+    /**
+     * Whether a score is divided by the distance between the words, and counts their stems apart.
+     */
+    public boolean favorsNearWords() {
+      return this == TFIDF || this == TFIDF_DOCNORM || this == BM25;
+    }
   }
 
   /** The order of hits. Ties are always in ascending order of keys. */
@@ -93,14 +150,30 @@ public record IndexRequest(Bytes index, Duration timeout, long maxBytes, Body bo
    *
    * @param whole whether the yielded distances and the whole document precede the named fields
    */
-  public record Content(boolean scores, boolean whole, List<Returned> fields, int from, int to) {
+  public record Content(
+      boolean scores,
+      boolean whole,
+      List<Returned> fields,
+      Optional<Highlight> highlight,
+      int from,
+      int to) {
 
     public Content(boolean scores, boolean whole, List<Returned> fields) {
-      this(scores, whole, fields, 0, whole || !fields.isEmpty() ? Integer.MAX_VALUE : 0);
+      this(
+          scores,
+          whole,
+          fields,
+          Optional.empty(),
+          0,
+          whole || !fields.isEmpty() ? Integer.MAX_VALUE : 0);
+    }
+
+    public Content with(Optional<Highlight> other) {
+      return new Content(scores, whole, fields, other, from, to);
     }
 
     public Content between(int first, int end) {
-      return new Content(scores, whole, fields, first, end);
+      return new Content(scores, whole, fields, highlight, first, end);
     }
 
     public boolean hasFields() {
@@ -112,6 +185,19 @@ public record IndexRequest(Bytes index, Duration timeout, long maxBytes, Body bo
     }
   }
 
-  /** An attribute, yielded distance, hash field or JSON path, and its name in the reply. */
-  public record Returned(Bytes source, Bytes name) {}
+  /**
+   * An attribute, yielded distance, hash field or JSON path, and its name in the reply.
+   *
+   * @param asArray whether a path gives a JSON array of all its matches, in place of the first
+   */
+  public record Returned(Bytes source, Bytes name, boolean asArray) {
+    public Returned(Bytes source, Bytes name) {
+      this(source, name, false);
+    }
+  }
+
+  /**
+   * The tags around the words that have matched. Without {@code fields}, all text fields get them.
+   */
+  public record Highlight(List<Bytes> fields, Bytes open, Bytes close) {}
 }

@@ -1,14 +1,21 @@
 package dev.memdi.search.shard;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.search.Language;
 import dev.memdi.search.SearchArguments;
 import dev.memdi.search.SearchException;
+import dev.memdi.search.query.ParsedQuery;
+import dev.memdi.search.query.Proximity;
+import dev.memdi.search.query.QueryModifiers;
 import dev.memdi.search.shard.IndexRequest.QueryText;
 import dev.memdi.search.shard.IndexRequest.Scoring;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Parses the query and the options that {@code FT.SEARCH} and {@code FT.AGGREGATE} share. */
@@ -22,16 +29,26 @@ public final class QueryOptions {
 
   private static final int MAX_PARAMETERS = 16_384;
 
+  private static final Pattern RANGE_VALUE = Pattern.compile("\\(?[\\w.+-]++");
+
   private final SearchArguments in;
   private final Bytes text;
   private final Map<Bytes, Bytes> parameters = new TreeMap<>();
-  private int dialect = 1;
+  private final List<Bytes> filters = new ArrayList<>();
+  private Optional<Language> language = Optional.empty();
+  private List<Bytes> fields = List.of();
+  private List<Bytes> keys = List.of();
+  private int slop = Proximity.ANY.slop();
+  private boolean inOrder;
+  private int tanhFactor = 4;
+  private int dialect;
   private boolean verbatim;
   private Scoring scoring = Scoring.BM25STD;
   private Duration timeout = DEFAULT_TIMEOUT;
 
   /** Takes the query, which is the next argument. */
-  public QueryOptions(SearchArguments in) {
+  public QueryOptions(SearchArguments in, int defaultDialect) {
+    this.dialect = defaultDialect;
     this.in = in;
     this.text = in.next("the query");
   }
@@ -42,16 +59,26 @@ public final class QueryOptions {
       case "PARAMS" -> addParameters(in.counted(option));
       case "VERBATIM" -> verbatim = true;
       case "SCORER" -> scoring = scoring(in.keyword(option));
-      case "DIALECT" -> {
-        dialect = in.integer(option, 1, 4);
-        if (dialect > 2) {
-          throw SearchException.unsupported("DIALECT " + dialect);
+      case "BM25STD_TANH_FACTOR" -> tanhFactor = in.integer(option, 1, 10_000);
+      case "DIALECT" -> dialect = in.integer(option, 1, 4);
+      case "LANGUAGE" -> language = Optional.of(Language.named(in.next(option)));
+      case "INFIELDS" -> fields = in.counted(option);
+      case "INKEYS" -> {
+        keys = in.counted(option);
+        if (keys.isEmpty()) {
+          throw SearchArguments.bad(option, "expected at least one key");
         }
       }
-      case "LANGUAGE" -> {
-        String language = in.keyword(option);
-        if (!language.equals("ENGLISH")) {
-          throw SearchException.unsupported("LANGUAGE " + language);
+      case "SLOP" -> {
+        int words = in.integer(option, -1, Integer.MAX_VALUE);
+        slop = words < 0 ? Proximity.ANY.slop() : words;
+      }
+      case "INORDER" -> inOrder = true;
+      case "WITHCOUNT", "WITHOUTCOUNT" -> {} // the total is always exact
+      case "FORMAT" -> {
+        String format = in.keyword(option);
+        if (!format.equals("STRING")) {
+          throw SearchException.unsupported("FORMAT " + format);
         }
       }
       case "TIMEOUT" -> {
@@ -82,13 +109,34 @@ public final class QueryOptions {
 
   private static Scoring scoring(String name) {
     return Stream.of(Scoring.values())
-        .filter(known -> known.name().equals(name))
+        .filter(known -> known.name().replace('_', '.').equals(name))
         .findFirst()
         .orElseThrow(() -> SearchException.unsupported("SCORER " + name));
   }
 
   public QueryText query() {
-    return new QueryText(text, parameters, dialect, verbatim, scoring);
+    var modifiers =
+        new QueryModifiers(
+            language, fields, keys, new Proximity(slop, inOrder), List.copyOf(filters));
+    double divisor = scoring == Scoring.BM25STD_TANH ? tanhFactor : 1;
+    return new QueryText(text, parameters, dialect, verbatim, scoring, divisor, modifiers);
+  }
+
+  /**
+   * Takes the field and the values of {@code FILTER} or {@code GEOFILTER}, as {@code @field:[…]}.
+   */
+  void addRange(String option, int values) {
+    Bytes filter =
+        Bytes.utf8("@").concat(ParsedQuery.escape(in.next(option))).concat(Bytes.utf8(":["));
+    for (int i = 0; i < values; i++) {
+      Bytes value = in.next(option);
+      if (!RANGE_VALUE.matcher(value.utf8()).matches()) {
+        throw SearchArguments.bad(
+            option, "`" + SearchException.show(value) + "` is no number or unit");
+      }
+      filter = filter.concat(Bytes.utf8(" ")).concat(value);
+    }
+    filters.add(filter.concat(Bytes.utf8("]")));
   }
 
   public Duration timeout() {

@@ -14,8 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The arguments of {@code FT.SEARCH}. The limit of the search includes the offset. */
-public record SearchOptions(Search search, int offset, Duration timeout) {
+/**
+ * The arguments of {@code FT.SEARCH}. The limit of the search includes the offset.
+ *
+ * @param payloads whether each hit has a payload in the reply, which is always null
+ */
+public record SearchOptions(Search search, int offset, Duration timeout, boolean payloads) {
 
   private static final int DEFAULT_COUNT = 10;
   private static final int MAX_RETURNED = 4096;
@@ -24,14 +28,16 @@ public record SearchOptions(Search search, int offset, Duration timeout) {
   private static final int MAX_PATH_BYTES = 128 << 10;
 
   /** Parses the arguments from the query on. Throws {@link SearchException}. */
-  public static SearchOptions parse(List<Bytes> arguments) {
+  public static SearchOptions parse(List<Bytes> arguments, int defaultDialect) {
     SearchArguments in = new SearchArguments(arguments);
-    QueryOptions shared = new QueryOptions(in);
+    QueryOptions shared = new QueryOptions(in, defaultDialect);
     Map<Bytes, Returned> returned = new LinkedHashMap<>();
     Order order = new Order.ByRank();
     boolean whole = true;
     boolean keysOnly = false;
     boolean scores = false;
+    boolean payloads = false;
+    Optional<IndexRequest.Highlight> highlight = Optional.empty();
     int offset = 0;
     int limit = DEFAULT_COUNT;
     while (in.hasNext()) {
@@ -39,7 +45,10 @@ public record SearchOptions(Search search, int offset, Duration timeout) {
       switch (option) {
         case "NOCONTENT" -> keysOnly = true;
         case "WITHSCORES" -> scores = true;
-        case "WITHCOUNT" -> {} // the total is always exact
+        case "WITHPAYLOADS" -> payloads = true;
+        case "HIGHLIGHT" -> highlight = Optional.of(highlight(in));
+        case "FILTER" -> shared.addRange(option, 2);
+        case "GEOFILTER" -> shared.addRange(option, 4);
         case "RETURN" -> {
           whole = false;
           addReturned(new SearchArguments(in.counted(option)), returned);
@@ -55,22 +64,7 @@ public record SearchOptions(Search search, int offset, Duration timeout) {
           long count = position(in);
           limit = count == 0 ? 0 : (int) Math.min(offset + count, Integer.MAX_VALUE);
         }
-        case "EXPANDER",
-            "EXPLAINSCORE",
-            "FILTER",
-            "FORMAT",
-            "GEOFILTER",
-            "HIGHLIGHT",
-            "INFIELDS",
-            "INKEYS",
-            "INORDER",
-            "NOSTOPWORDS",
-            "PAYLOAD",
-            "SLOP",
-            "SUMMARIZE",
-            "WITHOUTCOUNT",
-            "WITHPAYLOADS",
-            "WITHSORTKEYS" ->
+        case "EXPANDER", "EXPLAINSCORE", "NOSTOPWORDS", "PAYLOAD", "SUMMARIZE", "WITHSORTKEYS" ->
             throw SearchException.unsupported(option);
         default -> {
           if (!shared.accept(option)) {
@@ -80,13 +74,24 @@ public record SearchOptions(Search search, int offset, Duration timeout) {
       }
     }
     checkPaths(returned.values());
-    Content content =
-        new Content(
-            scores, whole && !keysOnly, keysOnly ? List.of() : List.copyOf(returned.values()));
+    IndexRequest.QueryText query = shared.query();
+    List<Returned> fields =
+        returned.values().stream()
+            .map(it -> new Returned(it.source(), it.name(), query.returnsArrays()))
+            .toList();
+    Content content = new Content(scores, whole && !keysOnly, keysOnly ? List.of() : fields);
     return new SearchOptions(
-        new Search(shared.query(), order, limit, content, Optional.empty()),
+        new Search(query, order, limit, content.with(highlight), Optional.empty()),
         Math.min(offset, limit),
-        shared.timeout());
+        shared.timeout(),
+        payloads);
+  }
+
+  private static IndexRequest.Highlight highlight(SearchArguments in) {
+    List<Bytes> fields = in.accept("FIELDS") ? in.counted("FIELDS") : List.of();
+    return in.accept("TAGS")
+        ? new IndexRequest.Highlight(fields, in.next("TAGS"), in.next("TAGS"))
+        : new IndexRequest.Highlight(fields, Bytes.utf8("<b>"), Bytes.utf8("</b>"));
   }
 
   /** Clients ask for all matches with any large number, so the result saturates. */

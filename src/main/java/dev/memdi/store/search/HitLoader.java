@@ -6,8 +6,12 @@ import dev.memdi.api.Element;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Result;
 import dev.memdi.search.DocumentReader;
+import dev.memdi.search.IndexDefinition;
+import dev.memdi.search.IndexField;
 import dev.memdi.search.SearchException;
 import dev.memdi.search.SourceDocument;
+import dev.memdi.search.index.Highlighter;
+import dev.memdi.search.query.ParsedQuery;
 import dev.memdi.search.shard.Hit;
 import dev.memdi.search.shard.IndexAnswer;
 import dev.memdi.search.shard.IndexRequest;
@@ -28,10 +32,14 @@ final class HitLoader {
   private final long maxBytes;
   private final BooleanSupplier isLate;
   private final List<DocumentReader.Selector> selectors;
+  private final IndexDefinition definition;
+  private final @Nullable Highlighter highlighter;
 
   HitLoader(
       DocumentView view,
       DocumentReader reader,
+      IndexDefinition definition,
+      ParsedQuery query,
       IndexRequest.Search search,
       long maxBytes,
       BooleanSupplier isLate) {
@@ -41,7 +49,20 @@ final class HitLoader {
     this.maxBytes = maxBytes;
     this.isLate = isLate;
     this.selectors =
-        search.content().fields().stream().map(field -> reader.selector(field.source())).toList();
+        search.content().fields().stream()
+            .map(field -> reader.selector(field.source(), field.asArray()))
+            .toList();
+    this.definition = definition;
+    this.highlighter =
+        search.content().highlight().isPresent()
+            ? new Highlighter(definition, query, search, maxBytes, isLate)
+            : null;
+    if (highlighter != null
+        && definition.isJson()
+        && (search.content().whole() || search.query().returnsArrays())) {
+      throw new SearchException(
+          "HIGHLIGHT of JSON documents needs RETURN with their text fields, and DIALECT 1 or 2");
+    }
   }
 
   IndexAnswer.Hits load(IndexAnswer.Hits found) {
@@ -72,9 +93,10 @@ final class HitLoader {
     List<Bytes> content = new ArrayList<>(whole ? hit.fields() : List.of());
     if (whole && stored.type() == CollectionType.JSON) {
       addSortField(source, hit, content);
-      Collections.addAll(content, WHOLE_JSON, source.text());
+      Collections.addAll(
+          content, WHOLE_JSON, DocumentReader.whole(source, search.query().returnsArrays()));
     } else if (whole) {
-      addHash(stored, hit, content);
+      addHash(stored, source, hit, content);
     }
 
     long bytes = 0;
@@ -83,6 +105,7 @@ final class HitLoader {
       Bytes distance = distance(hit, field.source());
       Bytes value = distance == null ? selectors.get(i).read(source) : distance;
       if (value != null) {
+        value = highlighted(field.source(), value, source);
         Collections.addAll(content, field.name(), value);
         bytes += value.length();
       }
@@ -94,23 +117,38 @@ final class HitLoader {
   private void addSortField(SourceDocument json, Hit hit, List<Bytes> content) {
     if (search.order() instanceof IndexRequest.Order.ByField(Bytes field, _)
         && distance(hit, field) == null) {
-      Bytes value = reader.selector(field).read(json);
+      Bytes value = reader.selector(field, search.query().returnsArrays()).read(json);
       if (value != null) {
         Collections.addAll(content, field, value);
       }
     }
   }
 
-  private void addHash(StoredValue hash, Hit hit, List<Bytes> content) {
+  private void addHash(StoredValue hash, SourceDocument source, Hit hit, List<Bytes> content) {
     Result all = view.elements(hash).read(new ElementQuery.All(true), maxBytes, maxBytes);
     if (!(all instanceof Result.Elements(List<Element> fields, _))) {
       throw tooLarge();
     }
     for (Element field : fields) {
       if (distance(hit, field.name()) == null) {
-        Collections.addAll(content, field.name(), field.value());
+        Collections.addAll(content, field.name(), highlighted(field.name(), field.value(), source));
       }
     }
+  }
+
+  /** {@code name} is that of a text field in the schema, or in the document. */
+  private Bytes highlighted(Bytes name, Bytes value, SourceDocument source) {
+    Highlighter tags = highlighter;
+    if (tags == null) {
+      return value;
+    }
+    return definition.fields().stream()
+        .filter(it ->
+            it.type() == IndexField.Type.TEXT
+                && (it.identifier().equals(name) || it.name().equals(name)))
+        .findFirst()
+        .map(field -> tags.apply(field, value, reader.traits(source).language()))
+        .orElse(value);
   }
 
   private static @Nullable Bytes distance(Hit hit, Bytes name) {

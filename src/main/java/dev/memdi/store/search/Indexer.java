@@ -6,6 +6,7 @@ import dev.memdi.engine.EngineException;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.SearchException;
 import dev.memdi.search.index.ShardIndex;
+import dev.memdi.search.query.ParsedQuery;
 import dev.memdi.search.shard.IndexAnswer;
 import dev.memdi.search.shard.IndexRequest;
 import java.time.Duration;
@@ -259,14 +260,11 @@ final class Indexer {
         case IndexRequest.TagValues(Bytes field) -> open.index.tagValues(field, maxBytes, isLate);
         case IndexRequest.Search _ when isLate.getAsBoolean() -> IndexAnswer.Failure.TIMEOUT;
         case IndexRequest.Search search -> {
-          HitLoader loader = new HitLoader(view, open.reader, search, maxBytes, isLate);
+          ParsedQuery query = search.query().parse(definition);
+          var loader =
+              new HitLoader(view, open.reader, definition, query, search, maxBytes, isLate);
           IndexAnswer.Body found =
-              open.index.search(
-                  search.query().parse(definition),
-                  search,
-                  key -> open.values(key, view),
-                  maxBytes,
-                  isLate);
+              open.index.search(query, search, key -> open.values(key, view), maxBytes, isLate);
           yield found instanceof IndexAnswer.Hits hits ? loader.load(hits) : found;
         }
       };

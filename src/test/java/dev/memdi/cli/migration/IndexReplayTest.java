@@ -38,7 +38,8 @@ class IndexReplayTest implements ImportTarget {
     assertThat(
             fromInfo(
                 """
-                [ index_options [ ] index_definition [ key_type JSON prefixes [ ü: b: ] default_score 0.5
+                [ index_options [ NOHL ] index_definition [ key_type JSON prefixes [ ü: b: ] default_score 0.5
+                default_language german language_field $.in
                 score_field __score indexes_all false ] attributes [
                 [ identifier $.t attribute type type TEXT WEIGHT 2 SORTABLE NOSTEM ]
                 [ identifier $.g attribute g type TAG SEPARATOR '' CASESENSITIVE INDEXMISSING ]
@@ -49,7 +50,7 @@ class IndexReplayTest implements ImportTarget {
             IndexDefinition.parse(
                 words(
                     """
-                    i ON JSON PREFIX 2 ü: b: SCORE 0.5 STOPWORDS 0 SCHEMA
+                    i ON JSON PREFIX 2 ü: b: SCORE 0.5 LANGUAGE german LANGUAGE_FIELD $.in NOHL STOPWORDS 0 SCHEMA
                     $.t AS type TEXT WEIGHT 2 NOSTEM SORTABLE $.g AS g TAG CASESENSITIVE INDEXMISSING
                     $.v AS v VECTOR HNSW 10 TYPE FLOAT64 DIM 3 DISTANCE_METRIC IP M 8 EF_CONSTRUCTION 50\
                     """)));
@@ -75,8 +76,8 @@ class IndexReplayTest implements ImportTarget {
   @ParameterizedTest
   @CsvSource({
     "index_definition [ filter @a>1 ], FILTER",
-    "index_definition [ default_language german ], GERMAN",
-    "index_options [ NOFREQS ], NOFREQS",
+    "index_definition [ default_language klingon ], klingon",
+    "index_definition [ payload_field p ], PAYLOAD_FIELD",
     "attributes [ [ identifier v attribute v type VECTOR ] ], lacks the options"
   })
   void unsupportedOptionIsNamed(String info, String name) {

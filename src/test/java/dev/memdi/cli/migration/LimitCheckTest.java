@@ -56,8 +56,8 @@ class LimitCheckTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "JSON.SET bad $[?(@=~'a')] 1",
-        "JSON.DEL bad $[?(@=~'a')]",
+        "JSON.SET bad $[?(@=~'(')] 1",
+        "JSON.DEL bad $[?(@=~'(')]",
         "JSON.STRAPPEND bad $[ \"a\"",
         "JSON.MSET good $ 1 bad $[ 1",
         "JSON.MSET good $ 1 bad $ [",

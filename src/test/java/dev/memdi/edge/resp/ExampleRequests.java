@@ -30,6 +30,7 @@ public final class ExampleRequests {
       FT.AGGREGATE heavy * LOAD * GROUPBY 1 @t
       FT.ALTER heavy SCHEMA ADD field TAG
       FT.CREATE other SCHEMA field TAG
+      FT.HYBRID heavy SEARCH word VSIM @v $q PARAMS 2 q vector
       FT.SEARCH heavy word
       FT.TAGVALS heavy t
       HELLO 3 SETNAME name

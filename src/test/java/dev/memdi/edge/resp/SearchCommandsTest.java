@@ -17,6 +17,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How searches behave on a connection. own-replies.txt has their options and errors. */
 @Tag("cluster")
@@ -154,10 +156,89 @@ class SearchCommandsTest {
   }
 
   @Test
-  void searchIsRefusedInTransactionsScriptsAndOtherDatabases() {
+  void transactionThatOnlyReadsMaySearch() {
+    call("HSET a:1 t x n 6");
     call("MULTI");
-    assertThat(call("FT.SEARCH i *")).isEqualTo("-ERR Command not allowed inside a transaction");
-    assertThat(call("EXEC")).startsWith("-EXECABORT");
+    for (String command :
+        List.of("FT.SEARCH i @t:{x} NOCONTENT", "HGET a:1 n", "FT.SEARCH i (", "FT.TAGVALS i t")) {
+      assertThat(call(command)).isEqualTo("+QUEUED");
+    }
+
+    assertThat(call("EXEC")).startsWith("[[:1, a:1], 6, -Syntax error").endsWith(", [x]]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "LOAD 1 @n, 0, 24",
+    "LOAD 1 @n FILTER @n>=5 LIMIT 2 9, 7, 15",
+    "LOAD 1 @n SORTBY 1 @n MAX 99, 0, 24",
+    "GROUPBY 1 @n, 0, 24"
+  })
+  void cursorContinuesAtAnyNode(String steps, int first, int last) {
+    IntStream.range(0, 25).forEach(n -> call("HSET a:%02d n %d".formatted(n, n)));
+    List<String> read = new ArrayList<>();
+
+    String command = "FT.AGGREGATE i * WITHCURSOR COUNT 4 " + steps;
+    for (int page = 0; !command.endsWith(" 0"); page++) {
+      try (RawRespClient any = nodes.raw(page % 3)) {
+        List<WireReply> reply = any.exactly(words(command)).items();
+        assertThat(reply.getFirst().items()).hasSizeBetween(1, 5);
+        reply.getFirst().items().stream()
+            .skip(1)
+            .forEach(row -> read.add(row.items().getLast().text()));
+        command = "FT.CURSOR READ i " + reply.getLast().text();
+      }
+    }
+
+    assertThat(read)
+        .isEqualTo(IntStream.rangeClosed(first, last).mapToObj(Integer::toString).toList());
+  }
+
+  @Test
+  void cursorStaysWhereItWasAfterAFailure() {
+    call("HSET a:1 n 1");
+    call("HSET a:2 t x");
+    String id =
+        client
+            .exactly(words("FT.AGGREGATE i * LOAD 1 @n APPLY @n AS n WITHCURSOR COUNT 1"))
+            .items()
+            .getLast()
+            .text();
+
+    try (RawRespClient other = nodes.raw(1)) {
+      assertThat(other.call("FT.CURSOR", "READ", "i", id)).startsWith("-Could not find the value");
+    }
+    call("HSET a:2 n 2");
+
+    assertThat(call("FT.CURSOR READ i " + id)).isEqualTo("[[:2, [n, 2]], :" + id + "]");
+  }
+
+  @Test
+  void cursorBelongsToItsUserAndIndexUntilItIsDeleted() {
+    call("HSET a:1 n 1");
+    call("FT.CREATE j SCHEMA n NUMERIC");
+    String id =
+        client.exactly(words("FT.AGGREGATE i * WITHCURSOR COUNT 1")).items().getLast().text();
+
+    assertThat(call("FT.CURSOR READ j " + id)).startsWith("-Cursor not found");
+    try (RawRespClient reader =
+            new GuardedRespNode(nodes.cluster().node(1)).user("reader", "read default/");
+        RawRespClient other = nodes.raw(2)) {
+      assertThat(reader.call("FT.CURSOR", "READ", "i", id)).startsWith("-Cursor not found");
+      assertThat(other.call("FT.CURSOR", "DEL", "i", id)).isEqualTo("+OK");
+    }
+    assertThat(call("FT.CURSOR DEL i " + id)).isEqualTo("-Cursor does not exist");
+  }
+
+  @Test
+  void searchIsRefusedBesideWritesInScriptsAndInOtherDatabases() {
+    for (List<String> both :
+        List.of(List.of("SET k 1", "FT.SEARCH i *"), List.of("FT.INFO i", "SET k 1"))) {
+      call("MULTI");
+      call(both.getFirst());
+      assertThat(call(both.getLast())).startsWith("-ERR a transaction with a search can only read");
+      assertThat(call("EXEC")).startsWith("-EXECABORT");
+    }
     assertThat(call("EVAL return(redis.call('FT.SEARCH','i','*')) 0"))
         .contains("not allowed from script");
     call("SELECT 1");
@@ -179,6 +260,9 @@ class SearchCommandsTest {
               "FT.SEARCH i (",
               "FT.AGGREGATE i * LOAD *",
               "FT.AGGREGATE i (",
+              "FT.HYBRID i SEARCH * VSIM @v $q PARAMS 2 q x",
+              "FT.CURSOR READ i 1",
+              "FT.CURSOR DEL i 1",
               "FT.INFO i",
               "FT.TAGVALS i t")) {
         assertThat(partial.call(command.split(" ")))

@@ -116,7 +116,11 @@ class PipelineRoundsTest {
                 case 'i' -> new Step.Make(new Operation.Increment(key, 1));
                 case 'f' ->
                     CommandSteps.step(
-                        List.of(Bytes.utf8("object"), Bytes.utf8("freq"), key.bytes()), 0, 0, 0);
+                        List.of(Bytes.utf8("object"), Bytes.utf8("freq"), key.bytes()),
+                        0,
+                        0,
+                        0,
+                        _ -> true);
                 default -> new Step.Look(key);
               }));
     }

@@ -242,7 +242,7 @@ class IndexReadsTest {
   }
 
   private static SearchOptions parse(String arguments) {
-    return SearchOptions.parse(Stream.of(arguments.split(" ")).map(Bytes::utf8).toList());
+    return SearchOptions.parse(Stream.of(arguments.split(" ")).map(Bytes::utf8).toList(), 1);
   }
 
   private List<Hit> hits(String arguments) {

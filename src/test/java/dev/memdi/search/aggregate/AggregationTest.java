@@ -9,12 +9,12 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.SearchArguments;
 import dev.memdi.search.SearchException;
-import dev.memdi.search.query.ParsedQuery;
 import dev.memdi.search.shard.Hit;
 import dev.memdi.search.shard.IndexRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -36,6 +36,9 @@ class AggregationTest {
           Map.of("price", "2.5", "note", "x"));
   private static final List<Map<String, String>> MANY =
       IntStream.range(0, 1000).mapToObj(i -> Map.of("kind", "k" + i % 2, "price", "" + i)).toList();
+
+  private static final IndexRequest.QueryText ALL =
+      new IndexRequest.QueryText(Bytes.utf8("*"), Map.of(), 2, false, IndexRequest.Scoring.BM25STD);
 
   private boolean isLate;
   private long bytesOfOthers;
@@ -62,9 +65,10 @@ class AggregationTest {
         new Aggregation(
             plan,
             index,
-            ParsedQuery.parse(index, Bytes.utf8("*"), Map.of(), 2),
-            Map.of(),
-            new AggregateBudget(20_000, new AtomicLong(bytesOfOthers), () -> isLate));
+            ALL.parse(index),
+            ALL,
+            new AggregateBudget(20_000, new AtomicLong(bytesOfOthers), () -> isLate),
+            new SplittableRandom(1));
     int at = 0;
     while (at < documents.size() && run.add(List.of(hit(at, documents.get(at), run.content())))) {
       at++;
@@ -98,6 +102,12 @@ class AggregationTest {
           GROUPBY 0 REDUCE sum 1 @price; 1 [__generated_aliassumprice 31.5]
           GROUPBY 0 REDUCE AVG 1 price AS a REDUCE COUNT_DISTINCT 1 price AS d; 1 [a 7.875 d 3]
           GROUPBY 0 REDUCE MIN 1 @price AS a REDUCE MAX 1 @price AS b; 1 [a 2.5 b 10]
+          GROUPBY 0 REDUCE STDDEV 1 @price AS s REDUCE COUNT_DISTINCTISH 1 @kind AS d; 1 [s 3.6142080737 d 2]
+          GROUPBY 0 REDUCE QUANTILE 2 @price 0.5 REDUCE QUANTILE 2 @price 0 AS q; 1 [__generated_aliasquantileprice,0.5 9 q 2.5]
+          GROUPBY 0 REDUCE FIRST_VALUE 4 @price BY @kind DESC AS a REDUCE FIRST_VALUE 1 @price AS b; 1 [a 9 b 10]
+          GROUPBY 0 REDUCE FIRST_VALUE 3 @kind BY @price AS cheapest; 1 [cheapest nil]
+          GROUPBY 0 REDUCE RANDOM_SAMPLE 2 @price 9 AS all; 1 [all [10 9 10 2.5]]
+          LOAD 1 @price FILTER exists(@price) APPLY split(@price,'.') AS part GROUPBY 1 @part; 4 [part 10] [part 2] [part 5] [part 9]
           GROUPBY 0 REDUCE TOLIST 1 @price AS all; 1 [all [2.5 9 10]]
           GROUPBY 0 REDUCE TOLIST 1 @kind AS k GROUPBY 1 @k; 2 [k a] [k b]
           GROUPBY 1 @kind REDUCE COUNT 0 AS n FILTER @n>1 APPLY @n*2 AS n; 1 [kind a n 6]
@@ -123,8 +133,10 @@ class AggregationTest {
       delimiter = ';',
       textBlock =
           """
-          WITHCURSOR; WITHCURSOR is not supported
-          GROUPBY 0 REDUCE stddev 1 @price; REDUCE STDDEV is not supported
+          WITHSCHEMA; WITHSCHEMA is not supported
+          GROUPBY 0 REDUCE hll 1 @price; REDUCE HLL is not supported
+          GROUPBY 0 REDUCE QUANTILE 2 @price 1.5; from 0 to 1
+          GROUPBY 0 REDUCE FIRST_VALUE 2 @price DESC; BY PROPERTY
           GROUPBY 0 REDUCE SUM 0; Bad arguments for SUM
           GROUPBY 1 @kind REDUCE COUNT 0 AS kind; more than once
           GROUPBY 1 @kind SORTBY 1 @price; `price` not loaded

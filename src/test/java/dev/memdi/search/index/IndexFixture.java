@@ -6,7 +6,7 @@ import dev.memdi.search.DocumentReader;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.IndexedValue;
 import dev.memdi.search.SourceDocument;
-import dev.memdi.search.query.ParsedQuery;
+import dev.memdi.search.query.QueryModifiers;
 import dev.memdi.search.shard.Hit;
 import dev.memdi.search.shard.IndexAnswer;
 import dev.memdi.search.shard.IndexRequest;
@@ -34,6 +34,7 @@ final class IndexFixture implements AutoCloseable {
   BooleanSupplier isLate = () -> false;
   Scoring scoring = Scoring.BM25STD;
   boolean verbatim;
+  QueryModifiers modifiers = QueryModifiers.NONE;
   Optional<WordCounts> counts = Optional.empty();
 
   /** The value of the parameter {@code $q}. */
@@ -47,9 +48,13 @@ final class IndexFixture implements AutoCloseable {
   }
 
   IndexFixture(IndexFactory factory, String schema) {
+    this(factory, "ON HASH", schema);
+  }
+
+  IndexFixture(IndexFactory factory, String options, String schema) {
     definition =
         IndexDefinition.parse(
-            Stream.of(("i SCHEMA " + schema).split(" ")).map(Bytes::utf8).toList());
+            Stream.of(("i " + options + " SCHEMA " + schema).split(" ")).map(Bytes::utf8).toList());
     index = factory.open(definition, 1);
   }
 
@@ -96,16 +101,11 @@ final class IndexFixture implements AutoCloseable {
   IndexAnswer.Body ask(String query, Order order, int limit) {
     var text =
         new IndexRequest.QueryText(
-            Bytes.utf8(query), Map.of(Bytes.utf8("q"), vector), 2, verbatim, scoring);
+            Bytes.utf8(query), Map.of(Bytes.utf8("q"), vector), 2, verbatim, scoring, 4, modifiers);
     var request =
         new IndexRequest.Search(
             text, order, limit, new IndexRequest.Content(true, true, List.of()), counts);
-    return index.search(
-        ParsedQuery.parse(definition, text.text(), text.parameters(), 2),
-        request,
-        stored::get,
-        maxBytes,
-        isLate);
+    return index.search(text.parse(definition), request, stored::get, maxBytes, isLate);
   }
 
   /** A search makes an index open its segments, and one for a word inverts its latest documents. */

@@ -27,6 +27,8 @@ class IndexFootprintTest {
           new Size(80_000, 8, 10),
           new Size(300_000, 8, 4),
           new Size(1_000_000, 1, 2));
+  private static final String JSON = "in JSON: ";
+  private static final String FLAT_PAIRS = " FLAT 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2";
   private static final SplittableRandom RANDOM = new SplittableRandom(7);
 
   /** {@code shards} share the buffers of an index. */
@@ -51,7 +53,17 @@ class IndexFootprintTest {
           List.of(
               new Row(
                   "", "any", () -> Bytes.utf8(RANDOM.nextDouble() + "," + RANDOM.nextDouble())));
-      case VECTOR -> List.of(vectors("FLAT", 2), vectors("FLAT", 1536), vectors("HNSW", 8));
+      case VECTOR ->
+          List.of(
+              vectors("FLAT", 2),
+              vectors("FLAT", 1536),
+              vectors("HNSW", 8),
+              new Row(
+                  " FLAT 6 TYPE INT8 DIM 256 DISTANCE_METRIC L2",
+                  "random",
+                  () -> Bytes.wrap(randomBytes(256))),
+              new Row(FLAT_PAIRS, JSON + "20 of many", () -> pairs(20, Integer.MAX_VALUE)),
+              new Row(FLAT_PAIRS, JSON + "20 of few", () -> pairs(20, 30)));
     };
   }
 
@@ -60,6 +72,20 @@ class IndexFootprintTest {
         " %s 6 TYPE FLOAT32 DIM %d DISTANCE_METRIC L2".formatted(algorithm, dimensions),
         "random",
         () -> IndexFixture.floats(RANDOM.doubles(dimensions).toArray()));
+  }
+
+  private static byte[] randomBytes(int count) {
+    byte[] bytes = new byte[count];
+    RANDOM.nextBytes(bytes);
+    return bytes;
+  }
+
+  private static Bytes pairs(int count, int of) {
+    return Bytes.utf8(
+        RANDOM
+            .ints(count, 0, of)
+            .mapToObj(it -> "[" + it + ",0]")
+            .collect(Collectors.joining(",", "[", "]")));
   }
 
   private static Bytes words(int count, long of, String separator) {
@@ -88,16 +114,24 @@ class IndexFootprintTest {
 
   /** The indexes differ in size, as the fill of their buffers would. */
   private static void measure(LiveHeap heap, IndexField.Type type, Row row, Size size) {
+    boolean isJson = row.content.startsWith(JSON);
+    String schema = isJson ? "i ON JSON SCHEMA $[*] AS f " : "i SCHEMA f ";
     var definition =
         IndexDefinition.parse(
-            Stream.of(("i SCHEMA f " + type + row.options).split(" ")).map(Bytes::utf8).toList());
+            Stream.of((schema + type + row.options).split(" ")).map(Bytes::utf8).toList());
     var reader = new DocumentReader(definition);
     var factory = new IndexFactory(Runnable::run, 512, null);
     List<ShardIndex> indexes =
         Stream.generate(() -> factory.open(definition, size.shards)).limit(size.indexes).toList();
     BiConsumer<ShardIndex, Long> put =
         (index, n) ->
-            index.put(key(n), 1, reader.values(SourceDocument.hash(_ -> row.value.get())));
+            index.put(
+                key(n),
+                1,
+                reader.values(
+                    isJson
+                        ? SourceDocument.json(row.value.get())
+                        : SourceDocument.hash(_ -> row.value.get())));
     String what = "%s%s, %s, %s".formatted(type, row.options, row.content, size);
     long before = LiveHeap.bytes();
     for (ShardIndex index : indexes) {

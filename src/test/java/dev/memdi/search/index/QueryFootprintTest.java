@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.search.SearchException;
+import dev.memdi.search.query.Proximity;
+import dev.memdi.search.query.QueryModifiers;
 import dev.memdi.search.shard.IndexRequest.Order;
 import dev.memdi.search.shard.IndexRequest.Scoring;
 import dev.memdi.testing.LiveHeap;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +34,7 @@ class QueryFootprintTest {
               Map.entry("All", "*"),
               Map.entry("None", "@n:[2 1]"),
               Map.entry("And", "green tea"),
+              Map.entry("Near", "(green tea) => {$slop: 1}"),
               Map.entry("Or", "green | lot1"),
               Map.entry("Not", "-lot1"),
               Map.entry("Maybe", "~green"),
@@ -76,6 +81,10 @@ class QueryFootprintTest {
     measure("sorted hits", "*", new Order.ByField(Bytes.utf8("t"), true), DOCUMENTS);
     measure("a page", "green", new Order.ByKey(Optional.empty()), DOCUMENTS);
     measure("nearest", "green=>[KNN 600 @v $q]", IndexFixture.BY_RANK, DOCUMENTS);
+    List<Bytes> keys = IntStream.range(0, DOCUMENTS).mapToObj(i -> Bytes.utf8("key:" + i)).toList();
+    fixture.modifiers =
+        new QueryModifiers(Optional.empty(), List.of(), keys, Proximity.ANY, List.of());
+    measure("Keys", "green", IndexFixture.BY_RANK, 1);
     heap.report();
   }
 

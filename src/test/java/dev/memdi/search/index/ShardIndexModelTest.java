@@ -184,7 +184,7 @@ class ShardIndexModelTest {
     String start = word.substring(0, 3);
     String end = word.substring(1);
     int size = random.nextInt(12);
-    return switch (random.nextInt(11)) {
+    return switch (random.nextInt(15)) {
       case 0 ->
           new Filter(
               word,
@@ -211,10 +211,47 @@ class ShardIndexModelTest {
       case 8 -> new Filter("ismissing(@n)", row -> row.n() == null);
       case 9 ->
           new Filter("@p:[0 0 " + (111 * size + 50) + " km]", row -> Math.abs(row.place()) <= size);
+      case 10 ->
+          new Filter("@n>=" + (size - 6), row -> row.n() instanceof Integer n && n >= size - 6);
+      case 11 ->
+          new Filter(
+              "@u:%" + word + "%", row -> row.u().stream().anyMatch(w -> edits(w, word) <= 1));
+      case 12 ->
+          new Filter(
+              "@g:{w'?" + end.charAt(0) + "*k*'}",
+              row -> row.g().stream().anyMatch(w -> w.matches("." + end.charAt(0) + ".*k.*")));
+      case 13 -> near(word, WORDS.get(size % WORDS.size()), size % 2, random.nextBoolean());
       default ->
           new Filter(
               "@v:[VECTOR_RANGE " + size * size + " $q]", row -> Math.abs(row.place()) <= size);
     };
+  }
+
+  private static int edits(String a, String b) {
+    if (a.isEmpty() || b.isEmpty()) {
+      return a.length() + b.length();
+    } else if (a.charAt(0) == b.charAt(0)) {
+      return edits(a.substring(1), b.substring(1));
+    }
+    int replaced = edits(a.substring(1), b.substring(1));
+    return 1 + Math.min(replaced, Math.min(edits(a, b.substring(1)), edits(a.substring(1), b)));
+  }
+
+  private static Filter near(String first, String second, int slop, boolean inOrder) {
+    return new Filter(
+        "@u:(%s %s)=>{$slop: %d; $inorder: %s}".formatted(first, second, slop, inOrder),
+        row -> {
+          for (int i = 0; i < row.u().size(); i++) {
+            for (int j = inOrder ? i + 1 : 0; j < row.u().size(); j++) {
+              if (row.u().get(i).equals(first)
+                  && row.u().get(j).equals(second)
+                  && Math.abs(j - i) - 1 <= slop) {
+                return true;
+              }
+            }
+          }
+          return false;
+        });
   }
 
   private List<String> words(int most) {

@@ -10,6 +10,7 @@ import dev.memdi.search.DocumentReader;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.SourceDocument;
 import dev.memdi.search.query.ParsedQuery;
+import dev.memdi.search.query.QueryModifiers;
 import dev.memdi.search.query.QueryNode;
 import dev.memdi.search.shard.Hit;
 import dev.memdi.search.shard.IndexRequest.Order;
@@ -226,15 +227,35 @@ class ShardIndexTest {
   }
 
   @Test
+  void positionsOfNearWordsCountTowardsTheMemory() {
+    try (var one = new IndexFixture("t TEXT")) {
+      one.put("k", "x ".repeat(50_000));
+      one.maxBytes = 1 << 20;
+      String words = "(" + "x ".repeat(20) + ")";
+
+      assertThat(one.keys(words)).containsExactly("k");
+      assertThatThrownBy(() -> one.keys(words + "=>{$slop: 0}")).hasMessageContaining("memory");
+    }
+  }
+
+  @Test
   void eachKindOfClauseHasARowThatMeasuresItsHeap() {
     assertThat(QueryNode.class.getPermittedSubclasses())
         .extracting(Class::getSimpleName)
+        .filteredOn(
+            kind -> !kind.equals("Keys")) // only an option makes it, which is measured apart
         .containsExactlyInAnyOrderElementsOf(QueryFootprintTest.ROWS.keySet());
     Map<Bytes, Bytes> parameters = Map.of(Bytes.utf8("q"), IndexFixture.floats(0, 0));
     try (var measured = new IndexFixture(QueryFootprintTest.SCHEMA)) {
       QueryFootprintTest.ROWS.forEach((kind, query) ->
           assertThat(
-                  ParsedQuery.parse(measured.definition, Bytes.utf8(query), parameters, 2).filter())
+                  ParsedQuery.parse(
+                          measured.definition,
+                          Bytes.utf8(query),
+                          parameters,
+                          2,
+                          QueryModifiers.NONE)
+                      .filter())
               .asString()
               .startsWith(kind + "["));
     }

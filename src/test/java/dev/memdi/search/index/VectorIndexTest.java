@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.search.IndexedValue;
 import dev.memdi.search.VectorOptions;
 import dev.memdi.search.VectorOptions.Metric;
+import dev.memdi.search.shard.Hit;
 import dev.memdi.testing.TestProfile;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -14,6 +17,7 @@ import java.util.Random;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +40,38 @@ class VectorIndexTest {
     assertThat(distance("FLOAT64", "L2", 1e100, 0, 0, 0)).isEqualTo("1e+200");
     assertThat(distance("FLOAT64", "L2", new double[2 * VectorOptions.MAX_DIMENSIONS]))
         .isEqualTo("0");
+  }
+
+  /**
+   * The vectors of a document are near each other, so those that a graph finds first have few
+   * owners.
+   */
+  @Test
+  void documentWithSeveralVectorsCountsOnceByItsNearest() {
+    try (var docs = new IndexFixture(SCHEMA)) {
+      for (int key = 0; key < 40; key++) {
+        int place = 10 * key;
+        var blobs =
+            new IndexedValue.Vectors(
+                IntStream.rangeClosed(0, 200)
+                    .mapToObj(i -> IndexFixture.floats(place + (200 - i) / 64.0, 0, 0, 0))
+                    .toList());
+        var tag = new IndexedValue.Tags(List.of(Bytes.utf8("g" + key % 2)), Bytes.EMPTY);
+        docs.index.put(Key.utf8("k" + key), 1, List.of(tag, blobs, blobs));
+      }
+      docs.tidy();
+      docs.vector = IndexFixture.floats(0, 0, 0, 0);
+
+      for (String field : List.of("@v", "@exact")) {
+        assertThat(docs.hits("*=>[KNN 3 " + field + " $q]"))
+            .map(Hit::distance)
+            .containsExactly(0.0, 100.0, 400.0);
+        assertThat(docs.keys("@g:{g1}=>[KNN 2 " + field + " $q]")).containsExactly("k1", "k3");
+        assertThat(docs.keys(field + ":[VECTOR_RANGE 100 $q]")).containsExactly("k0", "k1");
+      }
+      IntStream.range(0, 40).forEach(key -> docs.remove("k" + key));
+      assertThat(docs.index.bytes()).isZero();
+    }
   }
 
   @Test

@@ -22,7 +22,7 @@ class QueryFuzzTest {
   private static final long MAX_ALLOCATION = 64 << 20;
   private static final Duration MAX_CPU = Duration.ofSeconds(2);
   private static final Pattern ERROR = Pattern.compile("[^\r\n]*? at offset (\\d+)[^\r\n]{0,300}");
-  private static final String LETTERS = "()[]{}|-~*@$%:;\"'\\=>., \n\0\303\377w1X";
+  private static final String LETTERS = "()[]{}|-~*@$%:;\"'\\=>!<?., \n\0\303\377w1X";
 
   private final List<Sample> samples = SampleQueries.all();
   private final Random random = new Random(TestProfile.firstSeed());
@@ -70,7 +70,7 @@ class QueryFuzzTest {
   }
 
   private boolean isAccepted(String query) {
-    int dialect = 1 + random.nextInt(2);
+    int dialect = 1 + random.nextInt(3);
     String name = "dialect " + dialect + ": " + query.substring(0, Math.min(300, query.length()));
     long allocated = THREADS.getCurrentThreadAllocatedBytes();
     long cpu = THREADS.getCurrentThreadCpuTime();

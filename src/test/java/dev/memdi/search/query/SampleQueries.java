@@ -52,7 +52,7 @@ final class SampleQueries {
   }
 
   static ParsedQuery parse(String query, int dialect) {
-    return ParsedQuery.parse(INDEX, bytes(query), PARAMETERS, dialect);
+    return ParsedQuery.parse(INDEX, bytes(query), PARAMETERS, dialect, QueryModifiers.NONE);
   }
 
   static String show(ParsedQuery query) {
@@ -67,6 +67,9 @@ final class SampleQueries {
       case QueryNode.All _ -> "all";
       case QueryNode.None _ -> "none";
       case QueryNode.And and -> call("and", and.children().toArray());
+      case QueryNode.Near(var all, Proximity(int slop, boolean inOrder)) ->
+          call("slop", all, slop, inOrder);
+      case QueryNode.Keys keys -> call("keys", keys.keys().toArray());
       case QueryNode.Or or -> call("or", or.children().toArray());
       case QueryNode.Not not -> call("not", not.child());
       case QueryNode.Maybe maybe -> call("maybe", maybe.child());

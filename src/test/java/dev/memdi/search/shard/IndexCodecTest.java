@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes of different releases exchange these bytes, so their checksums are pinned. */
 class IndexCodecTest {
@@ -27,7 +29,8 @@ class IndexCodecTest {
   private final CRC32C checksum = new CRC32C();
 
   private static Search search(String arguments) {
-    return SearchOptions.parse(Stream.of(arguments.split(" ")).map(Bytes::utf8).toList()).search();
+    return SearchOptions.parse(Stream.of(arguments.split(" ")).map(Bytes::utf8).toList(), 1)
+        .search();
   }
 
   @Test
@@ -54,6 +57,34 @@ class IndexCodecTest {
     }
     assertThat(checksum.getValue()).isEqualTo(3557320581L);
     assertThat(IndexCodec.isRequest(ShardStatus.QUERY)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "DIALECT 3 RETURN 1 x",
+        "LANGUAGE german",
+        "INFIELDS 1 f",
+        "INKEYS 2 a b",
+        "SLOP 0",
+        "INORDER",
+        "FILTER n (1 +inf",
+        "GEOFILTER p 1 2 3 km",
+        "HIGHLIGHT FIELDS 1 f TAGS [ ]",
+        "SCORER BM25STD.TANH BM25STD_TANH_FACTOR 9"
+      })
+  void optionThatAnEarlierNodeWouldIgnoreIsSentAndKnownAsNew(String option) {
+    Search search = search("* " + option);
+    IndexRequest request = new IndexRequest(A, Duration.ofSeconds(1), 1, search);
+
+    assertThat(IndexCodec.readRequest(IndexCodec.toOperation(request))).isEqualTo(request);
+    assertThat(search.hasNewOptions()).isTrue();
+  }
+
+  @Test
+  void optionsOfTheLastReleaseAreNotNew() {
+    assertThat(search("* LANGUAGE english SCORER DOCSCORE DIALECT 2 RETURN 1 x").hasNewOptions())
+        .isFalse();
   }
 
   @Test

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -69,12 +70,17 @@ public final class ImportRoute {
         .body()
         .read("the body", context.limits().message())
         .thenComposeAsync(
-            body -> execute(sending, writes(new ByteReader(body, context.body().decodeBudget()))),
+            body ->
+                execute(
+                    sending,
+                    writes(
+                        new ByteReader(body, context.body().decodeBudget()),
+                        sending.router()::has)),
             context.backend().executor());
   }
 
   /** An import keeps its number of writes if the keyspace gets fewer shards meanwhile. */
-  private static List<Operation> writes(ByteReader in) {
+  private static List<Operation> writes(ByteReader in, Predicate<Feature> isOnAll) {
     List<Operation> writes = new ArrayList<>();
     long now = System.currentTimeMillis();
     try {
@@ -84,7 +90,8 @@ public final class ImportRoute {
           throw Rejection.invalid("the body may only have steps, once for each shard");
         }
         writes.add(
-            new Operation.Steps(checks, steps.stream().map(it -> rebuilt(it, now)).toList()));
+            new Operation.Steps(
+                checks, steps.stream().map(it -> rebuilt(it, now, isOnAll)).toList()));
       }
     } catch (MalformedBytesException | CommandException | IllegalArgumentException e) {
       throw Rejection.invalid("the body has no writes of an import: " + e.getMessage());
@@ -93,16 +100,16 @@ public final class ImportRoute {
   }
 
   /** A client may not choose the keys, the time, the seed or the feature level of a command. */
-  private static Step rebuilt(Step step, long now) {
+  private static Step rebuilt(Step step, long now, Predicate<Feature> isOnAll) {
     long seed = ThreadLocalRandom.current().nextLong();
     return switch (step) {
       case Step.Make _, Step.Look _ -> step;
       case Step.Call(CommandCall call, _) ->
-          CommandSteps.step(call.words(), call.database(), now, seed);
+          CommandSteps.step(call.words(), call.database(), now, seed, isOnAll);
       case Step.Script script when IndexCommand.of(script.words()).isPresent() ->
           IndexCommand.step(script.words());
       case Step.Script script when script.database() < Database.COUNT ->
-          CommandSteps.step(script.words(), script.database(), now, seed);
+          CommandSteps.step(script.words(), script.database(), now, seed, isOnAll);
       default -> throw Rejection.invalid("an import has no such step");
     };
   }

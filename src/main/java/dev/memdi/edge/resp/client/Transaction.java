@@ -17,14 +17,17 @@ public final class Transaction {
    *
    * @param readsAllKeys whether it reads keys that it does not name, such as {@code DBSIZE}, and no
    *     coordinator can do that
+   * @param searches whether it reads a search index
    */
-  public record Queued(String name, List<Bytes> words, boolean writes, boolean readsAllKeys) {}
+  public record Queued(
+      String name, List<Bytes> words, boolean writes, boolean readsAllKeys, boolean searches) {}
 
   private final List<Queued> commands = new ArrayList<>();
   private final PacedOutput output;
   private boolean aborted;
   private boolean dropped;
   private boolean writes;
+  private boolean searches;
   private @Nullable Queued readAfterWrites; // of all keys
   private volatile int size;
   private volatile long weight;
@@ -71,6 +74,11 @@ public final class Transaction {
 
   /** Without a coordinator the writes are sent together, so such a read can't come between them. */
   private void keepWritesTogether(Queued command) {
+    searches |= command.searches();
+    if (searches && (writes || command.writes())) { // a search could not be atomic with them
+      throw new CommandException(
+          "ERR a transaction with a search can only read: send the writes apart, or use a plain pipeline");
+    }
     if (command.writes() && readAfterWrites != null) {
       throw new CommandException(
           "ERR '%s' can't stand between two writes of a transaction: put it before or after them"

@@ -34,6 +34,7 @@ public final class CommandRow {
   private Mode mode = Mode.BATCHED;
   private @Nullable String group; // null: that of the other rows of its class
   private boolean isParent;
+  private boolean impliesCategories = true;
 
   private CommandRow(String name, int arity, Action action) {
     this.name = name;
@@ -165,6 +166,13 @@ public final class CommandRow {
     return this;
   }
 
+  /** Names all ACL categories besides those of the group. In Redis' modules, flags imply none. */
+  public CommandRow onlyIn(Category... all) {
+    impliesCategories = false;
+    categories.addAll(List.of(all));
+    return this;
+  }
+
   /** Puts the command into another group and category than the other rows of its class. */
   public CommandRow group(String other, Category category) {
     group = other;
@@ -178,8 +186,8 @@ public final class CommandRow {
       named.addAll(ofGroup);
     }
     String in = group == null ? ofClass : group;
-    return new Command(
-        name, arity, flags, needs, keys, in, Category.of(flags, named), summary, mode, action);
+    Set<Category> all = impliesCategories ? Category.of(flags, named) : named;
+    return new Command(name, arity, flags, needs, keys, in, all, summary, mode, action);
   }
 
   public String name() {

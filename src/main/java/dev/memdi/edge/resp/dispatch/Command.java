@@ -113,6 +113,10 @@ public record Command(
     return has(Flag.WRITE) || (isIn(Category.SCRIPTING) && !has(Flag.READONLY));
   }
 
+  boolean readsIndex() {
+    return readsAllKeys() && isIn(Category.SEARCH);
+  }
+
   /** Whether it reads keys that it does not name, such as {@code DBSIZE}. */
   boolean readsAllKeys() {
     return mode == Mode.ALONE && needs == Need.READ;

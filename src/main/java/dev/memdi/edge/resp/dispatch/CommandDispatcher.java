@@ -202,7 +202,8 @@ public final class CommandDispatcher {
             command.name(),
             call.words(),
             command.writes(),
-            command.readsAllKeys() && !call.joinsTransaction());
+            command.readsAllKeys() && !call.joinsTransaction(),
+            command.readsIndex());
     long limit = call.backend().live().limits().message();
     call.client().transaction().orElseThrow().queue(queued, limit);
     return Plan.now(Reply.QUEUED);

@@ -21,6 +21,7 @@ import dev.memdi.edge.resp.pubsub.KeyspaceEvents;
 import dev.memdi.edge.resp.pubsub.Subscriptions;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.guard.SetRuns;
+import dev.memdi.routing.search.AggregateCursors;
 import java.util.List;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
@@ -56,6 +57,7 @@ public record RespBackend(
     LegacyPolls legacyPolls,
     NodeParameters parameters,
     Cursors cursors,
+    AggregateCursors aggregateCursors,
     SessionNumbers sessions,
     ConcurrentMap<Executor, SetRuns> setRuns,
     Executor worker,
@@ -92,6 +94,7 @@ public record RespBackend(
         legacyPolls,
         parameters,
         cursors,
+        aggregateCursors,
         sessions,
         setRuns,
         worker,
@@ -124,6 +127,7 @@ public record RespBackend(
         legacyPolls,
         parameters,
         cursors,
+        aggregateCursors,
         sessions,
         setRuns,
         worker,

@@ -152,7 +152,8 @@ public final class TransactionRun {
   /** The arguments were checked, so in Redis only the data of a named key could fail the read. */
   private void discardIfOwnFailure(Reply reply, Call read) {
     if (reply instanceof Reply.Failure(String line)
-        && (read.keys().isEmpty() || line.startsWith("CLUSTERDOWN "))
+        && ((read.keys().isEmpty() && !read.command().readsIndex())
+            || line.startsWith("CLUSTERDOWN "))
         && !calls.stream().allMatch(call -> call.command().readsAllKeys())) {
       throw discarded(Refusal.Invalid.ofCommand(line));
     }

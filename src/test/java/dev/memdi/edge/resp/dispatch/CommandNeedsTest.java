@@ -112,6 +112,13 @@ class CommandNeedsTest {
       FT.ALIASDEL alias
       FT.ALIASUPDATE alias absent
       FT.ALTER absent SCHEMA ADD t TAG
+      FT.CONFIG GET TIMEOUT
+      FT.CONFIG HELP
+      FT.CONFIG SET TIMEOUT soon
+      FT.CURSOR DEL absent 1
+      FT.CURSOR HELP
+      FT.CURSOR READ absent 1
+      FT.HYBRID absent SEARCH * VSIM @v $q
       FT.CREATE invalid SCHEMA
       FT.DROPINDEX absent
       FT.INFO absent

@@ -84,7 +84,8 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
     Operation operation;
     try {
       operation =
-          RequestCheck.rebuilt(message.request().operation(), backend.clock().epochMillis());
+          RequestCheck.rebuilt(
+              message.request().operation(), backend.clock().epochMillis(), router::has);
     } catch (CommandException e) {
       refuse(message, e.refusal());
       return;

@@ -9,14 +9,18 @@ import static dev.memdi.edge.resp.command.search.SearchReplies.map;
 
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.Doubles;
+import dev.memdi.search.DocumentDefaults;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.IndexField;
+import dev.memdi.search.Language;
 import dev.memdi.search.StoredIndex;
 import dev.memdi.search.VectorOptions;
 import dev.memdi.search.shard.IndexAnswer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -36,11 +40,14 @@ final class IndexInfoReply {
     IndexDefinition index = stored.definition();
     Map<String, ReplyValue> reply = new LinkedHashMap<>();
     reply.put("index_name", bulk(index.name()));
-    reply.put("index_options", array());
+    reply.put("index_options", array(index.tunings().stream().map(it -> text(it.name())).toList()));
     reply.put("index_definition", definition(index));
     reply.put(
         "attributes",
-        array(index.fields().stream().map(field -> attribute(field, version)).toList()));
+        array(
+            index.fields().stream()
+                .map(field -> attribute(field, index.isJson(), version))
+                .toList()));
     reply.putAll(each(integer(info.documents()), "num_docs max_doc_id"));
     reply.putAll(each(NO_COUNT, "num_terms num_records"));
     reply.putAll(each(NO_SIZE, "inverted_sz_mb vector_index_sz_mb"));
@@ -51,7 +58,13 @@ final class IndexInfoReply {
     reply.put("hash_indexing_failures", integer(info.failures()));
     reply.put("indexing", integer(info.progress() < 1 && info.failure().isEmpty() ? 1 : 0));
     reply.put("percent_indexed", Doubles.reply(info.progress()));
-    reply.put("gc_stats", map(each(NO_SIZE, "bytes_collected total_ms_run total_cycles")));
+    reply.put(
+        "gc_stats",
+        map(
+            each(
+                NO_SIZE,
+                "bytes_collected total_ms_run total_cycles average_cycle_time_ms last_run_time_ms"
+                    + " gc_numeric_trees_missed gc_blocks_denied")));
     reply.put(
         "cursor_stats", map(each(NO_COUNT, "global_idle global_total index_capacity index_total")));
     if (!index.hasDefaultStopWords()) {
@@ -62,6 +75,7 @@ final class IndexInfoReply {
     reply.putAll(each(NO_COUNT, "number_of_uses cleaning"));
     reply.put("Index Errors", errors(info));
     reply.put("aliases", array(bulks(stored.aliases())));
+    reply.putAll(each(NO_SIZE, "geoshapes_sz_mb tag_overhead_sz_mb text_overhead_sz_mb"));
     return map(reply);
   }
 
@@ -77,11 +91,17 @@ final class IndexInfoReply {
     Map<String, ReplyValue> entries = new LinkedHashMap<>();
     entries.put("key_type", text(index.isJson() ? "JSON" : "HASH"));
     entries.put("prefixes", array(bulks(index.prefixes())));
-    entries.put("default_score", Doubles.reply(index.score()));
+    DocumentDefaults defaults = index.defaults();
+    if (defaults.language() != Language.ENGLISH) {
+      entries.put("default_language", text(defaults.language().text()));
+    }
+    defaults.languageField().ifPresent(field -> entries.put("language_field", bulk(field)));
+    entries.put("default_score", Doubles.reply(defaults.score()));
+    defaults.scoreField().ifPresent(field -> entries.put("score_field", bulk(field)));
     return map(entries);
   }
 
-  private static ReplyValue attribute(IndexField field, int version) {
+  private static ReplyValue attribute(IndexField field, boolean isJson, int version) {
     Map<String, ReplyValue> entries = new LinkedHashMap<>();
     entries.put("identifier", bulk(field.identifier()));
     entries.put("attribute", bulk(field.name()));
@@ -92,8 +112,12 @@ final class IndexInfoReply {
       case VECTOR -> addVector(field.vector(), entries);
       case NUMERIC, GEO -> {}
     }
-    List<ReplyValue> flags =
-        field.flags().stream().sorted().map(flag -> text(flag.name())).toList();
+    Set<IndexField.Flag> shown = new TreeSet<>(field.flags());
+    if (field.has(IndexField.Flag.SORTABLE)
+        && (isJson || field.type() == IndexField.Type.NUMERIC)) {
+      shown.add(IndexField.Flag.UNF); // such values are never normalized
+    }
+    List<ReplyValue> flags = shown.stream().map(flag -> text(flag.name())).toList();
     if (version == 2) {
       return array(Stream.concat(SearchReplies.pairs(entries).stream(), flags.stream()).toList());
     }

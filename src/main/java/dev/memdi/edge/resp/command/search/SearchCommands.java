@@ -24,6 +24,7 @@ import dev.memdi.routing.search.IndexChanges;
 import dev.memdi.routing.search.IndexReads;
 import dev.memdi.search.SearchException;
 import dev.memdi.search.index.IndexFactory;
+import dev.memdi.search.shard.IndexRequest;
 import dev.memdi.search.shard.QueryOptions;
 import dev.memdi.search.shard.SearchOptions;
 import java.time.Duration;
@@ -47,28 +48,54 @@ public final class SearchCommands {
 
   public static List<CommandRow> rows() {
     return List.of(
-        change(IndexCommand.CREATE).denyOom(),
-        change(IndexCommand.ALTER).denyOom(),
-        change(IndexCommand.DROPINDEX).also(Category.DANGEROUS),
-        change(IndexCommand.ALIASADD),
-        change(IndexCommand.ALIASUPDATE),
-        change(IndexCommand.ALIASDEL),
-        read(IndexCommand.LIST.word(), IndexCommand.LIST.arity(), SearchCommands::onDefinitions),
-        read("ft.search", -3, SearchCommands::search),
-        read("ft.aggregate", -3, AggregateCommand::run),
-        read("ft.info", 2, SearchCommands::info),
-        read("ft.tagvals", 3, SearchCommands::tagValues));
+        change(IndexCommand.CREATE).denyOom().onlyIn(),
+        change(IndexCommand.ALTER).denyOom().onlyIn(),
+        change(IndexCommand.DROPINDEX).onlyIn(Category.WRITE, Category.SLOW, Category.DANGEROUS),
+        change(IndexCommand.ALIASADD).onlyIn(),
+        change(IndexCommand.ALIASUPDATE).onlyIn(),
+        change(IndexCommand.ALIASDEL).onlyIn(),
+        read(IndexCommand.LIST.word(), IndexCommand.LIST.arity(), SearchCommands::onDefinitions)
+            .onlyIn(Category.ADMIN, Category.SLOW),
+        read("ft.search", -3, SearchCommands::search).onlyIn(Category.READ),
+        read("ft.aggregate", -3, AggregateCommand::run).onlyIn(Category.READ, Category.FAST),
+        read("ft.hybrid", -7, HybridCommand::run).onlyIn(Category.READ),
+        CommandRow.parent("ft.cursor"),
+        // A discarded transaction would lose the page that it has read.
+        read("ft.cursor|read", -4, CursorCommands::read).noMulti().onlyIn(Category.READ),
+        read("ft.cursor|del", 4, CursorCommands::delete).noMulti().onlyIn(Category.READ),
+        CommandRow.help("ft.cursor"),
+        read("ft.info", 2, SearchCommands::info).onlyIn(),
+        read("ft.tagvals", 3, SearchCommands::tagValues)
+            .onlyIn(Category.READ, Category.SLOW, Category.DANGEROUS),
+        CommandRow.parent("ft.config"),
+        CommandRow.server("ft.config|get", 3, SearchConfig::get)
+            .admin(Need.USER)
+            .onlyIn(Category.ADMIN),
+        CommandRow.server("ft.config|set", 4, SearchConfig::set)
+            .admin(Need.OPERATE)
+            .alone()
+            .onlyIn(Category.ADMIN),
+        CommandRow.help("ft.config"));
   }
 
   private static CommandRow change(IndexCommand command) {
     return row(command.word(), command.arity(), SearchCommands::onDefinitions)
-        .flags(Command.Flag.WRITE)
+        .flags(Command.Flag.WRITE, Command.Flag.NO_MULTI)
+        .noMulti()
         .needs(Need.WRITE);
   }
 
   private static CommandRow read(
       String name, int arity, Function<Call, CompletableFuture<ReplyValue>> work) {
-    return row(name, arity, work).flags(Command.Flag.READONLY).needs(Need.READ);
+    Function<Call, CompletableFuture<ReplyValue>> bounded =
+        call -> {
+          if (call.words().stream().mapToLong(Bytes::length).sum() > MAX_READ_BYTES) {
+            throw new SearchException(
+                "The arguments are over the limit of " + MAX_READ_BYTES + " bytes");
+          }
+          return work.apply(call);
+        };
+    return row(name, arity, bounded).flags(Command.Flag.READONLY).needs(Need.READ).alone();
   }
 
   private static CommandRow row(
@@ -76,8 +103,6 @@ public final class SearchCommands {
     return CommandRow.plain(
             name, arity, call -> new Plan.Later(whenDone -> run(call, work, whenDone)))
         .checkedBy(SearchCommands::requireSearch)
-        .flags(Command.Flag.NO_MULTI)
-        .noMulti()
         .noScript();
   }
 
@@ -113,6 +138,7 @@ public final class SearchCommands {
             new Submission(options.request(operation, Consistency.LINEARIZABLE), next)
                 .abandonedIf(options.givesUp())
                 .sendTo(call.router());
+    call.require(IndexCommand.featureOf(call.words()));
     boolean creates = call.command().name().equals(IndexCommand.CREATE.word());
     if (creates) {
       IndexFactory.requireLucene();
@@ -122,10 +148,14 @@ public final class SearchCommands {
         : IndexChanges.run(call.words(), submit);
   }
 
+  /** {@code BM25} stays what it was in memdi 0.4 while such a node is left. */
+  static IndexRequest.QueryText forCluster(IndexRequest.QueryText query, Call call) {
+    return query.scoring() == IndexRequest.Scoring.BM25 && !call.has(Feature.SEARCH_OPTIONS)
+        ? query.scoredBy(IndexRequest.Scoring.BM25STD, 1)
+        : query;
+  }
+
   static IndexReads reads(Call call, Duration timeout) {
-    if (call.words().stream().mapToLong(Bytes::length).sum() > MAX_READ_BYTES) {
-      throw new SearchException("The arguments are over the limit of " + MAX_READ_BYTES + " bytes");
-    }
     RespBackend backend = call.backend();
     var options =
         new IndexReads.Options(
@@ -145,11 +175,17 @@ public final class SearchCommands {
   }
 
   private static CompletableFuture<ReplyValue> search(Call call) {
-    SearchOptions options = SearchOptions.parse(call.words().subList(2, call.size()));
+    SearchOptions options =
+        SearchOptions.parse(
+            call.words().subList(2, call.size()), SearchConfig.defaultDialect(call));
+    IndexRequest.Search search = options.search().with(forCluster(options.search().query(), call));
+    if (search.hasNewOptions()) {
+      call.require(Feature.SEARCH_OPTIONS);
+    }
     int version = call.client().version();
     return reads(call, options.timeout())
-        .search(call.argument(1), options.search(), options.offset())
-        .thenApply(hits -> SearchReplies.hits(hits, options.search().content(), version));
+        .search(call.argument(1), search, options.offset())
+        .thenApply(hits -> SearchReplies.hits(hits, options, version));
   }
 
   private static CompletableFuture<ReplyValue> info(Call call) {

@@ -6,6 +6,7 @@ import dev.memdi.command.Doubles;
 import dev.memdi.search.shard.Hit;
 import dev.memdi.search.shard.IndexAnswer.Hits;
 import dev.memdi.search.shard.IndexRequest.Content;
+import dev.memdi.search.shard.SearchOptions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -18,13 +19,17 @@ final class SearchReplies {
 
   private SearchReplies() {}
 
-  static ReplyValue hits(Hits found, Content content, int version) {
+  static ReplyValue hits(Hits found, SearchOptions options, int version) {
+    Content content = options.search().content();
     List<ReplyValue> results = new ArrayList<>();
     for (Hit hit : found.hits()) {
       Map<String, ReplyValue> parts = new LinkedHashMap<>();
       parts.put("id", ReplyValue.bulk(hit.key().bytes()));
       if (content.scores()) {
         parts.put("score", Doubles.reply(hit.score()));
+      }
+      if (options.payloads()) {
+        parts.put("payload", ReplyValue.NULL);
       }
       if (content.hasFields()) {
         parts.put("extra_attributes", ReplyValue.map(bulks(hit.fields())));

@@ -12,6 +12,7 @@ import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.config.LiveSettings;
+import dev.memdi.config.SearchParameters;
 import dev.memdi.config.SettingRow;
 import dev.memdi.config.SettingRow.Scope;
 import dev.memdi.config.SettingTable;
@@ -216,6 +217,10 @@ public final class ConfigCommands {
       boolean isLeaderless = call.client().router().keyspace().isLeaderless();
       if (name.equals(MIN_REPLICAS) && isLeaderless && !value.equals("0")) {
         throw refused(name, "it needs a keyspace with leaders; choose an ack instead");
+      }
+      if (row.equals(SearchParameters.DIALECT)
+          && !call.backend().topology().allHave(row.feature())) {
+        throw refused(name, row.feature().refusal().message()); // the nodes must parse alike
       }
       return value;
     } catch (IllegalArgumentException e) {
