@@ -975,6 +975,13 @@
                   <path>${project.basedir}/src/test/compat/api-f9b4c77.jar</path>
                 </file>
               </oldVersion>
+              <!-- This release lacks the class. If Maven itself runs on JDK 25, japicmp takes an
+                   abstract method of the list's interfaces for a break. -->
+              <parameter>
+                <excludes>
+                  <exclude>dev.memdi.api.PackedList</exclude>
+                </excludes>
+              </parameter>
             </configuration>
           </execution>
           <execution>
@@ -989,6 +996,11 @@
                   <path>${project.basedir}/src/test/compat/api-0.1.0.jar</path>
                 </file>
               </oldVersion>
+              <parameter>
+                <excludes>
+                  <exclude>dev.memdi.api.PackedList</exclude>
+                </excludes>
+              </parameter>
             </configuration>
           </execution>
           <execution>
@@ -1003,6 +1015,11 @@
                   <path>${project.basedir}/src/test/compat/api-0.2.0.jar</path>
                 </file>
               </oldVersion>
+              <parameter>
+                <excludes>
+                  <exclude>dev.memdi.api.PackedList</exclude>
+                </excludes>
+              </parameter>
             </configuration>
           </execution>
           <execution>
