@@ -1,10 +1,8 @@
 package dev.memdi.search.aggregate;
 
-import dev.memdi.search.SearchArguments;
-
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.ByteWriter;
-import dev.memdi.search.SearchException;
+import dev.memdi.search.SearchArguments;
 import dev.memdi.search.TextTokenizer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -65,7 +63,8 @@ record TextFunctions(AggregateBudget budget) {
       if (letter != '%' || directive == '%') {
         out.putByte(letter);
       } else if (directive != 's' || !rest.hasNext()) {
-        throw SearchArguments.bad("format", "its only placeholder is that for strings, and each needs a value");
+        throw SearchArguments.bad(
+            "format", "its only placeholder is that for strings, and each needs a value");
       } else {
         Bytes text = Objects.requireNonNullElse(rest.next().asText(), Bytes.utf8("(null)"));
         budget.claimForRow(2L * text.length());

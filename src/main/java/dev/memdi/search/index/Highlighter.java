@@ -95,7 +95,9 @@ public final class Highlighter {
   private static boolean matches(Bytes word, @Nullable Bytes stem, List<Sought> all) {
     for (Sought sought : all) {
       if (sought.pattern.matches(word.array(), 0, word.length())
-          || (stem != null && sought.stem != null && (stem.equals(sought.stem) || word.equals(sought.stem)))) {
+          || (stem != null
+              && sought.stem != null
+              && (stem.equals(sought.stem) || word.equals(sought.stem)))) {
         return true;
       }
     }
