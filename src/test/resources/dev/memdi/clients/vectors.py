@@ -51,7 +51,8 @@ def query_index(storage, algorithm, datatype):
         "fields": [
             {"name": "name", "type": "tag"},
             {"name": "team", "type": "tag", "attrs": {"index_missing": True}},
-            {"name": "job", "type": "text", "attrs": {"sortable": True}},
+            # Sortable text in JSON is never normalized, and FT.INFO says so.
+            {"name": "job", "type": "text", "attrs": {"sortable": True, "unf": storage == "json"}},
             {"name": "age", "type": "numeric", "attrs": {"sortable": True}},
             {"name": "home", "type": "geo"},
             {"name": "vector", "type": "vector", "attrs": vector},
