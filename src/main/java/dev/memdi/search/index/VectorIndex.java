@@ -60,6 +60,7 @@ final class VectorIndex implements Closeable {
     this.slot = slot;
     space = new VectorSpace(options, file);
     long bytes = 160L + (file == null ? options.storedLength() : 0);
+    bytes += hasGraphs() && space.quantizes() ? QuantizedVector.bytes(options.dimensions()) : 0;
     bytesPerVector = hasGraphs() ? (bytes + 100 + 16L * options.m()) * 5 / 4 : bytes;
   }
 
@@ -138,7 +139,7 @@ final class VectorIndex implements Closeable {
 
   private void link(StoredVector vector) throws IOException {
     if (graph == null) {
-      graph = new VectorGraph(space, options);
+      graph = new VectorGraph(space, options, space.quantizer(vectors.values()));
     }
     graph.add(vector);
   }

@@ -9,7 +9,10 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.apache.lucene.util.IOUtils;
 import org.apache.lucene.util.VectorUtil;
@@ -18,6 +21,11 @@ import org.jspecify.annotations.Nullable;
 /** Stores the vectors of a field, and computes their distances by Redis' formulas. */
 final class VectorSpace implements Closeable {
   private static final int FLOATS_PER_CACHE_LINE = 16;
+
+  /** Shorter vectors are read about as fast as their codes. */
+  private static final int MIN_QUANTIZED_DIMENSIONS = 128;
+
+  private static final int CENTER_SAMPLES = 1000;
 
   private final VectorOptions options;
   private final boolean isFloat;
@@ -94,6 +102,37 @@ final class VectorSpace implements Closeable {
       }
     }
     prefetched = sum;
+  }
+
+  /** Whether graphs keep codes. With a file, these would take more heap than all the rest. */
+  boolean quantizes() {
+    return isFloat && path == null && options.dimensions() >= MIN_QUANTIZED_DIMENSIONS;
+  }
+
+  /** Quantizes around the mean of some of these vectors. Null unless it {@link #quantizes}. */
+  @Nullable Function<StoredVector, QuantizedVector> quantizer(Collection<StoredVector> vectors) {
+    if (!quantizes()) {
+      return null;
+    }
+    double[] center = new double[options.dimensions()];
+    List<StoredVector> samples = vectors.stream().limit(CENTER_SAMPLES).toList();
+    for (StoredVector sample : samples) {
+      float[] elements = (float[]) elements(sample, 0);
+      for (int i = 0; i < center.length; i++) {
+        center[i] += (double) elements[i] / samples.size();
+      }
+    }
+    return vector -> QuantizedVector.of((float[]) elements(vector, 0), vector.norm, center);
+  }
+
+  /** A distance within about a percent, or NaN if the codes can't tell it. */
+  double estimate(QuantizedVector a, QuantizedVector b) {
+    double product = a.dot(b);
+    return switch (options.metric()) {
+      case L2 -> a.norm() * a.norm() + b.norm() * b.norm() - 2 * product;
+      case IP -> 1 - product;
+      case COSINE -> 1 - product / (a.norm() * b.norm());
+    };
   }
 
   /** A faster distance, whose rounding depends on the processor. */

@@ -58,6 +58,7 @@ class IndexFootprintTest {
               vectors("FLAT", 2),
               vectors("FLAT", 1536),
               vectors("HNSW", 8),
+              vectors("HNSW", 128),
               new Row(
                   " FLAT 6 TYPE INT8 DIM 256 DISTANCE_METRIC L2",
                   "random",

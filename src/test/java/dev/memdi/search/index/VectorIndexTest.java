@@ -2,6 +2,7 @@ package dev.memdi.search.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
@@ -13,14 +14,18 @@ import dev.memdi.testing.TestProfile;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class VectorIndexTest {
   private static final String SCHEMA =
@@ -171,6 +176,90 @@ class VectorIndexTest {
           assertThat(space.estimate(a, b)).isCloseTo(space.distance(a, b), within(1e-6));
         }
       }
+    }
+  }
+
+  /** Each kind of vector is what some embedding model gives, or what codes describe worst. */
+  private Supplier<double[]> vectors(String kind, int dimensions) {
+    double[][] axes = new double[8][];
+    Arrays.setAll(axes, _ -> random.doubles(dimensions, -1, 1).toArray());
+    return () -> {
+      double[] weights = random.doubles(axes.length, -1, 1).toArray();
+      double side = random.nextBoolean() ? 1 : -1;
+      double[] vector = new double[dimensions];
+      for (int i = 0; i < dimensions; i++) {
+        for (int axis = 0; axis < axes.length; axis++) {
+          vector[i] += weights[axis] * axes[axis][i];
+        }
+        vector[i] =
+            switch (kind) {
+              case "offset" -> vector[i] + 100 * axes[0][i];
+              case "outlier" -> i == 0 ? 200 * side : vector[i];
+              case "far clusters" -> vector[i] + 100 * side * axes[0][i];
+              case "sparse" -> Math.max(0, vector[i] - 1);
+              case "tiny" -> vector[i] * 1e-15;
+              default -> vector[i];
+            };
+      }
+      return vector;
+    };
+  }
+
+  @ParameterizedTest
+  @CsvSource({"plain,1", "offset,1", "tiny,1", "sparse,0.9", "outlier,0", "far clusters,0"})
+  void codesGiveACloseProductOrNone(String kind, double leastShareKnown) {
+    int dimensions = 381;
+    var options =
+        new VectorOptions(
+            VectorOptions.Algorithm.HNSW,
+            VectorOptions.ElementType.FLOAT32,
+            dimensions,
+            Metric.COSINE,
+            16,
+            200,
+            10,
+            0.01);
+    var space = new VectorSpace(options, null);
+    List<StoredVector> all =
+        Stream.generate(vectors(kind, dimensions))
+            .limit(100)
+            .map(IndexFixture::floats)
+            .map(space::decode)
+            .toList();
+    var quantizer = Objects.requireNonNull(space.quantizer(all));
+    int known = 0;
+    for (int i = 1; i < all.size(); i++) {
+      double estimate =
+          space.estimate(quantizer.apply(all.get(i - 1)), quantizer.apply(all.get(i)));
+      if (!Double.isNaN(estimate)) {
+        known++;
+        assertThat(estimate)
+            .isCloseTo(space.distance(all.get(i - 1), all.get(i)), withinPercentage(3));
+      }
+    }
+    assertThat(known / (all.size() - 1.0)).isGreaterThanOrEqualTo(leastShareKnown);
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @CsvSource({"plain,IP", "offset,COSINE", "sparse,COSINE", "outlier,L2", "far clusters,L2"})
+  void recallHoldsWithCodes(String kind, String metric) {
+    try (var docs =
+        new IndexFixture(
+            IndexFactory.inMemory(), SCHEMA.replace("DIM 4", "DIM 130").replace("L2", metric))) {
+      Supplier<double[]> next = vectors(kind, 130);
+      for (int i = 0; i < 1500; i++) {
+        put(docs, i, IndexFixture.floats(next.get()));
+      }
+      docs.tidy();
+      long found = 0;
+      for (int i = 0; i < 20; i++) {
+        docs.vector = IndexFixture.floats(next.get());
+        List<String> exact = docs.keys("*=>[KNN 10 @exact $q]");
+        found +=
+            docs.keys("*=>[KNN 10 @v $q EF_RUNTIME 30]").stream().filter(exact::contains).count();
+      }
+      assertThat(found / 200.0).isGreaterThanOrEqualTo(0.95);
     }
   }
 
