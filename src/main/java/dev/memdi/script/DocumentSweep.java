@@ -20,13 +20,14 @@ import dev.memdi.search.DocumentReader;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.SearchException;
 import dev.memdi.search.SourceDocument;
+import dev.memdi.search.aggregate.DocumentFilter;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes one page of an index's documents. It reads the keys, so it also works while the index is
- * building or has failed. Keys of other types and documents that can't be indexed remain.
+ * building or has failed. Keys of other types and documents that the index leaves out remain.
  */
 final class DocumentSweep {
   /** The bounds of a page, during which all shards are locked. */
@@ -37,12 +38,14 @@ final class DocumentSweep {
   private final ScriptKeys keys;
   private final IndexDefinition definition;
   private final DocumentReader reader;
+  private final DocumentFilter filter;
   private long bytes;
 
   DocumentSweep(ScriptKeys keys, IndexDefinition definition) {
     this.keys = keys;
     this.definition = definition;
     this.reader = new DocumentReader(definition);
+    this.filter = new DocumentFilter(definition, reader);
   }
 
   /** Returns the page's last key if more may follow. */
@@ -72,12 +75,12 @@ final class DocumentSweep {
       return false;
     }
     try {
-      var _ =
-          reader.values(
-              definition.isJson()
-                  ? SourceDocument.json(text(key))
-                  : SourceDocument.hash(name -> field(key, name)));
-      return true;
+      SourceDocument document =
+          definition.isJson()
+              ? SourceDocument.json(text(key))
+              : SourceDocument.hash(name -> field(key, name));
+      var _ = reader.values(document);
+      return filter.admits(key, document);
     } catch (SearchException e) {
       return false;
     } catch (CommandException e) {

@@ -14,6 +14,7 @@ import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.SearchException;
 import dev.memdi.search.StoredIndex;
+import dev.memdi.search.aggregate.DocumentFilter;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +64,7 @@ record IndexCommandRun(IndexRegistry indexes, ScriptPermissions permissions) {
   }
 
   private StoredIndex newIndex(IndexDefinition definition) {
-    return StoredIndex.of(definition, indexes.keys().epochMicros(), 1);
+    return StoredIndex.of(DocumentFilter.checked(definition), indexes.keys().epochMicros(), 1);
   }
 
   private ReplyValue alter(StoredIndex index, List<Bytes> change) {

@@ -27,6 +27,15 @@ final class DefinitionParser {
   private static final int MAX_BYTES = 256 << 10;
   private static final int MAX_M = 512;
   private static final int MAX_EF_CONSTRUCTION = 4096;
+  private static final String VAMANA = "SVS-VAMANA";
+  private static final List<String> VAMANA_TUNINGS =
+      List.of(
+          "COMPRESSION",
+          "CONSTRUCTION_WINDOW_SIZE",
+          "GRAPH_MAX_DEGREE",
+          "REDUCE",
+          "SEARCH_WINDOW_SIZE",
+          "TRAINING_THRESHOLD");
 
   private final SearchArguments in;
 
@@ -38,6 +47,7 @@ final class DefinitionParser {
     Bytes name = name("the index name");
     boolean isJson = false;
     List<Bytes> prefixes = List.of();
+    Optional<Bytes> filter = Optional.empty();
     double score = 1;
     Language language = Language.ENGLISH;
     Optional<Bytes> languageField = Optional.empty();
@@ -52,6 +62,7 @@ final class DefinitionParser {
       switch (option) {
         case "ON" -> isJson = choice(option, "HASH", "JSON").equals("JSON");
         case "PREFIX" -> prefixes = list(option);
+        case "FILTER" -> filter = Optional.of(name(option));
         case "SCORE" -> score = in.number(option);
         case "SCORE_FIELD" -> scoreField = Optional.of(name(option));
         case "LANGUAGE" -> language = Language.named(in.next(option));
@@ -76,7 +87,8 @@ final class DefinitionParser {
     var defaults = new DocumentDefaults(language, languageField, score, scoreField);
     tunings = Collections.unmodifiableSet(tunings);
     return addFields(
-        new IndexDefinition(name, isJson, prefixes, defaults, tunings, stopWords, List.of()));
+        new IndexDefinition(
+            name, isJson, prefixes, filter, defaults, tunings, stopWords, List.of()));
   }
 
   IndexDefinition alter(IndexDefinition old) {
@@ -107,6 +119,7 @@ final class DefinitionParser {
             old.name(),
             old.isJson(),
             old.prefixes(),
+            old.filter(),
             old.defaults(),
             old.tunings(),
             old.stopWords(),
@@ -165,8 +178,9 @@ final class DefinitionParser {
   }
 
   private VectorOptions vector() {
-    Algorithm algorithm = oneOf(in, "VECTOR", Algorithm.values());
-    SearchArguments options = new SearchArguments(list(algorithm.name()));
+    boolean isVamana = in.accept(VAMANA); // another graph, which gives no other kind of result
+    Algorithm algorithm = isVamana ? Algorithm.HNSW : oneOf(in, "VECTOR", Algorithm.values());
+    SearchArguments options = new SearchArguments(list(isVamana ? VAMANA : algorithm.name()));
     ElementType type = null;
     Metric metric = null;
     int dimensions = 0;
@@ -179,6 +193,9 @@ final class DefinitionParser {
       if (algorithm == Algorithm.FLAT
           && List.of("M", "EF_CONSTRUCTION", "EF_RUNTIME", "EPSILON").contains(option)) {
         throw SearchArguments.bad("FLAT", option + " needs HNSW");
+      } else if (isVamana && VAMANA_TUNINGS.contains(option)) {
+        options.next(option);
+        continue;
       }
       switch (option) {
         case "TYPE" -> type = oneOf(options, option, ElementType.values());

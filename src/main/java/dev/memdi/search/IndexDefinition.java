@@ -3,6 +3,7 @@ package dev.memdi.search;
 import dev.memdi.api.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -13,12 +14,14 @@ import org.jspecify.annotations.Nullable;
  * What {@code FT.CREATE} defines.
  *
  * @param prefixes at least one; the empty prefix covers all keys
+ * @param filter the expression that a document must satisfy
  * @param stopWords in lower case
  */
 public record IndexDefinition(
     Bytes name,
     boolean isJson,
     List<Bytes> prefixes,
+    Optional<Bytes> filter,
     DocumentDefaults defaults,
     Set<Tuning> tunings,
     SortedSet<Bytes> stopWords,
@@ -50,7 +53,7 @@ public record IndexDefinition(
    */
   public static boolean mayHaveNewOptions(List<Bytes> arguments) {
     List<String> words = arguments.stream().map(SearchArguments::keywordOf).toList();
-    Set<String> options = new TreeSet<>(List.of("LANGUAGE_FIELD", "SCORE_FIELD"));
+    Set<String> options = new TreeSet<>(List.of("FILTER", "LANGUAGE_FIELD", "SCORE_FIELD"));
     Stream.of(Tuning.values()).map(Tuning::name).forEach(options::add);
     int schema = words.lastIndexOf("SCHEMA");
     for (int at = 0; at + 1 < words.size(); at++) {
@@ -58,6 +61,7 @@ public record IndexDefinition(
       boolean isNew =
           switch (words.get(at)) {
             case "LANGUAGE" -> at < schema && !next.equals("ENGLISH");
+            case "VECTOR" -> next.equals("SVS-VAMANA");
             case "TYPE" -> List.of("FLOAT16", "BFLOAT16", "INT8", "UINT8").contains(next);
             default -> at < schema && options.contains(words.get(at));
           };
@@ -96,6 +100,7 @@ public record IndexDefinition(
     List<Bytes> words = new ArrayList<>();
     add(words, name, "ON", isJson ? "JSON" : "HASH", "PREFIX", prefixes.size());
     words.addAll(prefixes);
+    filter.ifPresent(expression -> add(words, "FILTER", expression));
     add(words, "SCORE", defaults.score());
     defaults.scoreField().ifPresent(field -> add(words, "SCORE_FIELD", field));
     if (defaults.language() != Language.ENGLISH) {

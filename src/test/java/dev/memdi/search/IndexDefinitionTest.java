@@ -40,6 +40,16 @@ class IndexDefinitionTest {
   }
 
   @Test
+  void vamanaGivesAnHnswGraph() {
+    String vector = "TYPE FLOAT16 DIM 3 DISTANCE_METRIC L2";
+
+    assertThat(
+            IndexDefinition.parse(
+                words("i SCHEMA v VECTOR SVS-VAMANA 8 COMPRESSION LVQ8 " + vector)))
+        .isEqualTo(IndexDefinition.parse(words("i SCHEMA v VECTOR HNSW 6 " + vector)));
+  }
+
+  @Test
   void addedFieldsSurviveStorageWhenTheirNamesAreKeywords() {
     List<String> names = List.of("weight", "sortable", "separator", "as", "text", "phonetic");
     for (String last : List.of("TEXT", "TAG", "TEXT SORTABLE", "NUMERIC")) {
@@ -76,7 +86,8 @@ class IndexDefinitionTest {
           i SCHEMA v VECTOR FLAT 2 DIM 32769, Bad arguments for DIM
           i SCHEMA v VECTOR FLAT 2 M 3, M needs HNSW
           i SCHEMA v VECTOR FLAT 2 TYPE INT4, INT4 is not supported
-          i SCHEMA v VECTOR SVS-VAMANA 0, SVS-VAMANA is not supported
+          i SCHEMA v VECTOR IVF 0, IVF is not supported
+          i SCHEMA v VECTOR HNSW 2 COMPRESSION LVQ8, COMPRESSION is not supported
           i SCHEMA a GEOSHAPE, GEOSHAPE is not supported
           i SCHEMA a TEXT PHONETIC dm:en, PHONETIC is not supported
           i LANGUAGE klingon SCHEMA a TEXT, No such language

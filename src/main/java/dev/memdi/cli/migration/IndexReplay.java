@@ -8,6 +8,7 @@ import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.SearchException;
 import dev.memdi.search.StoredIndex;
+import dev.memdi.search.aggregate.DocumentFilter;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -82,7 +83,8 @@ final class IndexReplay {
   }
 
   private void create(List<Bytes> definition) {
-    Bytes stored = StoredIndex.of(IndexDefinition.parse(definition), 0, 1).encode();
+    Bytes stored =
+        StoredIndex.of(DocumentFilter.checked(IndexDefinition.parse(definition)), 0, 1).encode();
     target.changeIndex(arguments(IndexCommand.RESTORE.word(), stored));
     created.add(definition.getFirst());
   }

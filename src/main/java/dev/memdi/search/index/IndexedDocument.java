@@ -46,6 +46,9 @@ final class IndexedDocument {
   /** Identifies the latest KNN query whose filter it has matched. */
   @Nullable Object matchedBy;
 
+  /** Whether it is left out because it can't be indexed, and not by the index's filter. */
+  boolean hasFailed;
+
   IndexedDocument(Key key, long revision, @Nullable ValueDigest digest, int vectorFields) {
     this.key = key;
     this.revision = revision;
@@ -54,7 +57,7 @@ final class IndexedDocument {
     Arrays.fill(vectors, NO_VECTORS);
   }
 
-  boolean hasFailed() {
+  boolean isLeftOut() {
     return digest == null;
   }
 }

@@ -115,7 +115,7 @@ final class QueryExecution {
       for (var rest = index.byKey().values().iterator(); rest.hasNext() && best.size() < limit; ) {
         IndexedDocument document = rest.next();
         budget.spend(16);
-        if (!document.hasFailed()) {
+        if (!document.isLeftOut()) {
           offer(hit(document, plan.scoreWithoutWords(document), 0, null));
         }
       }
@@ -162,7 +162,7 @@ final class QueryExecution {
       long taken = 0;
       for (; taken < Math.min(size, most) && rest.hasNext(); taken++) {
         IndexedDocument document = rest.next();
-        if (!document.hasFailed()) {
+        if (!document.isLeftOut()) {
           next.computeIfAbsent(Objects.requireNonNull(document.segment), _ -> new ArrayList<>())
               .add(document);
         }

@@ -61,6 +61,7 @@ public final class ShardIndex implements AutoCloseable {
   private final MessageDigest digest = ValueDigest.newDigest();
   private long documentBytes;
   private long length;
+  private long leftOut;
   private long failures;
   private String lastError = "";
   private Bytes lastErrorKey = Bytes.EMPTY;
@@ -114,11 +115,23 @@ public final class ShardIndex implements AutoCloseable {
 
   /** Leaves a document out of all results, and counts it until it is replaced or removed. */
   public void putFailed(Key key, long revision, String error) {
-    unchecked(() -> release(documents.put(key, new IndexedDocument(key, revision, null, 0))));
-    documentBytes += DOCUMENT_BYTES + key.bytes().length();
+    leaveOut(key, revision).hasFailed = true;
     failures++;
     lastError = error;
     lastErrorKey = key.bytes();
+  }
+
+  /** Leaves a document out of all results, and only remembers its revision. */
+  public void putFiltered(Key key, long revision) {
+    var _ = leaveOut(key, revision);
+  }
+
+  private IndexedDocument leaveOut(Key key, long revision) {
+    var document = new IndexedDocument(key, revision, null, 0);
+    unchecked(() -> release(documents.put(key, document)));
+    documentBytes += DOCUMENT_BYTES + key.bytes().length();
+    leftOut++;
+    return document;
   }
 
   /** The key was read before it had all its elements, so an error in it meant nothing. */
@@ -138,8 +151,9 @@ public final class ShardIndex implements AutoCloseable {
       return;
     }
     documentBytes -= DOCUMENT_BYTES + document.key.bytes().length();
-    if (document.hasFailed()) {
-      failures--;
+    if (document.isLeftOut()) {
+      leftOut--;
+      failures -= document.hasFailed ? 1 : 0;
       return;
     }
     length -= document.length;
@@ -156,10 +170,10 @@ public final class ShardIndex implements AutoCloseable {
   /** Whether searches find the key, as it was at that revision or a later one. */
   public boolean hasSince(Key key, long revision) {
     IndexedDocument document = documents.get(key);
-    return document != null && !document.hasFailed() && document.revision >= revision;
+    return document != null && !document.isLeftOut() && document.revision >= revision;
   }
 
-  /** A view of all keys, including those of failed documents. */
+  /** A view of all keys, including those of documents that are left out. */
   public NavigableSet<Key> keys() {
     return Collections.unmodifiableNavigableSet(documents.navigableKeySet());
   }
@@ -218,7 +232,7 @@ public final class ShardIndex implements AutoCloseable {
   }
 
   public long documents() {
-    return documents.size() - failures;
+    return documents.size() - leftOut;
   }
 
   public long failures() {

@@ -23,11 +23,11 @@ final class ClauseAttributes {
   /** Reads the value of an attribute of {@code KNN}. */
   void ofKnn(String name) {
     switch (name) {
-      case "EF_RUNTIME" -> efRuntime = in.count(1);
+      case "EF_RUNTIME", "SEARCH_WINDOW_SIZE" -> efRuntime = in.count(1);
       case "AS", "YIELD_DISTANCE_AS" -> distanceName = newDistanceName.get();
       // These only choose Redis' strategy.
-      case "HYBRID_POLICY" -> in.keyword("a policy");
-      case "BATCH_SIZE" -> in.count(1);
+      case "HYBRID_POLICY", "USE_SEARCH_HISTORY" -> in.keyword("a policy");
+      case "BATCH_SIZE", "SEARCH_BUFFER_CAPACITY" -> in.count(1);
       case "EPSILON", "SHARD_K_RATIO" -> in.nonNegative();
       default -> throw in.unsupported("the KNN attribute " + name);
     }

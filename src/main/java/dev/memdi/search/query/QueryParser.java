@@ -222,44 +222,17 @@ final class QueryParser {
       return new QueryNode.Word(indexingEmpty(scope), word, match);
     } else if (match == Match.WHOLE && definition.stopWords().contains(word)) {
       return null;
+    } else if (language == Language.CHINESE && !scope.isEmpty()) {
+      var runs = new IdeographRuns(word, definition.stopWords(), () -> count(scope.size()));
+      if (runs.hasIdeographs()) {
+        return join(runs.clauses(scope), QueryNode.And::new);
+      }
     }
-    return language == Language.CHINESE ? chinese(scope, word, match) : word(scope, word, match);
+    return word(scope, word, match);
   }
 
   private static QueryNode word(List<IndexField> scope, Bytes text, Match match) {
     return scope.isEmpty() ? NONE : new QueryNode.Word(scope, text, match);
-  }
-
-  /** A run of ideographs is a phrase of their pairs, and a single one may be in any pair. */
-  private @Nullable QueryNode chinese(List<IndexField> scope, Bytes word, Match match) {
-    var tokenizer = new TextTokenizer(word, definition.stopWords(), language);
-    List<List<Bytes>> runs = new ArrayList<>();
-    int end = 0;
-    for (Bytes next = tokenizer.next(); next != null; next = tokenizer.next()) {
-      count(scope.size());
-      if (tokenizer.start() >= end) {
-        runs.add(new ArrayList<>());
-      }
-      runs.getLast().add(next);
-      end = tokenizer.end();
-    }
-    if (scope.isEmpty() || runs.stream().noneMatch(run -> isIdeographic(run.getFirst()))) {
-      return word(scope, word, match);
-    }
-    List<QueryNode> parts = new ArrayList<>();
-    for (List<Bytes> run : runs) {
-      Bytes first = run.getFirst();
-      boolean isSingle = isIdeographic(first) && first.utf8().codePoints().count() == 1;
-      parts.add(
-          run.size() > 1
-              ? new QueryNode.Phrase(scope, run)
-              : word(scope, first, isSingle ? Match.INFIX : Match.WHOLE));
-    }
-    return join(parts, QueryNode.And::new);
-  }
-
-  private static boolean isIdeographic(Bytes word) {
-    return TextTokenizer.isIdeographAt(word.array(), 0);
   }
 
   private QueryNode fuzzy(List<IndexField> scope) {

@@ -6,6 +6,7 @@ import dev.memdi.engine.EngineException;
 import dev.memdi.search.DocumentReader;
 import dev.memdi.search.IndexedValue;
 import dev.memdi.search.SourceDocument;
+import dev.memdi.search.aggregate.DocumentFilter;
 import dev.memdi.search.index.ShardIndex;
 import dev.memdi.table.Elements;
 import dev.memdi.table.StoredValue;
@@ -29,6 +30,7 @@ final class DerivedIndex {
 
   final ShardIndex index;
   final DocumentReader reader;
+  private final DocumentFilter filter;
   private final IndexHost host;
 
   /** A field disappears at its deadline, which may be before the log changes its hash. */
@@ -41,6 +43,7 @@ final class DerivedIndex {
   DerivedIndex(IndexHost host, ParsedIndex parsed) {
     this.host = host;
     this.reader = parsed.reader();
+    this.filter = new DocumentFilter(parsed.definition(), reader);
     this.index = host.factory().open(parsed.definition(), host.generation().shards());
   }
 
@@ -98,15 +101,19 @@ final class DerivedIndex {
     List<IndexedValue> values;
     try {
       SourceDocument source = view.source(stored, permit::reading);
-      values =
-          reader.values(mayLackPieces(key, stored) ? SourceDocument.json(source.text()) : source);
+      source = mayLackPieces(key, stored) ? SourceDocument.json(source.text()) : source;
+      values = filter.admits(key, source) ? reader.values(source) : null;
     } catch (EngineException e) {
       throw e; // the document may be sound, so leaving it out would make results wrong
     } catch (RuntimeException e) { // a bad value, or a damaged document from a restore
       index.putFailed(key, stored.revision(), String.valueOf(e.getMessage()));
       return;
     }
-    index.put(key, stored.revision(), values);
+    if (values == null) {
+      index.putFiltered(key, stored.revision());
+    } else {
+      index.put(key, stored.revision(), values);
+    }
   }
 
   /**
@@ -147,7 +154,7 @@ final class DerivedIndex {
   }
 
   long keys() {
-    return index.documents() + index.failures();
+    return index.keys().size();
   }
 
   /** Estimates its size when it has caught up with at least that many documents. */
@@ -157,6 +164,6 @@ final class DerivedIndex {
   }
 
   long bytes() {
-    return index.bytes() + (long) BYTES_PER_TIMED_HASH * timed.size();
+    return index.bytes() + filter.bytes() + (long) BYTES_PER_TIMED_HASH * timed.size();
   }
 }

@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -44,6 +45,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class CarriedIndexesTest {
   private static final int DOCUMENTS = 300;
+  private static final String DOCUMENT =
+      "{\"n\":1,\"t\":\"Kinder\",\"rank\":0.5,\"v\":[[1,2],[3,4]]}";
 
   private static ServedCluster memdi;
   @TempDir Path directory;
@@ -79,6 +82,26 @@ class CarriedIndexesTest {
       resharded.join();
       assertFindsAll("alias");
     }
+  }
+
+  @Test
+  void cursorGivesEachMatchOnceThroughReshardings() {
+    fill(memdi);
+    List<String> keys = new ArrayList<>();
+
+    String command = "FT.AGGREGATE books * LOAD 1 @__key WITHCURSOR COUNT " + DOCUMENTS / 3;
+    for (int page = 0; !command.endsWith(" 0"); page++) {
+      List<WireReply> reply = memdi.resp.exactly(List.of(command.split(" "))).items();
+      reply.getFirst().items().stream()
+          .skip(1)
+          .forEach(row -> keys.add(row.items().getLast().text()));
+      command = "FT.CURSOR READ books " + reply.getLast().text();
+      if (page < 2) {
+        run(memdi, new ReshardCommand(), "default", "--shards", 4 - 2 * page, "--wait");
+      }
+    }
+
+    assertThat(keys).hasSize(DOCUMENTS).doesNotHaveDuplicates();
   }
 
   @Test
@@ -269,20 +292,25 @@ class CarriedIndexesTest {
   private static void fill(ServedCluster cluster) {
     ok(
         cluster,
-        "FT.CREATE books ON JSON PREFIX 1 b: STOPWORDS 1 the SCHEMA $.t AS t TEXT WEIGHT 2 $.g AS g TAG SORTABLE"
-            + " $.v AS v VECTOR HNSW 8 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2 M 4");
+        "FT.CREATE books ON JSON PREFIX 1 b: FILTER exists(@n) LANGUAGE german SCORE_FIELD $.rank STOPWORDS 1 the SCHEMA $.t AS t TEXT WEIGHT 2 $.g AS g TAG SORTABLE"
+            + " $.v AS v VECTOR HNSW 8 TYPE INT8 DIM 2 DISTANCE_METRIC L2 M 4");
     ok(cluster, "FT.ALTER books SCHEMA ADD $.n AS n NUMERIC");
     ok(cluster, "FT.ALIASADD alias books");
     var _ =
         cluster.resp.pipeline(
             IntStream.range(0, DOCUMENTS)
-                .mapToObj(i -> List.of("JSON.SET", "b:" + i, "$", "{\"n\":1}"))
+                .mapToObj(i -> List.of("JSON.SET", "b:" + i, "$", DOCUMENT))
                 .toList());
   }
 
   private static void assertFindsAll(String index) {
     assertThat(memdi.resp.call("FT.SEARCH", index, "@n:[1 1]", "LIMIT", "0", "0"))
         .isEqualTo("[:" + DOCUMENTS + "]");
+    assertThat(
+            call(
+                memdi,
+                "FT.SEARCH " + index + " kind SCORER DOCSCORE WITHSCORES NOCONTENT LIMIT 0 1"))
+        .isEqualTo("[:" + DOCUMENTS + ", b:0, 0.5]");
     assertThat(memdi.resp.call("DBSIZE")).isEqualTo(":" + DOCUMENTS);
     assertThat(memdi.resp.exactly(List.of("FT._LIST")).items())
         .map(WireReply::text)

@@ -75,7 +75,7 @@ class IndexReplayTest implements ImportTarget {
 
   @ParameterizedTest
   @CsvSource({
-    "index_definition [ filter @a>1 ], FILTER",
+    "index_definition [ payload_field p ], PAYLOAD_FIELD",
     "index_definition [ default_language klingon ], klingon",
     "index_definition [ payload_field p ], PAYLOAD_FIELD",
     "attributes [ [ identifier v attribute v type VECTOR ] ], lacks the options"

@@ -91,6 +91,7 @@ final class IndexInfoReply {
     Map<String, ReplyValue> entries = new LinkedHashMap<>();
     entries.put("key_type", text(index.isJson() ? "JSON" : "HASH"));
     entries.put("prefixes", array(bulks(index.prefixes())));
+    index.filter().ifPresent(expression -> entries.put("filter", bulk(expression)));
     DocumentDefaults defaults = index.defaults();
     if (defaults.language() != Language.ENGLISH) {
       entries.put("default_language", text(defaults.language().text()));

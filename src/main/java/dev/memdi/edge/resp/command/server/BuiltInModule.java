@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 enum BuiltInModule {
   JSON("ReJSON", 20600, Category.JSON),
   BLOOM("bf", 20600, Category.BLOOM),
-  SEARCH("search", 20600, Category.SEARCH);
+  SEARCH("search", 21005, Category.SEARCH);
 
   private final String title;
   private final int version;
