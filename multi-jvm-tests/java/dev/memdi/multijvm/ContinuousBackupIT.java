@@ -3,12 +3,12 @@ package dev.memdi.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Ports;
-import dev.memdi.archive.store.S3Server;
 import dev.memdi.cli.admin.Ended;
 import dev.memdi.cli.archive.ArchiveCommand;
-import dev.memdi.cli.backup.BackupReader;
 import dev.memdi.cli.backup.RestoreCommand;
 import dev.memdi.cli.terminal.TimeText;
+import dev.memdi.recovery.archive.store.S3Server;
+import dev.memdi.recovery.backup.BackupReader;
 import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Ports;
 import dev.memdi.api.Key;
-import dev.memdi.cli.backup.BackupReader;
+import dev.memdi.recovery.backup.BackupReader;
 import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.net.http.HttpClient;

@@ -7,7 +7,7 @@ import dev.memdi.config.NodeSettings;
 import dev.memdi.node.ScratchNode;
 import dev.memdi.node.startup.HostLoad;
 import dev.memdi.node.startup.WarmUpPace;
-import dev.memdi.replay.ScratchDirectory;
+import dev.memdi.recovery.replay.ScratchDirectory;
 import dev.memdi.routing.Latencies;
 import dev.memdi.statistics.NodeStatistics;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Bytes;
-import dev.memdi.cli.backup.BackupReader;
+import dev.memdi.recovery.backup.BackupReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

@@ -135,7 +135,7 @@ final class ImportRules {
       only("org.apache.lucene..", resideInAPackage("dev.memdi.search.index"));
 
   static final ArchRule AWS_ONLY_IN_THE_ARCHIVE_STORE =
-      only("software.amazon..", resideInAPackage("dev.memdi.archive.store.."));
+      only("software.amazon..", resideInAPackage("dev.memdi.recovery.archive.store.."));
 
   /** It comes with the contract of journals and snapshot stores; all other tests are JUnit's. */
   static final ArchRule SCALATEST_ONLY_IN_THE_TCK_TESTS =

@@ -11,7 +11,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardGeneration;
-import dev.memdi.archive.ArchiveRules;
+import dev.memdi.recovery.archive.ArchiveRules;
 import dev.memdi.routing.GenerationSnapshots;
 import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;

@@ -11,7 +11,7 @@ import dev.memdi.api.resharding.ReshardingMessage;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.catalog.entry.KeyspaceShards;
 import dev.memdi.command.Popped;
-import dev.memdi.salvage.SalvageRules;
+import dev.memdi.recovery.salvage.SalvageRules;
 import dev.memdi.sim.ReshardingRun.Phase;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.WithheldMessages;

@@ -16,7 +16,7 @@ import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Popped;
 import dev.memdi.raft.core.SafetyRules;
-import dev.memdi.salvage.SalvageRules;
+import dev.memdi.recovery.salvage.SalvageRules;
 import dev.memdi.sim.engine.DiskFaultPlan;
 import dev.memdi.sim.engine.DiskFaultScript;
 import dev.memdi.sim.engine.DiskNemesis;

@@ -1,12 +1,12 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.admin.json.CatalogJson;
 import dev.memdi.api.CatalogState;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.CommandGroup;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.terminal.Confirmation;
-import dev.memdi.json.CatalogJson;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

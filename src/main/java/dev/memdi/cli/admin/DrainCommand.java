@@ -1,9 +1,9 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.admin.json.PlacementJson;
+import dev.memdi.admin.json.VerdictJson;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
-import dev.memdi.json.PlacementJson;
-import dev.memdi.json.VerdictJson;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,8 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.admin.json.KeyspacesJson;
+import dev.memdi.admin.json.PlacementJson;
+import dev.memdi.admin.json.ReshardingsJson;
 import dev.memdi.api.ByteSize;
 import dev.memdi.api.EngineNames;
 import dev.memdi.cli.client.ClusterCommand;
@@ -9,9 +12,6 @@ import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.terminal.Confirmation;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.TextTable;
-import dev.memdi.json.KeyspacesJson;
-import dev.memdi.json.PlacementJson;
-import dev.memdi.json.ReshardingsJson;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

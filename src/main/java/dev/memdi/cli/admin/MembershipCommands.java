@@ -1,12 +1,12 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.admin.json.PlacementJson;
+import dev.memdi.admin.json.StatusJson;
 import dev.memdi.api.ClusterPlacement;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.Confirmation;
 import dev.memdi.cli.terminal.TextTable;
-import dev.memdi.json.PlacementJson;
-import dev.memdi.json.StatusJson;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,5 +1,9 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.admin.json.HealthJson;
+import dev.memdi.admin.json.LoadJson;
+import dev.memdi.admin.json.OperationsJson;
+import dev.memdi.admin.json.PlacementJson;
 import dev.memdi.api.ByteSize;
 import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Status;
@@ -8,10 +12,6 @@ import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.Retry;
 import dev.memdi.cli.terminal.StandardStreams;
 import dev.memdi.cli.terminal.TextTable;
-import dev.memdi.json.HealthJson;
-import dev.memdi.json.LoadJson;
-import dev.memdi.json.OperationsJson;
-import dev.memdi.json.PlacementJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

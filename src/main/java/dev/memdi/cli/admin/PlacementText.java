@@ -1,7 +1,7 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.admin.json.PlacementJson;
 import dev.memdi.api.ByteSize;
-import dev.memdi.json.PlacementJson;
 import java.io.PrintWriter;
 import java.util.Optional;
 

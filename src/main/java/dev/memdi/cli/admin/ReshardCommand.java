@@ -1,9 +1,9 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.admin.json.ReshardingsJson;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
-import dev.memdi.json.ReshardingsJson;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.admin.json.SettingsJson;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.TextTable;
-import dev.memdi.json.SettingsJson;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

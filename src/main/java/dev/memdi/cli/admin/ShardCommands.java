@@ -1,11 +1,11 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.admin.json.MovesJson;
+import dev.memdi.admin.json.PlacementJson;
 import dev.memdi.api.Keyspace;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.TextTable;
-import dev.memdi.json.MovesJson;
-import dev.memdi.json.PlacementJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;

@@ -1,15 +1,15 @@
 package dev.memdi.cli.archive;
 
-import dev.memdi.archive.ArchivePolicy;
-import dev.memdi.archive.store.ArchiveStore;
-import dev.memdi.archive.store.ArchiveStores;
 import dev.memdi.cli.backup.ScratchFile;
 import dev.memdi.cli.client.ClusterCa;
 import dev.memdi.cli.client.CommandEnvironment;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodesOption;
-import dev.memdi.compression.Zstandard;
 import dev.memdi.config.Durations;
+import dev.memdi.durable.compression.Zstandard;
+import dev.memdi.recovery.archive.ArchivePolicy;
+import dev.memdi.recovery.archive.store.ArchiveStore;
+import dev.memdi.recovery.archive.store.ArchiveStores;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;

@@ -3,7 +3,7 @@ package dev.memdi.cli.archive;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.memdi.archive.KeyspaceArchiver;
+import dev.memdi.recovery.archive.KeyspaceArchiver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package dev.memdi.cli.archive;
 
 import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.archive.ArchiveCheck;
-import dev.memdi.archive.KeyspaceArchive;
-import dev.memdi.archive.PointReplay;
-import dev.memdi.archive.SegmentHead;
-import dev.memdi.archive.store.ArchiveStore;
 import dev.memdi.cli.backup.ArchiveRestore;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.engine.EngineException;
+import dev.memdi.recovery.archive.ArchiveCheck;
+import dev.memdi.recovery.archive.KeyspaceArchive;
+import dev.memdi.recovery.archive.PointReplay;
+import dev.memdi.recovery.archive.SegmentHead;
+import dev.memdi.recovery.archive.store.ArchiveStore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

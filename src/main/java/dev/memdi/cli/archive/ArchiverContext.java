@@ -1,10 +1,10 @@
 package dev.memdi.cli.archive;
 
-import dev.memdi.archive.ArchivePolicy;
-import dev.memdi.archive.store.ArchiveStore;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.NodesOption;
+import dev.memdi.recovery.archive.ArchivePolicy;
+import dev.memdi.recovery.archive.store.ArchiveStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;

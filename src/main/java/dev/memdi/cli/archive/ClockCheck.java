@@ -1,6 +1,6 @@
 package dev.memdi.cli.archive;
 
-import static dev.memdi.archive.KeyspaceArchiver.MAX_SKEW_MILLIS;
+import static dev.memdi.recovery.archive.KeyspaceArchiver.MAX_SKEW_MILLIS;
 
 import java.net.URI;
 import org.jspecify.annotations.Nullable;

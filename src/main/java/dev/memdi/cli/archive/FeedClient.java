@@ -1,11 +1,11 @@
 package dev.memdi.cli.archive;
 
 import dev.memdi.api.codec.CheckedRecords;
-import dev.memdi.archive.feed.FeedCodec;
-import dev.memdi.archive.feed.LogCursor;
-import dev.memdi.archive.feed.RestorePoint;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
+import dev.memdi.recovery.archive.feed.FeedCodec;
+import dev.memdi.recovery.archive.feed.LogCursor;
+import dev.memdi.recovery.archive.feed.RestorePoint;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,14 +1,14 @@
 package dev.memdi.cli.archive;
 
 import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.archive.KeyspaceArchive;
-import dev.memdi.archive.KeyspaceArchiver;
-import dev.memdi.archive.ObjectNames;
 import dev.memdi.cli.backup.BackupDownload;
-import dev.memdi.cli.backup.Part;
 import dev.memdi.cli.backup.ScratchFile;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.recovery.archive.KeyspaceArchive;
+import dev.memdi.recovery.archive.KeyspaceArchiver;
+import dev.memdi.recovery.archive.ObjectNames;
+import dev.memdi.recovery.backup.Part;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;

@@ -1,9 +1,6 @@
 package dev.memdi.cli.backup;
 
 import dev.memdi.api.ByteSize;
-import dev.memdi.archive.store.ArchiveStore;
-import dev.memdi.archive.store.ArchiveStores;
-import dev.memdi.archive.store.S3File;
 import dev.memdi.cli.client.ClusterCa;
 import dev.memdi.cli.client.CommandEnvironment;
 import dev.memdi.cli.client.NodeAuthentication;
@@ -13,6 +10,11 @@ import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.StandardStreams;
+import dev.memdi.recovery.archive.store.ArchiveStore;
+import dev.memdi.recovery.archive.store.ArchiveStores;
+import dev.memdi.recovery.archive.store.S3File;
+import dev.memdi.recovery.backup.BackupWriter;
+import dev.memdi.recovery.backup.Part;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;

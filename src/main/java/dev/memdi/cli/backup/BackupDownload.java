@@ -10,6 +10,8 @@ import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.command.document.IncompleteDocuments;
+import dev.memdi.recovery.backup.BackupWriter;
+import dev.memdi.recovery.backup.Part;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package dev.memdi.cli.backup;
 
-import dev.memdi.archive.store.ArchiveStore;
-import dev.memdi.archive.store.ArchiveStores;
-import dev.memdi.archive.store.S3File;
 import dev.memdi.cli.client.CommandEnvironment;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.StandardStreams;
+import dev.memdi.recovery.archive.store.ArchiveStore;
+import dev.memdi.recovery.archive.store.ArchiveStores;
+import dev.memdi.recovery.archive.store.S3File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,5 +1,6 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.recovery.backup.Part;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -3,6 +3,7 @@ package dev.memdi.cli.backup;
 import dev.memdi.api.ByteSize;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.recovery.backup.BackupReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;

@@ -11,6 +11,8 @@ import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.Retry;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.recovery.backup.BackupReader;
+import dev.memdi.recovery.backup.Part;
 import dev.memdi.search.StoredIndex;
 import java.io.IOException;
 import java.time.Duration;

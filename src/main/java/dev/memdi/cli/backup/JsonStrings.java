@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.memdi.api.Result;
 import dev.memdi.cli.client.NodeClient;
+import dev.memdi.recovery.backup.Part;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

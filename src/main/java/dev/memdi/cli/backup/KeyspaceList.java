@@ -1,6 +1,7 @@
 package dev.memdi.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.admin.json.KeyspacesJson;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.EngineNames;
@@ -11,7 +12,7 @@ import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.Retry;
 import dev.memdi.command.registry.ScriptCommand;
-import dev.memdi.json.KeyspacesJson;
+import dev.memdi.recovery.backup.Part;
 import dev.memdi.search.StoredIndex;
 import java.io.IOException;
 import java.util.HexFormat;

@@ -2,6 +2,7 @@ package dev.memdi.cli.backup;
 
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
+import dev.memdi.recovery.backup.Part;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

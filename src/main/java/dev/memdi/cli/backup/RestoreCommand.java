@@ -1,8 +1,6 @@
 package dev.memdi.cli.backup;
 
 import dev.memdi.api.Keyspace;
-import dev.memdi.archive.store.ArchiveStore;
-import dev.memdi.archive.store.ArchiveStores;
 import dev.memdi.cli.client.ClusterCa;
 import dev.memdi.cli.client.CommandEnvironment;
 import dev.memdi.cli.client.NodeAuthentication;
@@ -11,6 +9,10 @@ import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.TimeText;
+import dev.memdi.recovery.archive.store.ArchiveStore;
+import dev.memdi.recovery.archive.store.ArchiveStores;
+import dev.memdi.recovery.backup.BackupReader;
+import dev.memdi.recovery.backup.Part;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.admin.json.ImportLimitsJson;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
@@ -11,7 +12,7 @@ import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeClient.RefusedException;
 import dev.memdi.cli.client.Retry;
 import dev.memdi.command.registry.IndexCommand;
-import dev.memdi.json.ImportLimitsJson;
+import dev.memdi.recovery.backup.Part;
 import dev.memdi.search.StoredIndex;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -1,6 +1,6 @@
 package dev.memdi.cli.backup;
 
-import dev.memdi.replay.ScratchDirectory;
+import dev.memdi.recovery.replay.ScratchDirectory;
 import java.io.Closeable;
 import java.io.FilterOutputStream;
 import java.io.IOException;

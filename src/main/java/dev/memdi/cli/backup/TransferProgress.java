@@ -1,8 +1,8 @@
 package dev.memdi.cli.backup;
 
 import dev.memdi.api.ByteSize;
-import dev.memdi.archive.store.S3File;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.recovery.archive.store.S3File;
 import java.io.IOException;
 
 /** Prints how much of a backup has reached a bucket or a pipe, or has come from one. */

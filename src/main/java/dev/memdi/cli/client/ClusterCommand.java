@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.admin.json.RecordJson;
+import dev.memdi.admin.json.VerdictJson;
 import dev.memdi.cli.terminal.Confirmation;
 import dev.memdi.cli.terminal.TerminalText;
-import dev.memdi.json.RecordJson;
-import dev.memdi.json.VerdictJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.ConnectException;
@@ -211,7 +211,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
     }
   }
 
-  /** Reads a response as one of the records in {@code dev.memdi.json}. */
+  /** Reads a response as one of the records in {@code dev.memdi.admin.json}. */
   public static <T> T parse(String answer, Class<T> type) throws IOException {
     return RecordJson.read(parse(answer), type);
   }

@@ -1,6 +1,6 @@
 package dev.memdi.cli.client;
 
-import dev.memdi.json.ReshardingsJson;
+import dev.memdi.admin.json.ReshardingsJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

@@ -141,7 +141,7 @@ public final class NodeClient {
     return answer(open(method, target));
   }
 
-  /** Reads a route as one of the records in {@code dev.memdi.json}. */
+  /** Reads a route as one of the records in {@code dev.memdi.admin.json}. */
   public <T> T get(String target, Class<T> type) throws IOException {
     return ClusterCommand.parse(send("GET", target), type);
   }

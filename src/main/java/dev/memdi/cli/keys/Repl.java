@@ -1,12 +1,12 @@
 package dev.memdi.cli.keys;
 
+import dev.memdi.admin.json.AccessJson;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.StandardStreams;
 import dev.memdi.cli.terminal.TerminalText;
 import dev.memdi.cli.terminal.UndecodedText;
 import dev.memdi.config.TextFile;
-import dev.memdi.json.AccessJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;

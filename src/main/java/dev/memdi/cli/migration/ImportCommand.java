@@ -2,6 +2,7 @@ package dev.memdi.cli.migration;
 
 import static dev.memdi.rdb.PieceCommands.arguments;
 
+import dev.memdi.admin.json.ImportLimitsJson;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.cli.client.ClusterCa;
@@ -16,7 +17,6 @@ import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.TerminalText;
 import dev.memdi.config.RedisConfText;
-import dev.memdi.json.ImportLimitsJson;
 import dev.memdi.tls.OutgoingTls;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

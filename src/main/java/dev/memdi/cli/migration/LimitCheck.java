@@ -2,6 +2,7 @@ package dev.memdi.cli.migration;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.admin.json.ImportLimitsJson;
 import dev.memdi.api.ByteSize;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
@@ -17,7 +18,6 @@ import dev.memdi.config.Limits;
 import dev.memdi.document.DocumentException;
 import dev.memdi.document.JsonPath;
 import dev.memdi.document.JsonText;
-import dev.memdi.json.ImportLimitsJson;
 import dev.memdi.rdb.Piece;
 import dev.memdi.rdb.RdbKey;
 import java.util.HashMap;

@@ -1,5 +1,7 @@
 package dev.memdi.cli.migration;
 
+import dev.memdi.admin.json.KeyspacesJson;
+import dev.memdi.admin.json.PlacementJson;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.CopyStream;
@@ -9,8 +11,6 @@ import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.Retry;
 import dev.memdi.cli.migration.LimitCheck.Room;
-import dev.memdi.json.KeyspacesJson;
-import dev.memdi.json.PlacementJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;

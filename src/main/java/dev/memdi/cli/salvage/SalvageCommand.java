@@ -1,15 +1,15 @@
 package dev.memdi.cli.salvage;
 
-import dev.memdi.cli.backup.BackupWriter;
 import dev.memdi.cli.terminal.ProgressPrinter;
-import dev.memdi.compression.Zstandard;
+import dev.memdi.durable.compression.Zstandard;
 import dev.memdi.engine.EngineException;
-import dev.memdi.replay.ScratchDirectory;
-import dev.memdi.replay.ShardReplay;
-import dev.memdi.salvage.Salvage;
-import dev.memdi.salvage.SalvageReport;
-import dev.memdi.salvage.SalvageRules;
-import dev.memdi.salvage.Survivors;
+import dev.memdi.recovery.backup.BackupWriter;
+import dev.memdi.recovery.replay.ScratchDirectory;
+import dev.memdi.recovery.replay.ShardReplay;
+import dev.memdi.recovery.salvage.Salvage;
+import dev.memdi.recovery.salvage.SalvageReport;
+import dev.memdi.recovery.salvage.SalvageRules;
+import dev.memdi.recovery.salvage.Survivors;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;

@@ -1,16 +1,16 @@
 package dev.memdi.cli.salvage;
 
+import dev.memdi.admin.json.KeyspacesJson;
 import dev.memdi.api.ByteSize;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.cli.backup.BackupText;
-import dev.memdi.cli.backup.BackupWriter;
 import dev.memdi.cli.backup.KeyspaceList;
-import dev.memdi.cli.backup.Part;
 import dev.memdi.cli.terminal.ProgressPrinter;
-import dev.memdi.json.KeyspacesJson;
-import dev.memdi.salvage.SalvageOutput;
-import dev.memdi.salvage.Survivors;
+import dev.memdi.recovery.backup.BackupWriter;
+import dev.memdi.recovery.backup.Part;
+import dev.memdi.recovery.salvage.SalvageOutput;
+import dev.memdi.recovery.salvage.Survivors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package dev.memdi.cli.security;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.memdi.admin.json.UsersJson;
+import dev.memdi.admin.json.VerdictJson;
 import dev.memdi.api.admin.AdminCommand.ChangeUser;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodesOption;
-import dev.memdi.json.UsersJson;
-import dev.memdi.json.VerdictJson;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package dev.memdi.durable.disk;
 
-import dev.memdi.compression.Zstandard;
+import dev.memdi.durable.compression.Zstandard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.memdi.durable.journal;
 
-import dev.memdi.compression.Zstandard;
+import dev.memdi.durable.compression.Zstandard;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.JournalDirectory;
 import java.io.IOException;

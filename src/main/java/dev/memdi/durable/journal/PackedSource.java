@@ -2,7 +2,7 @@ package dev.memdi.durable.journal;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
-import dev.memdi.compression.Zstandard;
+import dev.memdi.durable.compression.Zstandard;
 import dev.memdi.durable.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;

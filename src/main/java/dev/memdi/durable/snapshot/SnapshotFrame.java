@@ -2,7 +2,7 @@ package dev.memdi.durable.snapshot;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
-import dev.memdi.compression.Zstandard;
+import dev.memdi.durable.compression.Zstandard;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;

@@ -3,7 +3,7 @@ package dev.memdi.durable.snapshot;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.compression.Zstandard;
+import dev.memdi.durable.compression.Zstandard;
 import dev.memdi.durable.disk.DiskFile;
 import dev.memdi.durable.disk.SnapshotName;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import dev.memdi.durable.disk.FileDisk;
 import dev.memdi.durable.disk.ReadOnlyDisk;
 import dev.memdi.engine.Engine;
 import dev.memdi.engine.EngineOptions;
-import dev.memdi.salvage.Survivors;
+import dev.memdi.recovery.salvage.Survivors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -13,7 +13,7 @@ import dev.memdi.api.Siblings;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.catalog.entry.KeyspaceShards;
-import dev.memdi.salvage.Survivors.StoredKeyspace;
+import dev.memdi.recovery.salvage.Survivors.StoredKeyspace;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.memdi.json.PlacementJson;
+import dev.memdi.admin.json.PlacementJson;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

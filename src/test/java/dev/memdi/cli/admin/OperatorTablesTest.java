@@ -2,13 +2,13 @@ package dev.memdi.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.admin.json.LoadJson;
+import dev.memdi.admin.json.PlacementJson;
 import dev.memdi.cli.backup.BackupText;
-import dev.memdi.cli.backup.Part;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.terminal.TextTable;
-import dev.memdi.json.LoadJson;
-import dev.memdi.json.PlacementJson;
 import dev.memdi.placement.core.ShardAssignment;
+import dev.memdi.recovery.backup.Part;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,8 +2,8 @@ package dev.memdi.cli.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.archive.ArchivePolicy;
 import dev.memdi.cli.admin.Ended;
+import dev.memdi.recovery.archive.ArchivePolicy;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Result;
 import dev.memdi.cli.admin.Ended;
-import dev.memdi.cli.backup.BackupReader;
 import dev.memdi.cli.backup.RestoreCommand;
+import dev.memdi.recovery.backup.BackupReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -3,13 +3,13 @@ package dev.memdi.cli.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.archive.ObjectNames;
-import dev.memdi.archive.ScriptedKeyspace;
-import dev.memdi.archive.store.DirectoryStore;
 import dev.memdi.cli.admin.Ended;
-import dev.memdi.cli.backup.BackupReader;
 import dev.memdi.cli.backup.RestoreCommand;
 import dev.memdi.cli.terminal.TimeText;
+import dev.memdi.recovery.archive.ObjectNames;
+import dev.memdi.recovery.archive.ScriptedKeyspace;
+import dev.memdi.recovery.archive.store.DirectoryStore;
+import dev.memdi.recovery.backup.BackupReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.cli.admin.Ended;
 import dev.memdi.edge.http.HttpEdgeFixture;
 import dev.memdi.edge.http.InMemoryRouter;
+import dev.memdi.recovery.backup.BackupReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

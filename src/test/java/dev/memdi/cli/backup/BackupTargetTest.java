@@ -3,6 +3,8 @@ package dev.memdi.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.recovery.backup.BackupWriter;
+import dev.memdi.recovery.backup.Part;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -16,6 +16,7 @@ import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.RespNode;
 import dev.memdi.node.engine.NodeEngines;
 import dev.memdi.node.storage.StoppedNodes;
+import dev.memdi.recovery.backup.BackupReader;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.TestProfile;
 import java.io.IOException;

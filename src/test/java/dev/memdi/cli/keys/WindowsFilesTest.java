@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.access.FirstAdmin;
 import dev.memdi.access.UserFileEditor;
-import dev.memdi.cli.backup.BackupReader;
-import dev.memdi.cli.backup.BackupWriter;
-import dev.memdi.cli.backup.Part;
 import dev.memdi.cli.terminal.StandardStreams;
 import dev.memdi.config.DurableFile;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.FileDisk;
 import dev.memdi.durable.disk.SmallFile;
+import dev.memdi.recovery.backup.BackupReader;
+import dev.memdi.recovery.backup.BackupWriter;
+import dev.memdi.recovery.backup.Part;
 import dev.memdi.testing.WindowsLikeFiles;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -3,9 +3,9 @@ package dev.memdi.cli.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.admin.json.ImportLimitsJson;
 import dev.memdi.api.Bytes;
 import dev.memdi.cli.terminal.ProgressPrinter;
-import dev.memdi.json.ImportLimitsJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -3,6 +3,7 @@ package dev.memdi.cli.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.admin.json.ReshardingsJson;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -14,7 +15,6 @@ import dev.memdi.cli.backup.RestoreCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.terminal.ProgressPrinter;
-import dev.memdi.json.ReshardingsJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

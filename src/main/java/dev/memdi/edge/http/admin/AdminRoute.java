@@ -1,13 +1,13 @@
 package dev.memdi.edge.http.admin;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.json.VerdictJson;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
-import dev.memdi.json.VerdictJson;
 import dev.memdi.routing.Administration.Verdict;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;

@@ -1,10 +1,10 @@
 package dev.memdi.edge.http.admin;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.json.HistoryJson;
+import dev.memdi.admin.json.LoadJson;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.edge.http.route.Route;
-import dev.memdi.json.HistoryJson;
-import dev.memdi.json.LoadJson;
 import dev.memdi.routing.Administration;
 import java.time.Duration;
 import java.util.ArrayDeque;

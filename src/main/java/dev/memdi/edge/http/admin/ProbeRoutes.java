@@ -1,6 +1,7 @@
 package dev.memdi.edge.http.admin;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.json.StatusJson;
 import dev.memdi.edge.http.route.HttpBackend;
 import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
@@ -8,7 +9,6 @@ import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
-import dev.memdi.json.StatusJson;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Probe;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;

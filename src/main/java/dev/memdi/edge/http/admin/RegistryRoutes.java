@@ -1,6 +1,7 @@
 package dev.memdi.edge.http.admin;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.json.RegistryJson;
 import dev.memdi.cluster.discovery.NodeRegistry;
 import dev.memdi.config.Address;
 import dev.memdi.edge.http.route.Json;
@@ -10,7 +11,6 @@ import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
-import dev.memdi.json.RegistryJson;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

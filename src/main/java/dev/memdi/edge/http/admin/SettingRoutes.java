@@ -6,13 +6,13 @@ import static org.apache.pekko.http.javadsl.model.HttpMethods.DELETE;
 import static org.apache.pekko.http.javadsl.model.HttpMethods.PUT;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.json.SettingsJson;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.edge.http.route.Utf8;
-import dev.memdi.json.SettingsJson;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,4 +1,6 @@
-/** HTTP routes for operators, probes and the console. Their JSON is in {@code dev.memdi.json}. */
+/**
+ * HTTP routes for operators, probes and the console. Their JSON is in {@code dev.memdi.admin.json}.
+ */
 @NullMarked
 package dev.memdi.edge.http.admin;
 

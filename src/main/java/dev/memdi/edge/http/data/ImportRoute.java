@@ -1,6 +1,7 @@
 package dev.memdi.edge.http.data;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.json.ImportLimitsJson;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Database;
 import dev.memdi.api.Keyspaces;
@@ -21,7 +22,6 @@ import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
-import dev.memdi.json.ImportLimitsJson;
 import dev.memdi.routing.Submission;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.memdi.edge.http.route;
 
+import dev.memdi.admin.json.RecordJson;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
-import dev.memdi.json.RecordJson;
 import java.util.List;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;

@@ -2,10 +2,10 @@ package dev.memdi.edge.http.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.admin.json.HistoryJson;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
-import dev.memdi.json.HistoryJson;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,0 +1,8 @@
+package dev.memdi.admin.json;
+
+/**
+ * The response of {@code GET /import}: the longest key and the largest value, in bytes.
+ *
+ * @param level the lowest feature level of the nodes; 0 if it is unknown, as from memdi 0.3
+ */
+public record ImportLimitsJson(long key, long value, int level) {}

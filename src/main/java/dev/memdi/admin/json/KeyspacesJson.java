@@ -1,0 +1,106 @@
+package dev.memdi.admin.json;
+
+import dev.memdi.admin.json.RecordJson.Named;
+import dev.memdi.admin.json.RecordJson.OmitIfEmpty;
+import dev.memdi.api.EngineNames;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.KeyspaceSize;
+import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.api.Quota;
+import dev.memdi.api.codec.Freeze;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The response of {@code GET /cluster/keyspaces}. */
+public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unused) {
+  public static final String ROUTE = "/cluster/keyspaces";
+
+  /**
+   * The settings and the size of a keyspace.
+   *
+   * <p>A node writes the field {@code mode} in one of two places, and a reader gets it in both.
+   * {@code leaderless} stands before {@code firstShard}, so that {@code memdi backup} of earlier
+   * releases overlooks the keyspace. These releases write no mode.
+   */
+  public record Entry(
+      String keyspace,
+      @OmitIfEmpty String mode,
+      int firstShard,
+      int shards,
+      String durability,
+      String onMajorityLoss,
+      String ack,
+      String read,
+      @OmitIfEmpty @Named("mode") String trailingMode,
+      @OmitIfEmpty Optional<Integer> copies,
+      @OmitIfEmpty String merge,
+      @OmitIfEmpty String blind,
+      @OmitIfEmpty Optional<Long> keys,
+      @OmitIfEmpty Optional<Long> bytes,
+      @OmitIfEmpty Optional<Limits> quota,
+      @OmitIfEmpty String engine,
+      @OmitIfEmpty String eviction,
+      @OmitIfEmpty String redeliver,
+      @OmitIfEmpty String state,
+      @OmitIfEmpty Optional<Boolean> grow) {
+    public static Entry of(
+        Keyspace keyspace,
+        Optional<LeaderlessKeyspace> leaderless,
+        Optional<KeyspaceSize> size,
+        String engine,
+        String eviction,
+        String redeliver,
+        Freeze.State state,
+        boolean grows) {
+      var siblings = leaderless.map(LeaderlessKeyspace::siblings);
+      return new Entry(
+          keyspace.name(),
+          keyspace.isLeaderless() ? "leaderless" : "",
+          keyspace.first(),
+          keyspace.shards(),
+          word(keyspace.durability()),
+          word(keyspace.onMajorityLoss()),
+          word(keyspace.ack()),
+          word(keyspace.read()),
+          keyspace.isLeaderless() ? "" : "leader",
+          leaderless
+              .map(LeaderlessKeyspace::copies)
+              .filter(count -> count != LeaderlessKeyspace.EVERYWHERE),
+          siblings.map(rule -> rule.shown() ? "siblings" : "last").orElse(""),
+          siblings.filter(rule -> rule.shown()).map(rule -> word(rule.blind())).orElse(""),
+          size.map(KeyspaceSize::keys),
+          size.map(KeyspaceSize::bytes),
+          Optional.of(keyspace.quota()).filter(quota -> !quota.equals(Quota.NONE)).map(Limits::of),
+          engine.equals(EngineNames.MEMORY) ? "" : engine,
+          eviction,
+          redeliver,
+          state == Freeze.State.OPEN ? "" : word(state).replace('_', '-'),
+          grows ? Optional.of(true) : Optional.empty());
+    }
+
+    public boolean isLeaderless() {
+      return mode.equals("leaderless");
+    }
+  }
+
+  public record Limits(
+      @OmitIfEmpty Optional<Long> bytes,
+      @OmitIfEmpty Optional<Long> keys,
+      @OmitIfEmpty Optional<Long> writesPerSecond) {
+    static Limits of(Quota quota) {
+      return new Limits(limit(quota.bytes()), limit(quota.keys()), limit(quota.writesPerSecond()));
+    }
+
+    private static Optional<Long> limit(long value) {
+      return value > 0 ? Optional.of(value) : Optional.empty();
+    }
+  }
+
+  /** The nodes that have data of a keyspace on disk and don't use it. */
+  public record Unused(String keyspace, List<String> nodes) {}
+
+  static String word(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,5 @@
+/** Zstandard compression for memdi's files. */
+@NullMarked
+package dev.memdi.durable.compression;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-package dev.memdi.json;
-
-import dev.memdi.json.RecordJson.OmitIfEmpty;
-import java.util.List;
-
-/** The response to an operator's command that the cluster has accepted. */
-public record VerdictJson(String message, @OmitIfEmpty List<String> obstacles) {}

@@ -1,0 +1,222 @@
+package dev.memdi.recovery.backup;
+
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdException;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Result;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.CheckedRecords;
+import dev.memdi.api.codec.CollectionPart;
+import dev.memdi.api.codec.CopyStream;
+import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.feature.Feature;
+import dev.memdi.durable.compression.Zstandard;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Encodes and decodes the records of a backup. The package page has the format. */
+final class PartCodec {
+  static final byte[] MAGIC = {'m', 'e', 'm', 'd', 'i', '-', 'b', 'a', 'c', 'k', 'u', 'p'};
+  static final int VERSION = 2;
+
+  /** The format of a backup that has collections, which earlier versions can't restore. */
+  static final int WITH_COLLECTIONS = 3;
+
+  /** The format of a backup that has the settings of keyspaces, and perhaps collections. */
+  static final int WITH_SETTINGS = 4;
+
+  /** The format of a backup that has lists, sorted sets, streams or TTLs of fields. */
+  static final int WITH_PARTS = 5;
+
+  /** The format of a backup that has JSON documents, Bloom filters or search indexes. */
+  static final int WITH_DOCUMENTS = 6;
+
+  /** The oldest format that can be read. Its backups have a single keyspace. */
+  static final int OLDEST = 1;
+
+  private static final int HEADER_OF_ONE = 1;
+  private static final int SHARD = 2;
+  private static final int PAGE = 3;
+  private static final int SHARD_END = 4;
+  private static final int END = 5;
+  private static final int HEADER = 6;
+  private static final int COLLECTIONS = 7;
+  private static final int HEADER_WITH_SETTINGS = 8;
+
+  private static final int PLAIN = 0;
+  private static final int ZSTD = 1;
+
+  private static final int LEVEL = 3;
+
+  private PartCodec() {}
+
+  /** The oldest format that holds these elements. */
+  static int versionOf(CollectionPart part) {
+    if (Feature.of(part.type()) == Feature.DOCUMENTS) {
+      return WITH_DOCUMENTS;
+    }
+    return part.needsCommands() ? WITH_PARTS : WITH_COLLECTIONS;
+  }
+
+  /** Encodes a part as a record with the given number. */
+  static Bytes encode(long number, Part part) {
+    ByteWriter out = new ByteWriter();
+    int kind =
+        switch (part) {
+          case Part.Header header -> {
+            out.putVarint(header.keyspaces().size());
+            for (Part.Keyspace keyspace : header.keyspaces()) {
+              out.putText(keyspace.name());
+              out.putVarint(keyspace.shards());
+              if (header.hasSettings()) {
+                putSettings(keyspace.settings(), out);
+              }
+            }
+            out.putSigned(header.madeAtMillis());
+            yield header.hasSettings() ? HEADER_WITH_SETTINGS : HEADER;
+          }
+          case Part.Shard(int shard, long revision, long madeAtMillis) -> {
+            out.putVarint(shard);
+            out.putVarint(revision);
+            out.putSigned(madeAtMillis);
+            yield SHARD;
+          }
+          case Part.Page(List<Result.Entry> entries, boolean collections) -> {
+            putPage(CopyStream.pageBytes(entries), out);
+            yield collections ? COLLECTIONS : PAGE;
+          }
+          case Part.ShardEnd(long keys) -> {
+            out.putVarint(keys);
+            yield SHARD_END;
+          }
+          case Part.End(long keys) -> {
+            out.putVarint(keys);
+            yield END;
+          }
+        };
+    return CheckedRecords.encode(number, kind, out.toBytes());
+  }
+
+  static boolean isPage(CheckedRecords.One record) {
+    return record.kind() == PAGE || record.kind() == COLLECTIONS;
+  }
+
+  /** Decodes a record. Throws a {@link MalformedBytesException} if it is invalid. */
+  static Part decode(CheckedRecords.One record) throws IOException {
+    ByteReader in = new ByteReader(record.payload());
+    Part part =
+        switch (record.kind()) {
+          case HEADER_OF_ONE -> new Part.Header(List.of(keyspace(in)), in.takeSigned());
+          case HEADER -> new Part.Header(keyspaces(in, false), in.takeSigned());
+          case HEADER_WITH_SETTINGS -> new Part.Header(keyspaces(in, true), in.takeSigned());
+          case SHARD ->
+              new Part.Shard(
+                  number(in), in.takeUpTo(Long.MAX_VALUE, "a revision"), in.takeSigned());
+          case PAGE -> new Part.Page(takePage(in, record.payload()), false);
+          case COLLECTIONS -> new Part.Page(takePage(in, record.payload()), true);
+          case SHARD_END -> new Part.ShardEnd(keys(in));
+          case END -> new Part.End(keys(in));
+          default -> throw new MalformedBytesException("unknown record kind " + record.kind());
+        };
+    in.expectEnd();
+    return part;
+  }
+
+  private static void putSettings(Map<String, String> settings, ByteWriter out) {
+    out.putVarint(settings.size());
+    settings.forEach((name, value) -> {
+      out.putText(name);
+      out.putText(value);
+    });
+  }
+
+  private static List<Part.Keyspace> keyspaces(ByteReader in, boolean withSettings) {
+    int count = in.takeCount("keyspaces");
+    List<Part.Keyspace> keyspaces = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      Part.Keyspace keyspace = keyspace(in);
+      keyspaces.add(
+          withSettings
+              ? new Part.Keyspace(keyspace.name(), keyspace.shards(), settings(in))
+              : keyspace);
+    }
+    return keyspaces;
+  }
+
+  private static Part.Keyspace keyspace(ByteReader in) {
+    return new Part.Keyspace(in.takeText(), number(in));
+  }
+
+  private static SortedMap<String, String> settings(ByteReader in) {
+    SortedMap<String, String> settings = new TreeMap<>();
+    for (int left = in.takeCount("settings"); left > 0; left--) {
+      settings.put(in.takeText(), in.takeText());
+    }
+    return settings;
+  }
+
+  private static int number(ByteReader in) {
+    return (int) in.takeUpTo(Integer.MAX_VALUE, "a number");
+  }
+
+  private static long keys(ByteReader in) {
+    return in.takeUpTo(Long.MAX_VALUE, "a number of keys");
+  }
+
+  private static void putPage(Bytes page, ByteWriter out) {
+    byte[] compressed = Zstandard.isThere() ? Zstd.compress(page.array(), LEVEL) : page.array();
+    if (compressed.length < page.length()) {
+      out.putByte(ZSTD);
+      out.putVarint(page.length());
+      out.putRaw(compressed, 0, compressed.length);
+    } else {
+      out.putByte(PLAIN);
+      out.putRaw(page.array(), 0, page.length());
+    }
+  }
+
+  private static List<Result.Entry> takePage(ByteReader in, Bytes payload) throws IOException {
+    int form = in.takeByte();
+    return switch (form) {
+      case PLAIN -> CopyStream.readPage(in);
+      case ZSTD -> {
+        Zstandard.require("the backup");
+        int length = (int) in.takeUpTo(Integer.MAX_VALUE - 8, "a page's length");
+        byte[] page = decompress(rest(in, payload), length);
+        ByteReader inner = new ByteReader(page, 0, page.length);
+        List<Result.Entry> entries = CopyStream.readPage(inner);
+        inner.expectEnd();
+        yield entries;
+      }
+      default -> throw new MalformedBytesException("unknown page form " + form);
+    };
+  }
+
+  private static byte[] rest(ByteReader in, Bytes payload) {
+    int length = in.remaining();
+    in.skip(length);
+    return Arrays.copyOfRange(payload.array(), payload.length() - length, payload.length());
+  }
+
+  private static byte[] decompress(byte[] compressed, int length) {
+    // compare with zstd's own header before allocating an array of this length
+    if (Zstd.getFrameContentSize(compressed) != length) {
+      throw new MalformedBytesException("a compressed page does not have the length in its record");
+    }
+    try {
+      byte[] page = Zstd.decompress(compressed, length);
+      if (page.length != length) {
+        throw new MalformedBytesException("a compressed page is shorter than its record states");
+      }
+      return page;
+    } catch (ZstdException e) {
+      throw new MalformedBytesException("a page cannot be decompressed: " + e.getMessage());
+    }
+  }
+}

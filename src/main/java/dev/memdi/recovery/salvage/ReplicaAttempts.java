@@ -1,0 +1,92 @@
+package dev.memdi.recovery.salvage;
+
+import dev.memdi.api.Result;
+import dev.memdi.api.codec.CopyStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Passes on one shard or partition, from its best replica that can be read to its end. If that
+ * leaves a known loss, the attempt with the most keys stays, even if it has failed.
+ */
+final class ReplicaAttempts {
+
+  /** The replicas of a shard or a partition, without those that have failed. */
+  interface Candidates<R> {
+    Optional<R> best();
+
+    /** The best replica has turned out to be damaged. */
+    void dropBest(String why);
+
+    /** Whether what is left is known to lack writes. */
+    boolean isLost();
+  }
+
+  /** Calls {@link #begin} and {@link #page} for one replica. Damage is a runtime exception. */
+  interface Export<R> {
+    void from(R replica) throws IOException;
+  }
+
+  private final SalvageOutput out;
+  private final int number;
+  private boolean begun;
+  private long keys; // of the last attempt
+
+  ReplicaAttempts(SalvageOutput out, int number) {
+    this.out = out;
+    this.number = number;
+  }
+
+  /** Returns the replica whose keys the output has. The caller ends the shard. */
+  <R> Optional<R> run(Candidates<R> candidates, Export<R> export) throws IOException {
+    Optional<R> last = Optional.empty();
+    Optional<R> fullest = Optional.empty(); // of those that have failed
+    long max = 0;
+    while (candidates.best().isPresent()) {
+      last = candidates.best();
+      Optional<String> damage = attempt(last.orElseThrow(), export);
+      if (damage.isEmpty()) {
+        break;
+      }
+      candidates.dropBest(damage.get());
+      if (keys > max) {
+        max = keys;
+        fullest = last;
+      }
+    }
+    if (max > keys && candidates.isLost()) {
+      last = fullest;
+      var _ = attempt(last.orElseThrow(), export); // it ends at the same damage
+    }
+    if (begun) {
+      return last;
+    }
+    begin(0);
+    return Optional.empty();
+  }
+
+  private <R> Optional<String> attempt(R replica, Export<R> export) throws IOException {
+    if (begun) {
+      out.discardShard();
+    }
+    begun = false;
+    keys = 0;
+    try {
+      export.from(replica);
+      return Optional.empty();
+    } catch (RuntimeException e) {
+      return Optional.of(ReplicaDamage.describe(e));
+    }
+  }
+
+  void begin(long revision) throws IOException {
+    out.beginShard(number, revision);
+    begun = true;
+  }
+
+  void page(List<Result.Entry> entries, boolean collections) throws IOException {
+    out.page(entries, collections);
+    keys += new CopyStream.Page(entries, collections).keys();
+  }
+}
