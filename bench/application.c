@@ -16,7 +16,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { CONNECTIONS = 50, USERS = 50000, VALUE_BYTES = 200, FILL_PIPELINE = 64, MOST_REQUESTS = 30000000, PATIENCE = 60 };
+enum { CONNECTIONS = 50, USERS = 50000, VALUE_BYTES = 200, FILL_PIPELINE = 64, MAX_REQUESTS = 30000000, PATIENCE = 60 };
 enum { GET, MGET, SETEX, LIMITER, SESSION, ENQUEUE, MIX, FILL };
 static const char *WORKS[] = {"get", "mget", "setex", "limiter", "session", "enqueue", "mix", "fill"};
 static const int PERCENT[] = {55, 10, 15, 10, 5, 5}; // of the mix
@@ -215,11 +215,11 @@ int main(int argc, char **argv) {
   struct connection *idle[CONNECTIONS];
   int idlers = 0;
   for (; idlers < CONNECTIONS; idlers++) open_connection(idle[idlers] = connections + idlers);
-  struct sample *samples = malloc(MOST_REQUESTS * sizeof *samples);
+  struct sample *samples = malloc(MAX_REQUESTS * sizeof *samples);
   long sent = 0, done = 0;
   double start = now(), answered = start, time = start;
   for (int goes_on = 1; goes_on || idlers < CONNECTIONS; time = now()) {
-    while ((goes_on = sent < MOST_REQUESTS && (work == FILL ? filled < keys : time < start + seconds)) && idlers &&
+    while ((goes_on = sent < MAX_REQUESTS && (work == FILL ? filled < keys : time < start + seconds)) && idlers &&
            (!rate || start + sent / rate <= time)) {
       struct connection *c = idle[--idlers];
       c->due = rate ? start + sent / rate : time;

@@ -19,7 +19,7 @@ from concurrent.futures import ThreadPoolExecutor
 from cluster import EIGHT_SHARDS
 from systems import OneMemdi, Redis, end
 
-MOST_GROWTH, AIM, CALLS = 15, 3, 1000
+MAX_GROWTH, AIM, CALLS = 15, 3, 1000
 NOISE = 0.005  # seconds; the growth of a shorter time counts from this one
 
 # {list} is a key of FIXTURES. {list_copy} is a new copy for this case, and {list_work} a copy that cases share.
@@ -330,7 +330,7 @@ def run(servers, cases, size):
             row = rows.setdefault(title, {})
             before = max(row.get(size // 10, {}).get("memdi", math.inf), NOISE)
             try:
-                (ours, theirs), found = measure(data, line, tag, MOST_GROWTH * before if count == size else NOISE)
+                (ours, theirs), found = measure(data, line, tag, MAX_GROWTH * before if count == size else NOISE)
             except Refused as refused:
                 found = ["refused %s" % refused]
             else:
@@ -339,7 +339,7 @@ def run(servers, cases, size):
                     row.update(ratio=round(ours / theirs, 1), growth=round(ours / before, 1))
                     print("%-73s %10.1f %10.1f %6.1f %7.1f"
                           % (title, 1000 * ours, 1000 * theirs, row["ratio"], row["growth"]), flush=True)
-                    found += ["it grows by %s" % row["growth"]] if row["growth"] > MOST_GROWTH else []
+                    found += ["it grows by %s" % row["growth"]] if row["growth"] > MAX_GROWTH else []
             faults += ["%s, with %d elements: %s" % (title, count, fault) for fault in found]
         shared = sorted(key for key in data.filled if key.endswith("_work"))
         faults += ["%s differs, with %d elements" % (key, count) for key in data.differing(shared)]

@@ -49,7 +49,7 @@ final class ReleasedClient {
   /** Leaves most of the CPU to the nodes. */
   private static final Duration BETWEEN_WRITES = Duration.ofMillis(25);
 
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(3);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(3);
 
   private final List<String> nodes;
   private final MemdiClient client;
@@ -210,7 +210,7 @@ final class ReleasedClient {
     /** Slow nodes get longer pauses, or the writers would take all their time. */
     private void pause(long writeNanos) {
       boolean hurries = awaited && progress.availablePermits() < PROGRESS;
-      long more = hurries ? 0 : Math.min(4 * writeNanos, LONGEST_PAUSE.toNanos());
+      long more = hurries ? 0 : Math.min(4 * writeNanos, MAX_PAUSE.toNanos());
       LockSupport.parkNanos(BETWEEN_WRITES.toNanos() + more);
     }
 

@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { FlowProducer, Queue, QueueEvents, Worker } from 'bullmq';
 
 const JOBS_BEFORE_AND_AFTER = Number(process.env.BEFORE_AND_AFTER ?? 100);
-const MOST_WAITING = 40;
+const MAX_WAITING = 40;
 const BETWEEN_ROUNDS_MILLIS = 400;
 const KINDS = {
   plain: {},
@@ -63,7 +63,7 @@ const producers = queues.map(async (queue) => {
       { name: 'parent', queueName: 'orders', data: { child: child.data }, children: [child] });
     added.push(flow.job.id, flow.children[0].job.id);
     await sleep(BETWEEN_ROUNDS_MILLIS);
-    await until(() => added.length - performed.length < MOST_WAITING);
+    await until(() => added.length - performed.length < MAX_WAITING);
   }
 });
 

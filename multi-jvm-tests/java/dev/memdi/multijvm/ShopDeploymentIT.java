@@ -23,13 +23,14 @@ class ShopDeploymentIT {
   /** The shop's ports are fixed, so each run has a loopback address of its own. */
   private static final String HOST = "127.0.92." + (1 + ProcessHandle.current().pid() % 250);
 
-  private static final int MOST = TestProfile.size(4, 5);
+  private static final int MAX_NODES = TestProfile.size(4, 5);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;
 
   private final ShopClients clients =
-      new ShopClients(IntStream.rangeClosed(1, MOST).mapToObj(n -> HOST + ":808" + n).toList());
+      new ShopClients(
+          IntStream.rangeClosed(1, MAX_NODES).mapToObj(n -> HOST + ":808" + n).toList());
 
   @AfterEach
   void stop() throws Exception {
@@ -45,7 +46,7 @@ class ShopDeploymentIT {
     deploy("scale 3");
     clients.start();
 
-    List<String> steps = new ArrayList<>(List.of("redeploy", "scale " + MOST, "scale 3"));
+    List<String> steps = new ArrayList<>(List.of("redeploy", "scale " + MAX_NODES, "scale 3"));
     steps.addAll(TestProfile.size(List.of(), List.of("redeploy")));
     for (String step : steps) {
       deploy(step);
@@ -53,7 +54,7 @@ class ShopDeploymentIT {
     }
 
     clients.check();
-    for (int n = 1; n <= MOST; n++) {
+    for (int n = 1; n <= MAX_NODES; n++) {
       assertThat(Files.readString(shop.resolve("data/shop-" + n + ".log")))
           .as("the log of instance %d", n)
           .doesNotContain("has crashed", "interrupts memdi", "Coordinated shutdown phase");

@@ -13,7 +13,7 @@ import java.util.function.Function;
 /** Runs the commands of the typed views, and reads their replies. */
 record CommandAccess(KeyValues store) {
   /** Longer timeouts are cut to this, since commands refuse an end that overflows. */
-  private static final Duration LONGEST = Duration.ofDays(365_000);
+  private static final Duration MAX_TIMEOUT = Duration.ofDays(365_000);
 
   <T> CompletionStage<T> read(Function<ReplyValue, T> reader, Object... arguments) {
     return begin(true, reader, arguments).result();
@@ -47,7 +47,7 @@ record CommandAccess(KeyValues store) {
   static long millis(Duration timeout) {
     return timeout.isNegative()
         ? 1
-        : Math.max(1, (timeout.compareTo(LONGEST) > 0 ? LONGEST : timeout).toMillis());
+        : Math.max(1, (timeout.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : timeout).toMillis());
   }
 
   static String seconds(Duration timeout) {

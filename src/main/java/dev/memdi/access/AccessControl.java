@@ -150,7 +150,7 @@ public final class AccessControl implements Access, AutoCloseable {
           user,
           list.withGenerated(secret).filter(match -> match.account().user().name().equals(user)));
     }
-    if (!list.hasPasswords() || secret.isEmpty() || secret.length() > Secrets.LONGEST) {
+    if (!list.hasPasswords() || secret.isEmpty() || secret.length() > Secrets.MAX_BYTES) {
       return now(origin, user, Optional.empty());
     }
     Bytes code = KnownPasswords.codeOf(user, secret);

@@ -26,10 +26,10 @@ final class AuditTrail implements AuditLog {
   static final int MAX_LINES = 1_000;
 
   /** Denials stay in memory, and a key may have 64 KiB. So their targets are cut. */
-  static final int LONGEST_DENIED = 2_000;
+  static final int MAX_DENIED = 2_000;
 
   /** Any key fits. An argument may have 16 MiB, and its escapes would take six times as much. */
-  static final int LONGEST_TARGET = 128 << 10;
+  static final int MAX_TARGET = 128 << 10;
 
   private static final Logger LOG = LoggerFactory.getLogger("memdi.audit");
 
@@ -70,7 +70,7 @@ final class AuditTrail implements AuditLog {
 
   @Override
   public void record(Caller caller, String action, String target, Outcome outcome) {
-    int longest = outcome == Outcome.DENIED ? LONGEST_DENIED : LONGEST_TARGET;
+    int longest = outcome == Outcome.DENIED ? MAX_DENIED : MAX_TARGET;
     String kept = target.length() > longest ? target.substring(0, longest) + "…" : target;
     add(
         new Entry(

@@ -78,7 +78,7 @@ public final class ScriptAudit {
   /** {@code word} is a verb, or a command with an empty target. */
   public void denied(String word, Bytes target) {
     if (denials < AuditTrail.MAX_DENIALS) {
-      int kept = Math.min(target.length(), AuditTrail.LONGEST_DENIED);
+      int kept = Math.min(target.length(), AuditTrail.MAX_DENIED);
       Action denial = new Action(word, Bytes.copyOf(target.array(), 0, kept), true);
       denials += actions.add(denial) ? 1 : 0;
     }

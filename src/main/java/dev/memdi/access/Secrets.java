@@ -18,7 +18,7 @@ public final class Secrets {
   private static final int ROUNDS = 600_000;
 
   /** The longest secret in bytes. A longer one is rejected without hashing. */
-  public static final int LONGEST = 1_024;
+  public static final int MAX_BYTES = 1_024;
 
   private static final Bytes PREFIX = Bytes.utf8("mdi_");
   private static final int RANDOM_BYTES = 32;
@@ -58,8 +58,8 @@ public final class Secrets {
     if (secret.indexOf('\uFFFD') >= 0) {
       return Optional.of("is not valid UTF-8: give it in UTF-8, and set LC_ALL=C.UTF-8");
     }
-    return Bytes.utf8(secret).length() > LONGEST
-        ? Optional.of("has more than %d bytes: choose a shorter one".formatted(LONGEST))
+    return Bytes.utf8(secret).length() > MAX_BYTES
+        ? Optional.of("has more than %d bytes: choose a shorter one".formatted(MAX_BYTES))
         : Optional.empty();
   }
 

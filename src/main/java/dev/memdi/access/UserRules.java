@@ -37,8 +37,8 @@ public final class UserRules {
           + " replace many patterns by one prefix";
 
   private static final int MAX_RULES = 1024;
-  private static final int LONGEST_RULE = 1024;
-  private static final int LONGEST_TEXT = 64 * 1024;
+  private static final int MAX_RULE = 1024;
+  private static final int MAX_TEXT = 64 * 1024;
   private static final Set<Verb> KEYS = Set.of(Verb.READ, Verb.WRITE);
   private static final Set<Verb> CHANNELS = Set.of(Verb.PUBLISH, Verb.SUBSCRIBE);
   private static final String ROLE = "role=";
@@ -91,7 +91,7 @@ public final class UserRules {
   /** Replaces a password by its hash, so that no other part of the node gets it. */
   public static String withoutPassword(Bytes rule) {
     boolean adds = !rule.isEmpty() && rule.at(0) == '>';
-    return rule.length() <= LONGEST_RULE && (adds || (!rule.isEmpty() && rule.at(0) == '<'))
+    return rule.length() <= MAX_RULE && (adds || (!rule.isEmpty() && rule.at(0) == '<'))
         ? (adds ? "#" : "!") + HexFormat.of().formatHex(Secrets.sha256(rule.from(1)).array())
         : rule.utf8();
   }
@@ -108,7 +108,7 @@ public final class UserRules {
     for (int i = 0; i < rules.size(); i++) {
       try {
         String rule = withoutPassword(Bytes.utf8(rules.get(i)));
-        require(rule.length() <= LONGEST_RULE, "it has more than " + LONGEST_RULE + " bytes");
+        require(rule.length() <= MAX_RULE, "it has more than " + MAX_RULE + " bytes");
         require(!rule.matches("(?s).*[\\p{Cntrl}\\uFFFD].*"), "it is no printable UTF-8");
         require(
             !rule.matches("[+-].*") || isCommand.test(rule.substring(1).toLowerCase(Locale.ROOT)),
@@ -122,8 +122,8 @@ public final class UserRules {
         next.secrets.size() + next.keys.size() + next.channels.size() <= MAX_RULES,
         "more than " + MAX_RULES + " passwords and patterns");
     require(
-        next.rules().stream().mapToInt(String::length).sum() <= LONGEST_TEXT,
-        "the user's rules have more than " + LONGEST_TEXT + " characters");
+        next.rules().stream().mapToInt(String::length).sum() <= MAX_TEXT,
+        "the user's rules have more than " + MAX_TEXT + " characters");
     return next;
   }
 

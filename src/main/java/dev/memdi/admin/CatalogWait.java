@@ -16,7 +16,7 @@ import java.util.OptionalLong;
  */
 final class CatalogWait {
   /** Counts from the time at which only the catalog is missing. Several elections fit into it. */
-  static final Duration LONGEST = Duration.ofSeconds(10);
+  static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
   private final NodeReport board;
   private final Clock clock;
@@ -39,7 +39,7 @@ final class CatalogWait {
       isOver =
           (board.hasCatalog() && (mayBeSpare || board.votesInCatalog()))
               || hasNodeWithoutCatalog(view)
-              || now - since.getAsLong() >= LONGEST.toNanos();
+              || now - since.getAsLong() >= MAX_WAIT.toNanos();
     }
     return !isOver;
   }

@@ -117,7 +117,7 @@ public final class PackedList<T> extends AbstractList<T> implements RandomAccess
 
   /** A position in the bytes of a block. A write returns false if the item does not fit. */
   private static final class Packing {
-    private static final int LONGEST_NUMBER = 10;
+    private static final int MAX_NUMBER = 10;
 
     /** Longer strings stay objects, which lists can share, while each block has its own copy. */
     private static final int AVERAGE_STRING = 40;
@@ -192,7 +192,7 @@ public final class PackedList<T> extends AbstractList<T> implements RandomAccess
     }
 
     private boolean number(long number) {
-      if (!reserve(LONGEST_NUMBER)) {
+      if (!reserve(MAX_NUMBER)) {
         return false;
       }
       long left = number;

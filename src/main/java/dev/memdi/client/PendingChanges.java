@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  */
 final class PendingChanges extends PendingRead<NodeAnswer> {
   /** A node answers earlier, even if it has to ask several others. */
-  private static final long LONGEST = Duration.ofMinutes(1).toNanos();
+  private static final long MAX_WAIT = Duration.ofMinutes(1).toNanos();
 
   private final String keyspace;
   private final ChangesQuestion question;
@@ -35,7 +35,7 @@ final class PendingChanges extends PendingRead<NodeAnswer> {
       Consumer<Refusal> whenRefused,
       long now) {
     super(
-        now + LONGEST,
+        now + MAX_WAIT,
         answer -> {
           if (answer instanceof ContinuationAnswer found) {
             whenContinued.accept(found.continuation());

@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Reads messages of a node from a stream. */
 final class RespReader {
-  private static final int LONGEST_LINE = 64 * 1024;
+  private static final int MAX_LINE = 64 * 1024;
 
   private final InputStream in;
   private final byte[] buffer = new byte[64 * 1024];
@@ -125,7 +125,7 @@ final class RespReader {
     byte[] bytes = new byte[32];
     int length = 0;
     for (int next = read(); next != '\r'; next = read()) {
-      if (length == LONGEST_LINE) {
+      if (length == MAX_LINE) {
         throw new IOException("a line has no end");
       }
       if (length == bytes.length) {

@@ -44,8 +44,8 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
   private record Connect(NodeId node) implements Command {}
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
-  private static final Duration SHORTEST_PAUSE = Duration.ofMillis(100);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+  private static final Duration MIN_PAUSE = Duration.ofMillis(100);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
   /**
    * Two refusals can fall into a restart: one while the old process ends, one while the new one
@@ -248,8 +248,8 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
    * Doubles with every failure up to a limit. It is random, so that not all nodes connect at once.
    */
   static Duration pause(int failures, RandomGenerator random) {
-    Duration doubled = SHORTEST_PAUSE.multipliedBy(1L << Math.min(failures, 16));
-    Duration bounded = doubled.compareTo(LONGEST_PAUSE) < 0 ? doubled : LONGEST_PAUSE;
+    Duration doubled = MIN_PAUSE.multipliedBy(1L << Math.min(failures, 16));
+    Duration bounded = doubled.compareTo(MAX_PAUSE) < 0 ? doubled : MAX_PAUSE;
     return bounded.dividedBy(2).plusNanos(random.nextLong(bounded.toNanos() / 2));
   }
 }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 public final class Doubles {
   private static final Pattern HEXADECIMAL =
       Pattern.compile("[+-]?+0x(\\p{XDigit}++\\.?+\\p{XDigit}*+|\\.\\p{XDigit}++)(p[+-]?+\\d++)?+");
-  private static final int LONGEST = 5120;
+  private static final int MAX_LENGTH = 5120;
 
   /** Whole numbers up to this size are printed with all their digits. */
   private static final double WHOLE = 0x1p62;
@@ -28,7 +28,7 @@ public final class Doubles {
     if (digits > 0 && digits == argument.length()) {
       return (double) whole;
     }
-    if (argument.length() > LONGEST) {
+    if (argument.length() > MAX_LENGTH) {
       return Double.NaN;
     }
     String text = Arguments.lower(argument);
@@ -65,7 +65,7 @@ public final class Doubles {
    */
   public static double parseLeniently(Bytes argument) {
     double number = argument.isEmpty() ? 0 : parse(argument);
-    return Double.isNaN(number) && argument.length() <= LONGEST
+    return Double.isNaN(number) && argument.length() <= MAX_LENGTH
         ? parse(Arguments.lower(argument).replaceFirst("^\\s+", ""))
         : number;
   }

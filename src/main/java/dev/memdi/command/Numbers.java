@@ -7,15 +7,15 @@ import java.util.Optional;
 
 /** Parses numbers as Redis does: a plus sign, leading zeros and spaces are invalid. */
 public final class Numbers {
-  private static final int LONGEST = 20;
+  private static final int MAX_LENGTH = 20;
   private static final int SAFE_DIGITS = 18; // these never overflow
-  private static final int LONGEST_DECIMAL = 2 * Step.AddDecimal.WHOLE + 16;
+  private static final int MAX_DECIMAL = 2 * Step.AddDecimal.WHOLE + 16;
 
   private Numbers() {}
 
   /** Parses a signed 64-bit integer. */
   public static Optional<Long> integer(Bytes argument) {
-    if (argument.isEmpty() || argument.length() > LONGEST) {
+    if (argument.isEmpty() || argument.length() > MAX_LENGTH) {
       return Optional.empty();
     }
     long small = 0;
@@ -39,7 +39,7 @@ public final class Numbers {
 
   /** Parses a decimal number for exact arithmetic. */
   public static Optional<BigDecimal> decimal(Bytes argument) {
-    if (argument.length() > LONGEST_DECIMAL) {
+    if (argument.length() > MAX_DECIMAL) {
       return Optional.empty();
     }
     try {

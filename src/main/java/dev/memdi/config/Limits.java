@@ -36,19 +36,18 @@ public record Limits(
 
   private static final int DEFAULT_PAGE = 100;
   private static final int USUAL_KEY = 1024;
-  private static final int LARGEST_KEY = 64 * 1024;
-  private static final String LARGEST_FRAME =
-      "pekko.remote.artery.advanced.maximum-large-frame-size";
+  private static final int MAX_KEY = 64 * 1024;
+  private static final String MAX_FRAME = "pekko.remote.artery.advanced.maximum-large-frame-size";
 
   /** Space in a message for everything but the values, such as keys and revisions. */
   private static final int ALONG = 4 * 1024 * 1024;
 
-  public static final int LARGEST_VALUE = 512 * 1024 * 1024;
+  public static final int MAX_VALUE_BYTES = 512 * 1024 * 1024;
 
   /** The heap that a node needs without any data. */
   private static final long OWN_NEEDS = 32 << 20;
 
-  private static final long LARGEST_MESSAGE = 1 << 30;
+  private static final long MAX_MESSAGE = 1 << 30;
   private static final long MIB = 1 << 20;
 
   // The defaults of memdi 0.2. No heap gets less, so the data of that release stay in reach.
@@ -117,16 +116,16 @@ public record Limits(
       largest =
           sessionPendingBytes < EARLIER_MESSAGE
               ? sessionPendingBytes
-              : Math.max(sessionPendingBytes, Math.min(LARGEST_MESSAGE, min / 3 / MIB * MIB));
+              : Math.max(sessionPendingBytes, Math.min(MAX_MESSAGE, min / 3 / MIB * MIB));
     }
     // A restore must be able to write each value again, however much data it has written before.
     long share = Math.min(largest / 2, min / MessageCopies.COUNT) / MIB * MIB;
     long longest =
         Math.min(
-            Math.clamp(share, EARLIER_VALUE, LARGEST_VALUE), largest - Math.min(key, USUAL_KEY));
+            Math.clamp(share, EARLIER_VALUE, MAX_VALUE_BYTES), largest - Math.min(key, USUAL_KEY));
     return new Limits(
         key,
-        valueIsAuto ? Math.clamp(longest, 1, LARGEST_VALUE) : value,
+        valueIsAuto ? Math.clamp(longest, 1, MAX_VALUE_BYTES) : value,
         batchOperations,
         scan,
         sessionPendingBytes,
@@ -172,13 +171,13 @@ public record Limits(
    * because memdi's servers never use it.
    */
   void checkFrames(Problems problems, Config whole) {
-    if (!whole.hasPath(LARGEST_FRAME)
-        || "reference.conf".equals(whole.getValue(LARGEST_FRAME).origin().resource())) {
+    if (!whole.hasPath(MAX_FRAME)
+        || "reference.conf".equals(whole.getValue(MAX_FRAME).origin().resource())) {
       return;
     }
     long frame;
     try {
-      frame = whole.getBytes(LARGEST_FRAME);
+      frame = whole.getBytes(MAX_FRAME);
     } catch (ConfigException e) {
       return; // the transport reports this itself
     }
@@ -189,7 +188,7 @@ public record Limits(
         "plus 4MiB of overhead does not fit into a frame of "
             + frame
             + " bytes ("
-            + LARGEST_FRAME
+            + MAX_FRAME
             + "): requests or answers of that size would never arrive");
   }
 
@@ -214,9 +213,9 @@ public record Limits(
 
   void check(Problems problems) {
     problems.expect(
-        key >= 1 && key <= LARGEST_KEY, "memdi.limits.key", key, "must be from 1 byte to 64KiB");
+        key >= 1 && key <= MAX_KEY, "memdi.limits.key", key, "must be from 1 byte to 64KiB");
     problems.expect(
-        value >= 1 && value <= LARGEST_VALUE,
+        value >= 1 && value <= MAX_VALUE_BYTES,
         "memdi.limits.value",
         value,
         "must be from 1 byte to 512MiB");
@@ -224,7 +223,7 @@ public record Limits(
     problems.expectCount("memdi.limits.scan", scan);
     problems.expectSize("memdi.limits.session-pending-bytes", sessionPendingBytes);
     problems.expect(
-        messageIsAuto || message <= LARGEST_MESSAGE, MESSAGE, message, "must be at most 1GiB");
+        messageIsAuto || message <= MAX_MESSAGE, MESSAGE, message, "must be at most 1GiB");
     problems.expect(
         message >= (long) value + Math.min(key, USUAL_KEY),
         messageIsAuto && message < EARLIER_MESSAGE ? "memdi.limits.session-pending-bytes" : MESSAGE,

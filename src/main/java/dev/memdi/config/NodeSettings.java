@@ -30,8 +30,8 @@ public record NodeSettings(
     Optional<Duration> warmUp,
     boolean enabled,
     Duration drainOnStop) {
-  private static final Duration LONGEST_WARM_UP = Duration.ofMinutes(1);
-  private static final Duration LONGEST_SLOW_READER = Duration.ofDays(1);
+  private static final Duration MAX_WARM_UP = Duration.ofMinutes(1);
+  private static final Duration MAX_SLOW_READER = Duration.ofDays(1);
   static final Pattern EVENTS = Pattern.compile("[KEAg$lshzxetdnm]*");
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:@\\[\\]-]{1,255}");
   private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9._-]{0,63}");
@@ -154,7 +154,7 @@ public record NodeSettings(
           "must be at least 1 byte and at most half of memdi.limits.session-pending-bytes",
           "memdi.limits.session-pending-bytes");
       problems.expect(
-          slowReader.isPositive() && slowReader.compareTo(LONGEST_SLOW_READER) <= 0,
+          slowReader.isPositive() && slowReader.compareTo(MAX_SLOW_READER) <= 0,
           "memdi.node.resp.slow-reader",
           slowReader,
           "must be positive and at most a day");
@@ -344,7 +344,7 @@ public record NodeSettings(
         "memdi.cluster.durability");
     Duration training = warmUp.orElse(Duration.ZERO);
     problems.expect(
-        !training.isNegative() && training.compareTo(LONGEST_WARM_UP) <= 0,
+        !training.isNegative() && training.compareTo(MAX_WARM_UP) <= 0,
         "memdi.node.warm-up",
         training,
         "must be from 0 to 60 seconds");

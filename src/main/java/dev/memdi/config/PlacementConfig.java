@@ -21,11 +21,11 @@ public record PlacementConfig(
     ReshardingSettings resharding) {
 
   /** The balancer's interval while something changes. */
-  private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
 
-  private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration MAX_INTERVAL = Duration.ofSeconds(10);
   private static final String INTERVAL = "memdi.placement.report-interval";
-  private static final long LOWEST_RATE = 1 << 20;
+  private static final long MIN_RATE = 1 << 20;
 
   static PlacementConfig read(ConfigReader reader) {
     return new PlacementConfig(
@@ -42,10 +42,9 @@ public record PlacementConfig(
     checkSilence(problems, "memdi.placement.replace-in-memory-after", replaceInMemoryAfter);
     checkSilence(problems, "memdi.placement.replace-on-disk-after", replaceOnDiskAfter);
     problems.expect(
-        rate >= LOWEST_RATE, "memdi.placement.rate", rate, "must be at least 1MiB (a second)");
+        rate >= MIN_RATE, "memdi.placement.rate", rate, "must be at least 1MiB (a second)");
     problems.expect(
-        reportInterval.compareTo(SHORTEST_INTERVAL) >= 0
-            && reportInterval.compareTo(LONGEST_INTERVAL) <= 0,
+        reportInterval.compareTo(MIN_INTERVAL) >= 0 && reportInterval.compareTo(MAX_INTERVAL) <= 0,
         INTERVAL,
         reportInterval,
         "must be from 1s to 10s");

@@ -22,7 +22,7 @@ public record RaftSettings(
     long caughtUpEntries) {
   private static final String LINGER = "memdi.raft.linger";
   private static final String EARLIER_LINGER = "memdi.node.resp.linger";
-  private static final Duration LONGEST_LINGER = Duration.ofMillis(100);
+  private static final Duration MAX_LINGER = Duration.ofMillis(100);
   private static final String MAX_FRAME = "pekko.remote.artery.advanced.maximum-frame-size";
 
   /**
@@ -139,7 +139,7 @@ public record RaftSettings(
     problems.expect(
         !deferFor.isNegative(), "memdi.raft.defer-for", deferFor, "must not be negative");
     problems.expect(
-        !linger.isNegative() && linger.compareTo(LONGEST_LINGER) <= 0,
+        !linger.isNegative() && linger.compareTo(MAX_LINGER) <= 0,
         problems.isSet(LINGER) ? LINGER : EARLIER_LINGER,
         linger,
         "must be from 0 to 100ms");

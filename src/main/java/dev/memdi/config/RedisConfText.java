@@ -24,14 +24,14 @@ public final class RedisConfText {
   private static final Pattern OWN_SECTION =
       Pattern.compile("[{\\s\"]*(memdi[\\w-]*|pekko|users|roles)\"?\\s*([.{=:#/].*)?");
 
-  private static final int LARGEST = 1 << 20;
+  private static final int MAX_BYTES = 1 << 20;
 
   private RedisConfText() {}
 
   /** Takes any encoding. False for a pipe, which can be read once only. */
   public static boolean isIn(Path file) throws IOException {
     return Files.isRegularFile(file)
-        && Files.size(file) <= LARGEST
+        && Files.size(file) <= MAX_BYTES
         && matches(Files.readString(file, StandardCharsets.ISO_8859_1));
   }
 

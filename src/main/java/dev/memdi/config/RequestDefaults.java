@@ -8,10 +8,10 @@ import java.time.Duration;
 /** The defaults for requests that do not set a timeout, an ack or a consistency. */
 public record RequestDefaults(Duration timeout, Ack ack, Consistency read) {
   /** The longest timeout that a client can request. */
-  public static final Duration LONGEST = Duration.ofMinutes(1);
+  public static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
 
   /** The longest TTL: a century, so that deadlines in milliseconds can't overflow. */
-  public static final Duration LONGEST_TTL = Duration.ofDays(36_500);
+  public static final Duration MAX_TTL = Duration.ofDays(36_500);
 
   /** Returns the defaults for a keyspace, which has its own ack and consistency. */
   public RequestDefaults in(Keyspace keyspace) {
@@ -27,7 +27,7 @@ public record RequestDefaults(Duration timeout, Ack ack, Consistency read) {
 
   void check(Problems problems) {
     problems.expect(
-        timeout.isPositive() && timeout.compareTo(LONGEST) <= 0,
+        timeout.isPositive() && timeout.compareTo(MAX_TIMEOUT) <= 0,
         "memdi.requests.timeout",
         timeout,
         "must be positive and at most 1 minute");

@@ -18,7 +18,7 @@ import java.util.concurrent.ThreadFactory;
 /** Event loops of Netty 4.2 that check the network often. */
 final class IoLoopGroup extends MultiThreadIoEventLoopGroup {
   /** The longest time that tasks may run before the network is checked again. */
-  private static final long LONGEST_RUN_MILLIS = 2;
+  private static final long MAX_RUN_MILLIS = 2;
 
   private static final class Loop extends SingleThreadIoEventLoop {
     Loop(IoEventLoopGroup parent, Executor executor, IoHandlerFactory handler) {
@@ -28,7 +28,7 @@ final class IoLoopGroup extends MultiThreadIoEventLoopGroup {
           handler,
           Integer.MAX_VALUE,
           RejectedExecutionHandlers.reject(),
-          LONGEST_RUN_MILLIS);
+          MAX_RUN_MILLIS);
     }
 
     @Override

@@ -37,7 +37,7 @@ final class Link extends ByteToMessageDecoder {
   /**
    * More than the largest message that {@link dev.memdi.cluster.transport.MessageSender} passes on.
    */
-  private static final int LARGEST_FRAME = 4 << 20;
+  private static final int MAX_FRAME = 4 << 20;
 
   private static final int LENGTH = 4;
   private static final Logger LOG = LoggerFactory.getLogger(Link.class);
@@ -167,7 +167,7 @@ final class Link extends ByteToMessageDecoder {
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> unused) {
     while (in.readableBytes() >= LENGTH) {
       int length = in.getInt(in.readerIndex());
-      if (length < 0 || length > LARGEST_FRAME) {
+      if (length < 0 || length > MAX_FRAME) {
         throw new IllegalStateException("a frame of " + length + " bytes");
       }
       if (in.readableBytes() < LENGTH + length) {

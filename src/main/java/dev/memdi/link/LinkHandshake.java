@@ -69,7 +69,7 @@ final class LinkHandshake {
       }
       int begin = in.readerIndex();
       int length = in.getInt(begin + 4);
-      if (in.getInt(begin) != MAGIC || length < 0 || length > Hello.LONGEST) {
+      if (in.getInt(begin) != MAGIC || length < 0 || length > Hello.MAX_BYTES) {
         LOG.warn("{} connected to the link port, but is not a memdi node", remote(context));
         var _ = context.close();
         in.skipBytes(in.readableBytes());
@@ -166,7 +166,7 @@ final class LinkHandshake {
    */
   record Hello(NodeId from, NodeId to, Bytes token) {
     /** The maximum number of bytes that are read from a node before it is identified. */
-    static final int LONGEST = 2048;
+    static final int MAX_BYTES = 2048;
 
     byte[] encode() {
       ByteWriter out = new ByteWriter();

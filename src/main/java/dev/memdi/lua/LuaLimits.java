@@ -9,7 +9,7 @@ package dev.memdi.lua;
  */
 public record LuaLimits(long steps, long bytes, int stackBytes) {
   /** The longest string, and the largest array of a table. Java's arrays are not much larger. */
-  static final int LARGEST_OBJECT = 1 << 30;
+  static final int MAX_OBJECT = 1 << 30;
 
   /**
    * The maximum number of values that {@code unpack} and {@code string.byte} return, as in Redis.

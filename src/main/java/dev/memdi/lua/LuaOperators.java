@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What the operators do with any values: conversions, metamethods and errors. */
 final class LuaOperators {
-  private static final int LONGEST_CHAIN = 100;
+  private static final int MAX_CHAIN = 100;
 
   private LuaOperators() {}
 
@@ -18,7 +18,7 @@ final class LuaOperators {
   static @Nullable Object index(
       LuaState lua, @Nullable Object start, @Nullable Object key, @Nullable VariableName name) {
     Object target = start;
-    for (int i = 0; i < LONGEST_CHAIN; i++) {
+    for (int i = 0; i < MAX_CHAIN; i++) {
       Object value = target instanceof LuaTable table ? table.get(key) : null;
       Object handler = value == null ? lua.metamethod(target, "__index") : null;
       if (handler == null) {
@@ -42,7 +42,7 @@ final class LuaOperators {
       @Nullable Object value,
       @Nullable VariableName name) {
     Object target = start;
-    for (int i = 0; i < LONGEST_CHAIN; i++) {
+    for (int i = 0; i < MAX_CHAIN; i++) {
       Object handler = lua.metamethod(target, "__newindex");
       if (target instanceof LuaTable table) {
         if (table.isReadOnly()) {

@@ -252,7 +252,7 @@ public final class LuaState {
 
   /** Ends the run if a string or an array is too long for any limit on memory. */
   void checkLength(long length) {
-    if (length >= LuaLimits.LARGEST_OBJECT) {
+    if (length >= LuaLimits.MAX_OBJECT) {
       throw new LuaLimitException(
           LuaLimitException.Kind.SIZE,
           "the script needs a string of 1 GiB, or a table of hundreds of millions of values");

@@ -14,7 +14,7 @@ import java.util.List;
  */
 public interface Channels {
   /** The queues hold too few messages of this size to matter. */
-  int SMALL = PeerNote.LARGEST_UNPACED;
+  int SMALL = PeerNote.MAX_UNPACED;
 
   /** The other nodes. */
   Peers peers();

@@ -374,8 +374,8 @@ final class RequestBatcher {
             environment.raft().snapshot().chunkBytes(),
             new SnapshotExporter.Origin(driver.lineage(), core().term(), shardTime),
             environment.stores().isPresent()
-                ? SnapshotExporter.LONGEST_WITH_ENGINE
-                : SnapshotExporter.LONGEST,
+                ? SnapshotExporter.MAX_AGE_WITH_ENGINE
+                : SnapshotExporter.MAX_AGE,
             store,
             request.replyTo()),
         environment.stores().isPresent()

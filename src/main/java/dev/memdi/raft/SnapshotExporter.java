@@ -25,7 +25,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * Holds one snapshot of a shard's state and sends it to one edge, page by page. What the snapshot
  * shares with the table takes no extra memory, but everything that changes in the meantime is held
  * twice. So the snapshot is released when the edge closes it, when there was no request for {@link
- * #IDLE}, and after {@link #LONGEST} in any case.
+ * #IDLE}, and after {@link #MAX_AGE} in any case.
  *
  * <pre>
  *   edge                    Replicator                       SnapshotExporter       Store
@@ -40,10 +40,10 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
   static final Duration IDLE = Duration.ofSeconds(30);
 
   /** The longest time that an export may take. */
-  static final Duration LONGEST = Duration.ofHours(1);
+  static final Duration MAX_AGE = Duration.ofHours(1);
 
   /** With a storage engine a shard may be far larger, and its snapshot takes disk, not heap. */
-  static final Duration LONGEST_WITH_ENGINE = Duration.ofHours(24);
+  static final Duration MAX_AGE_WITH_ENGINE = Duration.ofHours(24);
 
   /** The page at this position is empty. Asking for it only keeps the snapshot open. */
   public static final long BEHIND_ALL_KEYS = Long.MAX_VALUE;

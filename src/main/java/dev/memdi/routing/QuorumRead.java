@@ -24,7 +24,7 @@ public record QuorumRead(Key key, boolean all, Duration timeout) {
   private static final Duration SHORTEST = Duration.ofMillis(1);
 
   public QuorumRead {
-    timeout = among(SHORTEST, timeout, RequestDefaults.LONGEST);
+    timeout = among(SHORTEST, timeout, RequestDefaults.MAX_TIMEOUT);
   }
 
   private static Duration among(Duration min, Duration wanted, Duration max) {

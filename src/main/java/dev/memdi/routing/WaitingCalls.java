@@ -110,7 +110,7 @@ final class WaitingCalls {
   }
 
   private static final Duration PAUSE = Duration.ofMillis(100);
-  private static final long LONGEST_TIMER_MILLIS = Duration.ofDays(1).toMillis();
+  private static final long MAX_TIMER_MILLIS = Duration.ofDays(1).toMillis();
   private static final int MAX_IN_FLIGHT = 1024;
   private static final int MAX_MOVES = 8;
 
@@ -447,7 +447,7 @@ final class WaitingCalls {
     if (left <= 0) {
       waiter.call.timeOut();
     } else {
-      Duration delay = Duration.ofMillis(Math.min(left, LONGEST_TIMER_MILLIS));
+      Duration delay = Duration.ofMillis(Math.min(left, MAX_TIMER_MILLIS));
       host.schedule(waiter.call, delay, () -> timeOutAfter(waiter, millis));
     }
   }

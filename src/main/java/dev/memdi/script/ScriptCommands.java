@@ -36,7 +36,7 @@ final class ScriptCommands {
     ReplyValue run(ScriptRun run, Arguments in);
   }
 
-  private static final int LONGEST_NAME = 32;
+  private static final int MAX_NAME = 32;
   private static final String WRONG_ARITY =
       "ERR Wrong number of args calling Redis command from script";
 
@@ -121,12 +121,12 @@ final class ScriptCommands {
   }
 
   private static @Nullable CommandInfo find(ScriptRun run, List<Bytes> arguments) {
-    if (arguments.getFirst().length() > LONGEST_NAME) {
+    if (arguments.getFirst().length() > MAX_NAME) {
       return null;
     }
     // no subcommand is long, and looking for one would cost more than the script pays
     List<Bytes> name =
-        arguments.size() > 1 && arguments.get(1).length() > LONGEST_NAME
+        arguments.size() > 1 && arguments.get(1).length() > MAX_NAME
             ? List.of(arguments.getFirst(), Bytes.EMPTY)
             : arguments;
     DataCommand command = DataCommands.find(name);
@@ -204,7 +204,7 @@ final class ScriptCommands {
   }
 
   private static String lower(Bytes argument) {
-    return argument.length() > LONGEST_NAME ? "" : Arguments.lower(argument);
+    return argument.length() > MAX_NAME ? "" : Arguments.lower(argument);
   }
 
   private static Optional<Denial> refuse(ScriptRun run, CommandInfo row, List<Bytes> arguments) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class ScriptReplies {
   private static final int BYTES_OF_VALUE = 16;
   private static final int HEAP_OF_VALUE = 40;
-  private static final int LONGEST_LINE = 1 << 16;
+  private static final int MAX_LINE = 1 << 16;
   private static final ReplyValue TOO_DEEP = new ReplyValue.Failure("ERR reached lua stack limit");
 
   private final LuaState lua;
@@ -36,7 +36,7 @@ final class ScriptReplies {
   /** A string of Lua as a line of the protocol. */
   static String line(String text) {
     int end = text.indexOf(0);
-    return bytes(text.substring(0, Math.min(end < 0 ? text.length() : end, LONGEST_LINE)))
+    return bytes(text.substring(0, Math.min(end < 0 ? text.length() : end, MAX_LINE)))
         .utf8()
         .replace('\r', ' ')
         .replace('\n', ' ');

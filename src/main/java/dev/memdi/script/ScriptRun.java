@@ -30,7 +30,7 @@ final class ScriptRun {
   private static final int STEPS_PER_COMMAND = 200;
   private static final int HEAP_OF_CURSOR = 80;
   private static final int MAX_LINES = 100;
-  private static final int LONGEST_LINE = 1024;
+  private static final int MAX_LINE = 1024;
 
   /** A unit of {@link ScriptKeys#work} takes about as long as this many steps. */
   private static final int STEPS_PER_UNIT = 16;
@@ -189,9 +189,9 @@ final class ScriptRun {
       return;
     }
     StringBuilder line = new StringBuilder();
-    for (int i = 0; i < parts.length && line.length() < LONGEST_LINE; i++) {
+    for (int i = 0; i < parts.length && line.length() < MAX_LINE; i++) {
       String part = Objects.requireNonNullElse(lua.toText(parts[i]), "");
-      line.append(' ').append(part, 0, Math.min(part.length(), LONGEST_LINE - line.length()));
+      line.append(' ').append(part, 0, Math.min(part.length(), MAX_LINE - line.length()));
     }
     String text = ScriptReplies.line(line.toString()).replaceAll("\\p{Cntrl}", " ");
     keys.afterCommit(() ->

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param code it keeps the line break, so that lines keep their numbers
  */
 record ScriptText(List<String> shebang, String code) {
-  private static final int LONGEST_LINE = 4096;
+  private static final int MAX_LINE = 4096;
 
   /** Throws the error {@code invalid} if the line has no end. */
   static ScriptText of(Bytes text, String invalid) {
@@ -26,7 +26,7 @@ record ScriptText(List<String> shebang, String code) {
       return new ScriptText(List.of(), all);
     }
     int end = all.indexOf('\n');
-    if (end < 0 || end > LONGEST_LINE) {
+    if (end < 0 || end > MAX_LINE) {
       throw new CommandException(invalid);
     }
     List<String> words =

@@ -8,14 +8,14 @@ import java.nio.charset.StandardCharsets;
  * produces.
  */
 final class Decimal {
-  private static final int LONGEST = 20;
+  private static final int MAX_LENGTH = 20;
 
   private Decimal() {}
 
   /** Whether the bytes are such a number, without a plus sign, leading zeros or minus zero. */
   static boolean isNumber(Bytes bytes) {
     int length = bytes.length();
-    if (length == 0 || length > LONGEST) {
+    if (length == 0 || length > MAX_LENGTH) {
       return false;
     }
     boolean negative = bytes.at(0) == '-';

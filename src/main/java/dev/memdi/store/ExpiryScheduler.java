@@ -22,10 +22,10 @@ final class ExpiryScheduler {
   private static final long INTERVAL_MILLIS = 100;
 
   /** Leaves time for other work while a backlog of expired keys is removed. */
-  private static final long SHORTEST_WAIT_MILLIS = 10;
+  private static final long MIN_WAIT_MILLIS = 10;
 
   /** The scheduler does not accept delays of years. */
-  private static final long LONGEST_WAIT_MILLIS = 3_600_000;
+  private static final long MAX_WAIT_MILLIS = 3_600_000;
 
   private static final int MAX_IN_FLIGHT = 4;
 
@@ -131,9 +131,7 @@ final class ExpiryScheduler {
     alarmAt = wake;
     long now = shardTime();
     long wait =
-        wake > now + LONGEST_WAIT_MILLIS
-            ? LONGEST_WAIT_MILLIS
-            : Math.max(wake - now, SHORTEST_WAIT_MILLIS);
+        wake > now + MAX_WAIT_MILLIS ? MAX_WAIT_MILLIS : Math.max(wake - now, MIN_WAIT_MILLIS);
     timers.startSingleTimer(
         Store.ExpiryTimer.class, new Store.ExpiryTimer(), Duration.ofMillis(wait));
   }

@@ -36,7 +36,7 @@ public final class PublishedTable {
   public static final int LARGE_ANSWER = 64 << 10;
 
   /** Copying a larger value would block the reader's thread. */
-  private static final int LARGEST_VALUE = 1 << 20;
+  private static final int MAX_VALUE_BYTES = 1 << 20;
 
   static final long NO_REPLAY = Long.MAX_VALUE;
 
@@ -185,7 +185,7 @@ public final class PublishedTable {
         return stored == null ? null : MISSING;
       }
       if (hasDueField(stored, shardTime)
-          || (withValue && stored != null && stored.stringLength() > LARGEST_VALUE)) {
+          || (withValue && stored != null && stored.stringLength() > MAX_VALUE_BYTES)) {
         return null;
       }
       if (stored != null && stored.isDue(shardTime)) {

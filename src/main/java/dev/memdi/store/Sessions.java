@@ -47,7 +47,7 @@ final class Sessions {
 
     /** A huge result is left out, since a snapshot would encode it in one piece. */
     Outcome forSnapshot(int index) {
-      return kept.sizeAt(index) > LARGEST_IN_SNAPSHOT ? DROPPED : kept.outcomeAt(index);
+      return kept.sizeAt(index) > MAX_RESULT_IN_SNAPSHOT ? DROPPED : kept.outcomeAt(index);
     }
 
     /** The highest settled sequence number. */
@@ -69,7 +69,7 @@ final class Sessions {
    */
   private static final long MAX_BYTES = 32 << 20;
 
-  private static final long LARGEST_IN_SNAPSHOT = 64 << 20;
+  private static final long MAX_RESULT_IN_SNAPSHOT = 64 << 20;
 
   /** How often the leader looks for idle sessions, while any client has a session. */
   static final long IDLE_CHECK_MILLIS = 60_000;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Adds to numbers that are stored as text; a missing one counts as 0. */
 public sealed interface Sums {
   /** Longer text can't be a number within the allowed range. */
-  int LONGEST_DECIMAL = 2 * Step.AddDecimal.WHOLE + 16;
+  int MAX_DECIMAL = 2 * Step.AddDecimal.WHOLE + 16;
 
   /** The sum as text. */
   record Sum(Bytes text) implements Sums {}
@@ -48,7 +48,7 @@ public sealed interface Sums {
   }
 
   private static @Nullable BigDecimal decimal(Bytes text) {
-    if (text.length() > LONGEST_DECIMAL) {
+    if (text.length() > MAX_DECIMAL) {
       return null;
     }
     try {

@@ -16,7 +16,7 @@ import java.nio.ByteOrder;
  */
 final class PackedHeader {
   /** The greatest of each length. */
-  static final int LONGEST = 0xFF;
+  static final int MAX_LENGTH = 0xFF;
 
   /** The leaf refers to the entry's cell, and the array has no value. */
   static final int IN_CELL = 1 << 30;
@@ -76,15 +76,15 @@ final class PackedHeader {
   }
 
   static int shared(int header) {
-    return header >> 16 & LONGEST;
+    return header >> 16 & MAX_LENGTH;
   }
 
   static int suffix(int header) {
-    return header >> 8 & LONGEST;
+    return header >> 8 & MAX_LENGTH;
   }
 
   static int value(int header) {
-    return header & LONGEST;
+    return header & MAX_LENGTH;
   }
 
   /** The bytes of the header itself. */

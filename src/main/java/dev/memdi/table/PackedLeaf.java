@@ -2,7 +2,7 @@ package dev.memdi.table;
 
 import static dev.memdi.table.PackedHeader.IN_CELL;
 import static dev.memdi.table.PackedHeader.KEY_IN_CELL;
-import static dev.memdi.table.PackedHeader.LONGEST;
+import static dev.memdi.table.PackedHeader.MAX_LENGTH;
 import static dev.memdi.table.PackedHeader.has;
 import static dev.memdi.table.PackedHeader.length;
 import static dev.memdi.table.PackedHeader.read;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The entries form groups, like the restart points of LevelDB. The first entry of a group shares
  * nothing, so a search finds the group by bisection. Each other entry shares as much as it can, up
- * to {@link PackedHeader#LONGEST}. The search within a group relies on that.
+ * to {@link PackedHeader#MAX_LENGTH}. The search within a group relies on that.
  */
 final class PackedLeaf extends TreeNode {
   private static final int FULL_BYTES = 2048;
@@ -152,9 +152,9 @@ final class PackedLeaf extends TreeNode {
         int common = matched + same;
         if (common == key.length
             || (from + same < to && Byte.compareUnsigned(bytes[from + same], key[common]) > 0)) {
-          return between(at, matched, Math.min(common, LONGEST));
+          return between(at, matched, Math.min(common, MAX_LENGTH));
         }
-        matched = Math.min(common, LONGEST);
+        matched = Math.min(common, MAX_LENGTH);
       }
       at = skipLower(next(at, header), end, matched, key[matched]);
     }
@@ -272,7 +272,7 @@ final class PackedLeaf extends TreeNode {
       return StoredValue.at(before);
     }
     int index = index(at);
-    int header = headerFor(key, cell, (int) (found >> 32) & LONGEST);
+    int header = headerFor(key, cell, (int) (found >> 32) & MAX_LENGTH);
     spliceBefore(offset(at), at, length(header), 1, (int) (found >> 40), key);
     if (large != null) {
       large = size < large.length ? large : Arrays.copyOf(large, size + 4);
@@ -292,14 +292,14 @@ final class PackedLeaf extends TreeNode {
       put(key, cell);
       return;
     }
-    int longest = Math.min(Math.min(key.length, Cell.keyLength(previous)), LONGEST);
+    int longest = Math.min(Math.min(key.length, Cell.keyLength(previous)), MAX_LENGTH);
     int shared = KeyOrder.common(previous, Cell.keyAt(previous), key, 0, longest);
     put(between(position(used, size), shared, 0), key, cell);
   }
 
   private static int headerFor(byte[] key, byte[] cell, int shared) {
     int value = cell.length - Cell.valueAt(cell);
-    if (key.length <= LONGEST && value <= LONGEST) {
+    if (key.length <= MAX_LENGTH && value <= MAX_LENGTH) {
       return PackedHeader.of(0, shared, key.length - shared, value);
     }
     return key.length <= SHORT_KEY
@@ -407,7 +407,7 @@ final class PackedLeaf extends TreeNode {
   private void cut(int position, int end, byte[] lastKey) {
     int first = index(position);
     int behind = position;
-    int shared = LONGEST;
+    int shared = MAX_LENGTH;
     while (index(behind) < end) {
       int header = header(behind);
       shared = Math.min(shared, shared(header));

@@ -16,12 +16,12 @@ public final class RowCodec {
   private static final int HAS_DEADLINE = 1;
   private static final int COLLECTION = 2;
   private static final int REMOVAL = 4;
-  private static final int LONGEST_HEAD = 1 + 10 + 10;
+  private static final int MAX_HEAD = 1 + 10 + 10;
 
   private RowCodec() {}
 
   public static byte[] encode(StoredValue stored) {
-    ByteWriter head = new ByteWriter(LONGEST_HEAD);
+    ByteWriter head = new ByteWriter(MAX_HEAD);
     head.putByte(
         (stored.hasDeadline() ? HAS_DEADLINE : 0)
             | (stored.hasElements() ? COLLECTION : 0)

@@ -20,7 +20,7 @@ final class NodeTrust extends X509ExtendedTrustManager {
   /** Nodes that can't connect try again several times a second. */
   private static final Duration LOGS_EVERY = Duration.ofSeconds(30);
 
-  private static final int LONGEST = 300;
+  private static final int MAX_LINE = 300;
 
   private final X509ExtendedTrustManager authorities;
   private final String nodeName;
@@ -59,7 +59,7 @@ final class NodeTrust extends X509ExtendedTrustManager {
     String text =
         "%s, which is for %s".formatted(shown.getSubjectX500Principal(), HostNames.describe(shown));
     String line = text.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
-    return line.length() > LONGEST ? line.substring(0, LONGEST) + "…" : line;
+    return line.length() > MAX_LINE ? line.substring(0, MAX_LINE) + "…" : line;
   }
 
   @Override

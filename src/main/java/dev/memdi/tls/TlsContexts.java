@@ -42,7 +42,7 @@ record TlsContexts(
   private static final String OLDER = "TLSv1.2";
 
   /** The bits of the largest curve that BoringSSL accepts, P-384. */
-  private static final int LARGEST_CURVE = 384;
+  private static final int MAX_CURVE = 384;
 
   /** A client that has authenticated an hour ago shows its certificate again. */
   private static final long SESSION_SECONDS = 3600;
@@ -98,7 +98,7 @@ record TlsContexts(
   private static SslProvider ofLinks(PublicKey key) {
     boolean isCommon =
         key instanceof ECKey curve
-            ? curve.getParams().getCurve().getField().getFieldSize() <= LARGEST_CURVE
+            ? curve.getParams().getCurve().getField().getFieldSize() <= MAX_CURVE
             : key.getAlgorithm().equals("RSA");
     return isCommon && BoringSsl.UNAVAILABLE.isEmpty() ? SslProvider.OPENSSL : SslProvider.JDK;
   }

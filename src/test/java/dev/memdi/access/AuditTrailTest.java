@@ -88,7 +88,7 @@ class AuditTrailTest {
   void longKeyOfADenialIsCut() {
     audit.record(shop, "write", "k".repeat(65_536), AuditLog.Outcome.DENIED);
 
-    assertThat(audit.denials().getFirst().target()).hasSize(AuditTrail.LONGEST_DENIED + 1);
+    assertThat(audit.denials().getFirst().target()).hasSize(AuditTrail.MAX_DENIED + 1);
   }
 
   @Test

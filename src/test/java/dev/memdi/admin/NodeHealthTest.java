@@ -260,7 +260,7 @@ class NodeHealthTest {
     ClusterView two = upgraded("a", "b");
     node.readiness(two);
 
-    node.nanos += CatalogWait.LONGEST.toNanos() - 1;
+    node.nanos += CatalogWait.MAX_WAIT.toNanos() - 1;
     assertThat(node.readiness(two)).isEqualTo("waiting for the catalog");
     node.nanos++;
     assertThat(node.readiness(two)).isEqualTo("serving");

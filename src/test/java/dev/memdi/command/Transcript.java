@@ -24,7 +24,7 @@ import java.util.zip.GZIPOutputStream;
 public final class Transcript {
   private static final Path FOLDER = Path.of("src/test/resources/dev/memdi/command/replies");
   private static final CommandTable TABLE = StandardCommands.table();
-  private static final int LONGEST_LINE = 120;
+  private static final int MAX_LINE = 120;
   private static final int SHOWN_REQUESTS = 8;
 
   private final Path file;
@@ -58,9 +58,9 @@ public final class Transcript {
 
   private static String shortened(String text) {
     String line = text.replace("\r", "\\r").replace("\n", "\\n");
-    return line.length() <= LONGEST_LINE
+    return line.length() <= MAX_LINE
         ? line
-        : "%s... %08x".formatted(line.substring(0, LONGEST_LINE), line.hashCode());
+        : "%s... %08x".formatted(line.substring(0, MAX_LINE), line.hashCode());
   }
 
   /** Only for the replies of a real Redis. Writes the file if {@code -Dreplies.rewrite=true}. */

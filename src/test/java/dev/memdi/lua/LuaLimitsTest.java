@@ -225,7 +225,7 @@ class LuaLimitsTest {
 
   @Test
   void stringOfAGibibyteIsRefusedWhateverTheMemory() {
-    assertThatThrownBy(() -> LuaRuns.state(SMALL).checkLength(LuaLimits.LARGEST_OBJECT))
+    assertThatThrownBy(() -> LuaRuns.state(SMALL).checkLength(LuaLimits.MAX_OBJECT))
         .hasMessageContaining("1 GiB");
   }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 class SnapshotExporterTest {
   /** Longer than anyone may be idle, several times. */
-  private static final Duration LONGEST = SnapshotExporter.IDLE.multipliedBy(4);
+  private static final Duration MAX_AGE = SnapshotExporter.IDLE.multipliedBy(4);
 
   private static final ActorTestKit KIT = ActorTestKit.create(ManualTime.config());
   private static final ManualTime TIME = ManualTime.get(KIT.system());
@@ -52,7 +52,7 @@ class SnapshotExporterTest {
             new MessageSender(KIT.system()),
             100,
             new SnapshotExporter.Origin(7, 3, 0),
-            LONGEST,
+            MAX_AGE,
             store.getRef(),
             edge.getRef()));
   }
@@ -148,7 +148,7 @@ class SnapshotExporterTest {
     capture().tell(state.capture(1 << 20));
     edge.expectMessageClass(SnapshotExporter.Opened.class);
     Duration almostIdle = SnapshotExporter.IDLE.minusSeconds(1);
-    for (Duration held = Duration.ZERO; held.compareTo(LONGEST) < 0; held = held.plus(almostIdle)) {
+    for (Duration held = Duration.ZERO; held.compareTo(MAX_AGE) < 0; held = held.plus(almostIdle)) {
       reader.tell(new SnapshotExporter.Pull(0, edge.getRef()));
       edge.receiveMessage();
       TIME.timePasses(almostIdle);

@@ -26,7 +26,7 @@ record SimReplica(
     ActorRef<DigestReads.Command> reads,
     SimPartitionTable table) {
   /** The transport drops larger messages. */
-  private static final int LARGEST_FRAME = 256 << 10;
+  private static final int MAX_FRAME = 256 << 10;
 
   private static final long ANSWER_BYTES = 700_000;
 
@@ -55,7 +55,7 @@ record SimReplica(
             1 << 20,
             () -> ANSWER_BYTES,
             (address, message) -> {
-              if (message.sizeEstimate() <= LARGEST_FRAME) {
+              if (message.sizeEstimate() <= MAX_FRAME) {
                 locator
                     .<PartitionMessage>actorAt(address, "/user/" + plan.actorName())
                     .tell(message);

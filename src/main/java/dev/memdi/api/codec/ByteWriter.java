@@ -18,8 +18,8 @@ public final class ByteWriter {
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-  private static final int LARGEST_ARRAY = Integer.MAX_VALUE - 8;
-  private static final int LONGEST_VARINT = 10;
+  private static final int MAX_ARRAY = Integer.MAX_VALUE - 8;
+  private static final int MAX_VARINT = 10;
 
   /** Below half of G1's smallest region, so that a piece is an ordinary object. */
   private static final int PIECE = 256 << 10;
@@ -139,7 +139,7 @@ public final class ByteWriter {
 
   /** Writes an unsigned LEB128 varint: 0 to 127 take one byte, negative numbers ten. */
   public void putVarint(long value) {
-    reserve(LONGEST_VARINT);
+    reserve(MAX_VARINT);
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
       buffer[size++] = (byte) (rest | 0x80);
@@ -203,10 +203,10 @@ public final class ByteWriter {
       }
     }
     long needed = (long) size + more;
-    if (needed > LARGEST_ARRAY) {
+    if (needed > MAX_ARRAY) {
       throw new IllegalStateException("an array can't hold " + needed + " bytes");
     }
     long doubled = Math.max(more < PIECE ? needed : needed + SLACK, 2L * buffer.length);
-    buffer = Arrays.copyOf(buffer, (int) Math.min(doubled, LARGEST_ARRAY));
+    buffer = Arrays.copyOf(buffer, (int) Math.min(doubled, MAX_ARRAY));
   }
 }

@@ -185,7 +185,7 @@ record CatalogClient(Router router, CachedCatalog cache, Deadline deadline) {
   /** A session waits for a leader itself, but a node has none while it joins a rebuilt catalog. */
   private CompletionStage<Outcome> submit(Operation operation) {
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
-    Duration timeout = deadline.leftUpTo(RequestDefaults.LONGEST);
+    Duration timeout = deadline.leftUpTo(RequestDefaults.MAX_TIMEOUT);
     router.submit(ClusterCatalog.request(operation, timeout), answer::complete);
     return answer.thenCompose(outcome ->
         isBetweenCatalogs(outcome) && suitsAnyCatalog(operation) && !deadline.isNear()

@@ -43,7 +43,7 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
   private static final String PATH = "/system/memdi/" + NAME;
   private static final Duration USERS_PAUSE = Duration.ofSeconds(3);
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+  private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
 
   public sealed interface Command
       permits GenerationMessage.Question,
@@ -172,7 +172,7 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
         }
       }
       case AskAgain _ -> {
-        if (pause.compareTo(LONGEST_PAUSE) < 0) {
+        if (pause.compareTo(MAX_PAUSE) < 0) {
           pause = pause.multipliedBy(2);
         }
         askOthers();

@@ -1,6 +1,6 @@
 package dev.memdi.cli.backup;
 
-import static dev.memdi.config.RequestDefaults.LONGEST_TTL;
+import static dev.memdi.config.RequestDefaults.MAX_TTL;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -58,6 +58,6 @@ record JsonStrings(NodeClient node, Part.Keyspace keyspace, String parameters) {
   }
 
   private static String text(Duration ttl) {
-    return Math.clamp(ttl.toMillis(), 1, LONGEST_TTL.toMillis()) + "ms";
+    return Math.clamp(ttl.toMillis(), 1, MAX_TTL.toMillis()) + "ms";
   }
 }

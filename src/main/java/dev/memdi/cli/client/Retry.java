@@ -6,7 +6,7 @@ import java.time.Duration;
 /** Retries a request for a limited time while its error may be temporary. */
 public final class Retry {
   private static final long FIRST_PAUSE_MILLIS = 100;
-  private static final long LONGEST_PAUSE_MILLIS = 2_000;
+  private static final long MAX_PAUSE_MILLIS = 2_000;
 
   private final Duration patience;
 
@@ -42,7 +42,7 @@ public final class Retry {
         }
       }
       Thread.sleep(pause);
-      pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS);
+      pause = Math.min(2 * pause, MAX_PAUSE_MILLIS);
     }
   }
 }

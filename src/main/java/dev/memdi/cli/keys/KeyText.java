@@ -17,7 +17,7 @@ final class KeyText {
   /** Bytes that are no text have a field whose name ends so. */
   static final String BASE64 = "Base64";
 
-  private static final int LONGEST = 60;
+  private static final int MAX_SHOWN = 60;
 
   private KeyText() {}
 
@@ -68,8 +68,8 @@ final class KeyText {
     if (!TerminalText.isText(value)) {
       return "(%d bytes that are no text)".formatted(TerminalText.encode(value).length);
     }
-    return value.codePointCount(0, value.length()) > LONGEST
-        ? value.substring(0, value.offsetByCodePoints(0, LONGEST - 1)) + "…"
+    return value.codePointCount(0, value.length()) > MAX_SHOWN
+        ? value.substring(0, value.offsetByCodePoints(0, MAX_SHOWN - 1)) + "…"
         : value;
   }
 

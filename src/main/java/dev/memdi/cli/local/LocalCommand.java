@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false)
 public final class LocalCommand implements Callable<Integer> {
-  private static final int LARGEST_PORT = 65535;
+  private static final int MAX_PORT = 65535;
 
   private static final String EXPECT = "memdi.cluster.expect";
 
@@ -246,7 +246,7 @@ public final class LocalCommand implements Callable<Integer> {
     return chosenGrpcPort.orElseGet(() ->
         IntStream.of(1000, -1000, 2000, -2000, 3000, -3000)
             .map(distance -> baseRespPort + distance)
-            .filter(port -> port > 0 && port + nodes - 1 <= LARGEST_PORT)
+            .filter(port -> port > 0 && port + nodes - 1 <= MAX_PORT)
             .filter(port -> Math.abs(port - baseHttpPort) >= nodes)
             .filter(port -> Math.abs(port - baseClusterPort) >= nodes)
             .findFirst()
@@ -264,7 +264,7 @@ public final class LocalCommand implements Callable<Integer> {
     }
     return IntStream.of(2000, -2000, 3000, -3000, 4000, -4000)
         .map(distance -> baseRespPort + distance)
-        .filter(port -> port > 0 && port + nodes - 1 <= LARGEST_PORT)
+        .filter(port -> port > 0 && port + nodes - 1 <= MAX_PORT)
         .filter(port -> others.stream().allMatch(other -> Math.abs(port - other) >= nodes))
         .filter(port -> IntStream.range(port, port + nodes).noneMatch(LocalNode::isTaken))
         .boxed()
@@ -272,11 +272,11 @@ public final class LocalCommand implements Callable<Integer> {
   }
 
   private void checkRange(String option, int first) {
-    if (first < 1 || first + nodes - 1 > LARGEST_PORT) {
+    if (first < 1 || first + nodes - 1 > MAX_PORT) {
       throw new ParameterException(
           spec.commandLine(),
           "%s %d: the %d ports from there on must be between 1 and %d"
-              .formatted(option, first, nodes, LARGEST_PORT));
+              .formatted(option, first, nodes, MAX_PORT));
     }
   }
 

@@ -57,7 +57,7 @@ final class LimitCheck implements ImportTarget {
   static ImportLimitsJson defaults() {
     Config reference = ConfigFactory.defaultReference();
     return new ImportLimitsJson(
-        reference.getBytes("memdi.limits.key"), Limits.LARGEST_VALUE, ClusterView.Node.LATEST);
+        reference.getBytes("memdi.limits.key"), Limits.MAX_VALUE_BYTES, ClusterView.Node.LATEST);
   }
 
   @Override

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * never quote it, since it may have a password.
  */
 final class RedisConfReader {
-  private static final int LARGEST_FILE = 16 << 20;
+  private static final int MAX_FILE = 16 << 20;
   private static final int MAX_FILES = 1000;
   private static final int DEEPEST_INCLUDE = 16;
 
@@ -105,7 +105,7 @@ final class RedisConfReader {
     }
     byte[] bytes;
     try (InputStream in = Files.newInputStream(file)) {
-      bytes = in.readNBytes(LARGEST_FILE + 1);
+      bytes = in.readNBytes(MAX_FILE + 1);
     }
     String text = new String(bytes, ISO_8859_1);
     if (text.startsWith("\u00ff\u00fe") || text.startsWith("\u00fe\u00ff")) {
@@ -113,7 +113,7 @@ final class RedisConfReader {
     } else if (bytes.length > 1 && (bytes[0] == 0) != (bytes[1] == 0)) {
       text = RedisSetup.raw(Bytes.utf8(new String(bytes, bytes[0] == 0 ? UTF_16BE : UTF_16LE)));
     }
-    if (bytes.length > LARGEST_FILE || text.contains("\0") || text.matches("(?s)\\*\\d+\r\n.*")) {
+    if (bytes.length > MAX_FILE || text.contains("\0") || text.matches("(?s)\\*\\d+\r\n.*")) {
       throw new ImportException(
           file + " is no redis.conf and no ACL file. To import keys, leave out --settings");
     }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 record RedisScan(RedisSource source, RedisConnection redis, RdbListener listener) {
   private static final int PAGE = 250;
   private static final long IN_FLIGHT_BYTES = 64 << 10;
-  private static final long LONGEST_READ_MILLIS = 86_400_000;
+  private static final long MAX_READ_MILLIS = 86_400_000;
   private static final int MAX_DATABASES = 1024; // a proxy may accept any SELECT
 
   private interface PageVisitor {
@@ -67,9 +67,7 @@ record RedisScan(RedisSource source, RedisConnection redis, RdbListener listener
     for (int left = keys.size(); left > 0; left--) {
       long ttl = CommandReplay.number(redis.in().reply().getFirst());
       deadlines.merge(
-          ttl == -1 || ttl > LONGEST_READ_MILLIS ? Long.MAX_VALUE : (now + ttl) / 1000,
-          1L,
-          Long::sum);
+          ttl == -1 || ttl > MAX_READ_MILLIS ? Long.MAX_VALUE : (now + ttl) / 1000, 1L, Long::sum);
     }
   }
 

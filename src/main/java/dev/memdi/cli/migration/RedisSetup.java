@@ -99,8 +99,8 @@ final class RedisSetup {
   private String hashed(String raw) {
     if (!raw.startsWith(">") && !raw.startsWith("<")) {
       return bytes(raw).utf8();
-    } else if (raw.length() - 1 > Secrets.LONGEST) {
-      warnings.add("memdi refuses a password of more than %d bytes".formatted(Secrets.LONGEST));
+    } else if (raw.length() - 1 > Secrets.MAX_BYTES) {
+      warnings.add("memdi refuses a password of more than %d bytes".formatted(Secrets.MAX_BYTES));
     } else if (raw.matches(".(\\$\\{.*}|\\$[A-Z_]+|\\{\\{.*)")) {
       warnings.add("a password looks like a variable of a template, and is taken as it is written");
     }

@@ -11,8 +11,8 @@ import java.util.List;
 
 /** Reads version 2 of the Redis protocol, and the RDB files within it. Not thread-safe. */
 final class RespInput extends InputStream {
-  private static final int LONGEST_LINE = 64 << 10;
-  private static final int LONGEST_ARGUMENT = 512 << 20;
+  private static final int MAX_LINE = 64 << 10;
+  private static final int MAX_ARGUMENT = 512 << 20;
   private static final int MAX_DEPTH = 16;
 
   /** An error reply. */
@@ -81,7 +81,7 @@ final class RespInput extends InputStream {
     for (int next = read(); next != '\n' || line.isEmpty(); next = read()) {
       if (next < 0) {
         throw new EOFException("it ends in the middle of a line");
-      } else if (line.length() == LONGEST_LINE) {
+      } else if (line.length() == MAX_LINE) {
         throw new IOException("a line has no end");
       } else if (next != '\r' && next != '\n') {
         line.append((char) next);
@@ -153,7 +153,7 @@ final class RespInput extends InputStream {
   }
 
   private Bytes bulk(String head) throws IOException {
-    byte[] bytes = readNBytes((int) number('$', head, 0, LONGEST_ARGUMENT)); // grows as they arrive
+    byte[] bytes = readNBytes((int) number('$', head, 0, MAX_ARGUMENT)); // grows as they arrive
     int first = read();
     int second = read();
     if (second < 0) {

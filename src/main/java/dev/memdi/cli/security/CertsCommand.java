@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
 public final class CertsCommand implements Callable<Integer> {
   private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._@-]{0,63}");
   private static final String CA = "ca";
-  private static final int LONGEST = 3650;
+  private static final int MAX_DAYS = 3650;
 
   @Spec private CommandSpec spec;
 
@@ -84,7 +84,8 @@ public final class CertsCommand implements Callable<Integer> {
     check(
         CertificateAuthority.isHost(nodeName),
         "--node-name %s: this is no DNS name".formatted(nodeName));
-    check(days >= 1 && days <= LONGEST, "--days %d: must be from 1 to %d".formatted(days, LONGEST));
+    check(
+        days >= 1 && days <= MAX_DAYS, "--days %d: must be from 1 to %d".formatted(days, MAX_DAYS));
     for (String user : clients) {
       checkName("--client", user);
       check(

@@ -30,7 +30,7 @@ public record PeerNote(Topic topic, int kind, long number, Bytes name, Bytes bod
   }
 
   /** The publishers of larger messages pause while a queue is full. */
-  public static final int LARGEST_UNPACED = 4096;
+  public static final int MAX_UNPACED = 4096;
 
   static final PeerNote PROBE = new PeerNote(Topic.PROBE, 0, 0, Bytes.EMPTY);
 
@@ -42,7 +42,7 @@ public record PeerNote(Topic topic, int kind, long number, Bytes name, Bytes bod
   }
 
   boolean isPaced() {
-    return topic == Topic.CHANNELS && body.length() > LARGEST_UNPACED;
+    return topic == Topic.CHANNELS && body.length() > MAX_UNPACED;
   }
 
   int size() {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RefCodec {
   private static final int REMEMBERED = 256;
-  private static final int LONGEST_SHOWN = 200;
+  private static final int MAX_SHOWN = 200;
 
   private record Written(ActorRef<?> ref, Bytes path) {}
 
@@ -57,7 +57,7 @@ public final class RefCodec {
   }
 
   private static MalformedBytesException notAPath(String path) {
-    String shown = path.length() > LONGEST_SHOWN ? path.substring(0, LONGEST_SHOWN) + "…" : path;
+    String shown = path.length() > MAX_SHOWN ? path.substring(0, MAX_SHOWN) + "…" : path;
     return new MalformedBytesException("not the path of an actor: '" + shown + "'");
   }
 

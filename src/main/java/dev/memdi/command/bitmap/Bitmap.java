@@ -23,7 +23,7 @@ final class Bitmap {
   /** A scan reads this many bytes first, and then twice as many each time. */
   private static final int FIRST_READ = 512;
 
-  private static final int LONGEST_READ = 64 << 10;
+  private static final int MAX_READ = 64 << 10;
 
   private final Keys keys;
   private final Key key;
@@ -110,7 +110,7 @@ final class Bitmap {
   long count(long from, long to) {
     long ones = 0;
     for (long start = from, end; start < to; start = end) {
-      end = Math.min(to, start + (long) Byte.SIZE * LONGEST_READ);
+      end = Math.min(to, start + (long) Byte.SIZE * MAX_READ);
       byte[] bytes = read(start, end);
       ByteBuffer words = ByteBuffer.wrap(bytes);
       long at = start % Byte.SIZE;
@@ -128,7 +128,7 @@ final class Bitmap {
     int step = FIRST_READ;
     for (long start = from, end; start < to; start = end) {
       end = Math.min(to, start + (long) Byte.SIZE * step);
-      step = Math.min(2 * step, LONGEST_READ);
+      step = Math.min(2 * step, MAX_READ);
       byte[] bytes = read(start, end);
       ByteBuffer words = ByteBuffer.wrap(bytes);
       long first = start % Byte.SIZE;

@@ -35,8 +35,8 @@ public final class HyperLogLog {
   private static final int MAX_SPARSE_BYTES = 3000;
 
   private static final int MAX_SPARSE_VALUE = 32;
-  private static final int LONGEST_SHORT_ZEROS = 64;
-  private static final int LONGEST_VALUES = 4;
+  private static final int MAX_SHORT_ZEROS = 64;
+  private static final int MAX_VALUES = 4;
 
   private static final Bytes EMPTY = empty();
 
@@ -146,7 +146,7 @@ public final class HyperLogLog {
       for (int next = 0; next < REGISTERS && runs.position() <= MAX_SPARSE_BYTES; ) {
         int start = next++;
         int value = get(start);
-        int end = value == 0 ? REGISTERS : Math.min(REGISTERS, start + LONGEST_VALUES);
+        int end = value == 0 ? REGISTERS : Math.min(REGISTERS, start + MAX_VALUES);
         while (next < end && get(next) == value) {
           next++;
         }
@@ -162,7 +162,7 @@ public final class HyperLogLog {
   private static void putRun(ByteBuffer runs, int value, int length) {
     if (value > 0) {
       runs.put((byte) (0x80 | ((value - 1) << 2) | (length - 1)));
-    } else if (length > LONGEST_SHORT_ZEROS) {
+    } else if (length > MAX_SHORT_ZEROS) {
       runs.putShort((short) (0x4000 | (length - 1)));
     } else {
       runs.put((byte) (length - 1));

@@ -30,7 +30,7 @@ public final class ObjectCommands {
           + " tracked. Please note that when switching between policies at"
           + " runtime LRU and LFU data will take some time to adjust.";
 
-  private static final int LONGEST_EMBEDDED = 44;
+  private static final int MAX_EMBEDDED = 44;
 
   private ObjectCommands() {}
 
@@ -81,7 +81,7 @@ public final class ObjectCommands {
     StringView string = keys.stringView(in.key(2));
     if (string == null) {
       return ReplyValue.NULL;
-    } else if (string.length() > LONGEST_EMBEDDED || !keys.allowsLargeData()) {
+    } else if (string.length() > MAX_EMBEDDED || !keys.allowsLargeData()) {
       return encodingOfLarge("string"); // in the writes of memdi 0.2, every string has it
     }
     Bytes value = Bytes.wrap(string.read(0, string.length()));

@@ -66,7 +66,7 @@ public enum ScriptCommand {
 
   public static final String NOT_BUSY = "NOTBUSY No scripts in execution right now.";
 
-  private static final int LONGEST_ARGUMENT = 16;
+  private static final int MAX_ARGUMENT = 16;
   private static final KeySpec DECLARED = KeySpec.counted(2, KeySpec.Access.READ_WRITE);
   private static final KeySpec DECLARED_READ = KeySpec.counted(2, KeySpec.Access.READ);
   private static final Map<String, ScriptCommand> NAMED = new LinkedHashMap<>();
@@ -168,7 +168,7 @@ public enum ScriptCommand {
   }
 
   private static String lower(List<Bytes> arguments, int at) {
-    return at >= arguments.size() || arguments.get(at).length() > LONGEST_ARGUMENT
+    return at >= arguments.size() || arguments.get(at).length() > MAX_ARGUMENT
         ? ""
         : Arguments.lower(arguments.get(at));
   }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Cursors {
   /** Lua prints 14 digits of a number, and some clients store cursors in a double. */
-  private static final long LARGEST = 99_999_999_999_999L;
+  private static final long MAX_CURSOR = 99_999_999_999_999L;
 
   /** The memory for a cursor besides its name. */
   private static final int OVERHEAD = 96;
@@ -98,7 +98,7 @@ public final class Cursors {
       long number;
       Bytes known;
       do {
-        number = random.nextLong(1, LARGEST);
+        number = random.nextLong(1, MAX_CURSOR);
         known = find(number);
       } while (known != null && !known.equals(name));
       change(new Entry(cache, number, name));

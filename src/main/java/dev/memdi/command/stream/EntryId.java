@@ -14,7 +14,7 @@ record EntryId(long millis, long sequence) {
   static final EntryId MIN = new EntryId(0, 0);
   static final EntryId MAX = new EntryId(-1, -1);
 
-  private static final int LONGEST = 127;
+  private static final int MAX_LENGTH = 127;
 
   /** Parses {@code 5-1} or {@code 5}, which is {@code 5-0}. */
   static EntryId of(Bytes argument) {
@@ -64,7 +64,7 @@ record EntryId(long millis, long sequence) {
 
   /** Parses a part of an argument; null if that is no ID. */
   static @Nullable EntryId parse(Bytes argument, int from, int to, long missingSequence) {
-    if (to - from > LONGEST) {
+    if (to - from > MAX_LENGTH) {
       return null;
     }
     String text = Arguments.latin1(argument);

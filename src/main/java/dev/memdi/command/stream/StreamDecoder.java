@@ -22,10 +22,10 @@ final class StreamDecoder {
 
   long number() {
     int first = Byte.toUnsignedInt(bytes[at++]);
-    if (first <= StreamEncoder.LARGEST_SHORT) {
+    if (first <= StreamEncoder.MAX_SHORT) {
       return first;
     }
-    int length = first - StreamEncoder.LARGEST_SHORT;
+    int length = first - StreamEncoder.MAX_SHORT;
     if (at + Long.BYTES <= bytes.length) {
       at += length;
       return (long) StreamEncoder.LONG.get(bytes, at - length) >>> (Long.SIZE - length * Byte.SIZE);

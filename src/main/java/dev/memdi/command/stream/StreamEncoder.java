@@ -14,7 +14,7 @@ import java.util.Arrays;
  * An ID is two numbers. A string is its length and its bytes.
  */
 final class StreamEncoder {
-  static final int LARGEST_SHORT = 247;
+  static final int MAX_SHORT = 247;
 
   static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -24,12 +24,12 @@ final class StreamEncoder {
 
   StreamEncoder number(long number) {
     reserve(1 + Long.BYTES);
-    if (number >= 0 && number <= LARGEST_SHORT) {
+    if (number >= 0 && number <= MAX_SHORT) {
       bytes[size++] = (byte) number;
       return this;
     }
     int length = Long.BYTES - Long.numberOfLeadingZeros(number) / Byte.SIZE;
-    bytes[size++] = (byte) (LARGEST_SHORT + length);
+    bytes[size++] = (byte) (MAX_SHORT + length);
     LONG.set(bytes, size, number << (Long.SIZE - length * Byte.SIZE));
     size += length;
     return this;

@@ -27,7 +27,7 @@ public record SnapshotName(String owner, long sequenceNr, long timestamp) {
       Comparator.comparingLong(SnapshotName::sequenceNr).thenComparingLong(SnapshotName::timestamp);
 
   private static final Pattern FORM = Pattern.compile("([a-z0-9._%~]+)-(\\d{1,19})-(\\d{1,19})");
-  private static final int LONGEST_OWNER = 160;
+  private static final int MAX_OWNER = 160;
   private static final int KEPT_OF_LONG_OWNERS = 100;
   private static final int DIGEST_BYTES = 16;
 
@@ -77,7 +77,7 @@ public record SnapshotName(String owner, long sequenceNr, long timestamp) {
         name.append('%').append(hex.toHexDigits(b));
       }
     }
-    if (name.length() <= LONGEST_OWNER) {
+    if (name.length() <= MAX_OWNER) {
       return name.toString();
     }
     name.setLength(KEPT_OF_LONG_OWNERS);

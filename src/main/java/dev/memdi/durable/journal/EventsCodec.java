@@ -23,7 +23,7 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** Encodes and decodes the events in the body of a record. Not thread-safe. */
 final class EventsCodec {
-  private static final int LARGEST_SCRATCH = 1 << 30;
+  private static final int MAX_SCRATCH = 1 << 30;
   private static final int KEPT_SCRATCH = 1 << 20;
 
   /** The events of one atomic write, encoded as the body of a record. */
@@ -53,7 +53,7 @@ final class EventsCodec {
   Encoded encode(AtomicWrite write) {
     List<PersistentRepr> events = CollectionConverters.asJava(write.payload());
     String id = write.persistenceId();
-    if (3L * id.length() + Frames.OVERHEAD > Frames.LONGEST_META) {
+    if (3L * id.length() + Frames.OVERHEAD > Frames.MAX_META) {
       throw new IllegalArgumentException(
           "a persistence id of %d characters is too long".formatted(id.length()));
     }
@@ -106,7 +106,7 @@ final class EventsCodec {
         serializer.toBinary(object, scratch);
         return scratch;
       } catch (BufferOverflowException e) {
-        if (scratch.capacity() >= LARGEST_SCRATCH) {
+        if (scratch.capacity() >= MAX_SCRATCH) {
           throw e;
         }
         scratch = ByteBuffer.allocate(2 * scratch.capacity());

@@ -21,7 +21,7 @@ final class Frames {
   static final int FIXED = 16;
 
   static final int ALIGNMENT = 8;
-  static final int LONGEST_META = 0xFFFF;
+  static final int MAX_META = 0xFFFF;
 
   /** The maximum that a record takes besides its body and the bytes of its persistence id. */
   static final int OVERHEAD = FIXED + 5 * 10 + ALIGNMENT;
@@ -49,7 +49,7 @@ final class Frames {
     out.putInt(0);
     putMeta(out, head);
     int metaLength = out.size() - start - FIXED;
-    if (metaLength > LONGEST_META) {
+    if (metaLength > MAX_META) {
       throw new IllegalArgumentException("a persistence id of " + metaLength + " bytes");
     }
     ByteBuffer fixed = ByteBuffer.wrap(out.array(), start, FIXED).slice();

@@ -28,7 +28,7 @@ final class ReadAheadWindow {
 
   /** The intact header at that offset, or null. */
   @Nullable RecordHeader head(long offset) throws IOException {
-    int at = locate(offset, Frames.FIXED + Frames.LONGEST_META);
+    int at = locate(offset, Frames.FIXED + Frames.MAX_META);
     return Frames.parse(bytes, at, length, salt, offset);
   }
 

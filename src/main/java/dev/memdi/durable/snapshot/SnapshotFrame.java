@@ -22,7 +22,7 @@ final class SnapshotFrame {
   static final int HEADER = 18;
 
   /** The largest frame; a larger snapshot has to come in chunks. */
-  static final int LARGEST = 1 << 30;
+  static final int MAX_BYTES = 1 << 30;
 
   static final byte KIND_ABOUT = 1;
   static final byte KIND_HEAD = 2;
@@ -70,10 +70,10 @@ final class SnapshotFrame {
    *     uncompressed.
    */
   static ByteBuffer encode(byte kind, int number, byte[] plain, int level, Buffer buffer) {
-    if (plain.length > LARGEST) {
+    if (plain.length > MAX_BYTES) {
       throw new IllegalArgumentException(
           "a snapshot of %d bytes in one piece is too large: above %d bytes it needs chunks"
-              .formatted(plain.length, LARGEST));
+              .formatted(plain.length, MAX_BYTES));
     }
     boolean compresses = level > 0 && Zstandard.isThere();
     int capacity = compresses ? (int) Zstd.compressBound(plain.length) : plain.length;

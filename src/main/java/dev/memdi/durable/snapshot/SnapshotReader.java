@@ -154,7 +154,7 @@ public final class SnapshotReader {
         header.stored() >= 0
             && header.plain() >= 0
             && header.stored() <= header.plain()
-            && header.plain() <= SnapshotFrame.LARGEST;
+            && header.plain() <= SnapshotFrame.MAX_BYTES;
     if (!possible || header.length() > size - position) {
       throw damaged(
           position,

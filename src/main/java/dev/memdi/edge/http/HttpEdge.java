@@ -273,7 +273,7 @@ public final class HttpEdge {
    */
   private static Config config(Config config, Limits limits) {
     // space for two keys with every byte escaped, a resume token, and the names of parameters
-    int target = 2 * 3 * limits.key() + WatchPositions.LONGEST_TOKEN + 1024;
+    int target = 2 * 3 * limits.key() + WatchPositions.MAX_TOKEN + 1024;
     Config relied =
         ConfigFactory.parseMap(
             Map.ofEntries(

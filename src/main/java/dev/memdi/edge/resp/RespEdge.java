@@ -123,7 +123,7 @@ public final class RespEdge {
       new WriteBufferWaterMark(64 * 1024, 128 * 1024);
 
   /** The maximum number of seconds that Linux accepts before the first keepalive probe. */
-  private static final int LONGEST_KEEPALIVE = 32_767;
+  private static final int MAX_KEEPALIVE = 32_767;
 
   private static final int KEEPALIVE_PROBES = 3;
 
@@ -402,7 +402,7 @@ public final class RespEdge {
   /** As in Redis, the probes together take as long as the silence before them. */
   private void keepAlive(ChannelConfig socket) {
     long seconds = backend.settings().node().resp().tcpKeepalive().toSeconds();
-    int idle = Math.clamp(seconds, 1, LONGEST_KEEPALIVE);
+    int idle = Math.clamp(seconds, 1, MAX_KEEPALIVE);
     int interval = Math.max(1, idle / KEEPALIVE_PROBES);
     if (socket instanceof EpollSocketChannelConfig epoll) {
       epoll.setTcpKeepIdle(idle).setTcpKeepIntvl(interval).setTcpKeepCnt(KEEPALIVE_PROBES);

@@ -36,7 +36,7 @@ public final class PartitionState {
   /** The size of the keys at which a message ends. */
   static final long MAX_BYTES = 128 << 10;
 
-  private static final long LARGEST_MESSAGE = 33 << 20;
+  private static final long MAX_MESSAGE = 33 << 20;
   private static final int ONE_BY_ONE = 100;
 
   /** The maximum number of keys that a page may delete from a storage engine in one step. */
@@ -293,7 +293,7 @@ public final class PartitionState {
   /** The present states of these keys. Has no items if they are too large for a message. */
   public Put statesOf(List<Key> keys) {
     List<Put.Item> items = keys.stream().map(key -> item(key, DotSet.NONE)).toList();
-    return new Put(versionVector, Put.bytes(items) > LARGEST_MESSAGE ? List.of() : items);
+    return new Put(versionVector, Put.bytes(items) > MAX_MESSAGE ? List.of() : items);
   }
 
   /** The present state of a key. */

@@ -14,7 +14,7 @@ final class VersionCache {
   private static final int SLOTS = 64;
 
   /** Larger values would take memory that no limit counts. */
-  private static final int LARGEST = 1 << 10;
+  private static final int MAX_ENTRY_BYTES = 1 << 10;
 
   private record Entry(Key key, List<Version> versions) {}
 
@@ -37,7 +37,7 @@ final class VersionCache {
     for (Version version : versions) {
       bytes += version.value().length();
     }
-    entries[slotOf(key)] = bytes <= LARGEST ? new Entry(key, List.copyOf(versions)) : null;
+    entries[slotOf(key)] = bytes <= MAX_ENTRY_BYTES ? new Entry(key, List.copyOf(versions)) : null;
   }
 
   void clear() {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record LocalReads(PublishedKeys keys, Clock clock, boolean showsSiblings) {
   /** The partition reads more than this, and stops at the limit for answers. */
-  private static final int LARGEST_DRAFT = 4 << 20;
+  private static final int MAX_DRAFT = 4 << 20;
 
   /**
    * The result of a quorum read, if enough other replicas have the same digest.
@@ -106,7 +106,7 @@ public record LocalReads(PublishedKeys keys, Clock clock, boolean showsSiblings)
     for (Key key : of) {
       List<Version> versions = versions(replica.table(), key);
       Result result = read(replica.table(), key, versions, withValues);
-      if (result == null || bytes > LARGEST_DRAFT) {
+      if (result == null || bytes > MAX_DRAFT) {
         return null;
       }
       bytes += SizeEstimate.of(result);

@@ -5,7 +5,7 @@ import dev.memdi.lua.LuaState;
 
 /** Walks through a format of {@code struct}. Sizes and byte order are those of x86-64. */
 final class StructFormat {
-  private static final int LARGEST_INTEGER = 32;
+  private static final int MAX_INTEGER = 32;
 
   private final LuaState lua;
   private final LuaArgs args;
@@ -40,8 +40,8 @@ final class StructFormat {
           case 'c' -> number(1);
           default -> 0;
         };
-    if (option != 'c' && size > LARGEST_INTEGER) {
-      throw lua.error("integral size " + size + " is larger than limit of " + LARGEST_INTEGER);
+    if (option != 'c' && size > MAX_INTEGER) {
+      throw lua.error("integral size " + size + " is larger than limit of " + MAX_INTEGER);
     }
     return true;
   }

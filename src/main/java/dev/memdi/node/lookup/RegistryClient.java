@@ -43,8 +43,8 @@ public final class RegistryClient implements NodeSource, AutoCloseable {
   /** Shorter than the time for which discovery trusts an answer. */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  private static final long LONGEST_ANSWER = 8 << 20;
-  private static final int LONGEST_QUOTE = 100;
+  private static final long MAX_ANSWER = 8 << 20;
+  private static final int MAX_QUOTE = 100;
   private static final String NO_REGISTRY =
       "does not answer like a registry of memdi (%s): check host and port in"
           + " memdi.cluster.registries";
@@ -178,8 +178,7 @@ public final class RegistryClient implements NodeSource, AutoCloseable {
     return CompletableFuture.supplyAsync( // sendAsync would complete in the common pool
         () -> {
           try {
-            return http()
-                .send(request, BodyHandlers.limiting(BodyHandlers.ofString(), LONGEST_ANSWER));
+            return http().send(request, BodyHandlers.limiting(BodyHandlers.ofString(), MAX_ANSWER));
           } catch (IOException | InterruptedException e) {
             throw new CompletionException(e);
           }
@@ -235,7 +234,7 @@ public final class RegistryClient implements NodeSource, AutoCloseable {
   private static String quote(String text) {
     String line = text.strip().replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]+", " ");
     return "\"%s\""
-        .formatted(line.length() > LONGEST_QUOTE ? line.substring(0, LONGEST_QUOTE) + "…" : line);
+        .formatted(line.length() > MAX_QUOTE ? line.substring(0, MAX_QUOTE) + "…" : line);
   }
 
   private static List<Throwable> causes(Throwable failure) {

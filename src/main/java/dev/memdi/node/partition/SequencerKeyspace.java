@@ -113,7 +113,7 @@ final class SequencerKeyspace implements Sequencer {
                     new Operation.Batch(List.of(), deletions),
                     Ack.QUORUM,
                     Consistency.LINEARIZABLE,
-                    RequestDefaults.LONGEST),
+                    RequestDefaults.MAX_TIMEOUT),
                 _ -> {}));
   }
 

@@ -15,7 +15,7 @@ public interface RevisionRules {
   long MAX_UNFLUSHED = 1 << 24;
 
   /** A leader that was cut off steps down long before. */
-  long LONGEST_SILENCE_MILLIS = 60_000;
+  long MAX_SILENCE_MILLIS = 60_000;
 
   /**
    * The last index that a term's first entry takes. The floor is the time in microseconds, which is
@@ -27,7 +27,7 @@ public interface RevisionRules {
    */
   default long termSkipsTo(long floor, long lastIndex, long silentMillis, boolean lossy) {
     long lost =
-        Math.min(silentMillis, LONGEST_SILENCE_MILLIS) * PER_MILLI + (lossy ? MAX_UNFLUSHED : 0);
+        Math.min(silentMillis, MAX_SILENCE_MILLIS) * PER_MILLI + (lossy ? MAX_UNFLUSHED : 0);
     return Math.min(Math.max(floor, lastIndex + lost), Revision.HIGHEST_FLOOR.index());
   }
 }

@@ -29,7 +29,7 @@ public final class LogRetention implements EntryRetention {
   private static final int MAX_DOUBLINGS = 3;
 
   /** Well below the time after which the balancer cancels a move without progress. */
-  private static final long LONGEST_WAIT_NANOS = TimeUnit.MINUTES.toNanos(5);
+  private static final long MAX_WAIT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   /** The bytes of the log that may be kept for a snapshot or a member. */
   private static final class Allowance {
@@ -126,7 +126,7 @@ public final class LogRetention implements EntryRetention {
       return true;
     }
     long kept = core.log().bytesAfter(ready.base().index());
-    if (waits && now - waitsSince < LONGEST_WAIT_NANOS && !caches.takeTurn(shard)) {
+    if (waits && now - waitsSince < MAX_WAIT_NANOS && !caches.takeTurn(shard)) {
       return kept <= caches.share().log().memoryLogBytes(); // a newer snapshot needs no log
     }
     if (!ready.equals(snapshot)) { // it stays stuck, so that writes do not wait at each attempt

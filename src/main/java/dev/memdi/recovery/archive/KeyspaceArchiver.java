@@ -29,8 +29,8 @@ public final class KeyspaceArchiver {
   public static final long MAX_SKEW_MILLIS = 60_000;
 
   private static final long FIRST_PAUSE = 500;
-  private static final long LONGEST_PAUSE = 10_000;
-  private static final long LONGEST_PAUSE_OF_BASES = 300_000;
+  private static final long MAX_PAUSE = 10_000;
+  private static final long MAX_PAUSE_OF_BASES = 300_000;
 
   /** With more segments waiting, the target is down or slow, and a base would fail. */
   private static final int MAX_WAITING = 2;
@@ -214,7 +214,7 @@ public final class KeyspaceArchiver {
   /** The cluster gave no point. Each attempt may pause it, so the next ones wait longer. */
   public void refused(long now) {
     awaitsBase = false;
-    pointAt = now + pause(pointFailures++, LONGEST_PAUSE);
+    pointAt = now + pause(pointFailures++, MAX_PAUSE);
   }
 
   private static long pause(int failures, long longest) {
@@ -275,7 +275,7 @@ public final class KeyspaceArchiver {
 
   public void baseFailed(long now) {
     nextBase = null;
-    baseAt = now + pause(baseFailures++, LONGEST_PAUSE_OF_BASES);
+    baseAt = now + pause(baseFailures++, MAX_PAUSE_OF_BASES);
   }
 
   /**

@@ -50,7 +50,7 @@ final class Copier {
   /**
    * Rounds may never get short on a slow network. So the limit rises to this, by 10 ms a second.
    */
-  private static final long LONGEST_ROUND_MILLIS = 700;
+  private static final long MAX_ROUND_MILLIS = 700;
 
   private static final Duration BETWEEN_ROUNDS = Duration.ofMillis(20);
   private static final Duration WHILE_AWAITED = Duration.ofMillis(1);
@@ -359,7 +359,7 @@ final class Copier {
         streams.forEach((target, stream) -> positions.put(target, stream.applied()));
         copied = new Copied(capture.index(), capture.nextDeadline(), positions);
         long limit = SHORT_ROUND_MILLIS + (scope.millis() - scannedAt) / 100;
-        ready = steps <= 1 || scope.millis() - startedAt <= Math.min(limit, LONGEST_ROUND_MILLIS);
+        ready = steps <= 1 || scope.millis() - startedAt <= Math.min(limit, MAX_ROUND_MILLIS);
         readyAt = ready ? scope.millis() : readyAt;
       }
       answerWaiters();

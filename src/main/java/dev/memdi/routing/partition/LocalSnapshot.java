@@ -14,15 +14,15 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /**
  * A snapshot of a partition on this node. It is released when it is closed, after {@link #IDLE}
- * without a request, and after {@link #LONGEST}. Thread-safe.
+ * without a request, and after {@link #MAX_AGE}. Thread-safe.
  */
 final class LocalSnapshot implements ShardCopy {
   /** The maximum number of open snapshots, since each may grow to the size of the partition. */
   static final int MAX = 4;
 
   private static final Duration IDLE = Duration.ofSeconds(30);
-  private static final Duration LONGEST = Duration.ofHours(1);
-  private static final Duration LONGEST_IN_ENGINE = Duration.ofDays(1);
+  private static final Duration MAX_AGE = Duration.ofHours(1);
+  private static final Duration MAX_AGE_IN_ENGINE = Duration.ofDays(1);
 
   private final ActorSystem<?> system;
   private final Runnable whenClosed;
@@ -48,7 +48,7 @@ final class LocalSnapshot implements ShardCopy {
     this.copy = Optional.of(copy);
     this.system = system;
     this.whenClosed = whenClosed;
-    this.longest = closeAfter(copy.mayBlock() ? LONGEST_IN_ENGINE : LONGEST);
+    this.longest = closeAfter(copy.mayBlock() ? MAX_AGE_IN_ENGINE : MAX_AGE);
     this.idle = closeAfter(IDLE);
   }
 

@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class AggregateCursors implements Peers.Service {
   /** Lua prints 14 digits of a number, and some clients store cursors in a double. */
-  public static final long LARGEST_ID = 99_999_999_999_999L;
+  public static final long MAX_ID = 99_999_999_999_999L;
 
   /** The count that takes the whole cursor, to delete it. */
   public static final int DELETE = -1;

@@ -16,7 +16,7 @@ import java.util.StringJoiner;
  */
 public final class WatchPositions {
   /** In characters: the generation, and 18 digits and a dot for each shard. */
-  public static final int LONGEST_TOKEN = 10 + Keyspaces.MOST_SHARDS * (18 + 1);
+  public static final int MAX_TOKEN = 10 + Keyspaces.MOST_SHARDS * (18 + 1);
 
   private final ShardGeneration generation;
   private final long[] next;

@@ -15,8 +15,8 @@ import java.util.TreeMap;
  * cells would keep each overwritten value alive, and the collector would copy it at least once.
  */
 public final class ChangeRing {
-  private static final int SMALLEST_CHUNK = 512;
-  private static final int LARGEST_CHUNK = 256 << 10;
+  private static final int MIN_CHUNK = 512;
+  private static final int MAX_CHUNK = 256 << 10;
 
   /** A chunk has at most this fraction of the ring's size, so that a small ring wastes little. */
   private static final int CHUNKS = 16;
@@ -94,7 +94,7 @@ public final class ChangeRing {
   }
 
   private void beginChunk(int size) {
-    int usual = Math.clamp(Long.highestOneBit(chunkBytes / CHUNKS), SMALLEST_CHUNK, LARGEST_CHUNK);
+    int usual = Math.clamp(Long.highestOneBit(chunkBytes / CHUNKS), MIN_CHUNK, MAX_CHUNK);
     int wanted = Math.max(size, usual); // with equal chunks, one spare is enough
     last = spare.length >= wanted && spare.length / 2 <= wanted ? spare : new byte[wanted];
     lastUsed = 0;

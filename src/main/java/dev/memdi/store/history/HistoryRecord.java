@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HistoryRecord {
   /** Larger values cost less by reference, and are too few to burden the collector. */
-  static final int LARGEST_COPY = 4096;
+  static final int MAX_COPY = 4096;
 
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
@@ -62,7 +62,7 @@ public final class HistoryRecord {
     if (change.isRemoval() || change.hasElements()) {
       return change.isRemoval() ? REMOVAL : change.isInPieces() ? PIECES : COLLECTION;
     }
-    return change.length() > LARGEST_COPY ? LARGE : COPIED;
+    return change.length() > MAX_COPY ? LARGE : COPIED;
   }
 
   private static boolean hasCopy(byte kind) {

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("cluster")
 @Tag("long")
 class RoundTripTest {
-  private static final int LONGEST_KEY = 64 << 10;
+  private static final int MAX_KEY = 64 << 10;
   private static final List<String> LEADERLESS = List.of("carts", "lists");
   private static final String SETTINGS =
       """
@@ -165,7 +165,7 @@ class RoundTripTest {
 
   private void fill(RespNode source, String keyspace, long seed) throws IOException {
     try (RawRespClient client = client(source, keyspace)) {
-      var _ = RandomState.write(client, seed, 200, LONGEST_KEY);
+      var _ = RandomState.write(client, seed, 200, MAX_KEY);
       client.call("SELECT", "0");
       assertThat(client.call("SET", "last", "write")).isEqualTo("+OK");
       states.put(keyspace, KeyspaceState.read(client));

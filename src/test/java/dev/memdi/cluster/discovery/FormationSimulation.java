@@ -32,7 +32,7 @@ final class FormationSimulation {
   private static final Duration STEADY = Duration.ofSeconds(5);
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  private static final Duration LONGEST_LAG = Duration.ofSeconds(15);
+  private static final Duration MAX_LAG = Duration.ofSeconds(15);
 
   private record Event(Duration at, long number, Runnable action) {}
 
@@ -185,7 +185,7 @@ final class FormationSimulation {
     private int joinRequest;
 
     /** How old the answers of its name service are. */
-    private final Duration lag = random(LONGEST_LAG);
+    private final Duration lag = random(MAX_LAG);
 
     Node(Address address, FormerCluster former) {
       this.address = address;
@@ -205,7 +205,7 @@ final class FormationSimulation {
         search = search();
         started = now;
         noteRunning();
-        Duration reading = random.nextInt(8) == 0 ? random(LONGEST_LAG) : Duration.ZERO;
+        Duration reading = random.nextInt(8) == 0 ? random(MAX_LAG) : Duration.ZERO;
         after(reading, inThisLife(() -> search.remembers(former)));
         inThisLife(this::report).run();
         inThisLife(this::round).run();

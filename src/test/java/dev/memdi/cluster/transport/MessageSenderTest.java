@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MessageSenderTest {
   private static final int MIB = 1024 * 1024;
-  private static final int LARGEST_ORDINARY = 192 * 1024;
+  private static final int MAX_ORDINARY = 192 * 1024;
   private static final Duration LONG = Duration.ofSeconds(30);
 
   private static final Config CONFIG =
@@ -158,12 +158,12 @@ class MessageSenderTest {
   @Test
   void onlyALargeMessageGoesAsAParcel() {
     ActorRef<Answers> to = there.receiverSeenFrom(here);
-    Answers small = answers(LARGEST_ORDINARY);
-    Answers large = answers(LARGEST_ORDINARY + 1);
+    Answers small = answers(MAX_ORDINARY);
+    Answers large = answers(MAX_ORDINARY + 1);
 
-    here.post.send(to, small, LARGEST_ORDINARY);
+    here.post.send(to, small, MAX_ORDINARY);
     assertThat(there.receiver.receiveMessage(LONG)).isEqualTo(small);
-    here.post.send(to, large, LARGEST_ORDINARY + 1);
+    here.post.send(to, large, MAX_ORDINARY + 1);
     assertThat(there.receiver.receiveMessage(LONG)).isEqualTo(large);
 
     assertThat(there.nextParcel()).as("the first parcel").isEqualTo(large);

@@ -290,7 +290,7 @@ class PromisesTest {
     assertThat(a.values(KEY)).isEqualTo(b.values(KEY));
   }
 
-  private static final int LARGEST_FRAME = 36 << 20; // memdi-pekko.conf
+  private static final int MAX_FRAME = 36 << 20; // memdi-pekko.conf
 
   /**
    * A larger message is dropped. No replica would ever get the key, or the others in the message.
@@ -308,7 +308,7 @@ class PromisesTest {
     a.written(); // lost
     for (int i = 0; i < 10; i++) { // as the partition does each 500 ms
       Put put = a.state.lackedBy(b.state.versionVector(), b.state.openHash(), 500).orElseThrow();
-      if (put.bytes() < LARGEST_FRAME) {
+      if (put.bytes() < MAX_FRAME) {
         b.state.merge(put);
       }
     }
@@ -323,7 +323,7 @@ class PromisesTest {
       keys.add(Key.utf8("key" + i));
       a.execute(Operation.Set.of(keys.getLast(), Bytes.wrap(new byte[1 << 20])));
     }
-    assertThat(a.state.statesOf(keys).bytes()).isLessThan(LARGEST_FRAME);
+    assertThat(a.state.statesOf(keys).bytes()).isLessThan(MAX_FRAME);
   }
 
   /** A third node is down, so the removed part of the counter is kept for a long time. */

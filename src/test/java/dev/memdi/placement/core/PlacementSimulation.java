@@ -20,7 +20,7 @@ final class PlacementSimulation {
   static final long COPIED_EACH_SECOND = 64L << 20;
   private static final int LATEST_PLAN_SECONDS = 20;
   private static final long REST_MILLIS = 12 * 60_000;
-  private static final long LONGEST_MILLIS = 6 * 3_600_000;
+  private static final long MAX_MILLIS = 6 * 3_600_000;
 
   final Random random;
   final PlacementBug bug;
@@ -220,7 +220,7 @@ final class PlacementSimulation {
     while (now - changedAt < REST_MILLIS) {
       second();
       PlacementCheck.EACH_RUN_COMES_TO_REST.that(
-          now - from < LONGEST_MILLIS, "%d moves, at last %s", decisions.size(), balancer.last);
+          now - from < MAX_MILLIS, "%d moves, at last %s", decisions.size(), balancer.last);
     }
     deposed = Optional.empty();
     return (changedAt - from) / 1_000;

@@ -73,7 +73,7 @@ class ChangeRingTest {
     long deadline = random.nextBoolean() ? StoredValue.NO_DEADLINE : random.nextInt(1000);
     int length =
         random.nextInt(10) == 0
-            ? HistoryRecord.LARGEST_COPY + random.nextInt(-1, 3)
+            ? HistoryRecord.MAX_COPY + random.nextInt(-1, 3)
             : random.nextInt(200);
     StoredValue change =
         switch (random.nextInt(5)) {

@@ -29,7 +29,7 @@ public final class CallFailure extends RuntimeException {
    * Messages may quote a request. Clients reset a call whose trailers exceed 8 KiB, and a character
    * takes up to 9 bytes there.
    */
-  private static final int LONGEST_MESSAGE = 700;
+  private static final int MAX_MESSAGE = 700;
 
   private final Code code;
   private final @Nullable String revision;
@@ -41,8 +41,8 @@ public final class CallFailure extends RuntimeException {
   }
 
   private static String shortened(String text) {
-    int half = LONGEST_MESSAGE / 2;
-    return text.length() <= LONGEST_MESSAGE
+    int half = MAX_MESSAGE / 2;
+    return text.length() <= MAX_MESSAGE
         ? text
         : text.substring(0, half) + "..." + text.substring(text.length() - half);
   }

@@ -39,7 +39,7 @@ public record GrpcCall(
     Executor executor,
     @Nullable Deadline deadline) {
   private static final Duration MIN_PATIENCE = Duration.ofSeconds(5);
-  private static final long LONGEST_MARGIN_MILLIS = 250;
+  private static final long MAX_MARGIN_MILLIS = 250;
 
   public Limits limits() {
     return settings.limits();
@@ -64,7 +64,7 @@ public record GrpcCall(
       return settings.get().requests().timeout();
     }
     long left = beforeTheEnd(deadline.timeRemaining(TimeUnit.MILLISECONDS));
-    return Duration.ofMillis(Math.clamp(left, 1, RequestDefaults.LONGEST.toMillis()));
+    return Duration.ofMillis(Math.clamp(left, 1, RequestDefaults.MAX_TIMEOUT.toMillis()));
   }
 
   public boolean hasDeadline() {
@@ -72,7 +72,7 @@ public record GrpcCall(
   }
 
   private static long beforeTheEnd(long millis) {
-    return millis - Math.min(millis / 5, LONGEST_MARGIN_MILLIS);
+    return millis - Math.min(millis / 5, MAX_MARGIN_MILLIS);
   }
 
   /** How long an administrative answer may take. A short default timeout does not apply to it. */

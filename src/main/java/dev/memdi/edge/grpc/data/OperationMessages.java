@@ -100,7 +100,7 @@ public final class OperationMessages {
   private static Expiry ttl(com.google.protobuf.Duration ttl) {
     long seconds = ttl.getSeconds();
     int nanos = ttl.getNanos();
-    Duration longest = RequestDefaults.LONGEST_TTL;
+    Duration longest = RequestDefaults.MAX_TTL;
     if (seconds >= 0 && seconds <= longest.toSeconds() && nanos >= 0 && nanos < 1_000_000_000) {
       long millis = seconds * 1000 + nanos / 1_000_000;
       if (millis >= 1 && millis <= longest.toMillis()) {

@@ -24,7 +24,7 @@ final class RequestBytes extends ServerStreamTracer {
    */
   private static final long OVERDRAFT = 16 << 20;
 
-  private static final int LARGEST_PROBE = 1024;
+  private static final int MAX_PROBE = 1024;
 
   private final GrpcBackend backend;
   private final AtomicLong ofAllCalls;
@@ -85,11 +85,11 @@ final class RequestBytes extends ServerStreamTracer {
     }
     bytes += more;
     if (isProbe) {
-      if (bytes > LARGEST_PROBE) {
+      if (bytes > MAX_PROBE) {
         refuse.accept(
             CallFailure.refused(
                 Status.Code.RESOURCE_EXHAUSTED,
-                "a health check is over the limit of " + LARGEST_PROBE + " bytes"));
+                "a health check is over the limit of " + MAX_PROBE + " bytes"));
       }
       return;
     }

@@ -22,8 +22,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Routes through which nodes report themselves and find each other. */
 public final class RegistryRoutes {
-  private static final int LONGEST_NAME = 255;
-  private static final int LONGEST_BODY = 4096;
+  private static final int MAX_NAME = 255;
+  private static final int MAX_BODY = 4096;
 
   private RegistryRoutes() {}
 
@@ -46,7 +46,7 @@ public final class RegistryRoutes {
   private static CompletionStage<HttpResponse> report(RequestContext context) {
     return context
         .body()
-        .read("the report", LONGEST_BODY)
+        .read("the report", MAX_BODY)
         .thenApply(body -> {
           NodeRegistry.Entry entry =
               entry(
@@ -66,19 +66,19 @@ public final class RegistryRoutes {
     Optional<String> cluster = fields.optionalText("cluster");
     String clusterName = fields.optionalText("clusterName").orElse("");
     fields.end();
-    if (name.isEmpty() || name.length() > LONGEST_NAME) {
-      throw fields.wrong("name", "must have 1 to " + LONGEST_NAME + " characters");
+    if (name.isEmpty() || name.length() > MAX_NAME) {
+      throw fields.wrong("name", "must have 1 to " + MAX_NAME + " characters");
     }
-    if (cluster.filter(given -> given.length() > LONGEST_NAME).isPresent()) {
-      throw fields.wrong("cluster", "has more than " + LONGEST_NAME + " characters");
+    if (cluster.filter(given -> given.length() > MAX_NAME).isPresent()) {
+      throw fields.wrong("cluster", "has more than " + MAX_NAME + " characters");
     }
-    if (clusterName.length() > LONGEST_NAME) {
-      throw fields.wrong("clusterName", "has more than " + LONGEST_NAME + " characters");
+    if (clusterName.length() > MAX_NAME) {
+      throw fields.wrong("clusterName", "has more than " + MAX_NAME + " characters");
     }
     String written = host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host;
     Address address =
         Address.parse(written + ":" + port)
-            .filter(given -> host.length() <= LONGEST_NAME)
+            .filter(given -> host.length() <= MAX_NAME)
             .orElseThrow(() ->
                 Rejection.invalid(
                     "'%s:%d' is not the address of a node: give its host and its port"

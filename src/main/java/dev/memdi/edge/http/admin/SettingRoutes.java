@@ -22,7 +22,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 /** Routes for the settings that are changed for the whole cluster while it runs. */
 public final class SettingRoutes {
   private static final String TEMPLATE = "/cluster/settings/{key}";
-  private static final int LONGEST_VALUE = 1024;
+  private static final int MAX_VALUE = 1024;
 
   private SettingRoutes() {}
 
@@ -40,7 +40,7 @@ public final class SettingRoutes {
   private static CompletionStage<HttpResponse> put(RequestContext context) {
     return context
         .body()
-        .read("the value", LONGEST_VALUE)
+        .read("the value", MAX_VALUE)
         .thenApply(body -> Optional.of(value(context.path().text(), body, context)))
         .thenCompose(value -> AdminRoute.respond(context, _ -> change(context, value)));
   }

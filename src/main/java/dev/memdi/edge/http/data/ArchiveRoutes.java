@@ -27,7 +27,7 @@ import org.apache.pekko.util.ByteString;
 
 /** The routes that {@code memdi archive} uses. {@link FeedCodec} has the formats of the bodies. */
 public final class ArchiveRoutes {
-  private static final int LARGEST_REQUEST = 1 << 20;
+  private static final int MAX_REQUEST = 1 << 20;
   private static final String RELEASE =
       Objects.requireNonNullElse(
           ArchiveRoutes.class.getPackage().getImplementationVersion(), "unknown");
@@ -50,7 +50,7 @@ public final class ArchiveRoutes {
     String cluster = cluster(context);
     return context
         .body()
-        .read("the body", LARGEST_REQUEST)
+        .read("the body", MAX_REQUEST)
         .thenCompose(body -> LogFeed.read(router, cluster, request(body)))
         .thenApply(answer ->
             stream(Source.range(0, answer.pages().size()).map(n -> FeedCodec.record(answer, n))));

@@ -42,7 +42,7 @@ public final class ScanRoutes {
   }
 
   /** A pattern is short, since a match may take the product of its length and the key's. */
-  private static final int LONGEST_PATTERN = 256;
+  private static final int MAX_PATTERN = 256;
 
   private static final List<String> TYPES =
       Stream.concat(
@@ -113,10 +113,10 @@ public final class ScanRoutes {
           "type, sizes and largest can't be combined with count=true or show=values");
     }
     Optional<Bytes> pattern = context.bytes("match");
-    if (pattern.isPresent() && (isCount(context) || pattern.get().length() > LONGEST_PATTERN)) {
+    if (pattern.isPresent() && (isCount(context) || pattern.get().length() > MAX_PATTERN)) {
       throw Rejection.invalid(
           "match takes at most %d bytes, and can't be combined with count=true"
-              .formatted(LONGEST_PATTERN));
+              .formatted(MAX_PATTERN));
     }
     return isCount(context) ? count(context, prefix) : scan(context, prefix, pattern.map(Glob::of));
   }

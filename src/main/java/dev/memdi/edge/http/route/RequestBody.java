@@ -111,7 +111,7 @@ public final class RequestBody {
         entity
             .withoutSizeLimit()
             .getDataBytes()
-            .completionTimeout(RequestDefaults.LONGEST)
+            .completionTimeout(RequestDefaults.MAX_TIMEOUT)
             .runWith(Sink.fold(gathered, Gathered::add), backend.system())
             .handleAsync(
                 (all, failure) -> {
@@ -144,7 +144,7 @@ public final class RequestBody {
     return cause instanceof TimeoutException
         ? new Rejection(
             ProblemType.BODY_TIMEOUT,
-            "the body did not arrive within " + RequestDefaults.LONGEST.toSeconds() + "s")
+            "the body did not arrive within " + RequestDefaults.MAX_TIMEOUT.toSeconds() + "s")
         : Rejection.invalid("the body is incomplete: " + cause.getMessage());
   }
 

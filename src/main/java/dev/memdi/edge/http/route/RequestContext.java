@@ -42,7 +42,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  */
 public final class RequestContext {
   private static final Duration MIN_PATIENCE = Duration.ofSeconds(5);
-  private static final Duration LONGEST_MARGIN = Duration.ofSeconds(1);
+  private static final Duration MAX_MARGIN = Duration.ofSeconds(1);
 
   private final HttpRequest request;
   private final RequestTarget target;
@@ -275,8 +275,8 @@ public final class RequestContext {
   private static Duration duration(String name, String text) {
     return Durations.parse(text)
         .map(duration -> duration.truncatedTo(ChronoUnit.MILLIS))
-        .filter(duration ->
-            duration.isPositive() && duration.compareTo(RequestDefaults.LONGEST_TTL) <= 0)
+        .filter(
+            duration -> duration.isPositive() && duration.compareTo(RequestDefaults.MAX_TTL) <= 0)
         .orElseThrow(() ->
             Rejection.invalid(
                 "%s: '%s' is not a duration of at least 1ms with a unit, such as 250ms, 30s or 1h30m"
@@ -291,7 +291,7 @@ public final class RequestContext {
   private Optional<Duration> timeout() {
     return duration("timeout")
         .map(asked ->
-            asked.compareTo(RequestDefaults.LONGEST) > 0 ? RequestDefaults.LONGEST : asked);
+            asked.compareTo(RequestDefaults.MAX_TIMEOUT) > 0 ? RequestDefaults.MAX_TIMEOUT : asked);
   }
 
   /** The value of a parameter by its name in lower case, or {@code standard} if it is missing. */
@@ -325,7 +325,7 @@ public final class RequestContext {
    */
   public Administration commands() {
     Duration patience = sending().patience;
-    Duration margin = Collections.min(List.of(patience.dividedBy(5), LONGEST_MARGIN));
+    Duration margin = Collections.min(List.of(patience.dividedBy(5), MAX_MARGIN));
     return node.administration().within(patience.minus(margin));
   }
 

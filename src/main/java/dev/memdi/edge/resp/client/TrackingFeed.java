@@ -25,10 +25,10 @@ import java.util.stream.Stream;
  */
 final class TrackingFeed {
   /** The ticks for which the feed may be behind the leader. */
-  private static final int LONGEST_LAG = 6;
+  private static final int MAX_LAG = 6;
 
   /** The ticks within which even a poll without changes is answered. */
-  private static final int LONGEST_POLL = 120;
+  private static final int MAX_POLL = 120;
 
   private static final long UNKNOWN = Long.MAX_VALUE;
 
@@ -59,7 +59,7 @@ final class TrackingFeed {
             .limit(1)
             .toList();
     Operation revision = new Operation.UnchangedSince(any, Revision.NONE);
-    Duration timeout = Duration.ofMillis(LONGEST_LAG * TrackingTable.TICK_MILLIS);
+    Duration timeout = Duration.ofMillis(MAX_LAG * TrackingTable.TICK_MILLIS);
     this.probe = new Request(revision, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
   }
 
@@ -119,14 +119,14 @@ final class TrackingFeed {
     if (next > target) {
       movedAt = ticks;
       confirm();
-    } else if (ticks - currentAt >= LONGEST_LAG) {
+    } else if (ticks - currentAt >= MAX_LAG) {
       table.invalidateAll(false);
       begun.complete(null);
       currentAt = ticks;
       probe();
     } else if (target == UNKNOWN) {
       probe();
-    } else if (isStill() && ticks - movedAt < LONGEST_POLL) {
+    } else if (isStill() && ticks - movedAt < MAX_POLL) {
       long wanted = target;
       router.changes(shard, Bytes.EMPTY, 0, now -> table.after(0, () -> compare(now, wanted)));
     }

@@ -11,7 +11,7 @@ final class InputBuffer {
   private static final byte[] NONE = {};
 
   /** The longest array that every JVM supports. */
-  private static final int LONGEST = Integer.MAX_VALUE - 8;
+  private static final int MAX_ARRAY = Integer.MAX_VALUE - 8;
 
   private static final int SLACK = 1024;
 
@@ -51,7 +51,9 @@ final class InputBuffer {
     int kept = length();
     long needed = (long) kept + length;
     byte[] target =
-        !lent && needed <= array.length / 2 ? array : new byte[(int) Math.min(2 * needed, LONGEST)];
+        !lent && needed <= array.length / 2
+            ? array
+            : new byte[(int) Math.min(2 * needed, MAX_ARRAY)];
     System.arraycopy(array, from, target, 0, kept);
     array = target;
     lent = false;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplyWriter {
   private static final int SMALL = 256;
-  private static final int LONGEST_NUMBER = 20;
+  private static final int MAX_NUMBER = 20;
   private static final byte[] OK = {'+', 'O', 'K', '\r', '\n'};
   private static final byte[] TEXT = {'t', 'x', 't'};
 
@@ -349,7 +349,7 @@ public final class ReplyWriter {
       line(kind, Long.toString(number));
       return;
     }
-    makeSpace(LONGEST_NUMBER);
+    makeSpace(MAX_NUMBER);
     array[length++] = (byte) kind;
     int digits = 1;
     for (long rest = number; rest > 9; rest /= 10) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class RequestParser {
-  private static final int LONGEST_LINE = 64 * 1024;
+  private static final int MAX_LINE = 64 * 1024;
 
   /** A longer argument is gathered in an array of its own, which saves copies of it. */
   private static final int LARGE_ARGUMENT = 1 << 20;
@@ -31,7 +31,7 @@ final class RequestParser {
 
   private static final int FEW_ARGUMENTS = 1024;
   private static final byte[] NO_BYTES = {};
-  private static final int LONGEST_IN_REDIS = 512 << 20;
+  private static final int MAX_BULK_IN_REDIS = 512 << 20;
   private static final int USUAL_ARGUMENTS = 8;
   private static final int USUAL_DIGITS = 5;
   private static final int NONE = -1;
@@ -278,7 +278,7 @@ final class RequestParser {
       }
       long length = number(in.array, in.from + 1, withoutReturn(in, end));
       in.from = end + 1;
-      if (length < 0 || length > LONGEST_IN_REDIS) {
+      if (length < 0 || length > MAX_BULK_IN_REDIS) {
         throw new ProtocolException("invalid bulk length");
       }
       if (length > UNAUTHENTICATED_BULK && isUnauthenticated.getAsBoolean()) {
@@ -334,14 +334,14 @@ final class RequestParser {
   /** The position of the next line feed; {@link #NONE} if it has not arrived. */
   private int endOfLine(InputBuffer in, String tooLong) throws ProtocolException {
     byte[] array = in.array;
-    int until = Math.min(in.to, in.from + LONGEST_LINE);
+    int until = Math.min(in.to, in.from + MAX_LINE);
     for (int at = in.from + searched; at < until; at++) {
       if (array[at] == '\n') {
         searched = 0;
         return at;
       }
     }
-    if (until - in.from == LONGEST_LINE) {
+    if (until - in.from == MAX_LINE) {
       throw new ProtocolException(tooLong);
     }
     searched = until - in.from;

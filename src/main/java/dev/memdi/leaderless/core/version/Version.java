@@ -25,7 +25,7 @@ public record Version(
   /** A stamp is a hybrid timestamp: milliseconds, and a count with this many bits. */
   private static final int COUNT_BITS = 22;
 
-  private static final int LONGEST_NUMBER = 20;
+  private static final int MAX_NUMBER = 20;
 
   /**
    * Last write wins among concurrent versions. Only the causal context decides what a write
@@ -126,7 +126,7 @@ public record Version(
 
   /** The value, if it is a signed 64-bit integer in decimal. */
   public Optional<Long> number() {
-    if (value.isEmpty() || value.length() > LONGEST_NUMBER) {
+    if (value.isEmpty() || value.length() > MAX_NUMBER) {
       return Optional.empty();
     }
     String text = value.utf8();

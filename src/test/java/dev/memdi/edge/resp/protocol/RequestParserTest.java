@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @AddLifecycleHook(FewerTries.class)
 class RequestParserTest {
-  private static final int LONGEST_BULK = 1000;
-  private static final long LONGEST_REQUEST = 5000;
+  private static final int MAX_BULK = 1000;
+  private static final long MAX_REQUEST = 5000;
 
   @Test
   void arraysAndLinesMayFollowEachOther() throws Exception {
@@ -160,7 +160,7 @@ class RequestParserTest {
         write(whole, "\r\n");
       }
     }
-    RequestParser parser = new RequestParser(() -> LONGEST_BULK, Long.MAX_VALUE, () -> false);
+    RequestParser parser = new RequestParser(() -> MAX_BULK, Long.MAX_VALUE, () -> false);
     List<List<byte[]>> parsed = new ArrayList<>();
     InputBuffer there = new InputBuffer();
     while (whole.isReadable()) {
@@ -178,7 +178,7 @@ class RequestParserTest {
     ByteBuf in = Unpooled.buffer();
     write(in, List.of("", "*", "*3\r\n$", "\"").get(kind));
     in.writeBytes(bytes);
-    RequestParser parser = new RequestParser(() -> LONGEST_BULK, LONGEST_REQUEST, () -> false);
+    RequestParser parser = new RequestParser(() -> MAX_BULK, MAX_REQUEST, () -> false);
     InputBuffer there = new InputBuffer();
     there.append(in);
     int left = there.length();
@@ -201,7 +201,7 @@ class RequestParserTest {
       int arguments = 1 + random.nextInt(12);
       text.append("*" + arguments + "\r\n");
       for (int i = 0; i < arguments; i++) {
-        int length = random.nextInt(4) == 0 ? random.nextInt(LONGEST_BULK + 50) : random.nextInt(3);
+        int length = random.nextInt(4) == 0 ? random.nextInt(MAX_BULK + 50) : random.nextInt(3);
         text.append("$" + length + "\r\n" + "1".repeat(length) + "\r\n");
       }
     }
@@ -220,7 +220,7 @@ class RequestParserTest {
   private static List<Object> meaning(String text, int piece, boolean stranger) {
     ByteBuf whole = Unpooled.buffer();
     write(whole, text);
-    RequestParser parser = new RequestParser(() -> LONGEST_BULK, 2 * LONGEST_BULK, () -> stranger);
+    RequestParser parser = new RequestParser(() -> MAX_BULK, 2 * MAX_BULK, () -> stranger);
     InputBuffer there = new InputBuffer();
     List<Object> found = new ArrayList<>();
     try {
@@ -241,7 +241,7 @@ class RequestParserTest {
     write(in, text);
     InputBuffer there = new InputBuffer();
     there.append(in);
-    RequestParser parser = new RequestParser(() -> LONGEST_BULK, LONGEST_REQUEST, () -> false);
+    RequestParser parser = new RequestParser(() -> MAX_BULK, MAX_REQUEST, () -> false);
     List<List<String>> parsed = new ArrayList<>();
     for (WireRequest next = parser.next(there); next != null; next = parser.next(there)) {
       parsed.add(next.words().stream().map(Arguments::latin1).toList());

@@ -199,7 +199,7 @@ public final class MemdiCommands {
     return requests.stream()
         .filter(NumberedRequest.class::isInstance)
         .mapToLong(write -> ((NumberedRequest) write).asked().request().timeout().toMillis())
-        .map(millis -> Math.min(millis, RequestDefaults.LONGEST.toMillis()))
+        .map(millis -> Math.min(millis, RequestDefaults.MAX_TIMEOUT.toMillis()))
         .min()
         .orElse(0);
   }

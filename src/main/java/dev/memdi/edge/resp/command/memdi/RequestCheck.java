@@ -116,8 +116,8 @@ record RequestCheck(Limits limits) {
           default -> request.operation();
         };
     Duration timeout =
-        request.timeout().compareTo(RequestDefaults.LONGEST) > 0
-            ? RequestDefaults.LONGEST
+        request.timeout().compareTo(RequestDefaults.MAX_TIMEOUT) > 0
+            ? RequestDefaults.MAX_TIMEOUT
             : request.timeout();
     return request.of(operation).within(timeout);
   }

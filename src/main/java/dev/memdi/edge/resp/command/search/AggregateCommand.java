@@ -104,7 +104,7 @@ final class AggregateCommand {
           Integer.MAX_VALUE,
           result -> rows(result.total(), result.rows(), version));
     }
-    long id = 1 + Math.floorMod(call.seed(), AggregateCursors.LARGEST_ID);
+    long id = 1 + Math.floorMod(call.seed(), AggregateCursors.MAX_ID);
     boolean isPaged = aggregation.endsAfter(paging.count(), Optional.empty());
     return scan(
         aggregation,

@@ -75,7 +75,7 @@ public final class SentinelPort {
    */
   private static final int MAX_SUBSCRIPTIONS = 64;
 
-  private static final int LONGEST_CHANNEL = 256;
+  private static final int MAX_CHANNEL = 256;
 
   private SentinelPort() {}
 
@@ -164,10 +164,10 @@ public final class SentinelPort {
     ClientChannels channels = call.client().channels();
     long added = names.stream().filter(name -> !channels.names(kind).contains(name)).count();
     if (channels.countFor(kind) + added > MAX_SUBSCRIPTIONS
-        || names.stream().anyMatch(name -> name.length() > LONGEST_CHANNEL)) {
+        || names.stream().anyMatch(name -> name.length() > MAX_CHANNEL)) {
       throw new CommandException(
           "ERR the Sentinel port allows %d subscriptions of %d bytes: use the Redis port"
-              .formatted(MAX_SUBSCRIPTIONS, LONGEST_CHANNEL));
+              .formatted(MAX_SUBSCRIPTIONS, MAX_CHANNEL));
     }
     List<Reply> replies = new ArrayList<>();
     for (Bytes name : names) {
