@@ -66,12 +66,6 @@ def primary_port(system):
     return system.resp + (primary(system) if isinstance(system, Memdi) else 0)
 
 
-def has_ended_warm_up(node):
-    with open(node.log) as log:
-        since_start = log.read().rpartition("is ready after")[2]
-    return any(text in since_start for text in ("warmed up", "warm-up has ended", "warm-up failed", "no warm-up"))
-
-
 def resident_mib(system):
     """Of its largest process."""
     def of(process):
@@ -105,8 +99,6 @@ def bullmq(system, warm_seconds=1):
 
 def cluster(client, memdi, valkey, first_seconds, args):
     found = summary("first 20 s", [first_seconds[memdi]], [first_seconds[valkey]])
-    if not args.node_warm_up:  # it would take CPU time from Valkey
-        wait("the warm-up", lambda: all(map(has_ended_warm_up, memdi.nodes)), 660)
     found |= compare("fixed rate", memdi, valkey, args.rounds, lambda it: client.run(it, "mix", 5, FIXED_RATE))
     for work in WORKS:
         found |= compare(work, memdi, valkey, args.rounds, lambda it: client.run(it, work, 1.5))
@@ -118,7 +110,7 @@ def cluster(client, memdi, valkey, first_seconds, args):
     return found | compare("BullMQ", memdi, valkey, 3, bullmq)
 
 
-def restarts(client, memdi, args):
+def restarts(client, memdi):
     """Each step has a client of its own. It gives the seconds until the p99 stays good, or None if it never does."""
     rate, found = client.run(memdi, "mix", 5)["per_second"] // 3, []
 
@@ -141,12 +133,8 @@ def restarts(client, memdi, args):
             wait("the restarted node", lambda: whole(memdi.nodes), 600)
 
     last = primary(memdi)
-    others = ((last + 1) % 3, (last + 2) % 3)
-    for number in others:
+    for number in ((last + 1) % 3, (last + 2) % 3, last):
         step("restart", number, signal.SIGTERM, 45)
-    if not args.node_warm_up:  # as docs/upgrades.md advises
-        wait("a warm successor", lambda: any(has_ended_warm_up(memdi.nodes[it]) for it in others), 660)
-    step("restart", last, signal.SIGTERM, 45)
     step("kill", primary(memdi), signal.SIGKILL, 30)
     return {"restarts": {"per_second": rate, "steps": found}}
 
@@ -170,10 +158,10 @@ def of_three_nodes(folder, parts, running, args):
     if parts & {"cluster", "restarts"}:
         memdi = prepared(started(Memdi(folder, ["--warm-up", args.node_warm_up] * bool(args.node_warm_up)), running))
         found |= cluster(client, memdi, valkey, first_seconds, args) if "cluster" in parts else {}
-        found |= restarts(client, memdi, args) if "restarts" in parts else {}
+        found |= restarts(client, memdi) if "restarts" in parts else {}
         end(memdi)
     if "shards" in parts:
-        memdi = started(Memdi(folder, [*EIGHT_SHARDS, "--warm-up", "0s"], number=1), running)
+        memdi = started(Memdi(folder, EIGHT_SHARDS, number=1), running)
         client.prepare(memdi, args.warm)
         found |= compare("mix with eight shards", memdi, valkey, args.rounds, lambda it: client.run(it, "mix", 1.5))
     return found

@@ -132,7 +132,7 @@ def main():
     args = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="documents-") as folder:
         systems = [OneMemdi(folder, ["--data", os.path.join(folder, "data"), "--engine", args.engine,
-                                     "--set", "memdi.cluster.durability=async", "--warm-up", "0s"])]
+                                     "--set", "memdi.cluster.durability=async"])]
         try:
             systems.append(Kvrocks(folder, cache_mib=256, sync=False))
             for system in systems:

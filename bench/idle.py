@@ -116,7 +116,7 @@ def main():
         os.environ["MEMDI_JAVA_OPTS"] = " ".join(args.java)
     options = ["--in-memory"] if args.in_memory else []
     options += ["--config", args.config] if args.config else []
-    options += [word for s in ["memdi.node.warm-up=0s", *args.set] for word in ("--set", s)]
+    options += [word for s in args.set for word in ("--set", s)]
     folder = tempfile.mkdtemp(prefix="memdi-idle-")
     clusters, found = {}, {}
     try:

@@ -26,7 +26,6 @@ from loads import redis_benchmark
 from systems import Memdi, OneMemdi, Redis, end
 
 DIMENSIONS, NEAREST, RECALL, QUERIES = 768, 10, 0.95, 500
-NO_WARM_UP = ["--warm-up", "0s"]
 AIMS = {"writes outside an index / without": ("at least", 0.98), "writes inside an index / without": ("at least", 0.5),
         "write and search / write and read": ("under", 3), "search among 100,000 / 10,000": ("under", 2),
         "aggregation of 200,000 / 20,000": ("under", 12), "write beside 1,000 indexes / 1": ("under", 1.2),
@@ -92,7 +91,7 @@ def millis(action):
 
 
 def writes(folder, _):
-    with running(Memdi(folder, NO_WARM_UP)) as system:
+    with running(Memdi(folder)) as system:
         server, requests = Server(system, cpu=False), 30000
 
         def rate(index):
@@ -119,7 +118,7 @@ def writes(folder, _):
 
 
 def tags(folder, _):
-    with running(OneMemdi(folder, NO_WARM_UP)) as system:
+    with running(OneMemdi(folder)) as system:
         server = Server(system, cpu=False)
 
         def searches(name, size):
@@ -133,7 +132,7 @@ def tags(folder, _):
 
 
 def scaling(folder, _):
-    with running(OneMemdi(folder, NO_WARM_UP)) as system:
+    with running(OneMemdi(folder)) as system:
         server = Server(system, cpu=True)
 
         def cpu(commands, pipelined=False):
@@ -226,7 +225,7 @@ def vectors(folder, args):
     with contextlib.ExitStack() as stack:
         stores = [Neighbours("Redis", stack.enter_context(running(Redis8(folder, append_only=False))))]
         for number, shards in enumerate(args.shards.split(",")):
-            node = OneMemdi(folder, [*NO_WARM_UP, "--set", "memdi.cluster.shards=" + shards], number, heap=4096)
+            node = OneMemdi(folder, ["--set", "memdi.cluster.shards=" + shards], number, heap=4096)
             stores.append(Neighbours("shards=" + shards, stack.enter_context(running(node))))
         with ThreadPoolExecutor() as pool:
             loads = list(pool.map(lambda store: store.load(points), stores))

@@ -224,7 +224,6 @@
               <excludeResources>true</excludeResources>
               <includes>dev/memdi/*.java,dev/memdi/api/**,dev/memdi/client/**,dev/memdi/jcache/**</includes>
               <excludes>
-                <exclude>dev/memdi/BackgroundWarmUp.java</exclude>
                 <exclude>dev/memdi/CannotStartException.java</exclude>
                 <exclude>dev/memdi/Main.java</exclude>
                 <exclude>dev/memdi/Memdi.java</exclude>
@@ -258,7 +257,6 @@
                 <sourceFileInclude>dev/memdi/jcache/*.java</sourceFileInclude>
               </sourceFileIncludes>
               <sourceFileExcludes>
-                <sourceFileExclude>dev/memdi/BackgroundWarmUp.java</sourceFileExclude>
                 <sourceFileExclude>dev/memdi/CannotStartException.java</sourceFileExclude>
                 <sourceFileExclude>dev/memdi/Main.java</sourceFileExclude>
                 <sourceFileExclude>dev/memdi/Memdi.java</sourceFileExclude>

@@ -36,7 +36,6 @@ final class MemdiProcess {
     command.add(JAVA.toString());
     command.add(USUAL_OPTIONS);
     command.addAll(SMALL);
-    command.add("-Dmemdi.node.warm-up=0s"); // also for tests that raise the heap
     command.addAll(StartCache.options());
     command.addAll(jvmOptions);
     command.addAll(List.of("-cp", JAR + File.pathSeparator + tests(), mainClass));

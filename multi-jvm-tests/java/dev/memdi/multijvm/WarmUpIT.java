@@ -16,7 +16,7 @@ class WarmUpIT {
   @Test
   void trainingRunLeavesNoKeysNoFilesAndNoLogLines() throws Exception {
     Path temporary = Files.createDirectory(folder.resolve("temporary"));
-    try (WarmingNode node = new WarmingNode(folder, temporary, "1s")) {
+    try (WarmingNode node = new WarmingNode(folder, temporary)) {
       node.awaitReadiness();
 
       assertThat(node.log()).contains("warming up for 1000 ms", "warmed up after");
@@ -28,7 +28,7 @@ class WarmUpIT {
 
   @Test
   void nodeStartsAlsoIfTheTrainingRunFails() throws Exception {
-    try (WarmingNode node = new WarmingNode(folder, folder.resolve("missing"), "1s")) {
+    try (WarmingNode node = new WarmingNode(folder, folder.resolve("missing"))) {
       node.awaitReadiness();
 
       assertThat(node.log()).contains("the warm-up failed");

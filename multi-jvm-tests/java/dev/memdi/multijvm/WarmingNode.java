@@ -12,14 +12,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A node process that was started with {@code --warm-up}. */
+/** A node process that was started with {@code --warm-up 1s}. */
 final class WarmingNode implements AutoCloseable {
   private final int http = Ports.free();
   private final Path folder;
   private final Process node;
 
   /** A training run that inherited the system property would use the node's journal. */
-  WarmingNode(Path folder, Path temporary, String warmUp) throws IOException {
+  WarmingNode(Path folder, Path temporary) throws IOException {
     this.folder = folder;
     Path data = folder.resolve("data");
     List<String> options =
@@ -29,8 +29,7 @@ final class WarmingNode implements AutoCloseable {
             "-Djava.io.tmpdir=" + temporary,
             "-Dmemdi-journal.directory=" + data);
     String arguments =
-        "node --stop-with-parent --set memdi.cluster.expect=1 --resp 127.0.0.1:0 --warm-up "
-            + warmUp
+        "node --stop-with-parent --set memdi.cluster.expect=1 --resp 127.0.0.1:0 --warm-up 1s"
             + " --http 127.0.0.1:%d --cluster 127.0.0.1:%d --data %s";
     node =
         MemdiProcess.of(options, List.of(arguments.formatted(http, Ports.free(), data).split(" ")))
@@ -42,12 +41,6 @@ final class WarmingNode implements AutoCloseable {
     Await.until(
         "the node",
         () -> Await.unless(get("/health/ready").contains("\"ready\""), "its log is: " + log()));
-  }
-
-  /** Closes its standard input, and returns its exit code. */
-  int stop() throws IOException, InterruptedException {
-    node.getOutputStream().close();
-    return node.waitFor();
   }
 
   @Override

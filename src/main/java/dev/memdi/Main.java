@@ -40,7 +40,6 @@ import dev.memdi.node.startup.ConfigurationCheck;
 import dev.memdi.node.startup.InitialAccess;
 import dev.memdi.node.startup.PreflightChecks;
 import dev.memdi.node.startup.WarmUp;
-import dev.memdi.node.startup.WarmUpPace;
 import dev.memdi.node.storage.LogInspection;
 import dev.memdi.node.storage.StoppedNodes;
 import java.io.IOException;
@@ -105,17 +104,13 @@ public final class Main implements Runnable {
     Config whole = InitialAccess.prepare(config, System.getenv());
     PreflightChecks.check(whole);
     Settings settings = Settings.from(whole);
-    boolean isWarm =
-        WarmUp.before(
-            settings,
-            (durability, time) ->
-                new TrainingCluster(Main::startForTraining, durability).run(time));
+    WarmUp.before(
+        settings,
+        (durability, time) -> new TrainingCluster(Main::startForTraining, durability).run(time));
     if (settings.node().grpc().enabled()) {
       GrpcLog.forward();
     }
-    Memdi node = Memdi.start(whole);
-    process.limitStopOf(node.system());
-    BackgroundWarmUp.start(node, settings.node(), isWarm);
+    process.limitStopOf(Memdi.start(whole).system());
   }
 
   private static void startRegistry(Config config) {
@@ -212,10 +207,7 @@ public final class Main implements Runnable {
             .addSubcommand(new UserCommand())
             .addSubcommand(new LogCommand(LogInspection::inspect))
             .addSubcommand(new VersionCommand())
-            .addSubcommand(
-                new RehearseCommand(
-                    Main::startForTraining,
-                    () -> BackgroundWarmUp.train(new WarmUpPace(), () -> false))));
+            .addSubcommand(new RehearseCommand(Main::startForTraining)));
   }
 
   private static CommandLine prepared(CommandLine memdi) {

@@ -27,7 +27,6 @@ import dev.memdi.metrics.StatusBoard;
 import dev.memdi.node.NodeGuardian;
 import dev.memdi.node.NodeStart;
 import dev.memdi.node.OwnDrain;
-import dev.memdi.node.catalog.CatalogActors;
 import dev.memdi.node.embedded.EmbeddedBackend;
 import dev.memdi.node.embedded.GatewayConnector;
 import dev.memdi.node.embedded.PendingWatchPolls;
@@ -110,7 +109,6 @@ public final class Memdi implements Extension {
   private final Channels channels;
   private final LeaderDirectory placement;
   private final StatusBoard board;
-  private final Optional<CatalogActors> catalogActors;
   private final Map<String, Optional<InetSocketAddress>> served = new TreeMap<>();
   private final StartupLog startupLog;
   private final PrometheusMeterRegistry meters =
@@ -180,7 +178,6 @@ public final class Memdi implements Extension {
     LeaderlessMeters.start(system, routers, meters);
     this.channels = parts.channels();
     this.placement = parts.leaders();
-    this.catalogActors = parts.catalog();
   }
 
   private static ExtensionId<Memdi> id(SafetyRules safety, StoreRules storeRules) {
@@ -427,10 +424,6 @@ public final class Memdi implements Extension {
   /** The address at which other nodes reach this one, as {@code host:port}. */
   public String address() {
     return Members.address(Cluster.get(system).selfMember()).toString();
-  }
-
-  CatalogActors catalog() {
-    return catalogActors.orElseThrow();
   }
 
   public ActorSystem<?> system() {

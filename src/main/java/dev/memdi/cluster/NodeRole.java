@@ -133,24 +133,6 @@ public record NodeRole(
         .filter(text -> !text.isEmpty());
   }
 
-  /** The view of a cluster that has only this node. */
-  public ClusterView aloneAt(String address) {
-    return new ClusterView(
-        List.of(
-            new ClusterView.Node(
-                id,
-                address,
-                http,
-                resp,
-                true,
-                false,
-                memory,
-                false,
-                level,
-                holdsData,
-                commandMemory)));
-  }
-
   /** The value for {@code pekko.cluster.roles}. */
   public String encode() {
     return "memdi/%016x/%s/%s/%s%s%s"

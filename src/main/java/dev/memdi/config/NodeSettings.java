@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * @param zone the node's failure domain, such as a rack; empty if that is not known
  * @param holdsData false if the node serves requests, but never has a replica
  * @param clientMemory the bytes for the replies, messages and open transactions of all clients
- * @param warmUp the length of the training run before a server starts; empty for {@code auto}
+ * @param warmUp the length of the training run before a server starts
  * @param enabled whether an application's extension starts the node
  * @param drainOnStop how long that node may move its replicas away when the application stops
  */
@@ -27,7 +27,7 @@ public record NodeSettings(
     RespReplica respReplica,
     Grpc grpc,
     long clientMemory,
-    Optional<Duration> warmUp,
+    Duration warmUp,
     boolean enabled,
     Duration drainOnStop) {
   private static final Duration MAX_WARM_UP = Duration.ofMinutes(1);
@@ -300,7 +300,7 @@ public record NodeSettings(
         reader
             .bytesOrShare("memdi.node.client-memory", "the heap")
             .of(Runtime.getRuntime().maxMemory()),
-        reader.durationOrAuto("memdi.node.warm-up"),
+        reader.durationOrAuto("memdi.node.warm-up").orElse(Duration.ZERO),
         reader.flag("memdi.node.enabled"),
         reader.duration("memdi.node.drain-on-stop"));
   }
@@ -342,11 +342,10 @@ public record NodeSettings(
         "must be the directory for this node's data, because memdi.cluster.durability or that of a"
             + " keyspace is not memory",
         "memdi.cluster.durability");
-    Duration training = warmUp.orElse(Duration.ZERO);
     problems.expect(
-        !training.isNegative() && training.compareTo(MAX_WARM_UP) <= 0,
+        !warmUp.isNegative() && warmUp.compareTo(MAX_WARM_UP) <= 0,
         "memdi.node.warm-up",
-        training,
+        warmUp,
         "must be from 0 to 60 seconds");
     problems.expect(
         holdsData || joinsOthers(cluster),

@@ -10,7 +10,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.DuplexChannel;
+import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
@@ -38,7 +38,7 @@ final class IoLoopGroup extends MultiThreadIoEventLoopGroup {
 
     @Override
     public ChannelFuture register(Channel channel) {
-      if (channel instanceof DuplexChannel) {
+      if (channel instanceof SocketChannel) {
         channel.config().setAllocator(LoggingAllocator.INSTANCE);
       }
       return super.register(channel);

@@ -27,12 +27,10 @@ public final class LoopExecutor extends ExecutorServiceConfigurator {
   private static final int MAX_OWN_THREADS = 4;
 
   private final int threads;
-  private final String namePrefix;
 
   /** Called by Pekko with the configuration of the dispatcher. */
   public LoopExecutor(Config config, DispatcherPrerequisites prerequisites) {
     super(config, prerequisites);
-    namePrefix = config.hasPath("name-prefix") ? config.getString("name-prefix") : "";
     int configured = config.getInt("threads");
     threads =
         configured > 0 ? configured : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
@@ -81,7 +79,7 @@ public final class LoopExecutor extends ExecutorServiceConfigurator {
     return new ExecutorServiceFactory() {
       @Override
       public ExecutorService createExecutorService() {
-        return new EventLoops(threads, namePrefix + id, errorHandler(ofSystem));
+        return new EventLoops(threads, id, errorHandler(ofSystem));
       }
     };
   }

@@ -23,9 +23,6 @@ import java.util.Locale;
  * </pre>
  */
 final class PrimaryEntry {
-  /** The kind of a note whose sender has warmed up. Earlier releases ignore the kind. */
-  static final int FROM_WARM_NODE = 1;
-
   private static final Key KEY = Key.utf8("primary");
   private static final String GATHERED = "primary";
 
@@ -66,11 +63,10 @@ final class PrimaryEntry {
     return catalog.setIfUnchanged(KEY, entry, List.of(ClusterCatalog.recording(change)));
   }
 
-  /** The message that passes a record on to another node. */
-  static PeerNote note(PrimaryRecord record, boolean isWarm) {
+  /** Passes a record on to another node. Receivers ignore the kind, which 0.4.0 may set to 1. */
+  static PeerNote note(PrimaryRecord record) {
     Bytes entry = with(CatalogEntry.EMPTY, record).toBytes();
-    return new PeerNote(
-        PeerNote.Topic.PRIMARY, isWarm ? FROM_WARM_NODE : 0, record.age(), Bytes.EMPTY, entry);
+    return new PeerNote(PeerNote.Topic.PRIMARY, 0, record.age(), Bytes.EMPTY, entry);
   }
 
   private static CatalogEntry with(CatalogEntry entry, PrimaryRecord record) {

@@ -56,12 +56,9 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
   /** That process has certainly ended. */
   public record Crashed(NodeId node) implements Command {}
 
-  /** This node has finished its warm-up. */
-  public record WarmedUp() implements Command {}
-
   private record Asked(Primary.HandOver request) implements Command {}
 
-  private record Heard(NodeId from, PrimaryRecord record, boolean isWarm) implements Command {}
+  private record Heard(NodeId from, PrimaryRecord record) implements Command {}
 
   private record Greet(NodeId node) implements Command {}
 
@@ -113,7 +110,6 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
   private long joinedAt;
   private boolean isInformed; // the cached catalog of an earlier run may name a former primary
   private boolean leads;
-  private boolean isWarm;
   private boolean isWriting;
   private boolean hasFailed; // a write, since the last recheck
   private long needed; // the cached catalog must include this revision before the next write
@@ -142,9 +138,7 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
             new Peers.Service() {
               @Override
               public Bytes handle(NodeId from, PeerNote note) {
-                monitor.tell(
-                    new Heard(
-                        from, PrimaryEntry.read(note), note.kind() == PrimaryEntry.FROM_WARM_NODE));
+                monitor.tell(new Heard(from, PrimaryEntry.read(note)));
                 return Bytes.EMPTY;
               }
 
@@ -183,20 +177,9 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
       case LeaderChanged changed -> leads = changed.isThisNode();
       case Crashed(NodeId node) -> plan.crashed(node);
       case Asked(Primary.HandOver request) -> waiting.add(new Waiting(request, now()));
-      case Heard(NodeId from, PrimaryRecord record, boolean fromWarm) -> {
-        heard.put(from, record);
-        plan.setWarm(from, fromWarm);
-      }
-      case WarmedUp _ -> {
-        isWarm = true;
-        plan.setWarm(parts.peers().self(), true);
-        parts.peers().nodes().forEach(this::inform);
-      }
-      case Greet(NodeId node) -> inform(node);
-      case Forget(NodeId node) -> {
-        heard.remove(node);
-        plan.setWarm(node, false);
-      }
+      case Heard(NodeId from, PrimaryRecord record) -> heard.put(from, record);
+      case Greet(NodeId node) -> parts.peers().sendState(node, PrimaryEntry.note(plan.current()));
+      case Forget(NodeId node) -> heard.remove(node);
       case Recheck _ -> hasFailed = false;
       case Written(Outcome outcome) -> {
         isWriting = false;
@@ -232,12 +215,9 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
     sharingNodes = PrimaryEntry.sharingNodes(catalog);
     plan.drainingChanged(catalog.draining());
     if (learn(PrimaryEntry.read(catalog))) {
-      parts.peers().nodes().forEach(this::inform);
+      PeerNote news = PrimaryEntry.note(plan.current());
+      parts.peers().nodes().forEach(node -> parts.peers().sendState(node, news));
     }
-  }
-
-  private void inform(NodeId node) {
-    parts.peers().sendState(node, PrimaryEntry.note(plan.current(), isWarm));
   }
 
   /** A node that is not in the view may have the data of another cluster. */

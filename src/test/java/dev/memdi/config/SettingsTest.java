@@ -39,6 +39,13 @@ class SettingsTest {
   }
 
   @Test
+  void warmUpIsOffByDefaultAndWithAuto() {
+    for (String text : List.of("", "memdi.node.warm-up = auto")) {
+      assertEquals(Duration.ZERO, Settings.from(hocon(text)).node().warmUp());
+    }
+  }
+
+  @Test
   void warmUpIsRefusedIfItIsNegativeOrVeryLong() {
     for (String time : List.of("-1s", "61s")) {
       List<String> problems = problemsOf("memdi.node.warm-up = " + time);
@@ -93,7 +100,7 @@ class SettingsTest {
                     new NodeSettings.RespReplica(false, "127.0.0.1", 6380, Optional.empty()),
                     new NodeSettings.Grpc(false, "127.0.0.1", 50051, 10_000, 1024),
                     (long) (Runtime.getRuntime().maxMemory() * 0.1),
-                    Optional.empty(),
+                    Duration.ZERO,
                     true,
                     Duration.ZERO),
                 settings.node()),

@@ -81,25 +81,6 @@ class PrimarySimulationTest {
   }
 
   @Test
-  void handOverChoosesTheWarmNodeOverOneThatHasRunLonger() {
-    try (Run run = new Run(1, THREE, "auto")) {
-      SimNode former = run.primary();
-      SimNode warm = run.other(former);
-      warm.kill();
-      run.world.run(AFTER_KILL);
-      run.cluster.start(warm);
-      run.staysAfterReturn();
-      run.cluster.life(warm).orElseThrow().catalog().orElseThrow().warmedUp();
-      run.world.run(SETTLED);
-
-      var _ = run.at(former).handOver(former.name());
-
-      run.awaitSuccessor(former, Duration.ofSeconds(1));
-      assertThat(run.primary()).isSameAs(warm);
-    }
-  }
-
-  @Test
   void itIsNoticedIfLeadersStayAtABrokenLink() {
     try (Run run = new Run(1, THREE.with(STAYS_AT_BROKEN_LINK), "spread")) {
       assertThatThrownBy(() -> run.breakLinkOfLeader(0)).hasMessageContaining("every node serves");

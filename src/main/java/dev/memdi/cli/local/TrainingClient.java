@@ -6,11 +6,8 @@ import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.SocketChannel;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.util.List;
 
 /**
@@ -44,25 +41,19 @@ final class TrainingClient implements Closeable {
     }
   }
 
-  private final SocketAddress server;
-  private final SocketChannel socket;
+  private final Socket socket;
   private final InputStream in;
   private final List<Pipeline> pipelines;
   private int next;
   private int awaited;
   private Bytes lastBody = Bytes.EMPTY;
 
-  /** Connects. The client sends the pipelines in turn, again and again. */
-  TrainingClient(SocketAddress server, List<Pipeline> pipelines) throws IOException {
-    this.server = server;
-    this.socket = SocketChannel.open(server);
-    if (server instanceof InetSocketAddress) {
-      socket.socket().setTcpNoDelay(true);
-      socket.socket().setSoTimeout(PATIENCE_MILLIS);
-      this.in = new BufferedInputStream(socket.socket().getInputStream());
-    } else {
-      this.in = new BufferedInputStream(Channels.newInputStream(socket));
-    }
+  /** Connects to a port of this machine. The client sends the pipelines in turn, repeatedly. */
+  TrainingClient(int port, List<Pipeline> pipelines) throws IOException {
+    this.socket = new Socket(InetAddress.getLoopbackAddress(), port);
+    socket.setTcpNoDelay(true);
+    socket.setSoTimeout(PATIENCE_MILLIS);
+    this.in = new BufferedInputStream(socket.getInputStream());
     this.pipelines = pipelines;
   }
 
@@ -73,16 +64,11 @@ final class TrainingClient implements Closeable {
     return lastBody.utf8();
   }
 
-  /** Returns the number of requests. */
-  int sendNext() throws IOException {
+  void sendNext() throws IOException {
     Pipeline pipeline = pipelines.get(next);
     next = (next + 1) % pipelines.size();
-    ByteBuffer bytes = ByteBuffer.wrap(pipeline.bytes().array());
-    while (bytes.hasRemaining()) {
-      socket.write(bytes);
-    }
+    socket.getOutputStream().write(pipeline.bytes().array());
     awaited += pipeline.answers();
-    return pipeline.answers();
   }
 
   /**
@@ -109,7 +95,7 @@ final class TrainingClient implements Closeable {
         skipAnswer();
       }
     } else if (!line.startsWith("+") && !line.startsWith(":")) {
-      throw new IOException("%s returned %s".formatted(server, line));
+      throw new IOException("port %d returned %s".formatted(socket.getPort(), line));
     }
   }
 
@@ -127,7 +113,7 @@ final class TrainingClient implements Closeable {
     StringBuilder line = new StringBuilder();
     for (int next = in.read(); next != '\n'; next = in.read()) {
       if (next < 0) {
-        throw new EOFException("%s closed the connection".formatted(server));
+        throw new EOFException("port %d closed the connection".formatted(socket.getPort()));
       }
       if (next != '\r') {
         line.append((char) next);

@@ -3,9 +3,6 @@ package dev.memdi.cli.local;
 import dev.memdi.cli.local.TrainingClient.Pipeline;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,7 +15,7 @@ import java.util.stream.IntStream;
  * requests of applications, pipelines, and bursts of writes. One thread sends all of them, which
  * leaves CPU time for the JVM's compilers.
  */
-public final class TrainingLoad implements Closeable {
+final class TrainingLoad implements Closeable {
   private static final int KEYS = 4000;
   private static final int CONNECTIONS = 4;
   private static final int PIPELINE = 16;
@@ -79,17 +76,14 @@ public final class TrainingLoad implements Closeable {
   /** The steps of a round. The connections of a step send at the same time. */
   private final List<List<TrainingClient>> steps = new ArrayList<>();
 
-  private int next;
-
   /** Adds requests at the node with these ports. */
   void add(int http, int redis) throws IOException {
-    addRedis(loopback(redis));
-    addStep(List.of(open(loopback(http), overHttp())), 8);
-    var _ = open(loopback(http), List.of(Pipeline.ofRequest("GET", "/status", ""))).call();
+    addRedis(redis);
+    addStep(List.of(open(http, overHttp())), 8);
+    var _ = open(http, List.of(Pipeline.ofRequest("GET", "/status", ""))).call();
   }
 
-  /** Adds requests of the Redis protocol at that address. */
-  public void addRedis(SocketAddress redis) throws IOException {
+  private void addRedis(int redis) throws IOException {
     List<Pipeline> requests =
         IntStream.range(0, KEYS).mapToObj(TrainingLoad::request).map(Pipeline::ofCommands).toList();
     addStep(overRedis(redis, 1, requests), 8);
@@ -112,9 +106,9 @@ public final class TrainingLoad implements Closeable {
   /** Reshards the default keyspace under a light load. Waits for the switch, up to the timeout. */
   void reshard(int http, int shards, Duration timeout) throws IOException {
     String route = "/cluster/keyspaces/default/resharding?shards=" + shards;
-    var _ = open(loopback(http), List.of(Pipeline.ofRequest("PUT", route, ""))).call();
+    var _ = open(http, List.of(Pipeline.ofRequest("PUT", route, ""))).call();
     TrainingClient status =
-        open(loopback(http), List.of(Pipeline.ofRequest("GET", "/cluster/reshardings", "")));
+        open(http, List.of(Pipeline.ofRequest("GET", "/cluster/reshardings", "")));
     long begun = System.nanoTime();
     do {
       for (int i = 0; i < 8; i++) {
@@ -124,63 +118,48 @@ public final class TrainingLoad implements Closeable {
   }
 
   /**
-   * Continues the load for about that time, and returns the number of requests.
+   * Sends whole rounds for at least that time, so that even a slow machine sends each kind.
    *
    * @throws IOException if an answer was an error or did not come
    */
-  public long sendFor(Duration time) throws IOException {
-    long begun = System.nanoTime();
-    long sent = 0;
-    do {
-      sent += send(steps.get(next));
-      next = (next + 1) % steps.size();
-    } while (System.nanoTime() - begun < time.toNanos());
-    return sent;
-  }
-
-  /** Also completes the round, so that even a slow machine sends requests of each kind. */
   void sendRoundsFor(Duration time) throws IOException {
-    sendFor(time);
-    while (next != 0) {
-      sendFor(Duration.ZERO);
-    }
+    long begun = System.nanoTime();
+    do {
+      for (List<TrainingClient> step : steps) {
+        send(step);
+      }
+    } while (System.nanoTime() - begun < time.toNanos());
   }
 
-  private static int send(List<TrainingClient> clients) throws IOException {
-    int sent = 0;
+  private static void send(List<TrainingClient> clients) throws IOException {
     for (TrainingClient client : clients) {
-      sent += client.sendNext();
+      client.sendNext();
     }
     for (TrainingClient client : clients) {
       client.awaitAnswers();
     }
-    return sent;
   }
 
   private void addStep(List<TrainingClient> clients, int times) {
     steps.addAll(Collections.nCopies(times, clients));
   }
 
-  private static SocketAddress loopback(int port) {
-    return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-  }
-
   private static List<Pipeline> commands(String... commands) {
     return List.of(Pipeline.ofCommands(List.of(commands)));
   }
 
-  private List<TrainingClient> overRedis(
-      SocketAddress server, int connections, List<Pipeline> pipelines) throws IOException {
+  private List<TrainingClient> overRedis(int port, int connections, List<Pipeline> pipelines)
+      throws IOException {
     List<TrainingClient> clients = new ArrayList<>();
     int share = pipelines.size() / connections;
     for (int i = 0; i < connections; i++) {
-      clients.add(open(server, pipelines.subList(i * share, (i + 1) * share)));
+      clients.add(open(port, pipelines.subList(i * share, (i + 1) * share)));
     }
     return clients;
   }
 
-  private TrainingClient open(SocketAddress server, List<Pipeline> pipelines) throws IOException {
-    TrainingClient client = new TrainingClient(server, pipelines);
+  private TrainingClient open(int port, List<Pipeline> pipelines) throws IOException {
+    TrainingClient client = new TrainingClient(port, pipelines);
     opened.add(client);
     return client;
   }

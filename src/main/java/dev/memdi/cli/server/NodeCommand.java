@@ -175,8 +175,8 @@ public final class NodeCommand implements Callable<Integer> {
       names = "--warm-up",
       paramLabel = "TIME",
       description =
-          "auto (the default) warms up in the background, and 0s not at all. A time such as 10s is"
-              + " that of a training run before the node starts (memdi.node.warm-up).")
+          "The length of a training run before the node starts, such as 10s. With 0s (the default)"
+              + " or auto there is none (memdi.node.warm-up).")
   private Optional<String> warmUp = Optional.empty();
 
   @Option(

@@ -18,9 +18,6 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  * to the root of the other node's actors, which always exists.
  */
 public final class ActorLocator {
-  /** The address of a node whose actor system has no remoting. */
-  public static final String NO_REMOTING = "local:0";
-
   private final Relays relays;
   private final org.apache.pekko.actor.ActorSystem system;
   private final ActorRefResolver resolver;
@@ -39,8 +36,8 @@ public final class ActorLocator {
    * @param path starts with {@code /system} or {@code /user}
    */
   public <T> ActorRef<T> actorAt(String address, String path) {
-    String host = address.equals(NO_REMOTING) ? "" : "@" + address;
-    ActorRef<T> resolved = resolver.resolveActorRef("pekko://" + system.name() + host + path);
+    ActorRef<T> resolved =
+        resolver.resolveActorRef("pekko://" + system.name() + "@" + address + path);
     if (!resolved.path().address().hasGlobalScope()) {
       return resolved;
     }

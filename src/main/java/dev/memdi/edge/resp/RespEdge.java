@@ -17,7 +17,6 @@ import dev.memdi.config.OpenFiles;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.listen.Listeners;
 import dev.memdi.edge.listen.ProtocolCheck;
-import dev.memdi.edge.listen.SocketFile;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.Clients;
 import dev.memdi.edge.resp.client.LegacyPolls;
@@ -71,9 +70,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -229,11 +226,6 @@ public final class RespEdge {
     LocalConnections local = new LocalConnections(backend, node);
     var _ = system.getWhenTerminated().thenRun(local::stop);
     return local;
-  }
-
-  /** Accepts clients at a Unix domain socket, without TLS and without an orderly stop. */
-  public void listenAt(Path socket) throws IOException {
-    SocketFile.listen(socket, threads, channel -> accept(channel, backend));
   }
 
   /**

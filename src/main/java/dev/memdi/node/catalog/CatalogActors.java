@@ -300,11 +300,6 @@ public record CatalogActors(
     monitor.tell(new PrimaryMonitor.Crashed(node));
   }
 
-  /** Makes this node a preferred successor of the primary. */
-  public void warmedUp() {
-    monitor.tell(new PrimaryMonitor.WarmedUp());
-  }
-
   private void leaderChanged(boolean isThisNode) {
     monitor.tell(new PrimaryMonitor.LeaderChanged(isThisNode));
     writer.tell(new CatalogWriter.LeaderChanged(isThisNode));

@@ -8,26 +8,20 @@ import ch.qos.logback.core.spi.FilterReply;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
-/** Drops log lines of this process for a while, if it uses Logback. */
+/** Drops all log lines of this process for a while, if it uses Logback. */
 public final class LogSilence {
   private LogSilence() {}
 
-  /** Silences the threads whose names have that prefix. Returns what ends the silence. */
-  public static Runnable begin(String threadPrefix) {
-    return LogLevels.isLogback() ? Deny.install(threadPrefix) : () -> {};
+  /** Returns what ends the silence. */
+  public static Runnable begin() {
+    return LogLevels.isLogback() ? DenyAll.install() : () -> {};
   }
 
   /** A class of its own, because it can be loaded only if Logback is in the class path. */
-  private static final class Deny extends TurboFilter {
-    private final String threadPrefix;
-
-    Deny(String threadPrefix) {
-      this.threadPrefix = threadPrefix;
-    }
-
-    static Runnable install(String threadPrefix) {
+  private static final class DenyAll extends TurboFilter {
+    static Runnable install() {
       LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-      Deny filter = new Deny(threadPrefix);
+      DenyAll filter = new DenyAll();
       context.addTurboFilter(filter);
       return () -> context.getTurboFilterList().remove(filter);
     }
@@ -35,9 +29,7 @@ public final class LogSilence {
     @Override
     public FilterReply decide(
         Marker marker, Logger logger, Level level, String text, Object[] parts, Throwable cause) {
-      return Thread.currentThread().getName().startsWith(threadPrefix)
-          ? FilterReply.DENY
-          : FilterReply.NEUTRAL;
+      return FilterReply.DENY;
     }
   }
 }

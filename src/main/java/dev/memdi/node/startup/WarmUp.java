@@ -22,30 +22,28 @@ public final class WarmUp {
 
   private WarmUp() {}
 
-  /** Returns whether it has warmed up. A failure is logged: the node works without. */
-  public static boolean before(Settings node, Training training) {
-    Duration time = node.node().warmUp().orElse(Duration.ZERO);
+  /** Warms up if the settings ask for it. A failure is logged: the node works without. */
+  public static void before(Settings node, Training training) {
+    Duration time = node.node().warmUp();
     if (time.isZero()) {
-      return false;
+      return;
     }
     LOG.info("warming up for {} ms before this node starts (memdi.node.warm-up)", time.toMillis());
     long begun = System.nanoTime();
     try {
       runUnlogged(training, node.cluster().keyspaces().byDefault().durability(), time);
       LOG.info("warmed up after {} ms", Duration.ofNanos(System.nanoTime() - begun).toMillis());
-      return true;
     } catch (IOException | RuntimeException e) {
       LOG.warn("the warm-up failed, so this node is slower at first: {}", e.toString());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return false;
   }
 
   /** Operators would mistake the log lines of the training run for those of their node. */
   private static void runUnlogged(Training training, Durability durability, Duration time)
       throws IOException, InterruptedException {
-    Runnable resume = LogSilence.begin(/* threadPrefix= */ "");
+    Runnable resume = LogSilence.begin();
     try {
       training.run(durability, time);
     } finally {

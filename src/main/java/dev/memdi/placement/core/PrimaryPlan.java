@@ -26,12 +26,8 @@ public final class PrimaryPlan {
   /** If a primary is gone for this long, the catalog is taken to have no leader. */
   static final long ABANDONED_MILLIS = 6_000;
 
-  /** How long a warm node must have answered before it is preferred. */
-  static final long SETTLED_MILLIS = 10_000;
-
   private final NodeId self;
   private final Set<NodeId> crashed = new TreeSet<>();
-  private final Set<NodeId> warm = new TreeSet<>();
   private final Map<NodeId, Long> answersSince = new TreeMap<>();
   private ClusterView view = ClusterView.EMPTY;
   private SortedSet<String> draining = Collections.emptySortedSet();
@@ -53,15 +49,6 @@ public final class PrimaryPlan {
   /** That process has certainly ended. */
   public void crashed(NodeId node) {
     view.node(node).ifPresent(_ -> crashed.add(node));
-  }
-
-  /** Whether that process has finished its warm-up. It may not be in the view yet. */
-  public void setWarm(NodeId node, boolean isWarm) {
-    if (isWarm) {
-      warm.add(node);
-    } else {
-      warm.remove(node);
-    }
   }
 
   /** The names of the nodes that an operator drains or removes. */
@@ -218,21 +205,13 @@ public final class PrimaryPlan {
         .thenComparing(node -> !view.reach().hasBrokenLink(node.id().name()));
   }
 
-  private long answersFor(ClusterView.Node node) {
-    return now - answersSince.getOrDefault(node.id(), now);
-  }
-
-  /** A node that has just returned comes last, even a warm one, since it may be catching up. */
+  /** A node that has just returned comes last, since it may still be catching up. */
   private Optional<ClusterView.Node> best(Stream<ClusterView.Node> nodes, String named) {
-    // To a node that has just started itself, all others are new.
-    long settled =
-        Math.min(SETTLED_MILLIS, now - answersSince.getOrDefault(self, now) - PATIENCE_MILLIS);
     return nodes.max(
         fitness()
             .thenComparing(ClusterView.Node::holdsData)
             .thenComparing(node -> node.id().name().equals(named))
-            .thenComparing(node -> warm.contains(node.id()) && answersFor(node) >= settled)
-            .thenComparingLong(this::answersFor)
+            .thenComparingLong(node -> now - answersSince.getOrDefault(node.id(), now))
             .thenComparing(ClusterView.Node::id, Comparator.reverseOrder()));
   }
 }

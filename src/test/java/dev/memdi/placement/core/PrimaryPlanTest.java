@@ -64,26 +64,6 @@ class PrimaryPlanTest {
   }
 
   @Test
-  void warmNodeIsTheSuccessorUnlessItHasJustReturned() {
-    plan.setWarm(C, true);
-    assertThat(decides()).as("a cold primary stays").isEqualTo("a FIRST");
-    assertThat(successorOf("a")).isEqualTo("c");
-
-    plan.setWarm(C, false);
-    plan.setWarm(B, true);
-    sees(silent(B));
-    pass(PrimaryPlan.RECENT_MILLIS);
-    sees(Reach.WHOLE);
-    assertThat(successorOf("a")).isEqualTo("c");
-    pass(PrimaryPlan.SETTLED_MILLIS);
-    assertThat(successorOf("a")).isEqualTo("b");
-  }
-
-  private String successorOf(String name) {
-    return plan.handOver(true, name, Optional.empty()).orElseThrow().node();
-  }
-
-  @Test
   void primaryStaysWhileOtherNodesFail() {
     sees(silent(B));
     assertThat(decides()).isEqualTo("a FIRST");
