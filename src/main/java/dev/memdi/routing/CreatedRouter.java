@@ -12,7 +12,7 @@ public final class CreatedRouter extends ForwardingRouter {
   public static final Refusal NO_CATALOG =
       new Refusal.Unavailable("this node has no replica of the rebuilt catalog yet");
 
-  private record Present(Keyspace keyspace, Router router) {}
+  private record Present(Keyspace keyspace, NodeRouter router) {}
 
   private volatile Present present;
 
@@ -24,7 +24,7 @@ public final class CreatedRouter extends ForwardingRouter {
     if (router instanceof KeyspaceRouter generations) {
       generations.refuseAll(null); // it was dropped under another name if the keyspace is renamed
     }
-    return new Present(router.keyspace(), router);
+    return new Present(router.keyspace(), NodeRouter.of(router));
   }
 
   /** The keyspace has another quota. */
@@ -76,7 +76,7 @@ public final class CreatedRouter extends ForwardingRouter {
   }
 
   @Override
-  protected Router around(Router view) {
+  protected NodeRouter around(NodeRouter view) {
     return keyspace().isLeaderless() ? this : view;
   }
 }

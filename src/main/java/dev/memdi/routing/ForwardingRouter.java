@@ -34,30 +34,36 @@ import org.jspecify.annotations.Nullable;
  * that it forgot.
  */
 public abstract class ForwardingRouter extends NodeRouter {
-  /** The router that takes the next call. */
+  /** The router that takes the next call. If it has only the API, it has one generation. */
   protected abstract Router delegate();
 
   /** This wrapper around a view of its delegate. */
-  protected abstract Router around(Router view);
+  protected abstract NodeRouter around(NodeRouter view);
 
   @Override
-  public Router pinned() {
-    return around(pin(delegate()));
+  public NodeRouter pinned() {
+    return delegate() instanceof NodeRouter own ? around(own.pinned()) : this;
   }
 
   @Override
-  public Optional<Router> pinnedAt(int first) {
-    return pinAt(delegate(), first).map(this::around);
+  public Optional<NodeRouter> pinnedAt(int first) {
+    return delegate() instanceof NodeRouter own
+        ? own.pinnedAt(first).map(this::around)
+        : super.pinnedAt(first);
   }
 
   @Override
   public ShardGeneration initial() {
-    return initialOf(delegate());
+    return delegate() instanceof NodeRouter own ? own.initial() : super.initial();
   }
 
   @Override
   public void continueAfter(ShardGeneration ended, Consumer<Optional<Continuation>> whenDone) {
-    continueAfter(delegate(), ended, whenDone);
+    if (delegate() instanceof NodeRouter own) {
+      own.continueAfter(ended, whenDone);
+    } else {
+      super.continueAfter(ended, whenDone);
+    }
   }
 
   @Override
@@ -143,7 +149,7 @@ public abstract class ForwardingRouter extends NodeRouter {
 
   @Override
   public long lastChange(int shard) {
-    return NodeRouter.lastChangeOf(delegate(), shard);
+    return delegate() instanceof NodeRouter own ? own.lastChange(shard) : super.lastChange(shard);
   }
 
   @Override

@@ -86,7 +86,7 @@ final class GenerationRouter extends PinnedRouter {
   }
 
   @Override
-  public Optional<Router> pinnedAt(int first) {
+  public Optional<NodeRouter> pinnedAt(int first) {
     return generations.at(first).filter(GenerationRouter::isRunning).map(view -> view);
   }
 

@@ -18,7 +18,7 @@ public record GenerationSnapshots(Keyspace keyspace, List<ShardCopy> copies) {
       Duration timeout,
       Consumer<GenerationSnapshots> whenOpen,
       Consumer<Refusal> whenRefused) {
-    Router pinned = NodeRouter.pin(router);
+    Router pinned = NodeRouter.of(router).pinned();
     Keyspace keyspace = pinned.keyspace();
     pinned.copyAll(
         timeout,

@@ -76,12 +76,12 @@ public final class KeyspaceRouter extends ForwardingRouter {
   }
 
   @Override
-  public Router pinned() {
+  public NodeRouter pinned() {
     return generations.serving();
   }
 
   @Override
-  protected Router around(Router view) {
+  protected NodeRouter around(NodeRouter view) {
     return view;
   }
 

@@ -9,6 +9,18 @@ import java.util.function.Consumer;
 
 /** The methods of a node's own routers that are not API. Add new methods here, not to Router. */
 public abstract class NodeRouter implements Router {
+  /** Returns the router itself, or an adapter with this class's defaults if it has only the API. */
+  public static NodeRouter of(Router router) {
+    return router instanceof NodeRouter own
+        ? own
+        : new PinnedRouter() {
+          @Override
+          protected Router delegate() {
+            return router;
+          }
+        };
+  }
+
   /** Executes a request with its options. Callers use {@link Submission#sendTo}. */
   public abstract void submit(Submission submission);
 
@@ -17,34 +29,17 @@ public abstract class NodeRouter implements Router {
     return 0;
   }
 
-  /** Returns {@link #lastChange} of any router; 0 if it implements only the API. */
-  public static long lastChangeOf(Router router, int shard) {
-    return router instanceof NodeRouter own ? own.lastChange(shard) : 0;
-  }
-
   /**
    * A view of the serving generation, for code that uses the numbers of shards. Its shards never
    * change, and its requests are forwarded once they are retired.
    */
-  public Router pinned() {
+  public NodeRouter pinned() {
     return this;
   }
 
-  /** Returns {@link #pinned} of any router. */
-  public static Router pin(Router router) {
-    return router instanceof NodeRouter own ? own.pinned() : router;
-  }
-
   /** A view of the generation with this first shard; empty if this node does not run it. */
-  public Optional<Router> pinnedAt(int first) {
+  public Optional<NodeRouter> pinnedAt(int first) {
     return keyspace().first() == first ? Optional.of(this) : Optional.empty();
-  }
-
-  /** Returns {@link #pinnedAt} of any router. */
-  public static Optional<Router> pinAt(Router router, int first) {
-    return router instanceof NodeRouter own
-        ? own.pinnedAt(first)
-        : Optional.of(router).filter(it -> it.keyspace().first() == first);
   }
 
   /**
@@ -56,24 +51,9 @@ public abstract class NodeRouter implements Router {
     whenDone.accept(Optional.of(Continuation.atPresent(ShardGeneration.of(keyspace()))));
   }
 
-  /** Calls {@link #continueAfter(ShardGeneration, Consumer)} of any router. */
-  public static void continueAfter(
-      Router router, ShardGeneration generation, Consumer<Optional<Continuation>> whenDone) {
-    if (router instanceof NodeRouter own) {
-      own.continueAfter(generation, whenDone);
-    } else {
-      whenDone.accept(Optional.of(Continuation.atPresent(ShardGeneration.of(router.keyspace()))));
-    }
-  }
-
   /** The generation with which the keyspace was created. It identifies the keyspace for good. */
   public ShardGeneration initial() {
     return ShardGeneration.of(keyspace());
-  }
-
-  /** Returns {@link #initial} of any router. */
-  public static ShardGeneration initialOf(Router router) {
-    return router instanceof NodeRouter own ? own.initial() : ShardGeneration.of(router.keyspace());
   }
 
   /** Final, since an override would miss the requests that come as a {@link Submission}. */

@@ -34,18 +34,18 @@ public record QuorumRead(Key key, boolean all, Duration timeout) {
 
   /** Starts the read. At the timeout, {@code whenDone} gets the answers that have arrived. */
   public void start(Administration administration, Router router, Consumer<Copies> whenDone) {
-    ask(administration, router, timeout, FIRST_ROUND, whenDone);
+    ask(administration, NodeRouter.of(router), timeout, FIRST_ROUND, whenDone);
   }
 
   private void ask(
       Administration administration,
-      Router router,
+      NodeRouter router,
       Duration left,
       Duration longest,
       Consumer<Copies> whenDone) {
     Duration round = among(SHORTEST, left, longest);
     Duration rest = left.minus(round);
-    Router view = NodeRouter.pin(router);
+    Router view = router.pinned();
     ShardGeneration generation = ShardGeneration.of(view.keyspace());
     Consumer<Copies> retry =
         tooFew -> {
@@ -78,7 +78,7 @@ public record QuorumRead(Key key, boolean all, Duration timeout) {
                     if (copies.copies().size() >= needed) {
                       whenDone.accept(copies);
                     } else if (!voters.isEmpty() && copies.equals(ReplicaReads.NO_VOTERS)) {
-                      NodeRouter.continueAfter(router, generation, _ -> askSuccessor.run());
+                      router.continueAfter(generation, _ -> askSuccessor.run());
                     } else {
                       retry.accept(copies);
                     }

@@ -8,7 +8,6 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.FreezeChange;
 import java.time.Duration;
@@ -20,7 +19,20 @@ import java.util.function.Consumer;
  * Stands in for shards that were dropped, and refuses all requests. It reports the latest feature
  * level, so no feature check fails first.
  */
-record RefusingRouter(Keyspace keyspace, Refusal refusal) implements Router {
+final class RefusingRouter extends NodeRouter {
+  private final Keyspace keyspace;
+  private final Refusal refusal;
+
+  RefusingRouter(Keyspace keyspace, Refusal refusal) {
+    this.keyspace = keyspace;
+    this.refusal = refusal;
+  }
+
+  @Override
+  public Keyspace keyspace() {
+    return keyspace;
+  }
+
   @Override
   public void freeze(FreezeChange change, Duration timeout, Consumer<Outcome> whenDone) {
     whenDone.accept(new Outcome.Refused(refusal));
@@ -32,8 +44,8 @@ record RefusingRouter(Keyspace keyspace, Refusal refusal) implements Router {
   }
 
   @Override
-  public void submit(Request request, Consumer<Outcome> whenDone) {
-    whenDone.accept(new Outcome.Refused(refusal));
+  public void submit(Submission submission) {
+    submission.refuse(refusal);
   }
 
   @Override

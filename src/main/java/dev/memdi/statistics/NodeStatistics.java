@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Latencies;
+import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.Submission;
@@ -168,7 +169,7 @@ public final class NodeStatistics implements Extension {
     return routers.with(router -> measuring(protocol, router));
   }
 
-  private Router measuring(Protocol protocol, Router router) {
+  private NodeRouter measuring(Protocol protocol, Router router) {
     return new ForwardingRouter() {
       @Override
       protected Router delegate() {
@@ -181,7 +182,7 @@ public final class NodeStatistics implements Extension {
       }
 
       @Override
-      protected Router around(Router view) {
+      protected NodeRouter around(NodeRouter view) {
         return view.equals(router) ? this : measuring(protocol, view);
       }
     };

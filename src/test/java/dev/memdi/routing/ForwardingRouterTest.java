@@ -2,12 +2,15 @@ package dev.memdi.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.resharding.Continuation;
+import dev.memdi.api.resharding.ShardGeneration;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +62,23 @@ class ForwardingRouterTest {
         .as("the inherited methods")
         .isNotEmpty()
         .allMatch(method -> (method.getModifiers() & (Modifier.STATIC | Modifier.FINAL)) != 0);
+  }
+
+  @Test
+  void routerWithOnlyTheApiIsAdaptedOnceAndHasOneGeneration() {
+    NodeRouter adapted = NodeRouter.of(new PlainRouter());
+    ShardGeneration only = new ShardGeneration(0, 1);
+    List<Optional<Continuation>> continuations = new ArrayList<>();
+
+    adapted.continueAfter(only, continuations::add);
+
+    assertThat(continuations).containsExactly(Optional.of(Continuation.atPresent(only)));
+    assertThat(NodeRouter.of(adapted)).isSameAs(adapted);
+    assertThat(adapted.pinned()).isSameAs(adapted);
+    assertThat(adapted.pinnedAt(0)).containsSame(adapted);
+    assertThat(adapted.pinnedAt(1)).isEmpty();
+    assertThat(adapted.initial()).isEqualTo(only);
+    assertThat(adapted.lastChange(0)).isZero();
   }
 
   /** Differs from the defaults of {@link Router}, where the type is primitive. */

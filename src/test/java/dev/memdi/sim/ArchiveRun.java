@@ -20,6 +20,7 @@ import dev.memdi.recovery.archive.MapStore;
 import dev.memdi.recovery.archive.PointReplay;
 import dev.memdi.recovery.archive.SegmentHead;
 import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.sim.engine.RunTrace;
@@ -134,7 +135,7 @@ final class ArchiveRun implements AutoCloseable {
     return Optional.of(reading(onlyAt.orElseGet(bank::anyLife).routers().byDefault()));
   }
 
-  private Router reading(Router real) {
+  private NodeRouter reading(Router real) {
     return new ForwardingRouter() {
       @Override
       protected Router delegate() {
@@ -142,7 +143,7 @@ final class ArchiveRun implements AutoCloseable {
       }
 
       @Override
-      protected Router around(Router view) {
+      protected NodeRouter around(NodeRouter view) {
         return reading(view);
       }
 

@@ -433,7 +433,8 @@ class ArrangedReshardingsTest {
     if (phase == Phase.DROPPED) { // the old shard would close the session after ten idle minutes
       var close =
           new ReshardingMessage.CloseSessions(List.of(write.number().orElseThrow().session()));
-      NodeRouter.pinAt(run.anyNode().routers().byDefault(), 0)
+      NodeRouter.of(run.anyNode().routers().byDefault())
+          .pinnedAt(0)
           .orElseThrow()
           .submit(0, TransactionClients.request(close.operation()), _ -> {});
       run.runTo(phase);

@@ -56,7 +56,7 @@ class ForwardedCommandsTest {
   private final ReshardingRun run =
       new ReshardingRun(1, Scenario.threeNodes().ofShards(1).withoutClients());
 
-  private final Router oneShard = NodeRouter.pin(run.anyNode().routers().byDefault());
+  private final Router oneShard = NodeRouter.of(run.anyNode().routers().byDefault()).pinned();
 
   @Test
   void aloneAndInPipelines() {

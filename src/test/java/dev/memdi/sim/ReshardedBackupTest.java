@@ -108,7 +108,7 @@ class ReshardedBackupTest {
       run.reshard(3);
       run.runTo(phase);
       Revision floor = new Revision(Revision.HIGHEST_FLOOR.index() / 2);
-      Router pinned = NodeRouter.pin(run.anyNode().routers().byDefault());
+      Router pinned = NodeRouter.of(run.anyNode().routers().byDefault()).pinned();
       List<Optional<Refusal>> answers = new ArrayList<>();
 
       IntStream.range(0, pinned.shards())

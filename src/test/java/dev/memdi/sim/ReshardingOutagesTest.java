@@ -242,7 +242,7 @@ class ReshardingOutagesTest {
         "all nodes drop the old shards",
         () ->
             run.cluster.lives().stream()
-                .allMatch(life -> NodeRouter.pinAt(life.routers().byDefault(), 0).isEmpty()));
+                .allMatch(life -> NodeRouter.of(life.routers().byDefault()).pinnedAt(0).isEmpty()));
     run.runMillis(2_000);
     for (Cluster.Life life : run.cluster.lives()) {
 

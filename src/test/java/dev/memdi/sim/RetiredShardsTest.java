@@ -152,7 +152,8 @@ class RetiredShardsTest {
 
   private CompletableFuture<Outcome> submitToFirstShard(SetRun sets) {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    NodeRouter.pinAt(run.anyNode().routers().byDefault(), 0)
+    NodeRouter.of(run.anyNode().routers().byDefault())
+        .pinnedAt(0)
         .orElseThrow()
         .submit(0, TransactionClients.request(sets).patiently(), outcome::complete);
     return outcome;

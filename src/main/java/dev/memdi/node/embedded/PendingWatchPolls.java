@@ -56,9 +56,12 @@ public final class PendingWatchPolls {
     Question question = new Question(whenRefused);
     open.add(question);
     String keyspace = router.keyspace().name();
-    ShardGeneration initial = NodeRouter.initialOf(router);
+    ShardGeneration initial = NodeRouter.of(router).initial();
     boolean exists =
-        routers.named(keyspace).map(NodeRouter::initialOf).filter(initial::equals).isPresent();
+        routers
+            .named(keyspace)
+            .filter(it -> NodeRouter.of(it).initial().equals(initial))
+            .isPresent();
     if (over) {
       refuseAll();
     } else if (!exists || !asked.belongsTo(initial)) {

@@ -149,7 +149,7 @@ public final class CommandBatch {
   private int forgotten; // steps
 
   public CommandBatch(Router router, Options options) {
-    this(NodeRouter.pin(router), options, null);
+    this(NodeRouter.of(router).pinned(), options, null);
   }
 
   CommandBatch(Router router, Options options, @Nullable PipelineRounds rounds) {

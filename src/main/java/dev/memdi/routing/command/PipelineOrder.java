@@ -23,7 +23,7 @@ public final class PipelineOrder {
   private volatile boolean asking;
 
   public CommandBatch batch(Router router, CommandBatch.Options options) {
-    Router pinned = NodeRouter.pin(router);
+    Router pinned = NodeRouter.of(router).pinned();
     return new CommandBatch(pinned, options, new PipelineRounds(pinned, options, this));
   }
 

@@ -64,7 +64,7 @@ import org.jspecify.annotations.Nullable;
  * must not reach the node unchecked.
  */
 public final class GuardedRouter extends NodeRouter {
-  private final Router router;
+  private final NodeRouter router;
   private final Caller caller;
   private final AuditLog audit;
   private final Supplier<Limits> limits;
@@ -75,11 +75,11 @@ public final class GuardedRouter extends NodeRouter {
 
   /** {@code limits} returns the limits in force; they can change while the node runs. */
   public GuardedRouter(Router router, Caller caller, AuditLog audit, Supplier<Limits> limits) {
-    this(router, caller, audit, limits, false, true);
+    this(NodeRouter.of(router), caller, audit, limits, false, true);
   }
 
   private GuardedRouter(
-      Router router,
+      NodeRouter router,
       Caller caller,
       AuditLog audit,
       Supplier<Limits> limits,
@@ -115,7 +115,7 @@ public final class GuardedRouter extends NodeRouter {
   @Override
   @SuppressWarnings("ReferenceEquality") // a generation has one view
   public GuardedRouter pinned() {
-    Router view = pin(router);
+    NodeRouter view = router.pinned();
     GuardedRouter known = view == router ? this : lastPinned;
     if (known == null || known.router != view) {
       known = around(view);
@@ -125,22 +125,22 @@ public final class GuardedRouter extends NodeRouter {
   }
 
   @Override
-  public Optional<Router> pinnedAt(int first) {
-    return pinAt(router, first).map(this::around);
+  public Optional<NodeRouter> pinnedAt(int first) {
+    return router.pinnedAt(first).map(this::around);
   }
 
-  private GuardedRouter around(Router view) {
+  private GuardedRouter around(NodeRouter view) {
     return new GuardedRouter(view, caller, audit, limits, allDatabases, checksCommands);
   }
 
   @Override
   public ShardGeneration initial() {
-    return initialOf(router);
+    return router.initial();
   }
 
   @Override
   public void continueAfter(ShardGeneration ended, Consumer<Optional<Continuation>> whenDone) {
-    continueAfter(router, ended, whenDone);
+    router.continueAfter(ended, whenDone);
   }
 
   /** Refuses an operation if the caller may not run the equivalent Redis command. */

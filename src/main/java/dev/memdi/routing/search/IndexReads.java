@@ -327,7 +327,7 @@ public final class IndexReads {
   private <T> CompletableFuture<T> attempt(
       Bytes index, int number, Function<ShardRounds, CompletableFuture<T>> work) {
     ShardRounds rounds =
-        new ShardRounds(NodeRouter.pin(router), index, prefixCheck, options, deadline);
+        new ShardRounds(NodeRouter.of(router).pinned(), index, prefixCheck, options, deadline);
     CompletableFuture<?> checked =
         checksFirst ? checkPrefixes(rounds) : CompletableFuture.completedFuture(null);
     CompletableFuture<T> result =

@@ -117,7 +117,7 @@ public final class ChangeFeed {
       String from,
       UnaryOperator<Changes> filter,
       ReshardingRules rules) {
-    ShardGeneration initial = NodeRouter.initialOf(router);
+    ShardGeneration initial = NodeRouter.of(router).initial();
     ShardGeneration serving = ShardGeneration.of(router.keyspace());
     Optional<WatchPositions> positions =
         switch (from) {

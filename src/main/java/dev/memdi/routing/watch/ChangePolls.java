@@ -25,11 +25,11 @@ public final class ChangePolls {
     void read(Router view, int shard, long from, Consumer<Changes> whenDone);
   }
 
-  private final Router router;
+  private final NodeRouter router;
   private final PageReader reader;
 
   private ChangePolls(Router router, PageReader reader) {
-    this.router = router;
+    this.router = NodeRouter.of(router);
     this.reader = reader;
   }
 
@@ -57,9 +57,8 @@ public final class ChangePolls {
       Consumer<Continuation> whenContinued) {
     ShardGeneration serving = ShardGeneration.of(router.keyspace());
     Runnable retry = () -> whenDone.accept(nothing(shard, from));
-    Optional<Router> view =
-        NodeRouter.pinAt(router, generation.first())
-            .filter(it -> it.shards() == generation.shards());
+    Optional<NodeRouter> view =
+        router.pinnedAt(generation.first()).filter(it -> it.shards() == generation.shards());
     boolean isBeingDropped = view.isEmpty() && generation.equals(serving);
     if (generation.isAfter(serving)) {
       // Either this node has not noticed a switch, or the generation is that of another cluster.
@@ -77,7 +76,7 @@ public final class ChangePolls {
             boolean isLast = Continuation.isLastPage(page);
             if (isLast && from == 0) {
               // the present is in the successor, which then serves the retry
-              NodeRouter.continueAfter(router, generation, _ -> retry.run());
+              router.continueAfter(generation, _ -> retry.run());
             } else if (!isLast && page.events().isEmpty() && serving.isAfter(generation)) {
               // a shard in memory may have lost its retirement, and then never ends
               continueAfter(
@@ -97,16 +96,16 @@ public final class ChangePolls {
       Predicate<Continuation> condition,
       Consumer<Continuation> then,
       Runnable otherwise) {
-    NodeRouter.continueAfter(
-        router, generation, found -> found.filter(condition).ifPresentOrElse(then, otherwise));
+    router.continueAfter(
+        generation, found -> found.filter(condition).ifPresentOrElse(then, otherwise));
   }
 
   /**
    * Polls the serving shard of a key for a blocking command. The revisions of earlier generations
    * precede that shard's history, so the command gets a gap, and makes a new attempt.
    */
-  public static void pollKey(Router router, Key key, long from, Consumer<Changes> whenDone) {
-    Router view = NodeRouter.pin(router);
+  public static void pollKey(NodeRouter router, Key key, long from, Consumer<Changes> whenDone) {
+    Router view = router.pinned();
     int shard = view.shardOf(key);
     int number = view.keyspace().first() + shard;
     view.changes(
@@ -115,10 +114,8 @@ public final class ChangePolls {
         from,
         page -> {
           if (Continuation.isLastPage(page)) {
-            NodeRouter.continueAfter(
-                router,
-                ShardGeneration.of(view.keyspace()),
-                _ -> whenDone.accept(nothing(number, from)));
+            router.continueAfter(
+                ShardGeneration.of(view.keyspace()), _ -> whenDone.accept(nothing(number, from)));
           } else {
             whenDone.accept(page.ofShard(number));
           }

@@ -25,7 +25,7 @@ public final class WatchPermit {
     this.caller = caller;
     this.routers = routers;
     this.keyspace = router.keyspace().name();
-    this.initial = NodeRouter.initialOf(router);
+    this.initial = NodeRouter.of(router).initial();
     this.prefix = prefix;
     this.last = caller.user();
     this.first = readable(last);
@@ -55,6 +55,9 @@ public final class WatchPermit {
 
   /** Whether the keyspace was not dropped, even if there is another one of its name. */
   public boolean hasKeyspace() {
-    return routers.named(keyspace).map(NodeRouter::initialOf).filter(initial::equals).isPresent();
+    return routers
+        .named(keyspace)
+        .filter(it -> NodeRouter.of(it).initial().equals(initial))
+        .isPresent();
   }
 }

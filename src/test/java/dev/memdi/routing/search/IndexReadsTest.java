@@ -24,7 +24,6 @@ import dev.memdi.command.CommandException;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Pacing;
-import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.Submission;
 import dev.memdi.search.shard.Hit;
@@ -314,7 +313,7 @@ class IndexReadsTest {
     private final int count = shardCount;
 
     @Override
-    public Router pinned() {
+    public NodeRouter pinned() {
       return new NumberShards();
     }
 

@@ -14,7 +14,6 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.routing.NodeRouter;
-import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.Submission;
 import java.util.ArrayDeque;
@@ -72,7 +71,7 @@ class ChangeFeedTest {
     }
 
     @Override
-    public Optional<Router> pinnedAt(int first) {
+    public Optional<NodeRouter> pinnedAt(int first) {
       return running.stream()
           .filter(it -> it.first() == first)
           .findAny()

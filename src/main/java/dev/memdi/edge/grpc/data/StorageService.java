@@ -54,7 +54,7 @@ public final class StorageService {
   public static Router router(GrpcCall call, int shard) {
     return call.routers()
         .of(shard)
-        .map(NodeRouter::pin)
+        .map(it -> NodeRouter.of(it).pinned())
         .filter(router -> router.keyspace().holds(shard))
         .orElseThrow(() ->
             CallFailure.refused(

@@ -178,7 +178,7 @@ public final class ClusterRoutes {
   private static CompletionStage<Status.Shard> shardOfKey(RequestContext context) {
     String missing = "parameter 'key' is missing: name the key whose shard you look for";
     Key key = context.key(context.bytes("key").orElseThrow(() -> Rejection.invalid(missing)));
-    Router router = NodeRouter.pin(context.router());
+    Router router = NodeRouter.of(context.router()).pinned();
     var refusal = router.keyspace().refuseLeadersWork("a shard");
     if (refusal.isPresent()) {
       throw new Rejection(Problem.of(refusal.get()));

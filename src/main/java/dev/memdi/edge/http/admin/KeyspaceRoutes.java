@@ -290,7 +290,7 @@ public final class KeyspaceRoutes {
         context.backend().settings().keyspace(context.node().routers().byDefault().keyspace());
     int ofAuto = engine(context).equals(EngineNames.MEMORY) ? 1 : AUTO_SHARDS_IN_ENGINE;
     // the initial number, so that a repeated command means the same after a resharding
-    int inherited = NodeRouter.initialOf(context.node().routers().byDefault()).shards();
+    int inherited = NodeRouter.of(context.node().routers().byDefault()).initial().shards();
     int shards = isAuto(context) ? ofAuto : shards(context).orElse(inherited);
     Durability durability =
         context.choice("durability", durabilityOr(standard.durability(), context));

@@ -70,7 +70,7 @@ public final class BackupRoutes {
             .node()
             .routers()
             .of(shard)
-            .map(NodeRouter::pin)
+            .map(it -> NodeRouter.of(it).pinned())
             .filter(pinned -> pinned.keyspace().holds(shard))
             .orElseThrow(() -> new Rejection(ProblemType.NOT_FOUND, "there is no shard " + shard));
     int shards =
@@ -194,7 +194,7 @@ public final class BackupRoutes {
 
   /** Raises the revisions of a keyspace above those of a backup, before its keys are restored. */
   private static CompletionStage<HttpResponse> raise(RequestContext context) {
-    Router router = NodeRouter.pin(context.router());
+    Router router = NodeRouter.of(context.router()).pinned();
     if (router.keyspace().isLeaderless()) {
       throw Rejection.invalid(
           "the revisions of a leaderless keyspace follow the wall clock; they can't be raised");

@@ -253,7 +253,8 @@ final class RestoreRoutes {
   private static CompletionStage<Optional<Revision>> write(
       RequestContext context, Sending sending, List<Step> steps, Conditions conditions) {
     Map<Integer, List<Step>> shards = new TreeMap<>();
-    Router pinned = NodeRouter.pin(sending.router()); // the steps of a key must stay together
+    Router pinned =
+        NodeRouter.of(sending.router()).pinned(); // the steps of a key must stay together
     for (Step step : steps) {
       int shard = pinned.shardOf(step.keys().getFirst());
       shards.computeIfAbsent(shard, _ -> new ArrayList<>()).add(step);

@@ -10,6 +10,7 @@ import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.edge.http.route.ShutdownSignal;
 import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.routing.watch.WatchPermit;
@@ -108,7 +109,7 @@ public final class WatchRoute {
     }
 
     @Override
-    protected Router around(Router view) {
+    protected NodeRouter around(NodeRouter view) {
       return new OneDatabase(view, database);
     }
 

@@ -241,7 +241,8 @@ public final class GuardedNode {
                 .<Operation.Read>mapToObj(n -> new Operation.Count(Database.prefix(n)))
                 .toList());
     CompletableFuture<long[]> sizes = CompletableFuture.completedFuture(new long[Database.COUNT]);
-    Router router = node.routers().named(keyspace.name()).map(NodeRouter::pin).orElse(null);
+    Router router =
+        node.routers().named(keyspace.name()).map(it -> NodeRouter.of(it).pinned()).orElse(null);
     for (int shard = 0; router != null && shard < router.shards(); shard++) {
       int number = router.keyspace().first() + shard;
       CompletableFuture<Outcome> read = new CompletableFuture<>();

@@ -83,11 +83,12 @@ public final class LegacyPolls {
   /** Answers a poll of a shard of the keyspace's initial generation. */
   public void poll(Poll poll) {
     ChangesQuestion question = poll.question();
-    Router view = NodeRouter.pin(poll.router());
+    NodeRouter router = NodeRouter.of(poll.router());
+    Router view = router.pinned();
     Keyspace keyspace = view.keyspace();
     boolean hasHandle =
         isHandle(question.from()) && !keyspace.isLeaderless() && view.has(Feature.RESHARDING);
-    if (hasHandle || !ShardGeneration.of(keyspace).equals(NodeRouter.initialOf(poll.router()))) {
+    if (hasHandle || !ShardGeneration.of(keyspace).equals(router.initial())) {
       execute(() -> pollMerged(poll));
       return;
     }

@@ -85,7 +85,7 @@ public final class PublishPause {
 
     void ask() {
       if (equals(latest.get())) {
-        Router pinned = NodeRouter.pin(router);
+        Router pinned = NodeRouter.of(router).pinned();
         pinned.submit(0, question, outcome -> answered(pinned, outcome));
       }
     }

@@ -29,11 +29,11 @@ public final class Tracking {
 
   /** Begins to track the client's keyspace; {@link Tracker#configure} must follow. */
   public synchronized Tracker open(Client client, Clients clients) {
-    ShardGeneration initial = NodeRouter.initialOf(client.router());
+    ShardGeneration initial = client.router().initial();
     Router router =
         routers
             .named(client.router().keyspace().name())
-            .filter(it -> NodeRouter.initialOf(it).equals(initial))
+            .filter(it -> NodeRouter.of(it).initial().equals(initial))
             .orElse(client.router()); // if dropped, it refuses everything
     TrackingTable table =
         tables.computeIfAbsent(initial, _ -> new TrackingTable(this, router, thread));
@@ -61,7 +61,7 @@ public final class Tracking {
 
   /** A client has emptied a database. Clients of other nodes get the deleted keys. */
   public void flushed(Client by) {
-    TrackingTable table = tables.get(NodeRouter.initialOf(by.router()));
+    TrackingTable table = tables.get(by.router().initial());
     if (table != null && by.router().changeable().isAll()) {
       table.invalidateAll(true);
     }

@@ -43,13 +43,13 @@ final class TrackingTable {
   private record Waiter(List<Long> revisions, long sinceTick, Runnable then) {}
 
   private final Tracking node;
-  private final Router router;
+  private final NodeRouter router;
   private final Queue<Waiter> waiters = new ArrayDeque<>();
   private final ScheduledExecutorService thread;
   private final List<TrackingFeed> feeds = new ArrayList<>();
   private final long[] changedAt = new long[1 << 16]; // by the hash of a name
   private final long[] revisions = new long[1 << 16]; // the highest ones, likewise
-  private Router view; // of the generation that the feeds follow
+  private NodeRouter view; // of the generation that the feeds follow
   private long[] reported; // by shard: its feed has reported all changes up to this revision
   private boolean switching; // the feeds of a new generation have not begun
   private long allChangedAt;
@@ -60,8 +60,8 @@ final class TrackingTable {
 
   TrackingTable(Tracking node, Router router, ScheduledExecutorService thread) {
     this.node = node;
-    this.router = router;
-    this.view = NodeRouter.pin(router);
+    this.router = NodeRouter.of(router);
+    this.view = this.router.pinned();
     this.reported = new long[view.shards()];
     this.thread = thread;
     after(0, this::startFeeds);
@@ -92,8 +92,7 @@ final class TrackingTable {
 
   /** A feed has read its retired shard to the end. */
   void retired(Runnable retry) {
-    NodeRouter.continueAfter(
-        router,
+    router.continueAfter(
         ShardGeneration.of(view.keyspace()),
         _ ->
             after(
@@ -107,7 +106,7 @@ final class TrackingTable {
   /** Moves the feeds to the present of the serving generation, if that has changed. */
   private synchronized void followRouter() {
     if (isViewOutdated()) {
-      view = NodeRouter.pin(router);
+      view = router.pinned();
       reported = new long[view.shards()];
       switching = true;
       List<Waiter> earlier = List.copyOf(waiters);
@@ -155,7 +154,7 @@ final class TrackingTable {
 
   /** Whether all changes that this node's replicas have applied are reported. */
   boolean isCurrent() {
-    return hasReported(shard -> NodeRouter.lastChangeOf(view, shard));
+    return hasReported(view::lastChange);
   }
 
   /** Runs {@code then} when the changes applied so far are reported, or after two ticks. */
@@ -165,9 +164,7 @@ final class TrackingTable {
   }
 
   private List<Long> applied() {
-    return IntStream.range(0, reported.length)
-        .mapToObj(shard -> NodeRouter.lastChangeOf(view, shard))
-        .toList();
+    return IntStream.range(0, reported.length).mapToObj(view::lastChange).toList();
   }
 
   private boolean hasReported(IntToLongFunction revisionOfShard) {

@@ -45,10 +45,11 @@ public final class LogFeed {
    * A cursor of retired shards gets a gap from the serving ones. But the archiver may have learned
    * of a resharding before this node, and its new base must not be in vain.
    */
-  private static Router generationFor(Router keyspace, LogCursor after) {
-    Router serving = NodeRouter.pin(keyspace);
+  private static Router generationFor(Router router, LogCursor after) {
+    NodeRouter keyspace = NodeRouter.of(router);
+    NodeRouter serving = keyspace.pinned();
     return after.firstShard() > serving.keyspace().first()
-        ? NodeRouter.pinAt(keyspace, after.firstShard()).orElse(serving)
+        ? keyspace.pinnedAt(after.firstShard()).orElse(serving)
         : serving;
   }
 

@@ -30,7 +30,6 @@ import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.statistics.NodeStatistics.Protocol;
 import dev.memdi.statistics.RequestTally;
@@ -132,7 +131,7 @@ public final class MemdiCommands {
 
   /** Clients that know no generations restart their watches with a gap if this number changes. */
   static int shardsShownTo(Client client, GuardedRouter router, Keyspace serving) {
-    return client.knowsGenerations() ? serving.shards() : NodeRouter.initialOf(router).shards();
+    return client.knowsGenerations() ? serving.shards() : router.initial().shards();
   }
 
   /**

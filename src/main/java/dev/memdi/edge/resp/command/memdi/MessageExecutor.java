@@ -29,7 +29,6 @@ import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.routing.ClusterLimits;
 import dev.memdi.routing.FeatureCheck;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.QuorumRead;
 import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.routing.watch.ChangePolls;
@@ -181,7 +180,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
   private void startPoll(
       ChangesRequest message, GuardedRouter router, Consumer<NodeAnswer> whenDone) {
     ChangesQuestion poll = message.question();
-    ShardGeneration initial = NodeRouter.initialOf(router);
+    ShardGeneration initial = router.initial();
     Consumer<Changes> send =
         changes -> {
           // a client that is behind with reading gets an empty page, and polls again
@@ -221,7 +220,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
   }
 
   private Optional<Refusal> check(ChangesQuestion poll, GuardedRouter router) {
-    if (!poll.belongsTo(NodeRouter.initialOf(router))) {
+    if (!poll.belongsTo(router.initial())) {
       return Optional.of(Refusal.Invalid.otherKeyspace(router.keyspace().name(), router.shards()));
     }
     int longest = backend.settings().limits().key();
@@ -252,7 +251,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
   private boolean isMoved(ClientMessage message, GuardedRouter router) {
     Keyspace keyspace = router.keyspace();
     int shard = message.shard();
-    if (shard >= 0 && keyspace.first() != NodeRouter.initialOf(router).first()) {
+    if (shard >= 0 && keyspace.first() != router.initial().first()) {
       shard =
           servingShard(
               message,
