@@ -11,6 +11,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.resharding.Retirement;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.Popped;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.routing.BlockingCall.KeyShards;
@@ -52,20 +53,24 @@ public final class BlockedClients {
   /** The leader on this node has pops that their nodes have neither confirmed nor renewed. */
   public record Overdue(List<Popped> pops) implements Event {}
 
-  /** The keyspace has several generations, which this router reaches. */
-  record Resharding(GenerationRouter router) implements Event {}
+  /**
+   * The keyspace has several generations, which this router reaches.
+   *
+   * @param follow tells the router the successor that a retired shard has named
+   */
+  public record Resharding(Router router, Consumer<ShardGeneration> follow) implements Event {}
 
   /**
    * The successor of this shard serves.
    *
    * @param keepsWrites false only in tests: see {@code UNANSWERED_WRITES_STAY}
    */
-  record Retired(Refusal retirement, boolean keepsWrites) implements Event {}
+  public record Retired(Refusal retirement, boolean keepsWrites) implements Event {}
 
   record Drain(Runnable then) implements Event {}
 
   /** See {@link Router#report}. */
-  record Reported(List<Popped> pops, Delivery delivery) implements Event {}
+  public record Reported(List<Popped> pops, Delivery delivery) implements Event {}
 
   /** The session of shard 0 has a call that waits for a key of this shard. */
   private record PollKey(Key key, long from, ActorRef<Changes> replyTo) implements Event {}
@@ -94,7 +99,7 @@ public final class BlockedClients {
   private final PopReturns returns;
   private final PopTickets tickets;
   private Siblings siblings;
-  private @Nullable GenerationRouter keyspace; // null until it has had several generations
+  private @Nullable Resharding resharding; // null until the keyspace has had several generations
   private boolean checking; // the timer for LEADER_CHECK runs
   private long checks;
 
@@ -143,7 +148,7 @@ public final class BlockedClients {
       case Reported reported -> reported(reported.pops(), reported.delivery());
       case Overdue(List<Popped> pops) ->
           reportToAll(pops.stream().filter(tickets::add).toList(), Delivery.FAILED);
-      case Resharding(GenerationRouter router) -> keyspace = router;
+      case Resharding known -> resharding = known;
       case Retired(Refusal retirement, boolean keepsWrites) -> {
         retire(retirement);
         core.requests()
@@ -162,10 +167,10 @@ public final class BlockedClients {
   }
 
   private void reportToAll(List<Popped> pops, Delivery delivery) {
-    if (keyspace == null) {
+    if (resharding == null) {
       report(siblings.sessions(), pops, delivery);
     } else {
-      keyspace.report(pops, delivery);
+      resharding.router().report(pops, delivery);
     }
   }
 
@@ -272,8 +277,8 @@ public final class BlockedClients {
           new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, SessionCore.FOREVER);
       Consumer<Outcome> follow =
           outcome -> {
-            if (keyspace != null) {
-              Retirement.successorIn(outcome).ifPresent(keyspace::follow);
+            if (resharding != null) {
+              Retirement.successorIn(outcome).ifPresent(resharding.follow());
             }
           };
       session.submit(

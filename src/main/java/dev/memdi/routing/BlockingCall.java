@@ -191,8 +191,19 @@ public final class BlockingCall {
   }
 
   /** Sets the router that takes the call over if its outcome is a {@link Retirement}. */
-  void whenRetired(Consumer<ShardGeneration> router) {
+  public void whenRetired(Consumer<ShardGeneration> router) {
     whenRetired = router;
+  }
+
+  /** Whether a call that waits for the successor of its shard was ended, or has timed out. */
+  public boolean hasExpired(long now) {
+    return ending != null || (earlierWait != null && earlierWait.hasTimedOut(now));
+  }
+
+  /** Delivers the outcome of a call that has expired while no shard had it. */
+  public void expire() {
+    timeOut(); // unless it has another reason to end
+    complete(outcomeAtEnd(earlierWait));
   }
 
   void leave(@Nullable Wait wait) {

@@ -95,10 +95,6 @@ final class GenerationRouter extends PinnedRouter {
     generations.continuations().find(ended, whenDone);
   }
 
-  void follow(ShardGeneration successor) {
-    generations.follow(successor);
-  }
-
   @Override
   public void submit(Submission submission) {
     RoutedRequest.submit(submission, this, generations);

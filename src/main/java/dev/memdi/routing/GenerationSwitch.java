@@ -184,7 +184,8 @@ final class GenerationSwitch {
       byFirst.putIfAbsent(added.generation().first(), added);
       byFirst
           .values()
-          .forEach(each -> each.own().tellSessions(new BlockedClients.Resharding(each)));
+          .forEach(
+              each -> each.own().tellSessions(new BlockedClients.Resharding(each, this::follow)));
     });
     if (added.generation().isAfter(serving.generation())) {
       if (!follows(Rule.MARKS_ARE_READ_AFTER_RETIREMENT)) {

@@ -20,13 +20,11 @@ record RoutedCall(BlockingCall call, GenerationSwitch generations)
 
   @Override
   public boolean hasExpired(long now) {
-    BlockingCall.Wait wait = call.earlierWait();
-    return call.ending() != null || (wait != null && wait.hasTimedOut(now));
+    return call.hasExpired(now);
   }
 
   @Override
   public void refuse(Refusal refusal) {
-    call.timeOut(); // unless it has another reason to end
-    call.complete(call.outcomeAtEnd(call.earlierWait()));
+    call.expire();
   }
 }

@@ -263,11 +263,11 @@ public final class ShardRouter extends NodeRouter {
         : outcome;
   }
 
-  void tellSessions(ShardSession.Command command) {
+  public void tellSessions(ShardSession.Command command) {
     sessions.forEach(session -> session.tell(command));
   }
 
-  boolean needsCoordinator(Operation operation) {
+  public boolean needsCoordinator(Operation operation) {
     return coordinators.isNeededFor(operation) && hasCoordinators();
   }
 

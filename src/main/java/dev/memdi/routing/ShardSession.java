@@ -125,7 +125,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   public record Dropped(String keyspace) implements Command {}
 
   /** The generation of this shard was dropped, and its keyspace continues. */
-  record Removed(Refusal refusal) implements Command {}
+  public record Removed(Refusal refusal) implements Command {}
 
   private record Ended() implements Command {}
 

@@ -54,7 +54,7 @@ public record Submission(
     return new Submission(request.of(other), shard, pacing, purpose, givesUp, whenBusy, whenDone);
   }
 
-  Submission within(Duration timeout) {
+  public Submission within(Duration timeout) {
     return new Submission(
         request.within(timeout), shard, pacing, purpose, givesUp, whenBusy, whenDone);
   }
