@@ -7,9 +7,8 @@
  *           sizes
  * </pre>
  *
- * <p>A {@link dev.memdi.routing.KeyspaceRouter} chooses among the {@code ShardRouter}s of a
- * keyspace's generations. A {@link dev.memdi.routing.CreatedRouter} stands before it if the
- * keyspace can be dropped. Watches, snapshots and reads of each replica run in children of the
+ * <p>The routers of {@code routing.generation} choose among the {@code ShardRouter}s of a
+ * keyspace's generations. Watches, snapshots and reads of each replica run in children of the
  * session.
  */
 @NullMarked

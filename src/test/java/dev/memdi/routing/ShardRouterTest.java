@@ -26,6 +26,7 @@ import dev.memdi.command.PlainShard;
 import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Settings;
 import dev.memdi.raft.DirectReads;
+import dev.memdi.routing.generation.CreatedRouter;
 import dev.memdi.routing.guard.SizeCheck;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Revision;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.routing.Administration.Verdict;
-import dev.memdi.routing.CreatedRouter;
+import dev.memdi.routing.generation.CreatedRouter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

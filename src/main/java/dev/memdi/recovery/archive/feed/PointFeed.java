@@ -2,9 +2,9 @@ package dev.memdi.recovery.archive.feed;
 
 import dev.memdi.api.Refusal;
 import dev.memdi.raft.SnapshotExporter;
-import dev.memdi.routing.GenerationSnapshots;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.generation.GenerationSnapshots;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package dev.memdi.routing;
+package dev.memdi.routing.generation;
 
 import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
@@ -8,6 +8,8 @@ import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.api.resharding.ShardStatus;
+import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.ShardRouter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.memdi.routing;
+package dev.memdi.routing.generation;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.Keyspace;
@@ -6,6 +6,12 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.resharding.ReshardingRules;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.ShardRouter;
+import dev.memdi.routing.Submission;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

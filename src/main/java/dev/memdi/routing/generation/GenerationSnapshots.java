@@ -1,7 +1,10 @@
-package dev.memdi.routing;
+package dev.memdi.routing.generation;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
+import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.ShardCopy;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

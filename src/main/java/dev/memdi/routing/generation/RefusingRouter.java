@@ -1,4 +1,4 @@
-package dev.memdi.routing;
+package dev.memdi.routing.generation;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
@@ -10,6 +10,9 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.FreezeChange;
+import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.Submission;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

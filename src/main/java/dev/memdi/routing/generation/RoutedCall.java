@@ -1,6 +1,7 @@
-package dev.memdi.routing;
+package dev.memdi.routing.generation;
 
 import dev.memdi.api.Refusal;
+import dev.memdi.routing.BlockingCall;
 
 /** Blocks a call in the serving generation, and again in the successor if that one retires. */
 record RoutedCall(BlockingCall call, GenerationSwitch generations)

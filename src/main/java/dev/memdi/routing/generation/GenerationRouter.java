@@ -1,4 +1,4 @@
-package dev.memdi.routing;
+package dev.memdi.routing.generation;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
@@ -10,6 +10,14 @@ import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.Popped;
+import dev.memdi.routing.BlockingCall;
+import dev.memdi.routing.Delivery;
+import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.PinnedRouter;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.ShardRouter;
+import dev.memdi.routing.Submission;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package dev.memdi.routing;
+package dev.memdi.routing.generation;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;

@@ -1,4 +1,4 @@
-package dev.memdi.routing;
+package dev.memdi.routing.generation;
 
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Key;
@@ -14,7 +14,10 @@ import dev.memdi.api.resharding.ReshardingRules.Rule;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.registry.KeyUses;
+import dev.memdi.routing.OutcomeCollector;
 import dev.memdi.routing.OutcomeCollector.Part;
+import dev.memdi.routing.Pacing;
+import dev.memdi.routing.Submission;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

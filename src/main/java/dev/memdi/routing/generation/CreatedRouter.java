@@ -1,7 +1,10 @@
-package dev.memdi.routing;
+package dev.memdi.routing.generation;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
+import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.Router;
 
 /**
  * The router of a keyspace that may be dropped, and created again under the same name. Clients may

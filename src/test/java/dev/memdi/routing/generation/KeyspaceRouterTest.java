@@ -1,4 +1,4 @@
-package dev.memdi.routing;
+package dev.memdi.routing.generation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,6 +29,13 @@ import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.Popped;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.raft.DirectReads;
+import dev.memdi.routing.BlockedClients;
+import dev.memdi.routing.ClusterLimits;
+import dev.memdi.routing.Delivery;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.ShardRouter;
+import dev.memdi.routing.ShardSession;
+import dev.memdi.routing.Submission;
 import dev.memdi.routing.command.CommandBatch;
 import dev.memdi.routing.command.PipelineOrder;
 import java.time.Duration;

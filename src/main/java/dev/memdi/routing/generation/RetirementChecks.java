@@ -1,4 +1,4 @@
-package dev.memdi.routing;
+package dev.memdi.routing.generation;
 
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
@@ -13,6 +13,7 @@ import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardStatus;
+import dev.memdi.routing.ShardCopy;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,4 +1,4 @@
-package dev.memdi.routing;
+package dev.memdi.routing.generation;
 
 import dev.memdi.api.Ack;
 import dev.memdi.api.Clock;
@@ -13,6 +13,9 @@ import dev.memdi.api.resharding.ReshardingRules;
 import dev.memdi.api.resharding.ReshardingRules.Rule;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.routing.BlockedClients;
+import dev.memdi.routing.ShardRouter;
+import dev.memdi.routing.ShardSession;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
