@@ -11,10 +11,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ClassQueueTest {
-  private final TestClass a = new TestClass("a", NODES, false, Set.of());
-  private final TestClass b = new TestClass("b", NODES, false, Set.of());
-  private final TestClass process = new TestClass("process", PROCESSES, false, Set.of());
-  private final TestClass simulation = new TestClass("simulation", VIRTUAL_TIME, false, Set.of());
+  private final TestClass a = new TestClass("a", NODES, Set.of());
+  private final TestClass b = new TestClass("b", NODES, Set.of());
+  private final TestClass process = new TestClass("process", PROCESSES, Set.of());
+  private final TestClass simulation = new TestClass("simulation", VIRTUAL_TIME, Set.of());
 
   @Test
   void laneTakesItsPreferredKindFirstAndEachClassOnce() {

@@ -93,7 +93,7 @@ class RunTest {
   private Report run(Duration limit, String... classes) throws Exception {
     List<TestClass> tests =
         Stream.of(classes)
-            .map(name -> new TestClass(NESTED + name, Kind.REAL_TIME, false, Set.of()))
+            .map(name -> new TestClass(NESTED + name, Kind.REAL_TIME, Set.of()))
             .toList();
     Report report = new Report(new PrintStream(OutputStream.nullOutputStream()));
     Run run = new Run(Lane.forTwoCores(Map.of()), CHOICES, folder, limit);

@@ -1,7 +1,6 @@
 package dev.memdi.testing.suite;
 
 import static java.util.Comparator.comparingDouble;
-import static java.util.function.Predicate.not;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectPackage;
 
 import dev.memdi.testing.suite.TestClass.Kind;
@@ -99,17 +98,7 @@ public final class Suite {
     if (classes.isEmpty()) {
       throw new IllegalStateException("No test class was found");
     }
-    List<TestClass> together = classes.stream().filter(not(TestClass::isolated)).toList();
-    run(choices, new ClassQueue(together, _ -> 0), "logs", _ -> {});
-    runIsolated(choices, classes, "logs", _ -> {}); // last, when the linters have ended too
-  }
-
-  private void runIsolated(
-      List<String> choices, List<TestClass> classes, String logs, Consumer<ClassResult> observer)
-      throws Exception {
-    for (TestClass test : classes.stream().filter(TestClass::isolated).toList()) {
-      run(choices, new ClassQueue(List.of(test), _ -> 0), logs, observer);
-    }
+    run(choices, new ClassQueue(classes, _ -> 0), "logs", _ -> {});
   }
 
   /** Each round has a new seed and runs a class at most once. Running classes may finish late. */
@@ -117,15 +106,13 @@ public final class Suite {
     Instant end = Instant.now().plus(Duration.ofMinutes(minutes));
     Map<String, Cost> costs = Cost.read(ledger);
     while (Instant.now().isBefore(end)) {
-      ClassQueue queue =
-          leastRunFirst(all.stream().filter(not(TestClass::isolated)).toList(), costs);
+      ClassQueue queue = leastRunFirst(all, costs);
       long left = Duration.between(Instant.now(), end).toMillis();
       CompletableFuture.delayedExecutor(left, TimeUnit.MILLISECONDS).execute(queue::close);
       int seed = new Random().nextInt(2, 1_000_000_000);
       System.out.println("The soak begins a round with seed " + seed);
       List<String> choices = choices(SOAK, "-Dtest.seed=" + seed);
       Consumer<ClassResult> toLedger = result -> add(result, costs, ledger);
-      runIsolated(choices, all, "logs-" + seed, toLedger);
       run(choices, queue, "logs-" + seed, toLedger);
     }
   }

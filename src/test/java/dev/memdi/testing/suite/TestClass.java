@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.engine.TestTag;
 import org.junit.platform.engine.support.descriptor.ClassSource;
@@ -22,10 +21,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * A top-level test class, and what it needs of the machine.
  *
  * @param name the class's name below {@code dev.memdi}
- * @param isolated whether the class needs an idle machine
  * @param tags the tags of the class itself, without those of its methods
  */
-record TestClass(String name, Kind kind, boolean isolated, Set<String> tags) {
+record TestClass(String name, Kind kind, Set<String> tags) {
   static final String PREFIX = "dev.memdi.";
 
   /** Tests in these packages have no timeout in real time, unless they start nodes. */
@@ -75,16 +73,15 @@ record TestClass(String name, Kind kind, boolean isolated, Set<String> tags) {
     String name = type.getName().substring(PREFIX.length());
     Set<String> tags = tagsOf(ofEachEngine.stream());
     if (name.endsWith("IT")) {
-      return new TestClass(name, Kind.PROCESSES, type.isAnnotationPresent(Isolated.class), tags);
+      return new TestClass(name, Kind.PROCESSES, tags);
     }
-    // For the other kinds, @Isolated asks only for the JVM, which runs one class at a time anyway.
     Stream<TestIdentifier> tests =
         ofEachEngine.stream().flatMap(c -> plan.getDescendants(c).stream());
     if (tagsOf(tests).contains("cluster")) {
-      return new TestClass(name, Kind.NODES, false, tags);
+      return new TestClass(name, Kind.NODES, tags);
     }
     boolean virtual = WITHOUT_CLOCK.matcher(name).matches() && !WITH_CLOCK.matcher(name).matches();
-    return new TestClass(name, virtual ? Kind.VIRTUAL_TIME : Kind.REAL_TIME, false, tags);
+    return new TestClass(name, virtual ? Kind.VIRTUAL_TIME : Kind.REAL_TIME, tags);
   }
 
   private static Set<String> tagsOf(Stream<TestIdentifier> tests) {
