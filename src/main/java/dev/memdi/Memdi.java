@@ -45,7 +45,6 @@ import dev.memdi.node.startup.PekkoVersion;
 import dev.memdi.node.storage.DataClaim;
 import dev.memdi.node.storage.StorageCheck;
 import dev.memdi.node.storage.StoredKeyspaces;
-import dev.memdi.pekko.MemdiNode;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.log.Peer;
@@ -95,6 +94,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Memdi implements Extension {
   private static final ExtensionId<Memdi> ID = id(SafetyRules.RAFT, StoreRules.SOUND);
+
+  /** Starts a node for an application. It depends on this class, so it is loaded by name. */
+  private static final String EXTENSION = "dev.memdi.pekko.MemdiNode";
 
   private final ActorSystem<?> system;
   private final LiveSettings live;
@@ -193,9 +195,23 @@ public final class Memdi implements Extension {
 
   /** Returns the node of an actor system. The first call starts it. */
   public static Memdi get(ActorSystem<?> system) {
-    return MemdiNode.isListedIn(system) && !isConfigured(system)
-        ? MemdiNode.getInstance().apply(system)
+    return listsExtension(system) && !isConfigured(system)
+        ? (Memdi) extension().apply(system)
         : ID.apply(system);
+  }
+
+  private static boolean listsExtension(ActorSystem<?> system) {
+    Config typed = system.settings().config().getConfig("pekko.actor.typed");
+    return typed.getStringList("extensions").contains(EXTENSION)
+        || typed.getStringList("library-extensions").contains(EXTENSION);
+  }
+
+  private static ExtensionId<?> extension() {
+    try {
+      return (ExtensionId<?>) Class.forName(EXTENSION).getMethod("getInstance").invoke(null);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("cannot load " + EXTENSION, e);
+    }
   }
 
   /** Whether the actor system was created with {@link #configure}, and so can host a node. */

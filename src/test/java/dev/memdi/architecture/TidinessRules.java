@@ -1,6 +1,8 @@
 package dev.memdi.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -11,22 +13,25 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import dev.memdi.CannotStartException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /** Rules on names and cycles, and against methods that fail on some machines. */
 final class TidinessRules {
   static final ArchRule NO_CYCLES_BETWEEN_TOP_LEVEL_PACKAGES =
-      slices().matching("dev.memdi.(*)..").should().beFreeOfCycles();
+      noCyclesBetween(
+          "top-level packages", name -> name.replaceFirst("^(dev\\.memdi\\.\\w+).*", "$1"));
 
-  /** The root package is left out: the released types in it start the node that uses them. */
-  static final ArchRule NO_CYCLES_BETWEEN_PACKAGES =
-      slices().matching("dev.memdi.(**)").should().beFreeOfCycles();
+  static final ArchRule NO_CYCLES_BETWEEN_PACKAGES = noCyclesBetween("packages", name -> name);
 
   static final ArchRule NAMES_SAY_WHAT_A_CLASS_DOES =
       classes()
@@ -59,6 +64,33 @@ final class TidinessRules {
       Pattern.compile("\\b(manager|helper|util(ity|itie)?|common|impl|master|slave)s?\\b");
 
   private TidinessRules() {}
+
+  /**
+   * The root package is a slice too. Only {@code CannotStartException} is exempt: {@code node}
+   * throws it, and as a released type it can't leave the root package.
+   */
+  private static ArchRule noCyclesBetween(String description, UnaryOperator<String> sliceOf) {
+    SliceAssignment byPackage =
+        new SliceAssignment() {
+          @Override
+          public SliceIdentifier getIdentifierOf(JavaClass type) {
+            return PackageImports.isMemdis(type)
+                ? SliceIdentifier.of(sliceOf.apply(type.getPackageName()))
+                : SliceIdentifier.ignore();
+          }
+
+          @Override
+          public String getDescription() {
+            return description;
+          }
+        };
+    return slices()
+        .assignedFrom(byPackage)
+        .should()
+        .beFreeOfCycles()
+        .ignoreDependency(
+            resideInAPackage("dev.memdi.node.."), equivalentTo(CannotStartException.class));
+  }
 
   private static boolean usesCommonPool(JavaMethodCall call) {
     JavaClass owner = call.getTargetOwner();

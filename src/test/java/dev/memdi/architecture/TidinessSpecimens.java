@@ -2,7 +2,7 @@ package dev.memdi.architecture;
 
 import java.util.List;
 
-/** Names that say nothing, a package without its annotation, a cycle, and fragile methods. */
+/** Names that say nothing, a package without its annotation, cycles, and fragile methods. */
 final class TidinessSpecimens {
   static final String UNMARKED_PACKAGE = "dev.memdi.store.unmarked";
 
@@ -39,6 +39,13 @@ final class TidinessSpecimens {
         .breaking(
             "NO_CYCLES_BETWEEN_TOP_LEVEL_PACKAGES", "dev.memdi.config", "dev.memdi.store.Store x;")
         .breaking("NO_CYCLES_BETWEEN_PACKAGES", "dev.memdi.config", "dev.memdi.store.Store x;")
+        .innocent("dev.memdi", "CannotStartException", "")
+        .innocent("dev.memdi", "Starter", "dev.memdi.node.Start start;")
+        .innocent("dev.memdi.node", "Start", "dev.memdi.CannotStartException refusal;")
+        .innocent("dev.memdi.pekko", "Adapter", "dev.memdi.Starter starter;")
+        .breaking("NO_CYCLES_BETWEEN_TOP_LEVEL_PACKAGES", "dev.memdi", "dev.memdi.pekko.Adapter x;")
+        .breaking("NO_CYCLES_BETWEEN_PACKAGES", "dev.memdi", "dev.memdi.pekko.Adapter x;")
+        .breaking("NO_CYCLES_BETWEEN_PACKAGES", "dev.memdi.node", "dev.memdi.Starter x;")
         .all();
   }
 }
