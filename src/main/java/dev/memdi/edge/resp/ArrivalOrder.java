@@ -110,7 +110,7 @@ final class ArrivalOrder implements RequestQueue.Listener {
     checkRead();
     if (announces("set", Need.WRITE)) {
       int keyspace = hashOfKeyspace();
-      Prefixes writable = client.router().writable();
+      Prefixes writable = client.router().checks().writable();
       boolean writesAll = writable.isAll();
       for (int i = 0; i < sets.count(); i++) {
         if (writesAll || writable.contains(sets.name(i))) {
@@ -180,7 +180,7 @@ final class ArrivalOrder implements RequestQueue.Listener {
     int keyHash = keyspace ^ hashOf(name.array(), 0, name.length());
     if (!writes) {
       addRead(request, keyHash);
-    } else if (client.router().writable().contains(name)) {
+    } else if (client.router().checks().writable().contains(name)) {
       addWrite(request, keyHash);
     }
   }

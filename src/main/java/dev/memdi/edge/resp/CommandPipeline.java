@@ -536,7 +536,7 @@ final class CommandPipeline {
       writeReply(record.replyTo(keyed, direct), out);
       return;
     }
-    Optional<Refusal> refusal = client.router().refuse(keyed.steps());
+    Optional<Refusal> refusal = client.router().checks().refuse(keyed.steps());
     if (refusal.isPresent()) { // checked here, or the router would refuse the whole batch
       waiting.add(() -> Reply.error(CommandException.line(refusal.get())));
     } else {

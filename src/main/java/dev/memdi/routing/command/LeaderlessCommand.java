@@ -54,7 +54,7 @@ record LeaderlessCommand(Router router, List<Key> keys, long epochMillis, long s
     }
     StepPlan plan = plan(DataCommands.of(arguments), arguments);
     if (router instanceof GuardedRouter guard) { // no shard does its part of a denied command
-      CommandException.throwIf(guard.refuse(plan.steps()));
+      CommandException.throwIf(guard.checks().refuse(plan.steps()));
     }
     return plan;
   }

@@ -2,11 +2,8 @@ package dev.memdi.routing.guard;
 
 import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
-import dev.memdi.access.CommandPermissions;
 import dev.memdi.access.Grants;
-import dev.memdi.access.PrefixMatcher;
 import dev.memdi.access.Prefixes;
-import dev.memdi.access.ScriptAudit;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
@@ -23,15 +20,11 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
-import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.ShardGeneration;
-import dev.memdi.command.CommandException;
 import dev.memdi.command.Popped;
-import dev.memdi.command.control.ControlCodec;
-import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Limits;
 import dev.memdi.raft.LogPage;
 import dev.memdi.raft.core.log.LogPosition;
@@ -43,7 +36,6 @@ import dev.memdi.routing.OutcomeCollector.Part;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.Submission;
-import dev.memdi.routing.guard.PermittedKeys.Denial;
 import dev.memdi.routing.search.IndexReads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,8 +49,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A router that enforces its caller's permissions, and the size limits of keys and values ({@link
- * SizeCheck}). Scans, counts and watches are narrowed to the keys that the caller may read.
+ * A router that passes on only what its {@link RequestChecks} allow. It narrows scans, counts and
+ * watches to the keys that the caller may read, and has the outcomes of writes audited.
  *
  * <p>It does not extend {@link dev.memdi.routing.ForwardingRouter}: a new method of {@link Router}
  * must not reach the node unchecked.
@@ -70,7 +62,7 @@ public final class GuardedRouter extends NodeRouter {
   private final Supplier<Limits> limits;
   private final boolean allDatabases;
   private final boolean checksCommands;
-  private volatile PermittedKeys last;
+  private final RequestChecks checks;
   private volatile @Nullable GuardedRouter lastPinned; // saves an allocation for each batch
 
   /** {@code limits} returns the limits in force; they can change while the node runs. */
@@ -91,7 +83,12 @@ public final class GuardedRouter extends NodeRouter {
     this.caller = caller;
     this.audit = audit;
     this.limits = limits;
-    this.last = PermittedKeys.of(caller.user(), router.keyspace().name(), audit.includesWrites());
+    this.checks = new RequestChecks(router, caller, audit, limits, allDatabases, checksCommands);
+  }
+
+  /** The checks of this guard, for an edge that must know their result before it submits. */
+  public RequestChecks checks() {
+    return checks;
   }
 
   /** Returns a guard of the same keyspace for another caller. */
@@ -143,126 +140,12 @@ public final class GuardedRouter extends NodeRouter {
     router.continueAfter(ended, whenDone);
   }
 
-  /** Refuses an operation if the caller may not run the equivalent Redis command. */
-  private @Nullable Refusal forbidden(PermittedKeys permissions, Operation operation) {
-    return checksCommands ? deniedCommand(permissions, operation) : null;
-  }
-
-  private @Nullable Refusal deniedCommand(PermittedKeys permissions, Operation operation) {
-    CommandPermissions commands = permissions.user().grants().commands();
-    if (commands.allowAll()) {
-      return null;
-    }
-    String denied =
-        EqualCommands.of(operation).filter(name -> !commands.allow(name)).findFirst().orElse(null);
-    if (denied == null) {
-      return null;
-    }
-    audit.record(caller, denied, "", AuditLog.Outcome.DENIED);
-    return Refusal.Invalid.denied(permissions.user().lacksCommand(denied));
-  }
-
-  /** Freezes and backups have their own entry points, which check the caller's permissions. */
-  private static @Nullable Refusal refuseControl(Operation operation) {
-    // The router may wrap plain steps in an Exec.
-    ControlRequest control =
-        operation instanceof Operation.Steps steps
-            ? ControlCodec.decodeSteps(steps)
-            : ControlCodec.decode(operation);
-    return switch (control) {
-      case null -> null;
-      case ControlRequest.ChangeFreeze _ ->
-          new Refusal.Invalid("a client may not send a freeze request");
-      case ControlRequest.OpenSnapshots _ ->
-          new Refusal.Invalid("a client may not send a snapshot request");
-      case ControlRequest.QueryFreeze _ -> null; // SizeCheck refuses every Fetch
-      // These equal a client's empty transaction and empty read, and are harmless.
-      case ControlRequest.DropStaleLocks _, ControlRequest.CancelRead _ -> null;
-    };
-  }
-
-  /** Watches and replica reads reveal values, so they need the permission for {@code GET}. */
-  private boolean seesValues(PermittedKeys permissions) {
-    return !checksCommands || permissions.user().grants().commands().allow("get");
-  }
-
-  /** The refusal for a key or a value that nobody may use here. */
-  private @Nullable Refusal unfit(Operation operation, Limits inForce) {
-    Refusal tooLarge = SizeCheck.operation(operation, inForce);
-    if (tooLarge == null && operation instanceof Operation.Write && keyspace().isLeaderless()) {
-      tooLarge = SizeCheck.leaderless(operation, inForce);
-    }
-    return tooLarge != null || allDatabases
-        ? tooLarge
-        : Database.refuseSpelled(operation).orElse(null);
-  }
-
-  /** The caller's current permissions. The list of users may change at any time. */
-  @SuppressWarnings("ReferenceEquality") // fast, and a needless change does no harm
-  private PermittedKeys permissions() {
-    PermittedKeys known = last;
-    User user = caller.user();
-    if (known.user() != user) {
-      known = PermittedKeys.of(user, keyspace().name(), audit.includesWrites());
-      last = known;
-    }
-    return known;
-  }
-
-  /**
-   * Returns the refusal that {@link #submit} would give for the steps of one command. An edge that
-   * submits several commands together asks first, so that one of them does not fail the others.
-   */
-  public Optional<Refusal> refuse(List<Step> steps) {
-    Refusal tooLarge = SizeCheck.steps(steps, limits.get());
-    if (tooLarge != null) {
-      return Optional.of(tooLarge);
-    }
-    PermittedKeys permissions = permissions();
-    return permissions.areUnlimited()
-        ? Optional.empty()
-        : refusal(permissions, permissions.refuse(steps));
-  }
-
   /**
    * The router behind this guard, if the caller may do all these sets and they need no audit
    * record. Otherwise null: {@link #submit} then refuses and records each by itself.
    */
   @Nullable Router unguardedFor(PlainSets sets) {
-    if (audit.includesWrites()
-        || !allDatabases
-        || (checksCommands && !caller.user().grants().commands().allow("set"))) {
-      return null;
-    }
-    PermittedKeys permissions = permissions();
-    boolean writesAll = permissions.write().isAll();
-    Limits inForce = limits.get();
-    for (int i = 0; i < sets.count(); i++) {
-      boolean mayBeReserved =
-          sets.nameLength(i) > 0 && sets.array()[sets.nameAt(i)] == Database.MARK.at(0);
-      if (sets.nameLength(i) > inForce.key()
-          || sets.valueLength(i) > inForce.value()
-          || (mayBeReserved && sets.name(i).startsWith(Database.MARK))
-          || !(writesAll || permissions.writable().matches(sets.name(i)))) {
-        return null;
-      }
-    }
-    return router;
-  }
-
-  /** Why the caller may read no key that starts with {@code prefix}; empty if it may read some. */
-  public Optional<Refusal> refuseAll(Bytes prefix) {
-    PermittedKeys permissions = permissions();
-    return refusal(permissions, permissions.refuse(new Operation.Count(prefix)))
-        .or(() -> Optional.ofNullable(forbidden(permissions, new Operation.Get(new Key(prefix)))));
-  }
-
-  /** Why the caller may not read a key; empty if it may. */
-  public Optional<Refusal> refuseRead(Key key) {
-    PermittedKeys permissions = permissions();
-    return Optional.ofNullable(unfit(new Operation.Get(key), limits.get()))
-        .or(() -> refusal(permissions, permissions.refuse(new Operation.Get(key))))
-        .or(() -> Optional.ofNullable(forbidden(permissions, new Operation.Get(key))));
+    return checks.allowsUnaudited(sets) ? router : null;
   }
 
   /**
@@ -270,64 +153,9 @@ public final class GuardedRouter extends NodeRouter {
    * all documents, so the caller must be allowed to read all keys that the index can have.
    */
   public IndexReads indexReads(String command, IndexReads.Options options) {
-    User user = caller.user();
-    if (checksCommands && !user.grants().commands().allow(command)) {
-      audit.record(caller, command, "", AuditLog.Outcome.DENIED);
-      throw new CommandException(Refusal.Invalid.denied(user.lacksCommand(command)));
-    }
-    return new IndexReads(router, this::checkReadsAll, !permissions().read().isAll(), options);
-  }
-
-  private void checkReadsAll(Bytes prefix) {
-    PermittedKeys permissions = permissions();
-    if (!permissions.read().covers(prefix)) {
-      Denial denial = new Denial(Verb.READ, keyspace().name(), new Key(prefix));
-      // The prefix may be another tenant's, so only the audit log names it.
-      CommandException.throwIf(Optional.of(refusal(permissions, denial, "all keys of the index")));
-    }
-  }
-
-  /** Whether the caller may read a key. Unlike {@link #refuse}, it records nothing. */
-  public boolean reads(Key key) {
-    return permissions().readable().matches(Database.name(key));
-  }
-
-  /** Whether a Redis command that lists or counts the keys with this prefix finds none. */
-  public boolean hidesAll(Bytes prefix) {
-    PermittedKeys permissions = permissions();
-    return permissions.user().grants().areRedisRules()
-        && permissions.read().within(Database.name(new Key(prefix))).isEmpty();
-  }
-
-  /** The keys that the caller may write. */
-  public Prefixes writable() {
-    return permissions().write();
-  }
-
-  /** The keys that the caller may both read and write. */
-  public Prefixes changeable() {
-    PermittedKeys permissions = permissions();
-    return permissions.write().flushable(permissions.read());
-  }
-
-  /** Returns a callback that writes the outcome of a flush, which begins now, to the audit log. */
-  public Consumer<AuditLog.Outcome> auditOfFlush(String command, int database) {
-    Caller now = caller.asOfNow();
-    String target =
-        ScriptAudit.targetOfFlush(command, keyspace().name(), Integer.toString(database));
-    return outcome -> audit.record(now, command, target, outcome);
-  }
-
-  private Optional<Refusal> refusal(PermittedKeys permissions, Optional<Denial> denial) {
-    return denial.map(denied -> refusal(permissions, denied, denied.target()));
-  }
-
-  private Refusal refusal(PermittedKeys permissions, Denial denied, String target) {
-    if (permissions.user().isWaiting()) {
-      return User.NOT_KNOWN_YET;
-    }
-    audit.record(caller, denied.verb().word(), denied.wholeTarget(), AuditLog.Outcome.DENIED);
-    return permissions.user().denied(denied.verb(), target);
+    checks.checkCommand(command);
+    return new IndexReads(
+        router, checks::checkReadsAll, !checks.permissions().read().isAll(), options);
   }
 
   @Override
@@ -342,26 +170,17 @@ public final class GuardedRouter extends NodeRouter {
   @Override
   public void block(BlockingCall call) {
     Operation operation = call.request().operation();
-    Supplier<Optional<Refusal>> denial =
-        () -> {
-          PermittedKeys permissions = permissions();
-          Refusal forbidden = deniedCommand(permissions, operation);
-          return forbidden != null || permissions.areUnlimited()
-              ? Optional.ofNullable(forbidden)
-              : refusal(permissions, permissions.refuse(operation));
-        };
-    Refusal invalid = refuseControl(operation);
-    invalid = invalid != null ? invalid : SizeCheck.operation(operation, limits.get());
-    Optional<Refusal> refusal = Optional.ofNullable(invalid).or(denial);
-    if (refusal.isPresent()) {
-      call.complete(new Outcome.Refused(refusal.get()));
+    Refusal refusal =
+        checks.refusal(operation, operation, checks.permissions(), limits.get(), true);
+    if (refusal != null) {
+      call.complete(new Outcome.Refused(refusal));
       return;
     }
     if (audit.includesWrites() && operation instanceof Operation.Write write) {
       call.observe(
           then -> new AuditedWrite(write, keyspace().name(), caller.asOfNow(), audit, then));
     }
-    call.guard(denial);
+    call.guard(() -> Optional.ofNullable(checks.denial(operation, checks.permissions(), true)));
     router.block(call);
   }
 
@@ -382,19 +201,15 @@ public final class GuardedRouter extends NodeRouter {
   }
 
   private void checkAndSend(Submission asked, Consumer<Submission> execution) {
-    PermittedKeys permissions = permissions();
+    PermittedKeys permissions = checks.permissions();
     boolean hasScript = ScriptGuard.hasScript(asked.operation());
     Submission checked =
         hasScript
             ? asked.with(ScriptGuard.withPermissions(asked.request(), permissions, level()))
             : asked;
     Operation operation = checked.operation();
-    Refusal refusal = refuseControl(asked.operation());
-    refusal = refusal != null ? refusal : unfit(operation, limits.get());
-    refusal = refusal != null ? refusal : forbidden(permissions, operation);
-    if (refusal == null && !permissions.areUnlimited()) {
-      refusal = refusal(permissions, permissions.refuse(operation)).orElse(null);
-    }
+    Refusal refusal =
+        checks.refusal(asked.operation(), operation, permissions, limits.get(), false);
     if (refusal != null) {
       asked.refuse(refusal);
       return;
@@ -436,27 +251,17 @@ public final class GuardedRouter extends NodeRouter {
     if (glance == null) {
       return null;
     }
-    PermittedKeys permissions = permissions();
-    Glance allowed = permissions.areUnlimited() ? glance : withPermissions(glance, permissions);
+    PermittedKeys permissions = checks.permissions();
     Limits inForce = limits.get();
     return read -> {
-      Refusal unfit = unfit(read, inForce);
-      unfit = unfit != null ? unfit : forbidden(permissions, read);
-      return unfit == null ? allowed.read(read) : new Outcome.Refused(unfit);
-    };
-  }
-
-  private Glance withPermissions(Glance glance, PermittedKeys permissions) {
-    PrefixMatcher readable = permissions.readable();
-    return read -> {
-      if (read instanceof Operation.Get get && readable.matches(Database.name(get.key()))) {
-        return glance.read(read); // fast path for most reads
+      Refusal refusal = checks.refusal(read, read, permissions, inForce, false);
+      if (refusal != null) {
+        return new Outcome.Refused(refusal);
       }
-      if (!permissions.narrow(read).isEmpty()) {
-        return null; // only submit can narrow a scan
-      }
-      Optional<Refusal> refusal = refusal(permissions, permissions.refuse(read));
-      return refusal.isPresent() ? new Outcome.Refused(refusal.get()) : glance.read(read);
+      // only submit can narrow a scan
+      return permissions.areUnlimited() || permissions.narrow(read).isEmpty()
+          ? glance.read(read)
+          : null;
     };
   }
 
@@ -508,8 +313,8 @@ public final class GuardedRouter extends NodeRouter {
         prefix,
         from,
         changes -> {
-          PermittedKeys permissions = permissions();
-          Prefixes readable = seesValues(permissions) ? permissions.read() : Prefixes.NONE;
+          PermittedKeys permissions = checks.permissions();
+          Prefixes readable = checks.seesValues(permissions) ? permissions.read() : Prefixes.NONE;
           whenDone.accept(readable.isAll() ? changes : narrowed(changes, readable));
         });
   }
@@ -525,11 +330,14 @@ public final class GuardedRouter extends NodeRouter {
             .toList());
   }
 
-  /** Returns no replicas for a key that the caller may not read; ask {@link #refuseRead} first. */
+  /**
+   * Returns no replicas for a key that the caller may not read; ask {@link
+   * RequestChecks#refuseRead} first.
+   */
   @Override
   public void copies(
       Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {
-    if (reads(key) && seesValues(permissions())) {
+    if (checks.reads(key) && checks.seesValues(checks.permissions())) {
       router.copies(key, voters, needed, timeout, whenDone);
     } else {
       whenDone.accept(new Copies(0, List.of()));
@@ -541,7 +349,7 @@ public final class GuardedRouter extends NodeRouter {
   public void raise(
       int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
     Grants grants = caller.user().grants();
-    boolean allowed = permissions().write().isAll() && grants.commands().allow("restore");
+    boolean allowed = checks.permissions().write().isAll() && grants.commands().allow("restore");
     record("raise-revisions", shard, allowed);
     if (allowed) {
       router.raise(shard, floor, timeout, whenDone);
@@ -566,7 +374,7 @@ public final class GuardedRouter extends NodeRouter {
 
   /**
    * Opens a snapshot for a Redis command whose name the edge has checked. The command must show no
-   * values, and only the names that {@link #lists} accepts.
+   * values, and only the names that {@link RequestChecks#lists} accepts.
    */
   public void copyForNames(int shard, Consumer<ShardCopy.Opening> whenDone) {
     if (checksCommands) {
@@ -575,11 +383,6 @@ public final class GuardedRouter extends NodeRouter {
       record("copy-shard", shard, true);
       router.copy(shard, whenDone);
     }
-  }
-
-  /** Whether the caller may see a key's name in a snapshot. */
-  public boolean lists(Key key) {
-    return reads(key) || caller.user().grants().allows(Verb.OPERATE);
   }
 
   /** Each snapshot is audited when it is first read. Those of a restore point never are. */

@@ -189,7 +189,7 @@ class GuardedRouterTest {
   @Test
   void aPatternOfSortNeedsThePermissionToReadAllThatItCanMatch() {
     Operation allowed = PlainShard.operation("SORT orders:k BY orders:w* GET # GET carts");
-    assertThat(router.refuse(((Operation.Steps) allowed).steps())).isEmpty();
+    assertThat(router.checks().refuse(((Operation.Steps) allowed).steps())).isEmpty();
     submit(PlainShard.operation("SORT orders:k BY orders*"));
     submit(PlainShard.operation("SORT_RO orders:k GET orders:* GET *->f"));
     assertThat(recorded).containsExactly("read default/orders DENIED", "read default/ DENIED");
@@ -332,8 +332,8 @@ class GuardedRouterTest {
     user = without("get");
     Refusal denied = Refusal.Invalid.denied(user.lacksCommand("get"));
 
-    assertThat(router.refuseRead(key)).contains(denied);
-    assertThat(router.refuseAll(Bytes.EMPTY)).contains(denied);
+    assertThat(router.checks().refuseRead(key)).contains(denied);
+    assertThat(router.checks().refuseAll(Bytes.EMPTY)).contains(denied);
     assertThat(router.glance(0, Consistency.LOCAL).read(new Operation.Get(key)))
         .isEqualTo(new Outcome.Refused(denied));
     List<Object> events = new ArrayList<>();
@@ -401,8 +401,8 @@ class GuardedRouterTest {
 
     assertThat(answers)
         .hasExactlyElementsOfTypes(ShardCopy.Opening.Refused.class, ShardCopy.Opening.Opened.class);
-    assertThat(router.lists(Key.utf8("orders:1"))).isTrue();
-    assertThat(router.lists(Key.utf8("carts:1"))).isFalse();
+    assertThat(router.checks().lists(Key.utf8("orders:1"))).isTrue();
+    assertThat(router.checks().lists(Key.utf8("carts:1"))).isFalse();
   }
 
   @Test
@@ -425,9 +425,21 @@ class GuardedRouterTest {
         .isEqualTo(new Outcome.Refused(new Refusal.TooLarge("the key", 5, 4)));
   }
 
+  @Test
+  void blockingCommandIsCheckedByNameAlsoIfTheEdgeHasDoneSo() {
+    user = without("blpop");
+    Outcome denied = new Outcome.Refused(Refusal.Invalid.denied(user.lacksCommand("blpop")));
+
+    assertThat(block(router.ofCheckedCommands(), "BLPOP k 0")).isEqualTo(denied);
+  }
+
   private Outcome block(String command) {
+    return block(router, command);
+  }
+
+  private Outcome block(GuardedRouter guard, String command) {
     List<Outcome> outcomes = new ArrayList<>();
-    router.block(
+    guard.block(
         new BlockingCall(
             (Step.Call) stepOf(command),
             Ack.QUORUM,
@@ -448,13 +460,13 @@ class GuardedRouterTest {
 
   @Test
   void scriptNeedsItsKeysAndAChangeOfScriptsNeedsAllKeys() {
-    assertThat(router.refuse(List.of(script("EVAL s 1 orders:1", "orders:1")))).isEmpty();
-    assertThat(router.refuse(List.of(script("EVAL s 1 carts:1", "carts:1")))).isPresent();
+    assertThat(router.checks().refuse(List.of(script("EVAL s 1 orders:1", "orders:1")))).isEmpty();
+    assertThat(router.checks().refuse(List.of(script("EVAL s 1 carts:1", "carts:1")))).isPresent();
     for (String grant : List.of("read", "write")) {
       user = user(grant);
-      assertThat(router.refuse(List.of(script("FUNCTION FLUSH")))).as(grant).isPresent();
+      assertThat(router.checks().refuse(List.of(script("FUNCTION FLUSH")))).as(grant).isPresent();
     }
-    assertThat(router.refuse(List.of(script("EVAL_RO s 0")))).isPresent();
+    assertThat(router.checks().refuse(List.of(script("EVAL_RO s 0")))).isPresent();
   }
 
   @Test
@@ -522,12 +534,12 @@ class GuardedRouterTest {
                 new Operation.Steps(
                     List.of(new Operation.Check(key, Condition.ALWAYS)), List.of())));
     for (Step step : stepsOn(key)) {
-      assertThat(router.refuse(List.of(step))).as("%s", step).contains(tooLarge);
+      assertThat(router.checks().refuse(List.of(step))).as("%s", step).contains(tooLarge);
       operations.add(new Operation.Steps(List.of(), List.of(step)));
     }
 
     assertThat(operations).map(this::submit).containsOnly(new Outcome.Refused(tooLarge));
-    assertThat(router.refuseRead(key)).contains(tooLarge);
+    assertThat(router.checks().refuseRead(key)).contains(tooLarge);
     assertThat(recorded).isEmpty();
   }
 
@@ -549,13 +561,15 @@ class GuardedRouterTest {
             onHash(new ElementEdit.Increase(nine, 1)),
             onHash(new ElementEdit.IncreaseDecimal(nine, BigDecimal.ONE)));
     limits = limits(16, 9);
-    assertThat(router.refuse(stores)).isEmpty();
+    assertThat(router.checks().refuse(stores)).isEmpty();
 
     limits = limits(16, 8);
     assertThat(stores)
         .allSatisfy(step ->
-            assertThat(router.refuse(List.of(step))).containsInstanceOf(Refusal.TooLarge.class));
-    assertThat(router.refuse(List.of(onHash(new ElementEdit.Remove(List.of(nine)))))).isEmpty();
+            assertThat(router.checks().refuse(List.of(step)))
+                .containsInstanceOf(Refusal.TooLarge.class));
+    assertThat(router.checks().refuse(List.of(onHash(new ElementEdit.Remove(List.of(nine))))))
+        .isEmpty();
   }
 
   private static Step onHash(ElementEdit edit) {

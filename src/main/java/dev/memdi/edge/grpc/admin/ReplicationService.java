@@ -77,7 +77,7 @@ public final class ReplicationService {
       GrpcCall call, ReplicasRequest request) {
     GuardedRouter router = call.router(request.getKeyspace());
     Key key = OperationMessages.key(request.getKey());
-    CallFailure.throwIf(router.refuseRead(key));
+    CallFailure.throwIf(router.checks().refuseRead(key));
     CallFailure.throwIf(router.keyspace().refuseLeadersWork("a read of each replica"));
     Router pinned = router.pinned();
     int shard = pinned.keyspace().first() + pinned.shardOf(key);

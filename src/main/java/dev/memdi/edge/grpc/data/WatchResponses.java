@@ -52,7 +52,7 @@ final class WatchResponses implements ResponseSource<WatchResponse> {
   static WatchResponses open(GrpcCall call, WatchRequest request) {
     GuardedRouter router = call.router(request.getKeyspace());
     Bytes prefix = OperationMessages.bytes(request.getPrefix());
-    CallFailure.throwIf(router.refuseAll(prefix));
+    CallFailure.throwIf(router.checks().refuseAll(prefix));
     ChangeFeed feed =
         ChangeFeed.of(router, prefix, request.getResumeToken())
             .orElseThrow(() ->
@@ -123,6 +123,7 @@ final class WatchResponses implements ResponseSource<WatchResponse> {
       return CallFailure.of(Refusal.Invalid.noKeyspace(router.keyspace().name()));
     }
     return router
+        .checks()
         .refuseAll(prefix)
         .map(CallFailure::of)
         .orElseGet(() ->

@@ -74,7 +74,8 @@ public final class WatchRoute {
     Router router = context.router();
     // GuardedServices has only guarded routers
     int database = context.database();
-    context.rejectIf(((GuardedRouter) router).refuseAll(Database.key(database, prefix).bytes()));
+    context.rejectIf(
+        ((GuardedRouter) router).checks().refuseAll(Database.key(database, prefix).bytes()));
     WatchPermit permit =
         new WatchPermit(context.node().caller(), context.node().routers(), router, prefix);
     ShutdownSignal client = new ShutdownSignal();

@@ -296,7 +296,7 @@ public final class GuardedNode {
   }
 
   public boolean mayRead(Keyspace keyspace, Key key) {
-    return router(keyspace.name()).filter(router -> router.reads(key)).isPresent();
+    return router(keyspace.name()).filter(router -> router.checks().reads(key)).isPresent();
   }
 
   public boolean meets(Need need) {

@@ -37,7 +37,7 @@ final class OwnWrites {
     List<Step> steps = plan.steps();
     List<Key> keys = steps.stream().flatMap(step -> step.keys().stream()).distinct().toList();
     if (keys.size() != 1
-        || !client.router().reads(keys.getFirst())
+        || !client.router().checks().reads(keys.getFirst())
         || steps.stream()
             .anyMatch(step -> step instanceof Step.Make || step instanceof Step.AsOf)) {
       return new Plan.Keyed(steps, answers -> plan.reply().apply(noted(steps, answers)));

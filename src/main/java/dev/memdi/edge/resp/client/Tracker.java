@@ -230,7 +230,7 @@ public final class Tracker {
     Bytes name = Database.name(key);
     synchronized (table) {
       if (client.tracker() == this
-          && client.router().reads(key)
+          && client.router().checks().reads(key)
           && (!has(Option.BCAST) || prefixOf(name) != null)) {
         if (table.hasChanged(name, since, seen)) {
           invalidate(name, Write.UNKNOWN);
@@ -255,7 +255,7 @@ public final class Tracker {
   }
 
   void broadcast(Bytes name, Write write) {
-    if (!sendsAll && prefixOf(name) != null && client.router().reads(new Key(name))) {
+    if (!sendsAll && prefixOf(name) != null && client.router().checks().reads(new Key(name))) {
       invalidate(name, write);
       unsentBytes += 128 + name.length();
       sendsAll = unsentBytes > MAX_BROADCAST_BYTES;

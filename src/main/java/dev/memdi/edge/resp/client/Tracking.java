@@ -62,7 +62,7 @@ public final class Tracking {
   /** A client has emptied a database. Clients of other nodes get the deleted keys. */
   public void flushed(Client by) {
     TrackingTable table = tables.get(by.router().initial());
-    if (table != null && by.router().changeable().isAll()) {
+    if (table != null && by.router().checks().changeable().isAll()) {
       table.invalidateAll(true);
     }
   }

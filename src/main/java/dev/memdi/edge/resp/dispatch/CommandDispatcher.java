@@ -161,7 +161,7 @@ public final class CommandDispatcher {
   public static Plan planIfAllowed(Call call) {
     Plan plan = call.command().action().plan(call);
     if (plan instanceof Plan.Keyed keyed) {
-      CommandException.throwIf(call.client().router().refuse(keyed.steps()));
+      CommandException.throwIf(call.client().router().checks().refuse(keyed.steps()));
     }
     return plan;
   }

@@ -74,7 +74,7 @@ final class ConnectionPages implements KeyPages {
   public void names(
       int database, Bytes prefix, Optional<Key> after, int limit, Consumer<Result.Page> next) {
     Bytes stored = Database.prefix(database).concat(prefix);
-    if (call.client().router().hidesAll(stored)) {
+    if (call.client().router().checks().hidesAll(stored)) {
       next.accept(new Result.Page(List.of(), false));
       return;
     }
@@ -88,7 +88,7 @@ final class ConnectionPages implements KeyPages {
 
   @Override
   public void count(int database, LongConsumer next) {
-    if (call.client().router().hidesAll(Database.prefix(database))) {
+    if (call.client().router().checks().hidesAll(Database.prefix(database))) {
       next.accept(0);
       return;
     }
@@ -109,8 +109,8 @@ final class ConnectionPages implements KeyPages {
 
   @Override
   public List<Bytes> beginFlush() {
-    List<Bytes> prefixes = call.client().router().changeable().inOrder();
-    audit = call.client().router().auditOfFlush(call.command().name(), call.database());
+    List<Bytes> prefixes = call.client().router().checks().changeable().inOrder();
+    audit = call.client().router().checks().auditOfFlush(call.command().name(), call.database());
     if (prefixes.isEmpty()) {
       audit.accept(AuditLog.Outcome.DENIED);
       throw new CommandException(call.client().node().user().denied(Verb.READ, ""));

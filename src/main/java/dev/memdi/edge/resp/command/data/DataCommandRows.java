@@ -131,7 +131,7 @@ public final class DataCommandRows {
 
   /** In a batch, the read could become part of a write, or go to a follower. */
   private static Plan atLeader(Step step, Call call) {
-    CommandException.throwIf(call.client().router().refuse(List.of(step)));
+    CommandException.throwIf(call.client().router().checks().refuse(List.of(step)));
     if (call.joinsTransaction()) {
       return asScript(call, step.keys());
     }

@@ -130,7 +130,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
         router
             .keyspace()
             .refuseLeadersWork("a quorum read")
-            .or(() -> router.refuseRead(message.key()));
+            .or(() -> router.checks().refuseRead(message.key()));
     if (refusal.isPresent()) {
       refuse(message, refusal.get());
       return;
@@ -227,7 +227,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
     int length = poll.prefix().length();
     return length > longest
         ? Optional.of(new Refusal.TooLarge("the prefix", length, longest))
-        : router.refuseAll(poll.prefix());
+        : router.checks().refuseAll(poll.prefix());
   }
 
   /**

@@ -143,7 +143,7 @@ public final class SearchCommands {
     if (creates) {
       IndexFactory.requireLucene();
     }
-    return creates && call.client().router().changeable().isAll()
+    return creates && call.client().router().checks().changeable().isAll()
         ? IndexChanges.create(call.words(), submit)
         : IndexChanges.run(call.words(), submit);
   }

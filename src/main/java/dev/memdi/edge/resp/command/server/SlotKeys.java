@@ -110,7 +110,7 @@ record SlotKeys(
     for (Result.Entry entry : entries) {
       if (HashSlot.of(entry.key()) == slot
           && Database.of(entry.key()) == database
-          && router.lists(entry.key())
+          && router.checks().lists(entry.key())
           && !wantsMore.test(Database.name(entry.key()))) {
         return false;
       }
