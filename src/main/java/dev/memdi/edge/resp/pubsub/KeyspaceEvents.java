@@ -78,7 +78,10 @@ public final class KeyspaceEvents {
     }
   }
 
-  /** Polls the shards of one generation. */
+  /**
+   * Polls the shards of one generation, each independently of the others. A {@code ChangeFeed}
+   * would publish nothing while one shard has not answered, and would need a lock for all shards.
+   */
   private final class GenerationWatch {
     private final int number;
     private final ShardGeneration generation;

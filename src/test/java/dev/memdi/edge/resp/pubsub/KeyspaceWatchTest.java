@@ -3,6 +3,9 @@ package dev.memdi.edge.resp.pubsub;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Changes;
+import dev.memdi.api.Durability;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.routing.PlainRouter;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,8 +14,14 @@ import org.junit.jupiter.api.Test;
 
 class KeyspaceWatchTest {
   private final List<Consumer<Changes>> polls = new ArrayList<>();
+  private int shards = 1;
   private final PlainRouter router =
       new PlainRouter() {
+        @Override
+        public Keyspace keyspace() {
+          return Keyspaces.single(shards, Durability.MEMORY).byDefault();
+        }
+
         @Override
         public void changedKeys(int shard, long from, Consumer<Changes> whenDone) {
           polls.add(whenDone);
@@ -34,5 +43,18 @@ class KeyspaceWatchTest {
 
     polls.getFirst().accept(new Changes(0, 0, 1, false, List.of()));
     assertThat(released).containsExactlyInAnyOrder("listener", "command");
+  }
+
+  @Test
+  void shardIsWatchedWhileAnotherOneIsSilent() {
+    shards = 2;
+    var events = new KeyspaceEvents(router, new Subscriptions());
+    events.configure(EventClasses.parse("KEA").orElseThrow(), () -> {});
+    Consumer<Changes> first = polls.getFirst();
+    polls.clear();
+
+    first.accept(new Changes(0, 0, 1, false, List.of()));
+
+    assertThat(polls).hasSize(1);
   }
 }
