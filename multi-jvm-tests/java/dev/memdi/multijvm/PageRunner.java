@@ -27,6 +27,9 @@ final class PageRunner implements ShellPage.Shell, AutoCloseable {
   private static final Pattern PROGRESS =
       Pattern.compile("(?m)^.*: (.* in total so far|\\d+ of \\d+ keys? written)\n");
 
+  /** The pages omit this header of HTTP responses. */
+  private static final Pattern DATE = Pattern.compile("(?m)^Date: .*\n");
+
   /** Commands that do not end, and so need their own terminal. */
   private static final Pattern GOES_ON =
       Pattern.compile("(\\./memdi local|curl -N|while ).*|.* &", Pattern.DOTALL);
@@ -207,7 +210,8 @@ final class PageRunner implements ShellPage.Shell, AutoCloseable {
     Map<String, String> back = new LinkedHashMap<>();
     ports.forEach((shown, here) -> back.put(here, shown));
     String all = with(back, Files.readString(terminal.output)).replace("\r", "");
-    String printed = PROGRESS.matcher(all).replaceAll("").stripTrailing();
+    String printed =
+        DATE.matcher(PROGRESS.matcher(all).replaceAll("")).replaceAll("").stripTrailing();
     return terminal.command.endsWith(" &") ? "[1] " + terminal.process.pid() + printed : printed;
   }
 

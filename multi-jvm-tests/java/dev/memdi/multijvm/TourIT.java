@@ -30,6 +30,16 @@ class TourIT {
   }
 
   @Test
+  void httpCommandsPrintWhatThePagesShow(@TempDir Path directory) throws Exception {
+    try (PageRunner runner = new PageRunner(directory)) {
+      var _ = runner.answer("./memdi local", "…\nCtrl-C stops all nodes.");
+      // In this order, since the metrics count a request of the first page.
+      ShellPage.compare(Path.of("docs", "http.md"), runner);
+      ShellPage.compare(Path.of("docs", "http-cluster.md"), runner);
+    }
+  }
+
+  @Test
   void tourCommandsPrintWhatThePagesShow(@TempDir Path directory) throws Exception {
     try (PageRunner runner = new PageRunner(directory)) {
       ShellPage.compare(Path.of("docs", "tour.md"), runner);

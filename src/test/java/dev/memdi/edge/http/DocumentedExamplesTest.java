@@ -15,14 +15,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the commands of the pages on HTTP one after the other and compares what they print; with
- * {@code -Ddocs.rewrite=true} writes it there instead.
+ * Runs a transcript of HTTP requests and the examples of docs/access.md against fakes, and compares
+ * the responses exactly; with {@code -Ddocs.rewrite=true} writes them there instead. TourIT runs
+ * the other pages on HTTP, which show a real cluster.
  */
 @Tag("cluster")
 @Tag("long")
 class DocumentedExamplesTest extends HttpEdgeFixture {
-  /** In this order, since the metrics count a request of the first page. */
-  private static final List<String> PAGES = List.of("http.md", "http-cluster.md", "access.md");
+  private static final List<Path> PAGES =
+      List.of(
+          Path.of("src/test/resources/dev/memdi/edge/http/transcript.md"),
+          Path.of("docs", "access.md"));
 
   private final FixedAccess access =
       new FixedAccess().with("shop", "mdi_EXAMPLE", "read,write default/orders:");
@@ -51,8 +54,8 @@ class DocumentedExamplesTest extends HttpEdgeFixture {
   @Test
   void theExamplesAnswerAsThePageSays() throws Exception {
     assumeTrue(ShellPage.run("curl --version").startsWith("curl "), "there is no curl here");
-    for (String page : PAGES) {
-      ShellPage.compare(Path.of("docs", page), (command, _) -> answer(command));
+    for (Path page : PAGES) {
+      ShellPage.compare(page, (command, _) -> answer(command));
     }
   }
 
