@@ -63,6 +63,18 @@ final class Copier {
 
   private record Waiter(long index, TaskScope scope, Consumer<Copied> then) {}
 
+  /** The stages repeat from {@code CAPTURING} on, until the scope ends. */
+  private enum Stage {
+    MEASURING_CLOCKS,
+    /** Waits for the store's view of the table. */
+    CAPTURING,
+    /** A round fills pages with changes and scanned rows. */
+    WRITING,
+    /** The round waits until the new shards have applied its loads. */
+    DRAINING,
+    PAUSED
+  }
+
   private final int source;
   private final LocalGeneration from;
   private final LocalGeneration to;
@@ -80,10 +92,10 @@ final class Copier {
   private final SortedMap<Integer, LoadStream> streams = new TreeMap<>();
   private final TableCopy copy;
   private final List<Waiter> waiters = new ArrayList<>();
+  private Stage stage = Stage.MEASURING_CLOCKS;
   private @Nullable Round round;
   private @Nullable Copied copied;
   private Optional<String> failure = Optional.empty();
-  private boolean betweenRounds;
   private long pauses; // a waiter may end a pause before its timer
   private boolean ready;
   private long readyAt = Long.MIN_VALUE;
@@ -208,13 +220,13 @@ final class Copier {
   }
 
   private void resume() {
-    if (betweenRounds) {
-      betweenRounds = false;
+    if (stage == Stage.PAUSED) {
       capture(this::begin);
     }
   }
 
   private void capture(Consumer<TableFeed.Capture> then) {
+    stage = Stage.CAPTURING;
     replica.ifPresent(store ->
         store.withTable((table, index) -> {
           Optional<TableFeed.Capture> capture = feed.next(table, index);
@@ -236,12 +248,13 @@ final class Copier {
   private void begin(TableFeed.Capture capture) {
     tableBytes = capture.bytes();
     initialBytes = initialBytes < 0 ? tableBytes : initialBytes;
+    stage = Stage.WRITING;
     round = new Round(capture);
     round.proceed();
   }
 
   private void pause() {
-    betweenRounds = true;
+    stage = Stage.PAUSED;
     long pause = ++pauses;
     scope.schedule(
         waiters.isEmpty() ? BETWEEN_ROUNDS : WHILE_AWAITED,
@@ -290,7 +303,6 @@ final class Copier {
     private final long startedAt = scope.millis();
     private long scanUntil = startedAt + SCAN_MILLIS;
     private int steps; // each fills at most one page
-    private boolean written;
     private boolean throttled;
 
     Round(TableFeed.Capture capture) {
@@ -304,16 +316,17 @@ final class Copier {
         return;
       }
       send(pageBytes);
-      if (!written && onThisNode.stream().anyMatch(Copier::holdsHugeRow)) {
+      if (stage == Stage.WRITING && onThisNode.stream().anyMatch(Copier::holdsHugeRow)) {
         scope.schedule(BETWEEN_ROUNDS, this::proceed);
-      } else if (!written
+      } else if (stage == Stage.WRITING
           && streams.values().stream().allMatch(stream -> stream.unsentBytes() < pageBytes)) {
-        written = !write();
-        if (!written) {
+        if (write()) {
           scope.execute(this::proceed);
+        } else {
+          stage = Stage.DRAINING;
         }
       }
-      if (written) {
+      if (stage == Stage.DRAINING) {
         send(copy.isScanned() ? 1 : MIN_PAGE_BYTES);
         if (streams.values().stream().noneMatch(LoadStream::isInFlight)) {
           end();
