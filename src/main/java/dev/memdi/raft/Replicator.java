@@ -16,6 +16,7 @@ import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.ReplicaEnvironment;
+import dev.memdi.raft.environment.RequestCounter;
 import dev.memdi.raft.maintenance.EntryRetention;
 import dev.memdi.raft.maintenance.LogRetention;
 import dev.memdi.raft.maintenance.MaintenancePlan;
@@ -181,6 +182,8 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
   private final Optional<LogWriter> log;
   private final CoreDriver driver;
   private final RequestBatcher batcher;
+  private final WriteAdmission writeAdmission;
+  private final ReadAdmission readAdmission;
   private final BusyReports busy;
   private final MaintenanceExecutor maintenance;
   private Optional<ActorRef<ShardReplica.Settled>> settledTo = Optional.empty();
@@ -243,8 +246,12 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
             sender -> retention(environment, thread, sender),
             capturedTo,
             context.getLog());
-    this.batcher =
-        new RequestBatcher(context, environment, shard, actors, writes, reads, log, driver);
+    this.batcher = new RequestBatcher(context, environment, shard, writes, reads, log, driver);
+    var requests = new RequestCounter(actors.reads()::served);
+    this.writeAdmission =
+        new WriteAdmission(context, environment, shard, actors, driver, batcher, requests);
+    this.readAdmission =
+        new ReadAdmission(context, environment, shard, actors, driver, batcher, requests);
     this.maintenance = new MaintenanceExecutor(environment, refs, initialState, plan, driver);
     this.busy = new BusyReports(environment, shard, driver, actors.publishedTable(), thread);
     actors.reads().open(actors.publishedTable());
@@ -308,24 +315,24 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       case FromPeer m -> receive(m);
       case Write m -> {
         busy.askedBy(m.replyTo());
-        batcher.write(m);
+        writeAdmission.write(m);
       }
       case Read m -> {
         busy.askedBy(m.replyTo());
-        batcher.read(m);
+        readAdmission.read(m);
       }
-      case OpenSnapshot m -> batcher.openSnapshot(m);
+      case OpenSnapshot m -> readAdmission.openSnapshot(m);
       case ReadLog m -> driver.readLog(m);
       case ReadLocal m -> {
         busy.askedBy(m);
-        batcher.readLocal(m);
+        readAdmission.readLocal(m);
       }
-      case ReadHere m -> batcher.readHere(m.read());
+      case ReadHere m -> readAdmission.readHere(m.read());
       case Propose m when plan.isUnderstood(m.burst()) -> batcher.propose(m.burst());
       case Propose m -> {} // the store proposes it again
       case Flush m -> batcher.flush();
       case SendDeferred m -> batcher.sendDeferred();
-      case Readmit m -> batcher.readmit();
+      case Readmit m -> writeAdmission.readmit();
       case Heartbeat m -> heartbeat();
       case ShardReplica.ViewChanged m -> {
         batcher.viewChanged(m.view());
@@ -368,14 +375,15 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
         return end();
       }
     }
+    writeAdmission.rejectIfDeposed();
     batcher.resume();
     return this;
   }
 
   private void heartbeat() {
-    batcher.reportLargeEntries(driver.noteTransfers());
+    writeAdmission.reportLargeEntries(driver.noteTransfers());
     maintenance.heartbeat();
-    batcher.reviewEviction();
+    writeAdmission.reviewEviction();
     if (driver.pressure().takeProgressOfHugeFlush()) {
       busy.send(() -> {}); // to clients, that flush is a part of the long command
     }

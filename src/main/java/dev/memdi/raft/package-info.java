@@ -16,7 +16,8 @@
  * A replicator is one actor with several parts:
  *
  * <pre>
- *   edges ── Write, Read ──► RequestBatcher ─┐                       ┌─► peers
+ *   edges ──► WriteAdmission, ReadAdmission
+ *                    └─────► RequestBatcher ─┐                       ┌─► peers
  *   time, cluster ──► MaintenanceExecutor ───┼─ Input ─► CoreDriver ─┼─► Store
  *   peers ── FromPeer ───────────────────────┘          (RaftCore)   └─► LogWriter
  * </pre>

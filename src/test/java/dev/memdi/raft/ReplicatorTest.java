@@ -129,7 +129,7 @@ class ReplicatorTest {
         .containsExactly(notLeader(1, Optional.empty()));
     replicator.lead();
 
-    for (int i = 0; i < RequestBatcher.MAX_EXPORTS; i++) {
+    for (int i = 0; i < ReadAdmission.MAX_EXPORTS; i++) {
       replicator.ref.tell(copy(replicator, i));
     }
     List<Object> heard = replicator.tell(copy(replicator, 9));

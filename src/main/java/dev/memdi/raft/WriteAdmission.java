@@ -1,0 +1,271 @@
+package dev.memdi.raft;
+
+import dev.memdi.api.Answers;
+import dev.memdi.api.Keyspaces;
+import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.BurstContent;
+import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.raft.RejectedBurst.Reason;
+import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.environment.ReplicaEnvironment;
+import dev.memdi.raft.environment.RequestCounter;
+import dev.memdi.store.PublishedTable;
+import dev.memdi.store.Store;
+import dev.memdi.store.capacity.ShardPressure;
+import dev.memdi.store.capacity.ShardPressure.Admission;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+
+/**
+ * Decides whether a write of an edge enters the {@link RequestBatcher}, is rejected, or is marked
+ * as lacking capacity. Writes that do not fit into memory yet wait in their order: see {@link
+ * ShardPressure}.
+ */
+final class WriteAdmission {
+  private static final Duration READMIT_AFTER = Duration.ofMillis(2);
+
+  /** Entries of that size may take longer to commit than an edge waits. */
+  private static final long LARGE_ENTRIES = 3 << 20;
+
+  /** The disks get that long for a large entry, after it has arrived: 20 MB/s. */
+  private static final long NANOS_PER_STORED_BYTE = 50;
+
+  /** A write that waits for eviction, or for the store to apply the index {@code awaited}. */
+  private record Delayed(Replicator.Write write, long since, long awaited) {}
+
+  private final ActorContext<Replicator.Command> context;
+  private final ReplicaEnvironment environment;
+  private final int shard;
+  private final ActorRef<Store.Command> store;
+  private final PublishedTable table;
+  private final CoreDriver driver;
+  private final RequestBatcher batcher;
+  private final RequestCounter requests;
+  private final ShardPressure eviction;
+  private final Deque<Delayed> delayed = new ArrayDeque<>();
+  private long delayedBytes;
+  private long appliedAtRejection = -1;
+  private long movedAt; // when a rejection first saw that index
+  private long largeMovedAt; // when large entries were last in transit, or absent
+  private boolean readmitting;
+  private boolean evicted; // whether the policy did so at the last heartbeat
+
+  WriteAdmission(
+      ActorContext<Replicator.Command> context,
+      ReplicaEnvironment environment,
+      int shard,
+      ReplicaActors actors,
+      CoreDriver driver,
+      RequestBatcher batcher,
+      RequestCounter requests) {
+    this.context = context;
+    this.environment = environment;
+    this.shard = shard;
+    this.store = actors.store();
+    this.table = actors.publishedTable();
+    this.driver = driver;
+    this.batcher = batcher;
+    this.requests = requests;
+    this.eviction =
+        new ShardPressure(
+            shard,
+            environment.memory(),
+            environment.use(),
+            () -> store.tell(new Store.ReviewEviction()));
+    table.evictOn(eviction);
+    environment.listener().counting(shard, requests);
+    environment.listener().limitedBy(shard, environment.use());
+  }
+
+  /** A coordinator's messages never wait, since its locks may keep keys from being evicted. */
+  void write(Replicator.Write write) {
+    long awaited = driver.core().isLeader() && isCapacityLimited() ? lastPossiblyCommitted() : 0;
+    if (delayed.isEmpty() && !eviction.policy().evicts() && table.appliedIndex() >= awaited) {
+      admit(markIfNearlyFull(markIfFull(write)));
+      return;
+    }
+    long now = environment.clock().nanos();
+    int bytes = write.burst().bytes().length();
+    if (BurstContent.of(write.burst()) == BurstContent.COORDINATION) {
+      admit(marked(write, eviction.admission(0, now)));
+    } else if (!delayed.isEmpty()
+        && (delayedBytes + bytes > environment.raft().pendingBytes()
+            || batcher.isTooLong(now - delayed.element().since))) {
+      write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.Busy()));
+    } else {
+      delayed.add(new Delayed(write, now, awaited));
+      delayedBytes += bytes;
+      admitDelayed();
+    }
+  }
+
+  /**
+   * A follower or an earlier leader may have acknowledged the writes up to this index. Until the
+   * store has applied them, its size could refuse a write for which a delete has freed memory.
+   */
+  private long lastPossiblyCommitted() {
+    RaftCore core = driver.core();
+    return core.log().termAt(core.commit()) == core.term()
+        ? Math.max(core.commit(), core.offered())
+        : core.log().lastIndex();
+  }
+
+  void readmit() {
+    readmitting = false;
+    admitDelayed();
+  }
+
+  /** Rejects delayed writes without leadership: the log may lose the indices that they await. */
+  void rejectIfDeposed() {
+    if (!driver.core().isLeader()) {
+      admitDelayed();
+    }
+  }
+
+  private void admitDelayed() {
+    if (delayed.isEmpty()) {
+      return;
+    }
+    long now = environment.clock().nanos();
+    if (table.isBusy()) {
+      eviction.awaitLongRun(now);
+    }
+    Admission admission = eviction.admission(now - delayed.element().since, now);
+    while (!delayed.isEmpty() && !mustWait(delayed.element(), admission)) {
+      Replicator.Write write = delayed.remove().write;
+      delayedBytes -= write.burst().bytes().length();
+      admit(marked(write, admission));
+    }
+    if (!delayed.isEmpty() && !readmitting) {
+      readmitting = true;
+      ActorRef<Replicator.Command> self = context.getSelf();
+      if (admission != Admission.WAIT && delayed.element().awaited <= driver.passedToStore()) {
+        store.tell(new Store.Run(() -> self.tell(new Replicator.Readmit())));
+      } else {
+        var _ = context.scheduleOnce(READMIT_AFTER, self, new Replicator.Readmit());
+      }
+    }
+  }
+
+  private boolean mustWait(Delayed write, Admission admission) {
+    return batcher.takesWrites()
+        && (admission == Admission.WAIT
+            || (admission == Admission.CHECK_ROOM && table.appliedIndex() < write.awaited));
+  }
+
+  /** Eviction frees no disk soon enough, so a full one still refuses writes. */
+  private Replicator.Write marked(Replicator.Write write, Admission admission) {
+    return admission == Admission.CHECK_ROOM
+            || environment.memory().room(shard) == WriteBounds.Room.DISK_FULL
+        ? markIfNearlyFull(markIfFull(write))
+        : markIfNearlyFull(write);
+  }
+
+  /**
+   * Tells the waiting edges that large entries move, so that they keep waiting and do not retry.
+   */
+  void reportLargeEntries(boolean areInTransit) {
+    long now = environment.clock().nanos();
+    long bytes =
+        driver.core().isLeader() ? driver.core().log().bytesAfter(driver.core().commit()) : 0;
+    if (areInTransit || bytes < LARGE_ENTRIES) {
+      largeMovedAt = now;
+    }
+    if (bytes >= LARGE_ENTRIES && now - largeMovedAt < bytes * NANOS_PER_STORED_BYTE) {
+      movedAt = now;
+      batcher.reportProgress();
+    }
+  }
+
+  /** Lets an idle store notice a new policy, a smaller quota, or the growth of other shards. */
+  void reviewEviction() {
+    boolean evicts = eviction.policy().evicts();
+    if (evicts || evicted) {
+      store.tell(new Store.ReviewEviction());
+    }
+    evicted = evicts;
+  }
+
+  private void admit(Replicator.Write write) {
+    BurstContent content = BurstContent.of(write.burst());
+    if (!batcher.takesWrites()) {
+      write.rejectTo().tell(batcher.rejection(write.number()));
+    } else if (content != BurstContent.COORDINATION // its requests were counted
+        && !environment.use().admits(write.burst().count(), environment.clock().nanos())) {
+      write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.OverRate()));
+    } else if (content == BurstContent.EXECS) {
+      long shardTime = driver.core().shardTime(environment.clock().nanos());
+      environment.coordinator().arrived(write.burst(), shardTime, write.replyTo());
+    } else if (batcher.write(write, !isCapacityLimited())) {
+      requests.add(write.burst().count());
+    } else {
+      rejectAsBusy(write);
+    }
+  }
+
+  /** Empty answers tell the edge that the queue moves, though it may hold only others' writes. */
+  private void rejectAsBusy(Replicator.Write write) {
+    long now = environment.clock().nanos();
+    if (table.appliedIndex() != appliedAtRejection) {
+      appliedAtRejection = table.appliedIndex();
+      movedAt = now;
+    }
+    if (now - movedAt < environment.raft().suspectAfter().min().toNanos()) {
+      environment.sender().send(write.replyTo(), new Answers(shard, List.of()), 0);
+    }
+    write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.Busy()));
+  }
+
+  /**
+   * Whether admission depends on the sizes of this node's tables. Followers then get no offers,
+   * since the next write would have to wait for the leader's store anyway.
+   */
+  private boolean isCapacityLimited() {
+    return environment.use().limitsData()
+        || (shard < Keyspaces.SYSTEM_SHARD
+            && environment.memory().roomInLog(shard) != WriteBounds.Room.FREE);
+  }
+
+  private Replicator.Write markIfFull(Replicator.Write asked) {
+    // operators need the catalog to gain capacity: to add a node, or to move or drop data
+    WriteBounds.Room room =
+        shard < Keyspaces.SYSTEM_SHARD
+            ? environment.memory().roomInLog(shard)
+            : WriteBounds.Room.FREE;
+    if (room != WriteBounds.Room.FREE) {
+      return markFull(room, asked);
+    }
+    return environment.use().isFull() ? markFull(WriteBounds.Room.OVER_QUOTA, asked) : asked;
+  }
+
+  /** A large burst is not worth the copy: it brings its data, and has no short commands. */
+  private Replicator.Write markIfNearlyFull(Replicator.Write asked) {
+    return environment.memory().hasLittleCapacity(shard)
+            && asked.burst().bytes().length() < LARGE_ENTRIES
+        ? new Replicator.Write(
+            asked.number(),
+            BurstEncoder.nearlyFull(asked.burst()),
+            asked.ackLeader(),
+            asked.replyTo(),
+            asked.rejectTo())
+        : asked;
+  }
+
+  /**
+   * When there is no free memory, writes that add data are rejected as they are applied, by an
+   * entry in the log, so that every replica does the same. The result is not known before, so
+   * {@code ack=leader} does not apply.
+   */
+  private static Replicator.Write markFull(WriteBounds.Room room, Replicator.Write asked) {
+    return new Replicator.Write(
+        asked.number(),
+        BurstEncoder.without(room, asked.burst()),
+        List.of(),
+        asked.replyTo(),
+        asked.rejectTo());
+  }
+}
