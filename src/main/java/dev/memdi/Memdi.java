@@ -17,6 +17,7 @@ import dev.memdi.config.Settings;
 import dev.memdi.edge.grpc.GrpcEdge;
 import dev.memdi.edge.http.HttpEdge;
 import dev.memdi.edge.http.MountedRoutes;
+import dev.memdi.edge.resp.RespAssembly;
 import dev.memdi.edge.resp.RespEdge;
 import dev.memdi.link.LoopExecutor;
 import dev.memdi.metrics.IndexMeters;
@@ -331,7 +332,7 @@ public final class Memdi implements Extension {
 
   private RespEdge startResp() {
     RespEdge edge =
-        RespEdge.start(
+        RespAssembly.start(
             system,
             LoopExecutor.threadsOf(system).toCompletableFuture().join(),
             live,

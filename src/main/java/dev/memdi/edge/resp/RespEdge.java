@@ -1,62 +1,17 @@
 package dev.memdi.edge.resp;
 
-import dev.memdi.access.Access;
-import dev.memdi.admin.EdgeFindings;
 import dev.memdi.admin.RedisGateway;
-import dev.memdi.api.Bytes;
-import dev.memdi.api.Clock;
-import dev.memdi.api.Keyspace;
-import dev.memdi.api.Keyspaces;
-import dev.memdi.api.NodeId;
 import dev.memdi.cluster.PortRole;
-import dev.memdi.cluster.admission.AdmissionStatus;
-import dev.memdi.command.ReservedChannels;
-import dev.memdi.config.LiveSettings;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.OpenFiles;
-import dev.memdi.config.Settings;
 import dev.memdi.edge.listen.Listeners;
 import dev.memdi.edge.listen.ProtocolCheck;
-import dev.memdi.edge.resp.client.Client;
-import dev.memdi.edge.resp.client.Clients;
-import dev.memdi.edge.resp.client.LegacyPolls;
-import dev.memdi.edge.resp.client.SessionNumbers;
-import dev.memdi.edge.resp.client.Tracking;
 import dev.memdi.edge.resp.client.UnguardedNode;
-import dev.memdi.edge.resp.cluster.MinReplicas;
-import dev.memdi.edge.resp.cluster.Outages;
-import dev.memdi.edge.resp.cluster.Redirection;
-import dev.memdi.edge.resp.cluster.ReplicaEvents;
 import dev.memdi.edge.resp.cluster.Sentinels;
-import dev.memdi.edge.resp.cluster.Topology;
-import dev.memdi.edge.resp.command.server.ClusterClients;
-import dev.memdi.edge.resp.command.server.InfoSections;
 import dev.memdi.edge.resp.command.server.SentinelPort;
-import dev.memdi.edge.resp.dispatch.CommandStatistics;
-import dev.memdi.edge.resp.dispatch.DenialLog;
-import dev.memdi.edge.resp.dispatch.Monitors;
-import dev.memdi.edge.resp.dispatch.NodeParameters;
 import dev.memdi.edge.resp.dispatch.RespBackend;
-import dev.memdi.edge.resp.dispatch.SlowCommands;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
-import dev.memdi.edge.resp.pubsub.KeyspaceEvents;
-import dev.memdi.edge.resp.pubsub.Subscriptions;
-import dev.memdi.pubsub.Channels;
-import dev.memdi.routing.Administration;
-import dev.memdi.routing.ClientMemory;
-import dev.memdi.routing.LeaderDirectory;
-import dev.memdi.routing.Router;
-import dev.memdi.routing.Routers;
-import dev.memdi.routing.command.NodeCursors;
-import dev.memdi.routing.memory.InputBudget;
-import dev.memdi.routing.search.AggregateCursors;
-import dev.memdi.routing.watch.LegacyWatches;
-import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.tls.ClientTls;
-import dev.memdi.tls.Tls;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
@@ -71,24 +26,22 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import jdk.net.ExtendedSocketOptions;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts and stops the Redis protocol server of a node. */
+/**
+ * Accepts the connections of Redis clients, and ends them in order when the node stops. {@link
+ * RespAssembly} creates it.
+ */
 public final class RespEdge {
   private static final Logger LOG = LoggerFactory.getLogger(RespEdge.class);
 
@@ -109,9 +62,6 @@ public final class RespEdge {
   /** How long clients get to read the final replies after the deadline. */
   private static final Duration LAST_MOMENT = Duration.ofSeconds(1);
 
-  /** A keyspace that has failed its check for leaders gets this many checks a second. */
-  private static final int CHECKS_IN_DOUBT = 5;
-
   private static final String NEEDS_TLS =
       "-ERR this port needs TLS: connect with it, as redis-cli --tls does\r\n";
 
@@ -128,97 +78,20 @@ public final class RespEdge {
   private final UnguardedNode node;
   private final EventLoopGroup threads;
   private final ClientTls tls;
-  private final ReplicaEvents replicaEvents;
+  private final FailoverWatch failovers;
   private final ChannelGroup listeners = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-  private volatile Optional<RespEdge> sentinelPort = Optional.empty();
   private volatile boolean stopping;
   private volatile boolean ending;
   private volatile boolean rejecting;
 
-  private RespEdge(RespBackend backend, UnguardedNode node, EventLoopGroup threads, ClientTls tls) {
+  RespEdge(RespBackend backend, UnguardedNode node, EventLoopGroup threads, ClientTls tls) {
     this.backend = backend;
     this.node = node;
     this.threads = threads;
     this.tls = tls;
-    this.replicaEvents = new ReplicaEvents(backend.sentinels().names(), this::announce);
-  }
-
-  /**
-   * Starts a server without a port. It stops with the actor system.
-   *
-   * @param threads event loops for the network; they must outlive the server
-   * @param version the version of memdi that {@code INFO} reports
-   */
-  public static RespEdge start(
-      ActorSystem<?> system,
-      EventLoopGroup threads,
-      LiveSettings live,
-      NodeId self,
-      String version,
-      Routers routers,
-      Administration administration,
-      Access access,
-      Channels channels,
-      LeaderDirectory leaders,
-      Clock clock,
-      MeterRegistry meters) {
-    Settings settings = live.get();
-    NodeSettings.Resp resp = settings.node().resp();
-    Subscriptions subscriptions = new Subscriptions();
-    Topology topology = new Topology(administration, self, leaders);
-    Clients clients = new Clients(channels.peers());
-    RespBackend backend =
-        new RespBackend(
-            self,
-            version,
-            live,
-            access,
-            new DenialLog(access.audit()),
-            topology,
-            new MinReplicas(topology::followers),
-            new Redirection(resp.redirect(), self, leaders),
-            new Sentinels(
-                settings.node().sentinel(),
-                self,
-                leaders,
-                id -> PortRole.REPLICA.addressOf(id, system),
-                Optional.empty()),
-            new Outages(
-                administration::probe,
-                self,
-                leaders,
-                routers.home(resp.keyspace()).keyspace(),
-                NodeStatistics.of(system)::uptime),
-            clock,
-            StandardCommands.table(),
-            clients,
-            ClientMemory.of(system, settings),
-            new CommandStatistics(NodeStatistics.of(system), clients.errors()),
-            new SlowCommands(),
-            new Monitors(),
-            subscriptions,
-            new KeyspaceEvents(routers.home(resp.keyspace()), subscriptions),
-            new Tracking(routers, threads.next()),
-            new LegacyPolls(LegacyWatches.serve(channels.peers(), clock), threads.next()),
-            new NodeParameters(),
-            NodeCursors.of(system),
-            AggregateCursors.of(
-                channels.peers(), clock, ClientMemory.of(system, settings).aggregations()),
-            new SessionNumbers(
-                new SecureRandom(), AdmissionStatus.of(system).seals(), clock.nanos()),
-            new ConcurrentHashMap<>(),
-            system.dispatchers().lookup(DispatcherSelector.blocking()),
-            false);
-    UnguardedNode node =
-        new UnguardedNode(routers, administration, channels, access, backend.live()::limits);
-    RespEdge edge = new RespEdge(backend, node, threads, Tls.of(system).clients());
-    edge.connect(system, channels, meters);
-    EdgeFindings.of(system)
-        .watchClients(
-            () -> edge.rejecting && edge.isFull(),
-            "new Redis clients are rejected; raise memdi.node.resp.max-clients or ulimit -n");
-    return edge;
+    this.failovers =
+        new FailoverWatch(backend, node, () -> forEachConnection(Connection::checkOutage));
   }
 
   /** Starts to accept connections without a socket, until the actor system has stopped. */
@@ -247,7 +120,7 @@ public final class RespEdge {
           var _ =
               system
                   .getWhenTerminated()
-                  .thenRun(backend.sentinels().announceTo(this::announceSwitch));
+                  .thenRun(backend.sentinels().announceTo(failovers::announceSwitch));
           return (InetSocketAddress) listening.localAddress();
         });
   }
@@ -269,125 +142,30 @@ public final class RespEdge {
             new Sentinels.OwnPort(id -> PortRole.SENTINEL.addressOf(id, system), redisPort),
             SentinelPort.table(backend.commands(), settings.signIn()));
     RespEdge edge = new RespEdge(own, node, threads, tls);
-    sentinelPort = Optional.of(edge);
+    failovers.addSentinelPort(edge.failovers);
     return edge.listen(settings.host(), settings.port(), system);
   }
 
-  private void announceSwitch(Bytes message) {
-    announce(ReservedChannels.SWITCH_MASTER, message);
+  FailoverWatch failovers() {
+    return failovers;
   }
 
-  /** A node that is cut off announces nothing, and catches up when it is back. */
-  private void announceReplicas() {
-    Sentinels sentinels = backend.sentinels();
-    sentinels
-        .advertisedPrimary()
-        .filter(_ -> backend.outages().isInTouch())
-        .ifPresent(primary -> replicaEvents.update(primary, sentinels.replicas(primary)));
-    sentinelPort.ifPresent(RespEdge::announceReplicas);
+  int connectionCount() {
+    return connections.size();
   }
 
-  /** Jedis follows every Sentinel, so a node that may be wrong about the primary stays silent. */
-  private void announce(Bytes channel, Bytes message) {
-    if (!backend.outages().isInTouch()) {
-      return;
-    }
-    if (backend.sentinels().isOwnPort()) {
-      backend.clients().open().stream()
-          .filter(Client::isSubscribed)
-          .forEach(client -> SentinelPort.announce(client, channel, message));
-    } else {
-      backend.subscriptions().announce(channel, message);
-    }
+  boolean isRejecting() {
+    return rejecting && isFull();
   }
 
-  private void watchLeaders(ActorSystem<?> system) {
-    var _ =
-        checkLeaders()
-            .thenAccept(inDoubt -> {
-              for (int i = 1; inDoubt && i < CHECKS_IN_DOUBT; i++) {
-                Duration delay = Duration.ofSeconds(i).dividedBy(CHECKS_IN_DOUBT);
-                system
-                    .scheduler()
-                    .scheduleOnce(delay, this::checkLeaders, system.executionContext());
-              }
-            });
+  void forEachConnection(Consumer<Connection> action) {
+    connections.forEach(channel -> onHandler(channel, action));
   }
 
-  private CompletionStage<Boolean> checkLeaders() {
-    Routers routers = node.routers();
-    List<Keyspace> used =
-        routers.inOrder().size() == 1
-            ? List.of(routers.inOrder().getFirst().keyspace())
-            : backend.clients().open().stream()
-                .map(client -> client.router().keyspace())
-                .distinct()
-                .toList();
-    return backend
-        .outages()
-        .check(used, name -> routers.named(name).map(Router::keyspace))
-        .thenApply(inDoubt -> {
-          shed();
-          sentinelPort.ifPresent(RespEdge::shed);
-          return inDoubt;
-        });
-  }
-
-  private void shed() {
-    if (backend.outages().exist()) {
-      connections.forEach(channel -> onHandler(channel, Connection::checkOutage));
-    }
-  }
-
-  private void connect(ActorSystem<?> system, Channels channels, MeterRegistry meters) {
-    FunctionCounter.builder("memdi.resp.requests", backend.clients(), Clients::requests)
-        .description("Requests of clients of the Redis protocol, and of Java clients")
-        .register(meters);
-    Gauge.builder("memdi.resp.connections", connections, ChannelGroup::size)
-        .description("Open connections of Redis and Java clients")
-        .register(meters);
-    Gauge.builder("memdi.resp.input.bytes", backend.memory().input(), InputBudget::held)
-        .description("Memory of the queued requests of clients, and of uploads")
-        .register(meters);
-    backend.statistics().node().countScriptsIn(backend.statistics());
-    backend.statistics().node().answerInfoBy(this::infoForScript);
-    backend.statistics().sample(0, backend.clock().nanos());
-    Runnable apply = () -> backend.parameters().apply(backend, () -> {});
-    backend.live().listen(apply);
-    backend
-        .access()
-        .listen(() ->
-            connections.forEach(channel -> onHandler(channel, Connection::closeIfUserRemoved)));
-    apply.run();
-    backend.subscriptions().join(channels);
-    backend.clients().publishPause().askThrough(node.routers());
-    ClusterClients.serve(backend);
-    Duration second = Duration.ofSeconds(1);
-    var _ =
-        system
-            .scheduler()
-            .scheduleWithFixedDelay(
-                second, second, () -> eachSecond(system), system.executionContext());
-  }
-
-  /** A script does not know its keyspace, so that is only certain if there is no other. */
-  private String infoForScript(List<Bytes> arguments, boolean detailed) {
-    Keyspaces all = node.routers().keyspaces();
-    Optional<Keyspace> only =
-        all.inOrder().size() == 1 ? Optional.of(all.inOrder().getFirst()) : Optional.empty();
-    return InfoSections.text(
-        new InfoSections(backend, only, all.shards(), false)
-            .sections(detailed, InfoSections.wantedBy(arguments)));
-  }
-
-  private void eachSecond(ActorSystem<?> system) {
-    watchLeaders(system);
-    announceReplicas();
-    backend.statistics().sample(backend.clients().requests(), backend.clock().nanos());
-    var _ = backend.minReplicas().refresh();
+  void closeIdleConnections() {
     long limit = backend.settings().node().resp().idleTimeout().toSeconds();
     if (limit > 0) {
-      connections.forEach(channel -> onHandler(channel, connection -> connection.checkIdle(limit)));
+      forEachConnection(connection -> connection.checkIdle(limit));
     }
   }
 

@@ -142,7 +142,7 @@ public final class RespNode implements AutoCloseable {
       Access access,
       LeaderDirectory leaders,
       Administration administration) {
-    return RespEdge.start(
+    return RespAssembly.start(
         system,
         LoopExecutor.ownThreads(system),
         LiveSettings.of(

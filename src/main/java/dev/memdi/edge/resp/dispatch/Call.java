@@ -84,7 +84,8 @@ public record Call(
 
   /** Whether this is a write that {@code min-replicas-to-write} forbids. */
   boolean lacksReplicas() {
-    return backend.minReplicas().refusesWrites(client.router()) && command.has(Command.Flag.WRITE);
+    return backend.shared().minReplicas().refusesWrites(client.router())
+        && command.has(Command.Flag.WRITE);
   }
 
   /** Whether a replica refuses this command at once. The Java client sends any request in one. */

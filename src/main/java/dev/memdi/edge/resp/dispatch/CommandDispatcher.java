@@ -48,7 +48,7 @@ public final class CommandDispatcher {
   /** Whether a valid call of this command would be executed as it is, whatever its keys are. */
   public static boolean runsUnchanged(Command command, Client client, RespBackend backend) {
     return client.node().allows(command.name(), command.needs())
-        && !backend.minReplicas().refusesWrites(client.router())
+        && !backend.shared().minReplicas().refusesWrites(client.router())
         && !backend.outages().affect(client)
         && !backend.sentinels().isOwnPort()
         && !backend.isReplicaPort()

@@ -54,11 +54,11 @@ public final class NodeParameters {
     UnaryOperator<String> of = name -> value(SettingTable.named(name).orElseThrow(), live);
     backend.clients().setLimit(Long.parseLong(of.apply("maxclients")));
     backend.tracking().setMaxKeys(Long.parseLong(of.apply("tracking-table-max-keys")));
-    backend.minReplicas().require(Long.parseLong(of.apply("min-replicas-to-write")));
+    backend.shared().minReplicas().require(Long.parseLong(of.apply("min-replicas-to-write")));
     backend.slow().slowMicros = Long.parseLong(of.apply("slowlog-log-slower-than"));
     backend.slow().length = Long.parseLong(of.apply("slowlog-max-len"));
     backend.slow().spikeMillis = Long.parseLong(of.apply("latency-monitor-threshold"));
     EventClasses classes = EventClasses.parse(of.apply("notify-keyspace-events")).orElseThrow();
-    backend.events().configure(classes, whenWatching);
+    backend.shared().events().configure(classes, whenWatching);
   }
 }

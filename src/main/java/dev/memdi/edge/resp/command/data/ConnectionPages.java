@@ -52,7 +52,7 @@ final class ConnectionPages implements KeyPages {
 
   @Override
   public Cursors cursors() {
-    return call.backend().cursors();
+    return call.backend().shared().cursors();
   }
 
   @Override

@@ -83,6 +83,7 @@ public final class MemdiCommands {
     Plan answer =
         new Plan.Later(whenDone ->
             call.backend()
+                .shared()
                 .topology()
                 .slotMap(keyspace, call.client().local())
                 .thenAccept(map ->
@@ -93,7 +94,7 @@ public final class MemdiCommands {
   }
 
   private static Plan whenSealsAreKnown(Call call, long atMostMillis, Supplier<Plan> rest) {
-    SealScope seals = call.backend().sessions().seals();
+    SealScope seals = call.backend().shared().sessions().seals();
     return seals.isKnown() || atMostMillis == 0
         ? rest.get()
         : new Plan.Awaited(() ->
@@ -108,7 +109,7 @@ public final class MemdiCommands {
    * and take the session of a later map. Otherwise they would go without one for a minute.
    */
   private static ClusterMap map(Call call, Keyspace keyspace, int shards, SlotMap map) {
-    boolean hasStarted = call.backend().sessions().seals().isKnown();
+    boolean hasStarted = call.backend().shared().sessions().seals().isKnown();
     RequestDefaults defaults = call.backend().live().requests(keyspace);
     Limits limits = call.backend().settings().limits();
     return new ClusterMap(
@@ -122,7 +123,7 @@ public final class MemdiCommands {
             .mapToObj(shard -> hasStarted ? leader(map, shard, shards) : "")
             .toList(),
         ClusterMap.GENERATIONS,
-        call.client().node().offerSession(call.backend().sessions()),
+        call.client().node().offerSession(call.backend().shared().sessions()),
         keyspace.isLeaderless(),
         Optional.of(
             new ClusterMap.Storage(
@@ -166,7 +167,7 @@ public final class MemdiCommands {
       throw new CommandException("ERR malformed request, nothing was done: " + e.getMessage());
     }
     long each = bytes.length() / Math.max(1, requests.size());
-    SealScope seals = call.backend().sessions().seals();
+    SealScope seals = call.backend().shared().sessions().seals();
     long patience = seals.isKnown() ? 0 : shortestSessionTimeout(requests);
     // a node that has just started must not reject a session of its cluster
     Supplier<Plan> start = () -> start(call, requests, each);

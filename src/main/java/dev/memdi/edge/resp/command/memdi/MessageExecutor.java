@@ -53,7 +53,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
 
   void execute(ClientMessage message) {
     answers().owe();
-    if (message instanceof NumberedRequest && !backend.sessions().seals().isKnown()) {
+    if (message instanceof NumberedRequest && !backend.shared().sessions().seals().isKnown()) {
       refuse(message, ClusterLimits.NOT_JOINED);
       return;
     }
@@ -75,7 +75,9 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
   }
 
   private boolean isInSession(NumberedRequest request) {
-    return client.node().acceptsSession(request.ticket(), backend.sessions(), backend.clock());
+    return client
+        .node()
+        .acceptsSession(request.ticket(), backend.shared().sessions(), backend.clock());
   }
 
   private void submit(ClientRequest message, GuardedRouter router) {
@@ -141,6 +143,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
         .add(() -> {
           long reserved = answers().begin(OVERHEAD + message.key().bytes().length(), true);
           backend
+              .shared()
               .topology()
               .readQuorum(
                   read,
@@ -203,6 +206,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
               next -> whenDone.accept(new ContinuationAnswer(message.sequence(), next)));
     } else {
       backend
+          .shared()
           .legacyPolls()
           .poll(
               new LegacyPolls.Poll(

@@ -75,7 +75,7 @@ final class AggregateCommand {
   }
 
   static AggregateBudget budget(Call call, IndexReads reads) {
-    call.backend().aggregateCursors().expire();
+    call.backend().shared().aggregateCursors().expire();
     return new AggregateBudget(
         maxBytes(call), call.backend().memory().aggregations(), reads::isLate);
   }
@@ -175,7 +175,7 @@ final class AggregateCommand {
   private ReplyValue page(
       long id, Optional<AggregateCursor> rest, long total, List<List<ReplyValue>> rows) {
     rest.ifPresent(
-        cursor -> call.backend().aggregateCursors().open(id, cursor, maxBytes(call) / 2));
+        cursor -> call.backend().shared().aggregateCursors().open(id, cursor, maxBytes(call) / 2));
     return ReplyValue.array(
         rows(total, rows, version), ReplyValue.integer(rest.isPresent() ? id : 0));
   }

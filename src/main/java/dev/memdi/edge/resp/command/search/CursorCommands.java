@@ -62,7 +62,10 @@ final class CursorCommands {
                 .resume(index, id, cursor, from.bookmark(), rows))
         .whenComplete((_, failure) -> {
           if (failure != null) {
-            call.backend().aggregateCursors().open(id, cursor, AggregateCommand.maxBytes(call));
+            call.backend()
+                .shared()
+                .aggregateCursors()
+                .open(id, cursor, AggregateCommand.maxBytes(call));
           }
         });
   }
@@ -85,6 +88,7 @@ final class CursorCommands {
             info -> {
               StoredIndex index = StoredIndex.decode(info.definition());
               return call.backend()
+                  .shared()
                   .aggregateCursors()
                   .take(id, owner, index.identity(), count)
                   .thenComposeAsync(

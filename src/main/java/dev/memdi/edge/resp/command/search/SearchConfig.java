@@ -23,7 +23,7 @@ final class SearchConfig {
   }
 
   private static String value(Call call, SettingRow row) {
-    return call.backend().parameters().value(row, call.backend().live());
+    return call.backend().shared().parameters().value(row, call.backend().live());
   }
 
   static Plan get(Call call) {

@@ -284,12 +284,12 @@ public final class AclCommands {
   private static Plan log(Call call) {
     call.checkAtMostOneArgument();
     if (call.size() == 3 && call.option(2).equals("RESET")) {
-      return Plan.ok(() -> call.backend().denials().reset());
+      return Plan.ok(() -> call.backend().shared().denials().reset());
     }
     long limit = call.size() == 3 ? Math.max(call.integer(2), 0) : USUAL_ENTRIES;
     return new Plan.Now(() -> {
       long now = call.backend().clock().epochMillis();
-      List<AuditLog.Entry> entries = call.backend().denials().entries();
+      List<AuditLog.Entry> entries = call.backend().shared().denials().entries();
       return Reply.array(entries.stream().limit(limit).map(entry -> describe(entry, now)).toList());
     });
   }

@@ -187,7 +187,7 @@ public final class AuthenticationCommands {
     about.put("mode", Reply.bulk(isSentinel ? "sentinel" : call.backend().redirection().mode()));
     about.put("role", Reply.bulk(ReplicationRole.inHello(call.backend())));
     // memdi import reads a flattened reply, in which the list of modules ends the pairs
-    about.put("memdi_version", Reply.bulk(call.backend().version()));
+    about.put("memdi_version", Reply.bulk(call.backend().shared().version()));
     about.put("modules", isSentinel ? Reply.array() : BuiltInModule.list());
     String zone = call.backend().settings().node().zone();
     if (!zone.isEmpty()) {

@@ -71,7 +71,7 @@ public final class ClusterCommands {
   }
 
   private static Plan myId(Call call) {
-    return Plan.now(Reply.bulk(RedisNode.id(call.backend().self().name())));
+    return Plan.now(Reply.bulk(RedisNode.id(call.backend().shared().self().name())));
   }
 
   private static Plan keySlot(Call call) {
@@ -80,7 +80,7 @@ public final class ClusterCommands {
 
   private static Plan later(Call call, Function<SlotMap, Reply> reply) {
     Client client = call.client();
-    Topology topology = call.backend().topology();
+    Topology topology = call.backend().shared().topology();
     return new Plan.Later(whenDone ->
         topology
             .slotMap(client.router().keyspace(), client.local())

@@ -69,8 +69,8 @@ public final class ConfigCommands {
           backend.live().redelivers(call.client().router().keyspace()) ? "yes" : "no";
       case MemoryParameters.LIMIT -> Long.toString(MemoryParameters.limit(call));
       case MemoryParameters.POLICY -> MemoryParameters.policy(call).text();
-      case EVENTS -> backend.events().classes().text();
-      default -> backend.parameters().value(row, backend.live());
+      case EVENTS -> backend.shared().events().classes().text();
+      default -> backend.shared().parameters().value(row, backend.live());
     };
   }
 
@@ -138,7 +138,9 @@ public final class ConfigCommands {
     return new Plan.Later(whenDone -> {
       Runnable ok = () -> whenDone.accept(Reply.OK);
       Runnable last =
-          wanted.containsKey(MIN_REPLICAS) ? () -> backend.minReplicas().refresh().thenRun(ok) : ok;
+          wanted.containsKey(MIN_REPLICAS)
+              ? () -> backend.shared().minReplicas().refresh().thenRun(ok)
+              : ok;
       Runnable all = () -> apply(backend, wanted.containsKey(EVENTS), last);
       for (var each : parameters.entrySet()) {
         Runnable next = all;
@@ -156,7 +158,7 @@ public final class ConfigCommands {
 
   /** Only a change of the notifications waits for the shards, which may have no leader. */
   private static void apply(RespBackend backend, boolean changesEvents, Runnable next) {
-    backend.parameters().apply(backend, changesEvents ? next : () -> {});
+    backend.shared().parameters().apply(backend, changesEvents ? next : () -> {});
     if (!changesEvents) {
       next.run();
     }
@@ -186,7 +188,7 @@ public final class ConfigCommands {
     LiveSettings live = call.backend().live();
     Consumer<Boolean> done =
         isStored -> {
-          call.backend().parameters().set(row, value, live, isStored);
+          call.backend().shared().parameters().set(row, value, live, isStored);
           next.run();
         };
     if (live.isCurrent()
@@ -219,7 +221,7 @@ public final class ConfigCommands {
         throw refused(name, "it needs a keyspace with leaders; choose an ack instead");
       }
       if (row.equals(SearchParameters.DIALECT)
-          && !call.backend().topology().allHave(row.feature())) {
+          && !call.backend().shared().topology().allHave(row.feature())) {
         throw refused(name, row.feature().refusal().message()); // the nodes must parse alike
       }
       return value;
@@ -236,7 +238,7 @@ public final class ConfigCommands {
     if (!ofKeyspace && isInForce.getAsBoolean()) {
       return Optional.empty();
     }
-    if (!call.backend().topology().allHave(row.feature())) {
+    if (!call.backend().shared().topology().allHave(row.feature())) {
       throw refused(row.name(), row.feature().refusal().message());
     }
     String keyspace = call.client().router().keyspace().name();

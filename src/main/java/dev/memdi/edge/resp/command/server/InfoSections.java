@@ -112,10 +112,10 @@ public final class InfoSections {
     lines.put("os", ProcessFigures.os(System.getProperty("os.name")));
     lines.put("arch_bits", 64);
     lines.put("process_id", ProcessHandle.current().pid());
-    lines.put("run_id", RedisNode.id(backend.self().name()));
-    lines.put("memdi_version", backend.version());
-    lines.put("memdi_node", backend.self().name());
-    lines.put("memdi_incarnation", Long.toHexString(backend.self().incarnation()));
+    lines.put("run_id", RedisNode.id(backend.shared().self().name()));
+    lines.put("memdi_version", backend.shared().version());
+    lines.put("memdi_node", backend.shared().self().name());
+    lines.put("memdi_incarnation", Long.toHexString(backend.shared().self().incarnation()));
     var resp = backend.settings().node().resp();
     int port =
         backend.isReplicaPort() ? backend.settings().node().respReplica().port() : resp.port();

@@ -36,7 +36,7 @@ public final class SentinelCommands {
         query("replicas", 3, SentinelCommands::replicas),
         query("slaves", 3, SentinelCommands::replicas),
         query("ckquorum", 3, SentinelCommands::checkQuorum),
-        query("myid", 2, call -> Reply.bulk(RedisNode.id(call.backend().self().name()))),
+        query("myid", 2, call -> Reply.bulk(RedisNode.id(call.backend().shared().self().name()))),
         query("reset", 3, SentinelCommands::reset).admin(Need.OPERATE),
         server("sentinel|failover", 3, SentinelCommands::failover).admin(Need.OPERATE).noMulti(),
         help("sentinel"));

@@ -92,6 +92,7 @@ public final class WaitCommands {
 
     var _ =
         call.backend()
+            .shared()
             .topology()
             .update(count)
             .thenAccept(held -> {
