@@ -35,7 +35,6 @@ import dev.memdi.edge.http.route.HttpBackend;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.edge.http.route.ShutdownSignal;
-import dev.memdi.edge.http.route.UploadBudget;
 import dev.memdi.edge.http.server.ConnectionStreams;
 import dev.memdi.edge.http.server.CrossOriginGuard;
 import dev.memdi.edge.http.server.HttpDispatcher;
@@ -218,21 +217,10 @@ public final class HttpEdge {
         system,
         live,
         node.access(),
-        new UploadBudget(uploads(settings)),
         ClientMemory.of(system, settings),
         ending,
         new NodeRegistry(() -> ClusterNodes.of(system)),
         () -> ports.warnings(node.access()));
-  }
-
-  /**
-   * The memory for request bodies: as much as the writes that may wait for a leader, and enough for
-   * one body of any kind.
-   */
-  private static long uploads(Settings settings) {
-    return Math.max(
-        settings.raft().pendingBytes(),
-        Math.max(settings.limits().message(), PlainTextRoutes.longestForm(settings.limits())));
   }
 
   /** Creates the table of all routes. */

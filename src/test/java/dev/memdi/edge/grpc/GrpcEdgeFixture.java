@@ -94,8 +94,12 @@ public abstract class GrpcEdgeFixture {
         administration(),
         access(),
         meters,
-        ClientMemory.of(system, settings.get()),
+        memory(settings),
         system.executionContext());
+  }
+
+  ClientMemory memory(LiveSettings settings) {
+    return ClientMemory.of(system, settings.get());
   }
 
   /** Starts a further server, which the caller ends. */

@@ -9,6 +9,7 @@ import dev.memdi.access.Need;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.grpc.call.CallFailure;
 import dev.memdi.edge.grpc.call.ResponseSource;
 import dev.memdi.edge.grpc.call.Rpc;
@@ -20,7 +21,9 @@ import dev.memdi.grpc.v1.KeyValueGrpc;
 import dev.memdi.grpc.v1.SetRequest;
 import dev.memdi.grpc.v1.SetResponse;
 import dev.memdi.grpc.v1.WatchResponse;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.memory.HeapGuard;
+import dev.memdi.routing.memory.InputBudget;
 import dev.memdi.testing.Await;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -62,6 +65,7 @@ class GrpcServerTest extends GrpcEdgeFixture {
   private final List<Write> writes = new CopyOnWriteArrayList<>();
   private final AtomicInteger pieces = new AtomicInteger();
   private final AtomicInteger closedStreams = new AtomicInteger();
+  private ClientMemory memory = new ClientMemory(0, Runnable::run);
   private GrpcServer server;
   private ManagedChannel client;
 
@@ -80,8 +84,21 @@ class GrpcServerTest extends GrpcEdgeFixture {
     }
   }
 
+  @Override
+  ClientMemory memory(LiveSettings settings) {
+    return memory;
+  }
+
+  /** Fills the budget for input. A request then fits only while no other one is counted. */
+  private void leaveMemoryForOneRequest() {
+    long limit = Runtime.getRuntime().maxMemory() / 4;
+    memory.input().part().holds(limit - limit % ClientMemory.SMALL, 0);
+  }
+
   @BeforeEach
   void startServer() {
+    memory = new ClientMemory(SETTINGS.get().node().clientMemory(), Runnable::run);
+    leaveMemoryForOneRequest();
     writes.clear();
     pieces.set(0);
     closedStreams.set(0);
@@ -211,6 +228,21 @@ class GrpcServerTest extends GrpcEdgeFixture {
     writes.getFirst().answer.complete(SetResponse.getDefaultInstance());
     roundTrip();
     write(CallOptions.DEFAULT, valueOf(100_000));
+  }
+
+  @Test
+  void smallRequestsOfAConnectionCountTogether() {
+    long full = memory.input().held();
+    InputBudget.Part other = memory.input().part();
+    other.holds(100_000);
+    write(CallOptions.DEFAULT, valueOf(10_000));
+    new RawCall(client, SET, valueOf(10_000))
+        .isRefused(Code.RESOURCE_EXHAUSTED, "the memory for requests");
+    other.holds(0);
+    write(CallOptions.DEFAULT, valueOf(10_000));
+    assertThat(memory.input().held()).isGreaterThan(full);
+    writes.forEach(write -> write.answer.complete(SetResponse.getDefaultInstance()));
+    Await.that("their memory is free", () -> memory.input().held() == full);
   }
 
   @Test

@@ -1,17 +1,12 @@
 package dev.memdi.edge.http;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.Socket;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -218,48 +213,6 @@ class RubbishTest extends HttpEdgeFixture {
             .PUT(BodyPublishers.ofInputStream(() -> endless(1024))))
         .is(201);
     assertThat(get("/kv/a").text()).isEqualTo("x".repeat(1024));
-  }
-
-  @Test
-  void theMemoryForBodiesIsGivenBack() {
-    for (int i = 0; i < 20; i++) { // twice what there is
-      send(request("PUT", "/kv/a", new byte[1])
-              .PUT(BodyPublishers.ofInputStream(() -> endless(1024))))
-          .is(i == 0 ? 201 : 200);
-    }
-  }
-
-  /** Otherwise two uploads that do not fit together would both be refused. */
-  @Test
-  void refusedBodyFreesItsMemoryWhileItsClientStillSends() throws IOException {
-    String head = "PUT /kv/b HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n";
-    String chunk = "3e8\r\n" + "x".repeat(1000) + "\r\n";
-    List<Socket> uploads = new ArrayList<>();
-    try {
-      Await.until(
-          "the memory for bodies to be full",
-          () -> {
-            uploads.add(connect());
-            uploads.getLast().getOutputStream().write((head + chunk).getBytes(US_ASCII));
-            return Await.unless(putInPieces() == 429, "it has room");
-          });
-      for (Socket upload : uploads) {
-        upload.getOutputStream().write(chunk.getBytes(US_ASCII)); // over the limit of a value
-      }
-
-      Await.value("room for a body", this::putInPieces, status -> status < 300);
-      assertThat(uploads.getFirst().getInputStream().available()).as("bytes of an answer").isZero();
-    } finally {
-      for (Socket upload : uploads) {
-        upload.close();
-      }
-    }
-  }
-
-  private int putInPieces() {
-    return send(request("PUT", "/kv/a", new byte[1])
-            .PUT(BodyPublishers.ofInputStream(() -> endless(1024))))
-        .status();
   }
 
   private static InputStream endless(int length) {

@@ -42,9 +42,4 @@ public record GrpcBackend(
   long largestMessage() {
     return settings.get().limits().message() + BESIDE_VALUES;
   }
-
-  /** The memory for all requests: as much as the writes that may wait for a leader. */
-  long requestMemory() {
-    return Math.max(settings.get().raft().pendingBytes(), largestMessage());
-  }
 }

@@ -4,6 +4,7 @@ import dev.memdi.access.HeaderAuthentication;
 import dev.memdi.access.Origin;
 import dev.memdi.edge.grpc.call.CallFailure;
 import dev.memdi.edge.output.PacedOutput;
+import dev.memdi.routing.memory.InputBudget;
 import dev.memdi.tls.ClientTls;
 import io.grpc.Attributes;
 import io.grpc.Status;
@@ -21,9 +22,11 @@ final class GrpcConnection {
 
   private final EventLoop loop;
   private final PacedOutput output;
+  private final InputBudget.Part input;
   private final HeaderAuthentication<GrpcBackend.Guarded> callers;
   private final BooleanSupplier draining;
   private final Set<ServedCall<?, ?>> calls = new HashSet<>();
+  private long smallRequests; // bytes
   private long unsent; // bytes of responses
   private boolean checkScheduled;
   private boolean ended;
@@ -32,6 +35,7 @@ final class GrpcConnection {
     this.loop = channel.eventLoop();
     this.draining = draining;
     this.output = PacedOutput.of(channel, "gRPC", backend.memory());
+    this.input = backend.memory().input().part();
     channel.pipeline().addLast(output);
     this.callers =
         new HeaderAuthentication<>(
@@ -77,6 +81,16 @@ final class GrpcConnection {
   void addUnsent(long bytes) {
     unsent += bytes;
     output.holdElsewhere(unsent, 0);
+  }
+
+  /**
+   * Counts requests that are too small to count alone, since thousands of them could fill the heap.
+   * Returns whether they fit.
+   */
+  boolean addSmallRequests(long bytes) {
+    smallRequests += bytes;
+    input.holds(smallRequests, 0);
+    return !input.isTooMuch();
   }
 
   /** The number of calls, with cancelled ones whose handlers still run. */

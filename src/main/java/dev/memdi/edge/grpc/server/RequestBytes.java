@@ -2,6 +2,7 @@ package dev.memdi.edge.grpc.server;
 
 import dev.memdi.api.Refusal;
 import dev.memdi.edge.grpc.call.CallFailure;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.memory.InputBudget;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -9,10 +10,11 @@ import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the bytes of a call's requests while they arrive. It limits them for the call, and for all
- * calls together: a thousand unfinished messages could otherwise fill the heap.
+ * Counts the bytes of a call's requests while they arrive. It limits them for the call, and charges
+ * them to the node's {@link InputBudget}.
  */
 final class RequestBytes extends ServerStreamTracer {
   static final Context.Key<RequestBytes> KEY = Context.key("memdi-request-bytes");
@@ -27,30 +29,29 @@ final class RequestBytes extends ServerStreamTracer {
   private static final int MAX_PROBE = 1024;
 
   private final GrpcBackend backend;
-  private final AtomicLong ofAllCalls;
   private final AtomicLong ofEndedCalls;
   private final InputBudget.Part input;
   private Consumer<CallFailure> refuse = _ -> {};
+  private @Nullable GrpcConnection connection;
   private long bytes;
+  private long smallBytes; // what the connection counts for this call
   private long lateBytes;
   private boolean ended;
   private boolean released;
   private boolean isProbe;
 
-  private RequestBytes(GrpcBackend backend, AtomicLong ofAllCalls, AtomicLong ofEndedCalls) {
+  private RequestBytes(GrpcBackend backend, AtomicLong ofEndedCalls) {
     this.backend = backend;
     this.input = backend.memory().input().part();
-    this.ofAllCalls = ofAllCalls;
     this.ofEndedCalls = ofEndedCalls;
   }
 
   static Factory factory(GrpcBackend backend) {
-    AtomicLong ofAllCalls = new AtomicLong();
     AtomicLong ofEndedCalls = new AtomicLong();
     return new Factory() {
       @Override
       public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-        return new RequestBytes(backend, ofAllCalls, ofEndedCalls);
+        return new RequestBytes(backend, ofEndedCalls);
       }
     };
   }
@@ -66,46 +67,55 @@ final class RequestBytes extends ServerStreamTracer {
    * @param isProbe whether the call needs no user. It then has a small limit of its own, so that
    *     strangers can't take the memory of users, and a busy node still answers health checks.
    */
-  void limit(boolean isProbe, Consumer<CallFailure> refuse) {
+  void limit(GrpcConnection connection, boolean isProbe, Consumer<CallFailure> refuse) {
+    this.connection = connection;
     this.isProbe = isProbe;
     this.refuse = refuse;
   }
 
   @Override
   public void inboundWireSize(long more) {
-    if (released) {
-      return;
+    if (!ended && !released) {
+      bytes += more;
+      CallFailure failure = charge();
+      if (failure == null) {
+        return;
+      }
+      refuse.accept(failure);
     }
-    if (ended) {
+    if (!released) {
       lateBytes += more;
       if (ofEndedCalls.addAndGet(more) > OVERDRAFT) { // gRPC then resets the stream
         throw Status.RESOURCE_EXHAUSTED.asRuntimeException();
       }
-      return;
     }
-    bytes += more;
+  }
+
+  /** Returns why the request may not have its present size, or null if it may. */
+  private @Nullable CallFailure charge() {
     if (isProbe) {
-      if (bytes > MAX_PROBE) {
-        refuse.accept(
-            CallFailure.refused(
-                Status.Code.RESOURCE_EXHAUSTED,
-                "a health check is over the limit of " + MAX_PROBE + " bytes"));
-      }
-      return;
-    }
-    long over = ofAllCalls.addAndGet(more) - backend.requestMemory();
-    if (bytes > backend.largestMessage()) {
-      refuse.accept(
-          CallFailure.refused(
+      return bytes > MAX_PROBE
+          ? CallFailure.refused(
               Status.Code.RESOURCE_EXHAUSTED,
-              "the request is over the limit of %d bytes (memdi.limits.message)"
-                  .formatted(backend.largestMessage())));
-    } else if (over > 0 || !backend.memory().admits(input, bytes)) {
-      refuse.accept(CallFailure.of(new Refusal.Busy("the memory for requests")));
+              "a health check is over the limit of " + MAX_PROBE + " bytes")
+          : null;
     }
-    if (over > OVERDRAFT) {
-      throw Status.RESOURCE_EXHAUSTED.asRuntimeException();
+    if (bytes > backend.largestMessage()) {
+      return CallFailure.refused(
+          Status.Code.RESOURCE_EXHAUSTED,
+          "the request is over the limit of %d bytes (memdi.limits.message)"
+              .formatted(backend.largestMessage()));
     }
+    return holdsSmall(bytes > ClientMemory.SMALL ? 0 : bytes)
+            && backend.memory().admits(input, bytes)
+        ? null
+        : CallFailure.of(new Refusal.Busy("the memory for requests"));
+  }
+
+  private boolean holdsSmall(long now) {
+    long more = now - smallBytes;
+    smallBytes = now;
+    return connection == null || connection.addSmallRequests(more);
   }
 
   void callEnded() {
@@ -116,7 +126,7 @@ final class RequestBytes extends ServerStreamTracer {
     if (!released) {
       released = true;
       input.holds(0);
-      ofAllCalls.addAndGet(isProbe ? 0 : -bytes);
+      var _ = holdsSmall(0);
       if (lateBytes > 0) {
         ofEndedCalls.addAndGet(-lateBytes);
       }

@@ -69,7 +69,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
 
   ServedCall<Q, R> start(Metadata headers) {
     connection.add(this);
-    bytes.limit(rpc.needs() == Need.NOTHING, this::fail);
+    bytes.limit(connection, rpc.needs() == Need.NOTHING, this::fail);
     call.request(Integer.MAX_VALUE); // bytes that waited in the transport would not be counted
     attempt(() -> authenticate(headers));
     return this;

@@ -50,7 +50,7 @@ public final class PlainTextRoutes {
             done -> Responses.text("OK\n").addHeaders(Responses.assurance(done.assurance())));
   }
 
-  public static long longestForm(Limits limits) {
+  private static long longestForm(Limits limits) {
     return (long) ESCAPED * limits.value() + NAME;
   }
 

@@ -18,7 +18,6 @@ public record HttpBackend(
     ActorSystem<?> system,
     LiveSettings settings,
     Access access,
-    UploadBudget uploads,
     ClientMemory memory,
     ShutdownSignal ending,
     NodeRegistry registry,

@@ -82,17 +82,12 @@ public final class RequestBody {
   }
 
   private boolean take(long bytes) {
-    if (!backend.uploads().take(bytes)) {
-      return false;
-    }
     return backend.memory().admits(input, held.addAndGet(bytes));
   }
 
   /** Releases the memory of the body and its items. */
   public void giveBack() {
-    long bytes = held.getAndSet(0);
-    if (bytes > 0) {
-      backend.uploads().giveBack(bytes);
+    if (held.getAndSet(0) > 0) {
       input.holds(0);
     }
   }

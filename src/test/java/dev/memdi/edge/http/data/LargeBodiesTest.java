@@ -1,5 +1,6 @@
 package dev.memdi.edge.http.data;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -12,6 +13,12 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.http.HttpEdgeFixture;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.memory.HeapGuard;
+import dev.memdi.routing.memory.InputBudget;
+import dev.memdi.testing.Await;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +51,51 @@ class LargeBodiesTest extends HttpEdgeFixture {
 
     assertThat(refused.text()).contains("the memory for request bodies");
     put("/kv/k", value).is(201);
+  }
+
+  /** Fills the budget for input. A body then fits only while no other one is counted. */
+  private InputBudget.Part leaveMemoryForOneBody() {
+    long limit = Runtime.getRuntime().maxMemory() / 4;
+    InputBudget.Part others = input().part();
+    others.holds(limit - limit % ClientMemory.SMALL, 0);
+    return others;
+  }
+
+  private InputBudget input() {
+    return ClientMemory.of(system(), settings().get()).input();
+  }
+
+  private Answer putInPieces() {
+    return send(
+        request("PUT", "/kv/a", new byte[1])
+            .PUT(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(new byte[150_000]))));
+  }
+
+  @Test
+  void memoryOfABodyIsFreeAfterItsResponse() {
+    putInPieces().is(201);
+    Await.that("the memory is free", () -> input().held() == 0);
+  }
+
+  /** Otherwise two uploads that do not fit together would both be refused. */
+  @Test
+  void refusedBodyFreesItsMemoryWhileItsClientStillSends() throws IOException {
+    String head = "PUT /kv/b HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n";
+    String chunk = "%x\r\n%s\r\n".formatted(150_000, "x".repeat(150_000));
+    InputBudget.Part others = leaveMemoryForOneBody();
+    long full = input().held();
+    try (Socket upload = connect()) {
+      upload.getOutputStream().write((head + chunk).getBytes(US_ASCII));
+      Await.that("the chunk has arrived", () -> input().held() >= full + 150_000);
+      putInPieces().isProblem(429, "busy", "refused", "the memory for request bodies");
+
+      upload.getOutputStream().write(chunk.getBytes(US_ASCII)); // over the limit of a value
+
+      Await.value("room for a body", () -> putInPieces().status(), status -> status < 300);
+      assertThat(upload.getInputStream().available()).as("bytes of an answer").isZero();
+    } finally {
+      others.holds(0);
+    }
   }
 
   @Test
