@@ -28,7 +28,8 @@ public record AccessSettings(
     return new AccessSettings(
         reader.text("memdi.access.file"),
         reader.flag("memdi.access.create-admin"),
-        reader.text("memdi.access.anonymous"),
+        reader.text(
+            "memdi.access.anonymous", Range.matching(ROLE, "must be the name of a role, or none")),
         reader.flag("memdi.access.required"),
         reader.flag("memdi.access.audit-writes"));
   }
@@ -40,10 +41,5 @@ public record AccessSettings(
         createAdmin,
         "needs memdi.access.file, the place for the users",
         "memdi.access.file");
-    problems.expect(
-        ROLE.matcher(anonymous).matches(),
-        "memdi.access.anonymous",
-        anonymous,
-        "must be the name of a role, or none");
   }
 }

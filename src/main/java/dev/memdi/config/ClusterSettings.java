@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The settings in {@code memdi.cluster}. {@code host} and {@code port} are the address at which
@@ -28,6 +29,10 @@ public record ClusterSettings(
     List<String> autoShards) {
   private static final Set<String> EVERYWHERE = Set.of("0.0.0.0", "::", "[::]");
 
+  private static final Range<String> NAME =
+      Range.matching(
+          Pattern.compile("[A-Za-z0-9._-]{0,63}"),
+          "must have at most 63 letters, digits, dots, hyphens and underscores");
   private static final String NO_HOST =
       "is not a valid host name: use letters, digits, dots and hyphens, but no underscores";
 
@@ -72,7 +77,7 @@ public record ClusterSettings(
           dns.isEmpty() ? Optional.empty() : Optional.of(reader.address("memdi.cluster.dns")),
           reader.flag("memdi.cluster.join"),
           reader.flag("memdi.cluster.others-lost"),
-          reader.text("memdi.cluster.name"));
+          reader.text("memdi.cluster.name", NAME));
     }
 
     public Discovery {
@@ -117,18 +122,20 @@ public record ClusterSettings(
   static ClusterSettings read(ConfigReader reader, KeyspaceEntries.All keyspaces) {
     return new ClusterSettings(
         reader.text("memdi.cluster.host"),
-        reader.integer("memdi.cluster.port"),
+        reader.integer("memdi.cluster.port", Range.PORT),
         reader.addresses("memdi.cluster.seeds"),
-        reader.integer("memdi.cluster.expect"),
-        reader.integer("memdi.cluster.replicas"),
+        reader.integer("memdi.cluster.expect", Range.COUNT),
+        reader.integer("memdi.cluster.replicas", Range.COUNT),
         keyspaces.inOrder(),
         keyspaces.leaderless(),
-        reader.duration("memdi.cluster.rebalance-after"),
+        reader.duration("memdi.cluster.rebalance-after", Range.POSITIVE),
         reader.choice("memdi.cluster.leaders", Leaders.class),
         new Link(
             reader.flag("memdi.cluster.link.enabled"),
-            reader.integer("memdi.cluster.link.port"),
-            reader.bytes("memdi.cluster.link.pending-bytes")),
+            reader.integer("memdi.cluster.link.port", Range.PORT),
+            reader.bytes(
+                "memdi.cluster.link.pending-bytes",
+                Range.from(1L << 20, 1L << 30, "1MiB to 1GiB"))),
         Discovery.read(reader),
         keyspaces.autoShards());
   }
@@ -140,7 +147,6 @@ public record ClusterSettings(
         host,
         "must be the address at which other nodes reach this one, not all interfaces");
     problems.expect(host.isBlank() || isHost(host), "memdi.cluster.host", host, NO_HOST);
-    problems.expectPort("memdi.cluster.port", port);
     problems.expect(
         Set.copyOf(seeds).size() == seeds.size(),
         "memdi.cluster.seeds",
@@ -165,13 +171,6 @@ public record ClusterSettings(
         "memdi.cluster.seeds",
         "memdi.cluster.registries");
     problems.expect(
-        discovery.clusterName.matches("[A-Za-z0-9._-]{0,63}"),
-        "memdi.cluster.name",
-        discovery.clusterName,
-        "must have at most 63 letters, digits, dots, hyphens and underscores");
-    problems.expectCount("memdi.cluster.expect", expect);
-    problems.expectCount("memdi.cluster.replicas", replicas);
-    problems.expect(
         expect <= replicas || replicas < 1,
         "memdi.cluster.expect",
         expect,
@@ -179,13 +178,6 @@ public record ClusterSettings(
             + replicas
             + "), because the first nodes become the initial voters of each shard",
         "memdi.cluster.replicas");
-    problems.expectPositive("memdi.cluster.rebalance-after", rebalanceAfter);
-    problems.expectPort("memdi.cluster.link.port", link.port);
-    problems.expect(
-        link.pendingBytes >= 1 << 20 && link.pendingBytes <= 1 << 30,
-        "memdi.cluster.link.pending-bytes",
-        link.pendingBytes,
-        "must be from 1MiB to 1GiB");
   }
 
   /** Nodes are addressed by URLs, so Java must be able to parse the host name in one. */

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * Reads settings by their full names, and records those names as the known keys. If a value is
- * invalid, it records the problem and returns a placeholder, so that one run finds all problems.
+ * invalid, it records the problem and returns a placeholder, so that one run finds all problems. A
+ * value outside its {@link Range} is recorded as a problem, and returned as it is.
  */
 final class ConfigReader {
   private final Config config;
@@ -66,8 +67,12 @@ final class ConfigReader {
     return read(key, "a string", "", config::getString);
   }
 
-  List<String> texts(String key) {
-    return read(key, "a list of strings", List.of(), config::getStringList);
+  String text(String key, Range<String> range) {
+    return within(key, text(key), range);
+  }
+
+  List<String> texts(String key, Range<List<String>> range) {
+    return within(key, read(key, "a list of strings", List.of(), config::getStringList), range);
   }
 
   boolean flag(String key) {
@@ -86,8 +91,8 @@ final class ConfigReader {
                 : Optional.of(config.getBoolean(path)));
   }
 
-  int integer(String key) {
-    return Math.toIntExact(whole(key, Integer.MIN_VALUE, Integer.MAX_VALUE));
+  int integer(String key, Range<Long> range) {
+    return Math.toIntExact(within(key, whole(key, Integer.MIN_VALUE, Integer.MAX_VALUE), range));
   }
 
   int integerOrAuto(String key, int ofAuto) {
@@ -97,23 +102,27 @@ final class ConfigReader {
             whole(key, "a whole number or auto", Integer.MIN_VALUE, Integer.MAX_VALUE));
   }
 
-  long count(String key) {
-    return whole(key, Long.MIN_VALUE, Long.MAX_VALUE);
+  long count(String key, Range<Long> range) {
+    return within(key, whole(key, Long.MIN_VALUE, Long.MAX_VALUE), range);
   }
 
-  double fraction(String key) {
-    return read(key, "a number", 0.0, config::getDouble);
+  double fraction(String key, Range<Double> range) {
+    return within(key, read(key, "a number", 0.0, config::getDouble), range);
   }
 
   /** Empty for {@code auto}. */
-  Optional<Duration> durationOrAuto(String key) {
+  Optional<Duration> durationOrAuto(String key, Range<Duration> range) {
     return isAuto(key)
         ? Optional.empty()
-        : Optional.of(duration(key, "auto or a duration, such as 0s or 10s"));
+        : Optional.of(within(key, duration(key, "auto or a duration, such as 0s or 10s"), range));
   }
 
   Duration duration(String key) {
     return duration(key, "a duration, such as 75ms or 2s");
+  }
+
+  Duration duration(String key, Range<Duration> range) {
+    return within(key, duration(key), range);
   }
 
   private Duration duration(String key, String expected) {
@@ -130,6 +139,10 @@ final class ConfigReader {
 
   long bytes(String key) {
     return read(key, "a size, such as 128KiB", 0L, path -> Sizes.read(config, path));
+  }
+
+  long bytes(String key, Range<Long> range) {
+    return within(key, bytes(key), range);
   }
 
   /** Reads a size, or a share such as 50% of the thing that {@code whole} names. */
@@ -163,6 +176,10 @@ final class ConfigReader {
         "a size below 2GiB, such as 128KiB",
         0,
         path -> Math.toIntExact(Sizes.read(config, path)));
+  }
+
+  int arrayBytes(String key, Range<Long> range) {
+    return Math.toIntExact(within(key, (long) arrayBytes(key), range));
   }
 
   <E extends Enum<E>> E choice(String key, Class<E> type) {
@@ -220,6 +237,11 @@ final class ConfigReader {
           }
           return value;
         });
+  }
+
+  private <T> T within(String key, T value, Range<T> range) {
+    problems.expect(range.contains().test(value), key, value, range.rule());
+    return value;
   }
 
   private <T> T read(String key, String expected, T placeholder, Function<String, T> get) {

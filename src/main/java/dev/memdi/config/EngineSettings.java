@@ -14,7 +14,6 @@ import java.util.TreeMap;
  */
 public record EngineSettings(
     long memoryBytes, SizeOrShare diskReserve, SortedMap<String, String> ofKeyspaces) {
-  private static final String MEMORY = "memdi.engine.memory";
 
   public EngineSettings {
     ofKeyspaces = Collections.unmodifiableSortedMap(new TreeMap<>(ofKeyspaces));
@@ -27,13 +26,12 @@ public record EngineSettings(
 
   static EngineSettings read(ConfigReader reader, KeyspaceEntries.All keyspaces) {
     return new EngineSettings(
-        reader.bytes(MEMORY),
+        reader.bytes("memdi.engine.memory", Range.atLeast(8L << 20, "8MiB")),
         reader.bytesOrShare("memdi.engine.disk-reserve", "the disk"),
         keyspaces.engines());
   }
 
   void check(Problems problems, NodeSettings node) {
-    problems.expect(memoryBytes >= 8 << 20, MEMORY, memoryBytes, "must be at least 8MiB");
     NodeSettings.Storage storage = node.storage();
     problems.expect( // the embedded plugins report a missing directory too
         ofKeyspaces.isEmpty()

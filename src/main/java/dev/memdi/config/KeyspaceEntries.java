@@ -215,8 +215,9 @@ final class KeyspaceEntries {
         "needs a leader: use one, quorum or all");
     Siblings siblings = siblings(at);
     int copies =
-        reader.has(at + "copies") ? reader.integer(at + "copies") : LeaderlessKeyspace.EVERYWHERE;
-    problems.expect(copies >= 1, at + "copies", copies, "must be at least 1");
+        reader.has(at + "copies")
+            ? reader.integer(at + "copies", Range.COUNT)
+            : LeaderlessKeyspace.EVERYWHERE;
     if (copies != LeaderlessKeyspace.EVERYWHERE && kept != Durability.MEMORY) {
       copiedOnDisk.add(at);
     }

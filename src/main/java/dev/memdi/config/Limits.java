@@ -36,7 +36,6 @@ public record Limits(
 
   private static final int DEFAULT_PAGE = 100;
   private static final int USUAL_KEY = 1024;
-  private static final int MAX_KEY = 64 * 1024;
   private static final String MAX_FRAME = "pekko.remote.artery.advanced.maximum-large-frame-size";
 
   /** Space in a message for everything but the values, such as keys and revisions. */
@@ -83,14 +82,16 @@ public record Limits(
             : reader.bytesOrShare(COMMAND_MEMORY, "the heap").of(usable);
     boolean valueIsAuto = reader.isAuto(VALUE);
     boolean messageIsAuto = reader.isAuto(MESSAGE);
+    Range<Long> values = Range.from(1L, (long) MAX_VALUE_BYTES, "1 byte to 512MiB");
+    Range<Long> messages = new Range<>(bytes -> bytes <= MAX_MESSAGE, "must be at most 1GiB");
     return new Limits(
-            reader.arrayBytes("memdi.limits.key"),
-            valueIsAuto ? 0 : reader.arrayBytes(VALUE),
-            reader.integer("memdi.limits.batch-operations"),
-            reader.integer("memdi.limits.scan"),
-            reader.bytes("memdi.limits.session-pending-bytes"),
+            reader.arrayBytes("memdi.limits.key", Range.from(1L, 64L << 10, "1 byte to 64KiB")),
+            valueIsAuto ? 0 : reader.arrayBytes(VALUE, values),
+            reader.integer("memdi.limits.batch-operations", Range.COUNT),
+            reader.integer("memdi.limits.scan", Range.COUNT),
+            reader.bytes("memdi.limits.session-pending-bytes", Range.SIZE),
             memory,
-            messageIsAuto ? 0 : reader.bytes(MESSAGE),
+            messageIsAuto ? 0 : reader.bytes(MESSAGE, messages),
             commandMemory,
             valueIsAuto,
             messageIsAuto)
@@ -213,18 +214,6 @@ public record Limits(
 
   void check(Problems problems) {
     problems.expect(
-        key >= 1 && key <= MAX_KEY, "memdi.limits.key", key, "must be from 1 byte to 64KiB");
-    problems.expect(
-        value >= 1 && value <= MAX_VALUE_BYTES,
-        "memdi.limits.value",
-        value,
-        "must be from 1 byte to 512MiB");
-    problems.expectCount("memdi.limits.batch-operations", batchOperations);
-    problems.expectCount("memdi.limits.scan", scan);
-    problems.expectSize("memdi.limits.session-pending-bytes", sessionPendingBytes);
-    problems.expect(
-        messageIsAuto || message <= MAX_MESSAGE, MESSAGE, message, "must be at most 1GiB");
-    problems.expect(
         message >= (long) value + Math.min(key, USUAL_KEY),
         messageIsAuto && message < EARLIER_MESSAGE ? "memdi.limits.session-pending-bytes" : MESSAGE,
         message,
@@ -233,6 +222,6 @@ public record Limits(
         "memdi.limits.session-pending-bytes",
         VALUE);
     problems.expect(commandMemory >= MIB, COMMAND_MEMORY, commandMemory, "must be at least 1MiB");
-    problems.expectSize("memdi.limits.memory", memory);
+    problems.expect(memory >= 1, "memdi.limits.memory", memory, Range.SIZE.rule());
   }
 }

@@ -30,11 +30,15 @@ public record NodeSettings(
     Duration warmUp,
     boolean enabled,
     Duration drainOnStop) {
-  private static final Duration MAX_WARM_UP = Duration.ofMinutes(1);
-  private static final Duration MAX_SLOW_READER = Duration.ofDays(1);
   static final Pattern EVENTS = Pattern.compile("[KEAg$lshzxetdnm]*");
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:@\\[\\]-]{1,255}");
   private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9._-]{0,63}");
+  private static final Range<String> HOST =
+      new Range<>(host -> !host.isBlank(), "must be the address to listen on");
+  private static final Range<Duration> SECONDS =
+      new Range<>(
+          time -> !time.isNegative() && time.toNanosPart() == 0,
+          "must be whole seconds, such as 300s, or 0 for none");
 
   /**
    * Where the node keeps its log and its snapshots.
@@ -72,20 +76,13 @@ public record NodeSettings(
    */
   public record Http(boolean enabled, String host, int port, List<String> allowedHosts) {
     private static final Pattern HOST_NAME = Pattern.compile("[^\\s/:@\\[\\]]+");
+    private static final Range<List<String>> HOST_NAMES =
+        new Range<>(
+            names -> names.stream().allMatch(HOST_NAME.asMatchPredicate()),
+            "must be a list of host names, without scheme and port, as in [ \"kv.example.com\" ]");
 
     public Http {
       allowedHosts = List.copyOf(allowedHosts);
-    }
-
-    void check(Problems problems) {
-      problems.expect(
-          !host.isBlank(), "memdi.node.http.host", host, "must be the address to listen on");
-      problems.expectPort("memdi.node.http.port", port);
-      problems.expect(
-          allowedHosts.stream().allMatch(name -> HOST_NAME.matcher(name).matches()),
-          "memdi.node.http.allowed-hosts",
-          allowedHosts,
-          "must be a list of host names, without scheme and port, as in [ \"kv.example.com\" ]");
     }
   }
 
@@ -122,47 +119,18 @@ public record NodeSettings(
     static final String IDLE_TIMEOUT = "memdi.node.resp.idle-timeout";
     static final String TCP_KEEPALIVE = "memdi.node.resp.tcp-keepalive";
 
-    private static void expectSeconds(Problems problems, String key, Duration value) {
-      problems.expect(
-          !value.isNegative() && value.toNanosPart() == 0,
-          key,
-          value,
-          "must be whole seconds, such as 300s, or 0 for none");
-    }
-
     void check(Problems problems, Limits limits, ClusterSettings cluster) {
-      problems.expect(
-          !host.isBlank(), "memdi.node.resp.host", host, "must be the address to listen on");
-      problems.expectPort("memdi.node.resp.port", port);
       problems.expect(
           cluster.hasKeyspace(keyspace),
           "memdi.node.resp.keyspace",
           keyspace,
           "is not among memdi.keyspaces");
       problems.expect(
-          advertised.isEmpty() || advertised.flatMap(Address::parse).isPresent(),
-          "memdi.node.resp.advertise",
-          advertised.orElse(""),
-          "must be host:port or empty");
-      problems.expectCount("memdi.node.resp.max-clients", maxClients);
-      expectSeconds(problems, IDLE_TIMEOUT, idleTimeout);
-      expectSeconds(problems, TCP_KEEPALIVE, tcpKeepalive);
-      problems.expect(
           !enabled || (inFlightBytes >= 1 && inFlightBytes <= limits.sessionPendingBytes() / 2),
           "memdi.node.resp.in-flight-bytes",
           inFlightBytes,
           "must be at least 1 byte and at most half of memdi.limits.session-pending-bytes",
           "memdi.limits.session-pending-bytes");
-      problems.expect(
-          slowReader.isPositive() && slowReader.compareTo(MAX_SLOW_READER) <= 0,
-          "memdi.node.resp.slow-reader",
-          slowReader,
-          "must be positive and at most a day");
-      problems.expect(
-          EVENTS.matcher(notifyKeyspaceEvents).matches(),
-          "memdi.node.resp.notify-keyspace-events",
-          notifyKeyspaceEvents,
-          "must consist of the letters KEA g$lshzxetd n m");
     }
   }
 
@@ -176,17 +144,6 @@ public record NodeSettings(
 
     /** {@code host:port} at which clients reach this port. */
     Optional<String> advertised();
-  }
-
-  private static void checkPort(Problems problems, String key, OptionalPort port) {
-    problems.expect(
-        !port.host().isBlank(), key + ".host", port.host(), "must be the address to listen on");
-    problems.expectPort(key + ".port", port.port());
-    problems.expect(
-        port.advertised().isEmpty() || port.advertised().flatMap(Address::parse).isPresent(),
-        key + ".advertise",
-        port.advertised().orElse(""),
-        "must be host:port or empty");
   }
 
   /** The settings of the port that answers as a Redis replica. */
@@ -210,20 +167,16 @@ public record NodeSettings(
       List<String> names)
       implements OptionalPort {
     private static final Pattern MASTER_NAME = Pattern.compile("[A-Za-z0-9._:-]{1,255}");
+    private static final Range<List<String>> NAMES =
+        new Range<>(
+            names ->
+                !names.isEmpty()
+                    && names.stream().filter(MASTER_NAME.asMatchPredicate()).distinct().count()
+                        == names.size(),
+            "must list different names of letters, digits and . _ : -, as in [mymaster]");
 
     public Sentinel {
       names = List.copyOf(names);
-    }
-
-    void check(Problems problems) {
-      checkPort(problems, "memdi.node.sentinel", this);
-      problems.expect(
-          !names.isEmpty()
-              && names.stream().filter(MASTER_NAME.asMatchPredicate()).distinct().count()
-                  == names.size(),
-          "memdi.node.sentinel.names",
-          names,
-          "must list different names of letters, digits and . _ : -, as in [mymaster]");
     }
   }
 
@@ -237,21 +190,15 @@ public record NodeSettings(
    *
    * @param maxCalls the calls that one connection may have open
    */
-  public record Grpc(boolean enabled, String host, int port, int maxClients, int maxCalls) {
-    void check(Problems problems) {
-      problems.expect(
-          !host.isBlank(), "memdi.node.grpc.host", host, "must be the address to listen on");
-      problems.expectPort("memdi.node.grpc.port", port);
-      problems.expectCount("memdi.node.grpc.max-clients", maxClients);
-      problems.expectCount("memdi.node.grpc.max-calls", maxCalls);
-    }
-  }
+  public record Grpc(boolean enabled, String host, int port, int maxClients, int maxCalls) {}
 
   static NodeSettings read(ConfigReader reader, ClusterSettings cluster) {
     String name = reader.text("memdi.node.name");
     return new NodeSettings(
         name.isEmpty() ? new Address(cluster.host(), cluster.port()).toString() : name,
-        reader.text("memdi.node.zone"),
+        reader.text(
+            "memdi.node.zone",
+            Range.matching(ZONE, "must be at most 63 letters, digits and . _ -")),
         reader.flag("memdi.node.holds-data"),
         new Storage(
             reader.text("memdi.node.data"),
@@ -260,49 +207,60 @@ public record NodeSettings(
             reader.flag("memdi.node.restored")),
         new Http(
             reader.flag("memdi.node.http.enabled"),
-            reader.text("memdi.node.http.host"),
-            reader.integer("memdi.node.http.port"),
-            reader.texts("memdi.node.http.allowed-hosts")),
+            reader.text("memdi.node.http.host", HOST),
+            reader.integer("memdi.node.http.port", Range.PORT),
+            reader.texts("memdi.node.http.allowed-hosts", Http.HOST_NAMES)),
         new Resp(
             reader.flag("memdi.node.resp.enabled"),
-            reader.text("memdi.node.resp.host"),
-            reader.integer("memdi.node.resp.port"),
+            reader.text("memdi.node.resp.host", HOST),
+            reader.integer("memdi.node.resp.port", Range.PORT),
             reader.text("memdi.node.resp.keyspace"),
-            Optional.of(reader.text("memdi.node.resp.advertise")).filter(a -> !a.isEmpty()),
+            advertised(reader, "memdi.node.resp.advertise"),
             reader.flag("memdi.node.resp.redirect"),
             reader.flag(Resp.CLUSTER_COMMANDS),
             reader.flagOrAuto("memdi.node.resp.ordered-writes"),
-            reader.integer("memdi.node.resp.max-clients"),
+            reader.integer("memdi.node.resp.max-clients", Range.COUNT),
             reader.bytes("memdi.node.resp.in-flight-bytes"),
-            reader.duration("memdi.node.resp.slow-reader"),
-            reader.duration(Resp.IDLE_TIMEOUT),
-            reader.duration(Resp.TCP_KEEPALIVE),
-            reader.text("memdi.node.resp.notify-keyspace-events")),
+            reader.duration("memdi.node.resp.slow-reader", Range.UP_TO_A_DAY),
+            reader.duration(Resp.IDLE_TIMEOUT, SECONDS),
+            reader.duration(Resp.TCP_KEEPALIVE, SECONDS),
+            reader.text(
+                "memdi.node.resp.notify-keyspace-events",
+                Range.matching(EVENTS, "must consist of the letters KEA g$lshzxetd n m"))),
         new Sentinel(
             reader.flag("memdi.node.sentinel.enabled"),
-            reader.text("memdi.node.sentinel.host"),
-            reader.integer("memdi.node.sentinel.port"),
-            Optional.of(reader.text("memdi.node.sentinel.advertise")).filter(a -> !a.isEmpty()),
+            reader.text("memdi.node.sentinel.host", HOST),
+            reader.integer("memdi.node.sentinel.port", Range.PORT),
+            advertised(reader, "memdi.node.sentinel.advertise"),
             reader.flag("memdi.node.sentinel.sign-in"),
-            reader.texts("memdi.node.sentinel.names")),
+            reader.texts("memdi.node.sentinel.names", Sentinel.NAMES)),
         new RespReplica(
             reader.flag("memdi.node.resp-replica.enabled"),
-            reader.text("memdi.node.resp-replica.host"),
-            reader.integer("memdi.node.resp-replica.port"),
-            Optional.of(reader.text("memdi.node.resp-replica.advertise"))
-                .filter(a -> !a.isEmpty())),
+            reader.text("memdi.node.resp-replica.host", HOST),
+            reader.integer("memdi.node.resp-replica.port", Range.PORT),
+            advertised(reader, "memdi.node.resp-replica.advertise")),
         new Grpc(
             reader.flag("memdi.node.grpc.enabled"),
-            reader.text("memdi.node.grpc.host"),
-            reader.integer("memdi.node.grpc.port"),
-            reader.integer("memdi.node.grpc.max-clients"),
-            reader.integer("memdi.node.grpc.max-calls")),
+            reader.text("memdi.node.grpc.host", HOST),
+            reader.integer("memdi.node.grpc.port", Range.PORT),
+            reader.integer("memdi.node.grpc.max-clients", Range.COUNT),
+            reader.integer("memdi.node.grpc.max-calls", Range.COUNT)),
         reader
             .bytesOrShare("memdi.node.client-memory", "the heap")
             .of(Runtime.getRuntime().maxMemory()),
-        reader.durationOrAuto("memdi.node.warm-up").orElse(Duration.ZERO),
+        reader
+            .durationOrAuto(
+                "memdi.node.warm-up",
+                Range.from(Duration.ZERO, Duration.ofMinutes(1), "0 to 60 seconds"))
+            .orElse(Duration.ZERO),
         reader.flag("memdi.node.enabled"),
-        reader.duration("memdi.node.drain-on-stop"));
+        reader.duration("memdi.node.drain-on-stop", Range.ZERO_OR_POSITIVE));
+  }
+
+  private static Optional<String> advertised(ConfigReader reader, String key) {
+    Range<String> range =
+        new Range<>(a -> a.isEmpty() || Address.parse(a).isPresent(), "must be host:port or empty");
+    return Optional.of(reader.text(key, range)).filter(a -> !a.isEmpty());
   }
 
   /** Seeds decide whether a new cluster starts, so they have to be nodes that hold data. */
@@ -331,11 +289,6 @@ public record NodeSettings(
         "must be 1 to 255 letters, digits and . _ : @ [ ] -",
         "memdi.cluster.host");
     problems.expect(
-        ZONE.matcher(zone).matches(),
-        "memdi.node.zone",
-        zone,
-        "must be at most 63 letters, digits and . _ -");
-    problems.expect(
         !holdsData || !cluster.areOnDisk() || !storage.isEmbedded() || !storage.data.isBlank(),
         "memdi.node.data",
         storage.data,
@@ -343,22 +296,11 @@ public record NodeSettings(
             + " keyspace is not memory",
         "memdi.cluster.durability");
     problems.expect(
-        !warmUp.isNegative() && warmUp.compareTo(MAX_WARM_UP) <= 0,
-        "memdi.node.warm-up",
-        warmUp,
-        "must be from 0 to 60 seconds");
-    problems.expect(
         holdsData || joinsOthers(cluster),
         "memdi.node.holds-data",
         "off",
         "needs a cluster to join: set memdi.cluster.seeds to nodes that hold data, without this node",
         "memdi.cluster.seeds");
-    problems.expect(
-        !drainOnStop.isNegative(), "memdi.node.drain-on-stop", drainOnStop, "must not be negative");
-    http.check(problems);
     resp.check(problems, limits, cluster);
-    sentinel.check(problems);
-    checkPort(problems, "memdi.node.resp-replica", respReplica);
-    grpc.check(problems);
   }
 }

@@ -25,29 +25,20 @@ public record PlacementConfig(
 
   private static final Duration MAX_INTERVAL = Duration.ofSeconds(10);
   private static final String INTERVAL = "memdi.placement.report-interval";
-  private static final long MIN_RATE = 1 << 20;
 
   static PlacementConfig read(ConfigReader reader) {
     return new PlacementConfig(
         reader.flag("memdi.placement.balance"),
         reader.duration("memdi.placement.replace-in-memory-after"),
         reader.duration("memdi.placement.replace-on-disk-after"),
-        reader.bytes("memdi.placement.rate"),
-        reader.duration(INTERVAL),
+        reader.bytes("memdi.placement.rate", Range.atLeast(1L << 20, "1MiB (a second)")),
+        reader.duration(INTERVAL, Range.from(MIN_INTERVAL, MAX_INTERVAL, "1s to 10s")),
         ReshardingSettings.read(reader));
   }
 
   void check(Problems problems) {
-    resharding.check(problems);
     checkSilence(problems, "memdi.placement.replace-in-memory-after", replaceInMemoryAfter);
     checkSilence(problems, "memdi.placement.replace-on-disk-after", replaceOnDiskAfter);
-    problems.expect(
-        rate >= MIN_RATE, "memdi.placement.rate", rate, "must be at least 1MiB (a second)");
-    problems.expect(
-        reportInterval.compareTo(MIN_INTERVAL) >= 0 && reportInterval.compareTo(MAX_INTERVAL) <= 0,
-        INTERVAL,
-        reportInterval,
-        "must be from 1s to 10s");
   }
 
   /** The balancer counts a node as silent only when three of its reports are missing. */

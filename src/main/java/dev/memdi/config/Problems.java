@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -55,22 +54,6 @@ final class Problems {
       return;
     }
     found.add(key + " = " + shown(key, value) + ": " + message + origin(key));
-  }
-
-  void expectCount(String key, long count) {
-    expect(count >= 1, key, count, "must be at least 1");
-  }
-
-  void expectSize(String key, long bytes) {
-    expect(bytes >= 1, key, bytes, "must be at least 1 byte");
-  }
-
-  void expectPositive(String key, Duration time) {
-    expect(time.isPositive(), key, time, "must be positive");
-  }
-
-  void expectPort(String key, int port) {
-    expect(port >= 0 && port <= 65535, key, port, "must be a port from 0 (any free one) to 65535");
   }
 
   /** Whether the user has set {@code key}, even if to its default. */

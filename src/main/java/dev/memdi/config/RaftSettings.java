@@ -82,36 +82,33 @@ public record RaftSettings(
     Duration linger = reader.duration(LINGER);
     Duration byEarlierName = reader.duration(EARLIER_LINGER);
     return new RaftSettings(
-        reader.duration("memdi.raft.beat-interval"),
+        reader.duration("memdi.raft.beat-interval", Range.POSITIVE),
         reader.duration("memdi.raft.lease"),
         new SuspectAfter(
             reader.duration("memdi.raft.suspect-after.min"),
             reader.duration("memdi.raft.suspect-after.max")),
-        reader.duration("memdi.raft.canvass-retry"),
-        reader.fraction("memdi.raft.clock-drift"),
+        reader.duration("memdi.raft.canvass-retry", Range.POSITIVE),
+        reader.fraction(
+            "memdi.raft.clock-drift",
+            new Range<>(n -> n >= 0 && n <= 0.2, "must be from 0 to 0.2")),
         reader.flag("memdi.raft.lease-reads"),
-        reader.duration("memdi.raft.defer-for"),
+        reader.duration("memdi.raft.defer-for", Range.ZERO_OR_POSITIVE),
         reader.isSet(LINGER) ? linger : byEarlierName,
-        reader.arrayBytes("memdi.raft.batch-bytes"),
+        reader.arrayBytes("memdi.raft.batch-bytes", Range.SIZE),
         reader.arrayBytes("memdi.raft.window-bytes"),
         reader.bytes("memdi.raft.pending-bytes"),
         new Snapshot(
-            reader.bytes("memdi.raft.snapshot.log-bytes"),
-            reader.bytes("memdi.raft.snapshot.memory-log-bytes"),
-            reader.count("memdi.raft.snapshot.log-entries"),
-            reader.arrayBytes("memdi.raft.snapshot.chunk-bytes")),
+            reader.bytes("memdi.raft.snapshot.log-bytes", Range.SIZE),
+            reader.bytes("memdi.raft.snapshot.memory-log-bytes", Range.SIZE),
+            reader.count("memdi.raft.snapshot.log-entries", Range.COUNT),
+            reader.arrayBytes("memdi.raft.snapshot.chunk-bytes", Range.SIZE)),
         new Flush(
-            reader.duration("memdi.raft.flush.after"), reader.bytes("memdi.raft.flush.bytes")),
-        reader.count("memdi.raft.caught-up-entries"));
+            reader.duration("memdi.raft.flush.after", Range.POSITIVE),
+            reader.bytes("memdi.raft.flush.bytes")),
+        reader.count("memdi.raft.caught-up-entries", Range.NOT_NEGATIVE));
   }
 
   void check(Problems problems, Limits limits) {
-    checkTimes(problems);
-    checkSizes(problems, limits);
-  }
-
-  private void checkTimes(Problems problems) {
-    problems.expectPositive("memdi.raft.beat-interval", beatInterval);
     problems.expect(
         beatInterval.multipliedBy(2).compareTo(lease) < 0,
         "memdi.raft.beat-interval",
@@ -137,23 +134,10 @@ public record RaftSettings(
             + "), or all followers start an election at once",
         "memdi.raft.suspect-after.max");
     problems.expect(
-        !deferFor.isNegative(), "memdi.raft.defer-for", deferFor, "must not be negative");
-    problems.expect(
         !linger.isNegative() && linger.compareTo(MAX_LINGER) <= 0,
         problems.isSet(LINGER) ? LINGER : EARLIER_LINGER,
         linger,
         "must be from 0 to 100ms");
-    problems.expectPositive("memdi.raft.flush.after", flush.after);
-    problems.expectPositive("memdi.raft.canvass-retry", electionRetry);
-    problems.expect(
-        clockDrift >= 0 && clockDrift <= 0.2,
-        "memdi.raft.clock-drift",
-        clockDrift,
-        "must be from 0 to 0.2");
-  }
-
-  private void checkSizes(Problems problems, Limits limits) {
-    problems.expectSize("memdi.raft.batch-bytes", batchBytes);
     problems.expect(
         windowBytes >= batchBytes,
         "memdi.raft.window-bytes",
@@ -167,15 +151,6 @@ public record RaftSettings(
         Limits.TOO_SMALL_FOR_WRITE,
         "memdi.limits.key",
         "memdi.limits.value");
-    problems.expectSize("memdi.raft.snapshot.log-bytes", snapshot.logBytes);
-    problems.expectSize("memdi.raft.snapshot.memory-log-bytes", snapshot.memoryLogBytes);
-    problems.expectCount("memdi.raft.snapshot.log-entries", snapshot.logEntries);
-    problems.expectSize("memdi.raft.snapshot.chunk-bytes", snapshot.chunkBytes);
-    problems.expect(
-        caughtUpEntries >= 0,
-        "memdi.raft.caught-up-entries",
-        caughtUpEntries,
-        "must not be negative");
   }
 
   /**

@@ -25,6 +25,7 @@ public record RequestDefaults(Duration timeout, Ack ack, Consistency read) {
         reader.choice("memdi.requests.read", Consistency.class));
   }
 
+  /** Not a part of {@link #read}: keyspaces are read next, and an earlier problem drops some. */
   void check(Problems problems) {
     problems.expect(
         timeout.isPositive() && timeout.compareTo(MAX_TIMEOUT) <= 0,

@@ -118,10 +118,8 @@ public record Settings(
     node.check(problems, cluster, limits);
     cluster.check(problems);
     raft.check(problems, limits);
-    store.check(problems);
     engines.check(problems, node);
     limits.check(problems);
-    scripts.check(problems);
     requests.check(problems);
     access.check(problems);
     tls.check(problems);

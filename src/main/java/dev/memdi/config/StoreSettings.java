@@ -18,15 +18,9 @@ public record StoreSettings(
 
   static StoreSettings read(ConfigReader reader, KeyspaceEntries.All keyspaces) {
     return new StoreSettings(
-        reader.bytes("memdi.store.history-bytes"),
-        reader.integer("memdi.store.loop-work"),
+        reader.bytes("memdi.store.history-bytes", Range.NOT_NEGATIVE),
+        reader.integer("memdi.store.loop-work", Range.COUNT),
         keyspaces.evictions(),
         keyspaces.redelivering());
-  }
-
-  void check(Problems problems) {
-    problems.expect(
-        historyBytes >= 0, "memdi.store.history-bytes", historyBytes, "must not be negative");
-    problems.expect(loopWork >= 1, "memdi.store.loop-work", loopWork, "must be at least 1");
   }
 }

@@ -51,7 +51,7 @@ public record TlsSettings(
         reader.text("memdi.tls.ca-file"),
         reader.text("memdi.tls.server-cert-file"),
         reader.text("memdi.tls.server-key-file"),
-        reader.duration("memdi.tls.reload-every"),
+        reader.duration("memdi.tls.reload-every", Range.UP_TO_A_DAY),
         reader.choice("memdi.tls.clients", Clients.class),
         reader.choice("memdi.tls.client-certificates", ClientCertificates.class),
         reader.text("memdi.tls.node-name").toLowerCase(Locale.ROOT));
@@ -73,11 +73,6 @@ public record TlsSettings(
         !server || !serverCertFile.isBlank(), "memdi.tls.server-cert-file", serverCertFile, both);
     problems.expect(
         !server || !serverKeyFile.isBlank(), "memdi.tls.server-key-file", serverKeyFile, both);
-    problems.expect(
-        reloadEvery.isPositive() && reloadEvery.compareTo(Duration.ofDays(1)) <= 0,
-        "memdi.tls.reload-every",
-        reloadEvery,
-        "must be positive and at most a day");
     problems.expect(
         clientCertificates != ClientCertificates.REQUIRED || clients == Clients.ON,
         "memdi.tls.client-certificates",
