@@ -73,8 +73,6 @@
         <include>src/test/java/dev/memdi/example/*.java</include>
         <include>multi-jvm-tests/projects/spring-boot/src/main/java/example/*.java</include>
         <include>bench/README.md</include>
-        <include>bench/artery/**</include>
-        <include>bench/journal/**</include>
         <include>bench/results/**</include>
         <include>src/test/resources/dev/memdi/earlier/README.md</include>
         <include>src/test/times.tsv</include>
