@@ -4,6 +4,7 @@ import dev.memdi.RefusedException;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.api.jdk.Failures;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -136,7 +137,7 @@ final class EventLog {
                   "another incarnation of %s has stored event %d or a later one"
                       .formatted(persistenceId, first.sequenceNr),
                   failure)
-              : new CompletionException(causeOf(failure));
+              : new CompletionException(Failures.causeOf(failure));
         });
   }
 
@@ -253,17 +254,11 @@ final class EventLog {
     return Long.parseLong(entryId.substring(entryId.indexOf('-') + 1));
   }
 
-  static Throwable causeOf(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
-  }
-
   private static Optional<String> errorOf(Throwable failure) {
-    if (causeOf(failure) instanceof StoreCommands.CommandFailedException script) {
+    if (Failures.causeOf(failure) instanceof StoreCommands.CommandFailedException script) {
       return Optional.ofNullable(script.getMessage());
     }
-    return causeOf(failure) instanceof RefusedException refused
+    return Failures.causeOf(failure) instanceof RefusedException refused
             && refused.refusal() instanceof Refusal.Invalid invalid
         ? invalid.commandError()
         : Optional.empty();

@@ -1,6 +1,7 @@
 package dev.memdi.pekko;
 
 import com.typesafe.config.Config;
+import dev.memdi.api.jdk.Failures;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +40,7 @@ record HandlerRecovery(int retries, Duration delay, boolean skips, Executor exec
       BiConsumer<Throwable, HandlerRecoveryStrategy> failed) {
     return call(handler)
         .exceptionallyCompose(failure -> {
-          Throwable cause = EventLog.causeOf(failure);
+          Throwable cause = Failures.causeOf(failure);
           failed.accept(cause, strategy());
           if (retries > 0 && !isStopped.getAsBoolean()) {
             var next = new HandlerRecovery(retries - 1, delay, skips, executor);

@@ -2,6 +2,7 @@ package dev.memdi.pekko;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.api.jdk.Failures;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -152,10 +153,10 @@ public final class MemdiEntities {
             id, List.of(new EventLog.Event(event.sequenceNr(), stored, List.copyOf(tags))))
         .handle((done, failure) -> {
           if (failure == null
-              || EventLog.causeOf(failure) instanceof EventLog.NumberTakenException) {
+              || Failures.causeOf(failure) instanceof EventLog.NumberTakenException) {
             return failure == null;
           }
-          throw new CompletionException(EventLog.causeOf(failure));
+          throw new CompletionException(Failures.causeOf(failure));
         });
   }
 

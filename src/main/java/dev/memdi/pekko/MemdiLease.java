@@ -2,6 +2,7 @@ package dev.memdi.pekko;
 
 import com.typesafe.config.Config;
 import dev.memdi.Lock;
+import dev.memdi.api.jdk.Failures;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -69,7 +70,7 @@ public final class MemdiLease extends Lease {
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
     var unusedStage =
         inTurn(() -> take(callback, answer))
-            .exceptionally(failure -> answer.completeExceptionally(EventLog.causeOf(failure)));
+            .exceptionally(failure -> answer.completeExceptionally(Failures.causeOf(failure)));
     Duration timeout = settings.timeoutSettings().getOperationTimeout();
     return connection.onDispatcher(answer.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS));
   }

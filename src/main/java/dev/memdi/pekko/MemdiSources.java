@@ -5,6 +5,7 @@ import dev.memdi.Streams;
 import dev.memdi.Watch;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
+import dev.memdi.api.jdk.Failures;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +62,7 @@ public final class MemdiSources {
                   .thenCompose(Watch::ended)
                   .whenComplete((done, failure) -> {
                     if (failure != null) {
-                      queue.fail(EventLog.causeOf(failure));
+                      queue.fail(Failures.causeOf(failure));
                     }
                   });
           return begun.thenApply(watch -> Done.done());

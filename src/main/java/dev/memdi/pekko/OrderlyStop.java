@@ -3,6 +3,7 @@ package dev.memdi.pekko;
 import com.typesafe.config.Config;
 import dev.memdi.Memdi;
 import dev.memdi.api.Status;
+import dev.memdi.api.jdk.Failures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -124,7 +125,7 @@ final class OrderlyStop {
               if (failure != null) {
                 LOG.warn(
                     "this node stops with its replicas: {}",
-                    EventLog.causeOf(failure).getMessage());
+                    Failures.causeOf(failure).getMessage());
               }
             }));
   }

@@ -2,6 +2,7 @@ package dev.memdi.pekko;
 
 import com.typesafe.config.Config;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.jdk.Failures;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -160,7 +161,7 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
         : after(position.previous())
             .takeWhile(envelope -> offsetOf(envelope).equals(position.offset()))
             .drop(position.envelopes())
-            .mapError(CompletionException.class, EventLog::causeOf)
+            .mapError(CompletionException.class, Failures::causeOf)
             .recoverWithRetries(1, EventCursor.EventsTrimmedException.class, Source::empty);
   }
 
@@ -207,10 +208,10 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
               ended
                   .handle((done, failure) -> {
                     if (failure != null) {
-                      observer.failed(id, EventLog.causeOf(failure));
+                      observer.failed(id, Failures.causeOf(failure));
                     }
                     observer.stopped(id);
-                    return EventLog.causeOf(failure) instanceof EventCursor.EventsGoneException;
+                    return Failures.causeOf(failure) instanceof EventCursor.EventsGoneException;
                   })
                   .thenCompose(
                       isGone -> isGone ? pause() : CompletableFuture.completedStage(Done.done()))

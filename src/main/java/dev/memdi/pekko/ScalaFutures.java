@@ -1,5 +1,6 @@
 package dev.memdi.pekko;
 
+import dev.memdi.api.jdk.Failures;
 import java.util.concurrent.CompletionStage;
 import scala.concurrent.Future;
 import scala.concurrent.Promise;
@@ -14,7 +15,7 @@ final class ScalaFutures {
         stage.handle((result, failure) ->
             failure == null
                 ? promise.trySuccess(result)
-                : promise.tryFailure(EventLog.causeOf(failure)));
+                : promise.tryFailure(Failures.causeOf(failure)));
     return promise.future();
   }
 

@@ -2,6 +2,7 @@ package dev.memdi.pekko;
 
 import com.typesafe.config.Config;
 import dev.memdi.api.Internal;
+import dev.memdi.api.jdk.Failures;
 import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.ConfigurationException;
@@ -47,7 +48,7 @@ public final class SetupCheck extends ExtensionId<Extension> {
         connection
             .store()
             .whenComplete((store, failure) -> {
-              if (EventLog.causeOf(failure) instanceof ConfigurationException refused) {
+              if (Failures.causeOf(failure) instanceof ConfigurationException refused) {
                 system.log().error("{} can't start: {}", plugin, refused.getMessage());
                 CoordinatedShutdown.get(system).runAll(Failure.MEMDI_KEYSPACE_REFUSED);
               } else if (failure != null) {

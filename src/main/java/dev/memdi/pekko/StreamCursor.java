@@ -5,6 +5,7 @@ import dev.memdi.Streams;
 import dev.memdi.UnknownOutcomeException;
 import dev.memdi.Wait;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.jdk.Failures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -74,7 +75,7 @@ abstract class StreamCursor {
           return entries;
         })
         .exceptionallyCompose(failure -> {
-          Throwable cause = EventLog.causeOf(failure);
+          Throwable cause = Failures.causeOf(failure);
           Refusal refusal = cause instanceof RefusedException refused ? refused.refusal() : null;
           if (refusal instanceof Refusal.TooLarge && page > 1) {
             page = Math.ceilDiv(page, 4);

@@ -5,20 +5,18 @@ import static com.typesafe.config.ConfigValueFactory.fromAnyRef;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
-import java.io.File;
+import dev.memdi.api.jdk.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 
 /**
  * The directories and client ports of one node, which replace those of the application. They stay
@@ -179,10 +177,6 @@ final class Sandbox implements AutoCloseable {
   /** Deletes the temporary directory. A directory that the test has given stays. */
   @Override
   public void close() {
-    try (Stream<Path> files = Files.walk(directory)) {
-      files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
-    } catch (IOException | UncheckedIOException e) {
-      // Already deleted, or still in use. Neither is a reason to fail a test.
-    }
+    Directories.deleteTemporary(directory);
   }
 }

@@ -9,6 +9,7 @@ import dev.memdi.access.Grant;
 import dev.memdi.access.Grants;
 import dev.memdi.access.Origin;
 import dev.memdi.access.User;
+import dev.memdi.api.jdk.Failures;
 import dev.memdi.node.NodeGuardian;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.routing.guard.GuardedRouter;
@@ -316,7 +317,7 @@ class ArrangedSearchesTest {
     return run.await(
         SearchRequests.search(reads, RED)
             .thenApply(hits -> "" + hits.total())
-            .exceptionally(failure -> IndexReads.causeOf(failure).getMessage()));
+            .exceptionally(failure -> Failures.causeOf(failure).getMessage()));
   }
 
   @ParameterizedTest

@@ -2,10 +2,9 @@ package dev.memdi.cli.local;
 
 import com.typesafe.config.Config;
 import dev.memdi.api.Durability;
+import dev.memdi.api.jdk.Directories;
 import dev.memdi.cli.server.NodeOptions;
-import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -14,12 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Three nodes in this process that serve a {@link TrainingLoad}, so that the JVM loads and compiles
@@ -93,12 +90,12 @@ public final class TrainingCluster {
       return;
     }
     Path data = Files.createTempDirectory("memdi-training");
-    Thread atExit = new Thread(() -> delete(data));
+    Thread atExit = new Thread(() -> Directories.deleteTemporary(data));
     Runtime.getRuntime().addShutdownHook(atExit);
     try {
       run(time, data.toString());
     } finally {
-      delete(data);
+      Directories.deleteTemporary(data);
       Runtime.getRuntime().removeShutdownHook(atExit);
     }
   }
@@ -155,15 +152,6 @@ public final class TrainingCluster {
         }
         Thread.sleep(20);
       }
-    }
-  }
-
-  /** Deletes as much as it can. The system removes the rest with other temporary files. */
-  private static void delete(Path directory) {
-    try (Stream<Path> files = Files.walk(directory)) {
-      files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
-    } catch (IOException | UncheckedIOException e) {
-      // a node that still runs at the exit of the JVM has deleted a file itself
     }
   }
 

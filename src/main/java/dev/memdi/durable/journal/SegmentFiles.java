@@ -1,10 +1,10 @@
 package dev.memdi.durable.journal;
 
+import dev.memdi.api.jdk.Failures;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.DiskFile;
 import dev.memdi.durable.disk.SegmentName;
 import java.io.IOException;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -180,8 +180,7 @@ final class SegmentFiles {
           if (failure == null) {
             step(failed, step);
           } else {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
-            failed.go(cause == null ? failure : cause);
+            failed.go(Failures.causeOf(failure));
           }
         });
   }

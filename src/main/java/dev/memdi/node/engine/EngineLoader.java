@@ -1,6 +1,7 @@
 package dev.memdi.node.engine;
 
 import dev.memdi.api.EngineNames;
+import dev.memdi.api.jdk.Directories;
 import dev.memdi.engine.Engine;
 import dev.memdi.engine.EngineException;
 import dev.memdi.engine.EngineOptions;
@@ -8,9 +9,7 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates engines by reflection, so that no class of an unused engine is loaded. */
@@ -68,9 +67,7 @@ record EngineLoader(ClassLoader classes) {
       try {
         create(name, new EngineOptions(directory, memoryBytes)).close();
       } finally {
-        try (Stream<Path> files = Files.walk(directory)) {
-          files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
-        }
+        Directories.deleteTemporary(directory);
       }
     } catch (IOException e) {
       throw unusable(name, "the check needs a temporary directory (java.io.tmpdir): " + e, e);

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.jdk.Failures;
 import dev.memdi.command.CommandException;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.NodeRouter;
@@ -26,7 +27,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -92,15 +92,8 @@ public final class IndexReads {
     this.maxBytesEach = Math.min(options.message(), options.commandMemory());
   }
 
-  /** The exception behind the failure of a future. */
-  public static Throwable causeOf(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
-  }
-
   public static boolean isUnknownIndex(Throwable failure) {
-    return causeOf(failure) instanceof CommandException error
+    return Failures.causeOf(failure) instanceof CommandException error
         && error.line().endsWith(NO_SUCH_INDEX);
   }
 
@@ -180,7 +173,7 @@ public final class IndexReads {
   }
 
   private static boolean isTooLarge(Throwable failure) {
-    return causeOf(failure) instanceof CommandException error
+    return Failures.causeOf(failure) instanceof CommandException error
         && (error.refusal() instanceof Refusal.TooLarge
             || error.line().startsWith(IndexAnswer.Failure.TOO_LARGE));
   }
@@ -277,7 +270,7 @@ public final class IndexReads {
                       hits(rounds, page, _ -> page.content(), share(rounds))
                           .thenCompose(this::deliverOnWorker))
               .exceptionally(failure -> {
-                done.completeExceptionally(causeOf(failure));
+                done.completeExceptionally(Failures.causeOf(failure));
                 return null;
               });
     }
@@ -333,7 +326,7 @@ public final class IndexReads {
     CompletableFuture<T> result =
         checked.thenCompose(_ -> work.apply(rounds)).whenComplete((_, _) -> rounds.release());
     return result.exceptionallyCompose(failure -> {
-      if (!(causeOf(failure) instanceof ShardRounds.OutdatedException)) {
+      if (!(Failures.causeOf(failure) instanceof ShardRounds.OutdatedException)) {
         return CompletableFuture.failedFuture(failure);
       }
       if (number == MAX_ATTEMPTS) {

@@ -5,6 +5,7 @@ import dev.memdi.access.Caller;
 import dev.memdi.access.Need;
 import dev.memdi.access.User;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.jdk.Failures;
 import dev.memdi.edge.grpc.call.CallFailure;
 import dev.memdi.edge.grpc.call.GrpcCall;
 import dev.memdi.edge.grpc.call.ResponseSource;
@@ -19,7 +20,6 @@ import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -309,10 +309,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
     if (ended) {
       return;
     }
-    Throwable cause =
-        thrown instanceof CompletionException && thrown.getCause() != null
-            ? thrown.getCause()
-            : thrown;
+    Throwable cause = Failures.causeOf(thrown);
     if (!(cause instanceof CallFailure failure)) {
       LOG.error("{} failed with an internal error", rpc.name(), cause);
       fail(CallFailure.unknown("an internal error; see the log of the node for details"));

@@ -6,6 +6,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
+import dev.memdi.api.jdk.Failures;
 import dev.memdi.edge.http.route.Json;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
@@ -14,7 +15,6 @@ import dev.memdi.edge.http.route.RequestContext.Sending;
 import dev.memdi.edge.http.route.Responses;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -56,7 +56,7 @@ final class VersionResponses {
   static CompletionStage<Outcome.Done> orContext(
       Sending sending, Key key, CompletionStage<Outcome.Done> write) {
     return write.exceptionallyCompose(failure -> {
-      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      Throwable cause = Failures.causeOf(failure);
       return cause instanceof Rejection rejected
               && rejected.problem().type() == ProblemType.CONTEXT_MISSING
           ? sending

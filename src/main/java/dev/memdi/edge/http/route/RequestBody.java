@@ -3,6 +3,7 @@ package dev.memdi.edge.http.route;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.DecodeBudget;
+import dev.memdi.api.jdk.Failures;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.routing.memory.InputBudget;
 import java.io.ByteArrayOutputStream;
@@ -131,8 +132,7 @@ public final class RequestBody {
   }
 
   private static Throwable problem(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException e && e.getCause() != null ? e.getCause() : failure;
+    Throwable cause = Failures.causeOf(failure);
     if (cause instanceof Rejection) {
       return cause;
     }

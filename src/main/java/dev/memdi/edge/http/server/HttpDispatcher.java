@@ -2,6 +2,7 @@ package dev.memdi.edge.http.server;
 
 import dev.memdi.access.HeaderAuthentication;
 import dev.memdi.access.Need;
+import dev.memdi.api.jdk.Failures;
 import dev.memdi.edge.http.route.GuardedServices;
 import dev.memdi.edge.http.route.HeaderLines;
 import dev.memdi.edge.http.route.HttpBackend;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
@@ -198,8 +198,7 @@ public final class HttpDispatcher {
   }
 
   private static Problem problem(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException e && e.getCause() != null ? e.getCause() : failure;
+    Throwable cause = Failures.causeOf(failure);
     if (cause instanceof Rejection rejection) {
       return rejection.problem();
     }

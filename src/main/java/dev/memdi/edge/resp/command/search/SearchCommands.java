@@ -7,6 +7,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.api.jdk.Failures;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.edge.resp.command.CommandRow;
@@ -124,7 +125,7 @@ public final class SearchCommands {
   }
 
   private static Reply error(Throwable failure) {
-    return switch (IndexReads.causeOf(failure)) {
+    return switch (Failures.causeOf(failure)) {
       case SearchException refused -> Reply.error(String.valueOf(refused.getMessage()));
       case RuntimeException other -> Errors.reply(other);
       case Throwable other -> Errors.reply(new IllegalStateException(other));
