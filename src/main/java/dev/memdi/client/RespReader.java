@@ -7,20 +7,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /** Reads messages of a node from a stream. */
 final class RespReader {
-  private static final int MAX_LINE = 64 * 1024;
+  private static final String CLOSED = "the node has closed the connection";
 
-  private final InputStream in;
-  private final byte[] buffer = new byte[64 * 1024];
-  private int from;
-  private int to;
+  private final InputLines in;
 
   RespReader(InputStream in) {
-    this.in = in;
+    this.in = new InputLines(in::read);
   }
 
   /** Waits for the next message. */
@@ -93,10 +89,7 @@ final class RespReader {
       return new RespMessage.Other(ReplyValue.NULL);
     }
     byte[] bytes = new byte[length];
-    int copied = Math.min(length, to - from);
-    System.arraycopy(buffer, from, bytes, 0, copied);
-    from += copied;
-    if (in.readNBytes(bytes, copied, length - copied) < length - copied) {
+    if (in.readNBytes(bytes, 0, length) < length) {
       throw new EOFException();
     }
     if (read() != '\r' || read() != '\n') {
@@ -122,31 +115,20 @@ final class RespReader {
   }
 
   private String line() throws IOException {
-    byte[] bytes = new byte[32];
-    int length = 0;
-    for (int next = read(); next != '\r'; next = read()) {
-      if (length == MAX_LINE) {
-        throw new IOException("a line has no end");
-      }
-      if (length == bytes.length) {
-        bytes = Arrays.copyOf(bytes, 2 * length);
-      }
-      bytes[length++] = (byte) next;
-    }
-    if (read() != '\n') {
+    String line = in.lineUpTo('\r', StandardCharsets.UTF_8);
+    if (line == null) {
+      throw new EOFException(CLOSED);
+    } else if (read() != '\n') {
       throw new IOException("a line has no end");
     }
-    return new String(bytes, 0, length, StandardCharsets.UTF_8);
+    return line;
   }
 
   private int read() throws IOException {
-    if (from == to) {
-      from = 0;
-      to = Math.max(0, in.read(buffer));
-      if (to == 0) {
-        throw new EOFException("the node has closed the connection");
-      }
+    int next = in.read();
+    if (next < 0) {
+      throw new EOFException(CLOSED);
     }
-    return buffer[from++] & 0xff;
+    return next;
   }
 }

@@ -49,6 +49,16 @@ class RespReaderTest {
   }
 
   @Test
+  void bulkStringIsWholeWhenItSpansSeveralBuffers() throws IOException {
+    String text = "0123456789".repeat(20_000);
+    RespReader in = reader("$200000\r\n" + text + "\r\n-ERR no\r\n");
+
+    assertThat(in.next()).isEqualTo(new RespMessage.Bulk(Bytes.utf8(text)));
+    assertThat(in.next()).isEqualTo(new RespMessage.Failure("ERR no"));
+    assertThatThrownBy(reader("$200001\r\n" + text)::next).isInstanceOf(EOFException.class);
+  }
+
+  @Test
   void answerOfAnHttpPortIsNamed() {
     assertThatThrownBy(reader("HTTP/1.1 400 Bad Request\r\n")::next)
         .hasMessageContainingAll("this is an HTTP port", "memdi.node.resp.port");

@@ -84,9 +84,9 @@ final class RedisConnection implements Closeable {
   private RedisConnection(Socket socket) {
     this.socket = socket;
     this.in =
-        new RespInput(buffer -> {
+        new RespInput((into, offset, length) -> {
           whenReading.run();
-          int count = socket.getInputStream().read(buffer);
+          int count = socket.getInputStream().read(into, offset, length);
           if (count < 0) { // so that nobody takes it for a damaged snapshot
             throw new SocketException("Redis has closed the connection");
           }

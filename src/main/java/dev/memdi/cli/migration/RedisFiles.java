@@ -72,7 +72,7 @@ record RedisFiles(List<Path> files) {
         ByteBuffer start = ByteBuffer.allocate(6);
         var _ = channel.read(start, 0);
         RespInput in =
-            new RespInput(buffer -> {
+            new RespInput((into, offset, length) -> {
               progress.update(
                   "%s %s: %d %%, %s"
                       .formatted(
@@ -80,7 +80,7 @@ record RedisFiles(List<Path> files) {
                           file,
                           100 * channel.position() / Math.max(1, size),
                           ImportCommand.amount(replay)));
-              return channel.read(ByteBuffer.wrap(buffer));
+              return channel.read(ByteBuffer.wrap(into, offset, length));
             });
         if (RdbReader.isRdb(start.array())) {
           var _ = RdbReader.read(in, replay);

@@ -1,17 +1,16 @@
 package dev.memdi.cli.migration;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.client.InputLines;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Reads version 2 of the Redis protocol, and the RDB files within it. Not thread-safe. */
-final class RespInput extends InputStream {
-  private static final int MAX_LINE = 64 << 10;
+final class RespInput extends InputLines {
   private static final int MAX_ARGUMENT = 512 << 20;
   private static final int MAX_DEPTH = 16;
 
@@ -29,68 +28,24 @@ final class RespInput extends InputStream {
     }
   }
 
-  /** Fills a buffer like {@link InputStream#read(byte[])}. */
-  interface Source {
-    int read(byte[] buffer) throws IOException;
-  }
-
-  private final Source source;
-  private final byte[] buffer = new byte[64 << 10];
-  private int from;
-  private int to;
-  private long before; // the bytes before those in the buffer
-
   RespInput(Source source) {
-    this.source = source;
-  }
-
-  long position() {
-    return before + from;
-  }
-
-  /** Returns the next byte without taking it, or -1 at the end. */
-  int peek() throws IOException {
-    if (from == to) {
-      before += to;
-      from = 0;
-      to = 0;
-      to = Math.max(0, source.read(buffer));
-    }
-    return from == to ? -1 : buffer[from] & 0xFF;
-  }
-
-  @Override
-  public int read() throws IOException {
-    return peek() < 0 ? -1 : buffer[from++] & 0xFF;
-  }
-
-  @Override
-  public int read(byte[] into, int offset, int length) throws IOException {
-    if (length > 0 && peek() < 0) {
-      return -1;
-    }
-    int count = Math.min(length, to - from);
-    System.arraycopy(buffer, from, into, offset, count);
-    from += count;
-    return count;
+    super(source);
   }
 
   /** Skips empty lines, which Redis sends while it prepares a snapshot. */
   String line() throws IOException {
-    StringBuilder line = new StringBuilder();
-    for (int next = read(); next != '\n' || line.isEmpty(); next = read()) {
-      if (next < 0) {
+    String line = "";
+    while (line.isEmpty()) {
+      String read = lineUpTo('\n', StandardCharsets.ISO_8859_1);
+      if (read == null) {
         throw new EOFException("it ends in the middle of a line");
-      } else if (line.length() == MAX_LINE) {
-        throw new IOException("a line has no end");
-      } else if (next != '\r' && next != '\n') {
-        line.append((char) next);
       }
+      line = read.replace("\r", "");
     }
     if (line.charAt(0) == '-') {
       throw new ErrorReply(line.substring(1));
     }
-    return line.toString();
+    return line;
   }
 
   List<Bytes> command() throws IOException {
