@@ -24,6 +24,10 @@ import java.util.stream.Collectors;
  * above its last one, also after a deletion. That is the condition of each write.
  */
 final class EventLog {
+  /** The error of {@code XADD} for an ID that is taken, in the words of Redis. */
+  private static final String ID_NOT_NEWER =
+      "The ID specified in XADD is equal or smaller than the target stream top item";
+
   static final String EVENT = "event";
   static final String PERSISTENCE_ID = "id";
   static final String SEQUENCE_NR = "seq";
@@ -132,7 +136,7 @@ final class EventLog {
                     .formatted(persistenceId, first.sequenceNr),
                 failure);
           }
-          throw errorOf(failure).filter(line -> line.contains("equal or smaller")).isPresent()
+          throw errorOf(failure).filter(line -> line.contains(ID_NOT_NEWER)).isPresent()
               ? new NumberTakenException(
                   "another incarnation of %s has stored event %d or a later one"
                       .formatted(persistenceId, first.sequenceNr),

@@ -1,6 +1,7 @@
 package dev.memdi.resharding;
 
 import dev.memdi.api.ClusterOperation;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -25,11 +26,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +48,10 @@ final class DriverLoop {
   private record Basis(
       ClusterConditions cluster, KeyspaceShards shards, ReshardingRecord record, boolean auto) {}
 
+  /** A change of any of these ends a sleep. */
+  private record Inputs(
+      List<ClusterView.Node> nodes, Set<String> draining, long keyspacesAge, long reshardingAge) {}
+
   private record Running(ShardGeneration generation, CopyAttempt attempt) {}
 
   private final Keyspace initial;
@@ -55,7 +62,7 @@ final class DriverLoop {
   private final ShardRequests requests;
   private final KeyspaceDriver driver;
   private Optional<Running> running = Optional.empty();
-  private List<Object> observed = List.of();
+  private @Nullable Inputs observed;
   private long written; // the next step needs a catalog with this revision
   private boolean isBusy;
   private boolean isStopped;
@@ -79,15 +86,15 @@ final class DriverLoop {
 
   /** Ends a sleep if the nodes or the keyspace have changed. */
   void wake() {
-    if (!observed.equals(inputs())) {
+    if (!inputs().equals(observed)) {
       observe();
     }
   }
 
-  private List<Object> inputs() {
+  private Inputs inputs() {
     ClusterConditions cluster = latest.get();
     ClusterCatalog catalog = cluster.catalog();
-    return List.of(
+    return new Inputs(
         cluster.view().nodes(),
         catalog.draining(),
         catalog.ageOf(ClusterCatalog.KEYSPACES),

@@ -3,6 +3,8 @@ package dev.memdi.search.index;
 import static org.apache.lucene.search.DocIdSetIterator.NO_MORE_DOCS;
 
 import dev.memdi.search.IndexField;
+import dev.memdi.search.Language;
+import dev.memdi.search.query.QueryNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,12 +20,15 @@ import org.jspecify.annotations.Nullable;
 
 /** A searchable group of documents, which are numbered from 0. Postings include removed ones. */
 abstract class IndexSegment {
+  /** All that decides which documents a word of a query matches. */
+  record WordIdentity(QueryNode.Word node, boolean isStemmed, Language language) {}
+
   private static final int MAX_KEPT_COUNTS = 64;
 
   private final List<@Nullable IndexedDocument> documents = new ArrayList<>();
   private int[] removals = new int[0];
   private int removed;
-  private final Map<Object, Count> counts = new HashMap<>();
+  private final Map<WordIdentity, Count> counts = new HashMap<>();
 
   /** The documents with a word, when the segment had this size and number of removals. */
   private record Count(int documents, int size, int removed) {}
@@ -82,7 +87,7 @@ abstract class IndexSegment {
    * Counts the remaining documents with a word. A common word's count is kept and only corrected,
    * or a query with one match would still read all its postings.
    */
-  final int count(Object word, DocumentMatcher.Candidates found, QueryBudget budget)
+  final int count(WordIdentity word, DocumentMatcher.Candidates found, QueryBudget budget)
       throws IOException {
     Count known = counts.remove(word);
     int count = 0;

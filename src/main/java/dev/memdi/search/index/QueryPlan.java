@@ -95,7 +95,7 @@ final class QueryPlan {
   }
 
   private long count(CountedWord word, List<IndexSegment> segments) throws IOException {
-    Object identity = List.of(word.node(), word.isStemmed(), language);
+    var identity = new IndexSegment.WordIdentity(word.node(), word.isStemmed(), language);
     long documents = 0;
     for (IndexSegment segment : segments) {
       documents += segment.count(identity, word.frequency().in(segment).candidates(), budget);
@@ -130,8 +130,10 @@ final class QueryPlan {
     if (words.isEmpty()
         || options.scoring() == Scoring.DOCSCORE
         || options.scoring() == Scoring.HAMMING) {
-      return matcher.with(
-          doc -> 0 * matcher.test().score(doc) + scoreWithoutWords(document(segment, doc)));
+      return matcher.with(doc ->
+          Double.isNaN(matcher.test().score(doc))
+              ? DocumentMatcher.NO_MATCH
+              : scoreWithoutWords(document(segment, doc)));
     } else if (options.scoring() == Scoring.DISMAX) {
       return matcher;
     }
