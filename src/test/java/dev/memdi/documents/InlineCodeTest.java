@@ -44,6 +44,7 @@ class InlineCodeTest {
           "SCRIPT DEBUG",
           "SHUTDOWN",
           "SIGSTOP",
+          "TEMPORARY",
           "UNIMPLEMENTED",
           "XNACK");
 
