@@ -25,6 +25,7 @@ import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.ExecRouting;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.command.BatchExecution;
 import dev.memdi.routing.command.CommandBatch;
 import dev.memdi.routing.command.PipelineOrder;
 import dev.memdi.routing.guard.GuardedRouter;
@@ -396,7 +397,8 @@ final class CommandPipeline {
       flushSoon();
     }
     unanswered = waiting.size();
-    batch.submitInParts(() -> onThread(context, () -> answer(batch, out, waiting, count)));
+    BatchExecution execution = batch.inParts();
+    execution.start(() -> onThread(context, () -> answer(execution, out, waiting, count)));
   }
 
   /** The reply to the command with that number in a batch. */
@@ -428,9 +430,10 @@ final class CommandPipeline {
   }
 
   /** The first replies of a paused batch, which have their outcomes. */
-  private static List<Supplier<Reply>> answered(CommandBatch batch, List<Supplier<Reply>> waiting) {
+  private static List<Supplier<Reply>> answered(
+      BatchExecution execution, List<Supplier<Reply>> waiting) {
     int count = 0;
-    while (!(waiting.get(count) instanceof BatchReply next) || batch.isAnswered(next.number)) {
+    while (!(waiting.get(count) instanceof BatchReply next) || execution.isAnswered(next.number)) {
       count++;
     }
     return waiting.subList(0, count);
@@ -438,30 +441,30 @@ final class CommandPipeline {
 
   /** Ends a batch, or sends the replies that it has at a pause. */
   private void answer(
-      CommandBatch batch, ReplyWriter out, List<Supplier<Reply>> waiting, int count) {
-    if (busy && !context.channel().isActive() && batch.mayStillWrite()) {
-      List<Supplier<Reply>> unsent = answered(batch, waiting);
+      BatchExecution execution, ReplyWriter out, List<Supplier<Reply>> waiting, int count) {
+    if (busy && !context.channel().isActive() && execution.mayStillWrite()) {
+      List<Supplier<Reply>> unsent = answered(execution, waiting);
       pops.skip(unsent);
       unsent.clear();
-      batch.forgetAnswered(); // the client has gone, but its writes must have no holes
-      batch.resume();
+      execution.forgetAnswered(); // the client has gone, but its writes must have no holes
+      execution.resume();
       return;
     }
-    if (!batch.isPaused() || !busy || !context.channel().isActive()) {
+    if (!execution.isPaused() || !busy || !context.channel().isActive()) {
       finishBatch(out, waiting, count);
       return;
     }
-    List<Supplier<Reply>> ready = answered(batch, waiting);
+    List<Supplier<Reply>> ready = answered(execution, waiting);
     ready.forEach(reply -> writeReply(reply, out));
     ready.clear();
     unanswered = waiting.size();
-    batch.forgetAnswered();
-    heldBytes = batch.heldBytes();
+    execution.forgetAnswered();
+    heldBytes = execution.heldBytes();
     atPause.run();
     earlyBytes += out.length();
     out.moveTo(context);
     context.flush();
-    paused = batch::resume;
+    paused = execution::resume;
     resumeBatch();
   }
 

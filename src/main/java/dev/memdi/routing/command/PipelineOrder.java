@@ -5,7 +5,6 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.List;
@@ -23,8 +22,7 @@ public final class PipelineOrder {
   private volatile boolean asking;
 
   public CommandBatch batch(Router router, CommandBatch.Options options) {
-    Router pinned = NodeRouter.of(router).pinned();
-    return new CommandBatch(pinned, options, new PipelineRounds(pinned, options, this));
+    return new CommandBatch(router, options, this);
   }
 
   void coordinatorFailed() {

@@ -125,7 +125,8 @@ class PipelineRoundsTest {
               }));
     }
     List<String> ends = new ArrayList<>();
-    batch.submitInParts(() -> ends.add(batch.isPaused() ? "pause" : "end"));
+    BatchExecution execution = batch.inParts();
+    execution.start(() -> ends.add(execution.isPaused() ? "pause" : "end"));
     assertThat(ends).containsExactly("end");
     return IntStream.range(0, names.length)
         .mapToObj(command ->
