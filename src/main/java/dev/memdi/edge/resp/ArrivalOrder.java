@@ -258,7 +258,7 @@ final class ArrivalOrder implements RequestQueue.Listener {
           waiting = false;
           retry.run();
         };
-    var _ = writes.done().thenRun(() -> CommandPipeline.onThread(context, resume));
+    var _ = writes.done().thenRun(() -> ChannelThread.onThread(context, resume));
   }
 
   /** All requests up to that number have ended. */

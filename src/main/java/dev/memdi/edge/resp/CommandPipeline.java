@@ -1,12 +1,15 @@
 package dev.memdi.edge.resp;
 
+import static dev.memdi.edge.resp.ChannelThread.onThread;
+
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.Popped;
 import dev.memdi.command.StepAnswers;
+import dev.memdi.edge.resp.PipelineReplies.BatchReply;
+import dev.memdi.edge.resp.PipelineReplies.UnblockedReply;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.client.PublishPause;
@@ -35,18 +38,13 @@ import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Executes a client's requests in order and in batches, and writes the replies of a batch together.
- * Runs on the channel's thread.
+ * Fills batches with a client's requests, in order, and starts them. {@link PipelineReplies} writes
+ * their replies. Runs on the channel's thread.
  *
  * <pre>
  *   GET a, GET b, PING,   │  SET c, GET d, PING,    │  SELECT 1
@@ -55,42 +53,27 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 final class CommandPipeline {
-  private static final Logger LOG = LoggerFactory.getLogger(CommandPipeline.class);
-
   /** A batch takes no more requests when its immediate replies have this many bytes. */
   private static final int LARGE = 256 << 10;
-
-  /** Beyond these, messages no longer wait for the reply of a script. */
-  private static final int MAX_DEFERRED_BYTES = 4 << 20;
-
-  private static final int MAX_DEFERRED_MILLIS = 1000;
 
   private final RespBackend backend;
   private final Client client;
   private final RequestQueue inbox;
   private final ChannelHandlerContext context;
-  private final Runnable atPause;
   private final Runnable whenDone;
   private final SetRuns runs;
   private final PopReplies pops;
+  private final PipelineReplies replies;
   private final ArrivalOrder arrivals;
   private final Command set;
   private final long maxBatchBytes;
-  private final BatchSize batchSize = new BatchSize();
   private final PipelineOrder order = new PipelineOrder();
   private int glancedShard; // of the last direct read
-  private boolean busy; // a batch is being executed
-  private int unanswered; // commands of that batch
-  private boolean flushing; // a flush is scheduled
-  private long batches; // completed ones
-  private int usualCommands; // in the last batch
-  private BatchRecord record; // of the latest batch
-  private @Nullable Runnable paused; // continues the batch when the client has read its replies
-  private long heldBytes; // of the outcomes that wait behind a deferred command
-  private @Nullable ReplyWriter deferred; // the messages that follow the replies of the batch
-  private long earlyBytes; // of the replies that the batch has sent already
 
-  /** {@code whenDone} runs after each batch, unless the connection has closed. */
+  /**
+   * {@code whenDone} runs after each batch, unless the connection has closed. {@code atPause} runs
+   * when a batch pauses between two rounds.
+   */
   CommandPipeline(
       RespBackend backend,
       Client client,
@@ -108,10 +91,14 @@ final class CommandPipeline {
     this.pops = new PopReplies(client, backend.live(), context);
     this.set = StandardCommands.table().named("set").orElseThrow();
     this.context = context;
-    this.atPause = atPause;
     this.whenDone = whenDone;
-    this.record = new BatchRecord(backend, client, 0);
+    this.replies =
+        new PipelineReplies(backend, client, inbox, arrivals, pops, context, atPause, whenDone);
     this.maxBatchBytes = backend.settings().node().resp().inFlightBytes();
+  }
+
+  PipelineReplies replies() {
+    return replies;
   }
 
   /** Call it before more input is added to the queue. */
@@ -120,56 +107,13 @@ final class CommandPipeline {
     arrivals.endGroup();
   }
 
-  /** The connection has closed. A batch that is in flight returns the popped elements itself. */
-  void closed() {
-    if (!busy) {
-      executed();
-      pops.fail(List.of());
-    }
-    resumeBatch();
-  }
-
-  private void executed() {
-    arrivals.executed(inbox.isClosed() ? Long.MAX_VALUE : inbox.removed());
-    inbox.executed();
-  }
-
   boolean startsAfterOtherInput() {
     return arrivals.hasUncheckedRead();
   }
 
-  boolean isBusy() {
-    return busy;
-  }
-
-  /** The size of the outcomes and messages that wait for the replies to earlier commands. */
-  long heldBytes() {
-    return heldBytes + (deferred == null ? 0 : deferred.length());
-  }
-
-  /** The number of completed batches. */
-  long batches() {
-    return batches;
-  }
-
-  /** Answers the current batch with an unknown outcome, and ignores the real outcome later. */
-  void giveUp(String why) {
-    busy = false;
-    ReplyWriter out = new ReplyWriter(client.version());
-    for (int i = 0; i < unanswered; i++) {
-      writeReply(() -> unknown(why), out);
-    }
-    out.moveTo(context);
-    sendDeferred();
-  }
-
-  private static Reply unknown(String why) {
-    throw new CommandException(new Outcome.Unknown(why));
-  }
-
   /** Starts the next batch if it has only plain {@code SET}s, and these can stay bytes. */
   boolean startPlainSets() {
-    PlainSets sets = inbox.plainSets(batchSize.limit());
+    PlainSets sets = inbox.plainSets(replies.batchLimit());
     if (sets == null || !CommandDispatcher.runsUnchanged(set, client, backend)) {
       return false;
     }
@@ -185,13 +129,10 @@ final class CommandPipeline {
         options.ack(),
         options.timeout(),
         options.givesUp(),
-        this::finishPlainSets)) {
+        replies::finishPlainSets)) {
       return false;
     }
-    busy = true;
-    unanswered = sets.count();
-    record = new BatchRecord(backend, client, 0);
-    record.addAll(set, sets);
+    replies.beginPlainSets(sets.count()).addAll(set, sets);
     client.stats().recordCommand(set.name(), backend.clock().epochMillis());
     inbox.remove(sets);
     return true;
@@ -211,22 +152,6 @@ final class CommandPipeline {
     return ordered
         ? order.batch(client.router(), client.options())
         : new CommandBatch(client.router(), client.options());
-  }
-
-  private void finishPlainSets(List<Outcome> unlessAllDone) {
-    ReplyWriter out = newWriter();
-    for (int i = busy && unlessAllDone.isEmpty() ? unanswered : 0; i > 0; i--) {
-      if (client.wantsNextReply()) {
-        out.ok();
-      }
-    }
-    List<Supplier<Reply>> replies = new ArrayList<>();
-    unlessAllDone.forEach(outcome -> replies.add(() -> Reply.of(new StepAnswers(outcome).ok())));
-    finishBatch(out, replies, unanswered);
-  }
-
-  private ReplyWriter newWriter() {
-    return ReplyWriter.ofBatch(client.version()).counting(backend.clients().errors());
   }
 
   /** Whether {@code CLIENT PAUSE} holds the next request at this node. The queue must have one. */
@@ -250,7 +175,7 @@ final class CommandPipeline {
     }
     Tracker tracker = client.tracker();
     if (!arrivals.admits(inbox.removed() + 1)) {
-      flushSoon();
+      replies.flushSoon();
       arrivals.await(this::afterWait);
     } else if (tracker == null || tracker.admitsBatch(() -> onThread(context, this::afterWait))) {
       runBatch();
@@ -258,33 +183,8 @@ final class CommandPipeline {
   }
 
   private void afterWait() {
-    if (!busy && context.channel().isActive()) {
+    if (!replies.isBusy() && context.channel().isActive()) {
       whenDone.run();
-    }
-  }
-
-  /**
-   * Keeps a message behind the replies of the batch, if a script of the batch may have published
-   * it. Returns false if the caller must send it.
-   */
-  boolean defer(Reply message) {
-    ReplyWriter out = deferred;
-    if (out != null) {
-      if (out.length() == 0) {
-        Runnable send = () -> sendDeferred(out);
-        var _ = context.executor().schedule(send, MAX_DEFERRED_MILLIS, TimeUnit.MILLISECONDS);
-      }
-      message.write(out);
-      if (out.length() > MAX_DEFERRED_BYTES) {
-        sendDeferred();
-      }
-    }
-    return out != null;
-  }
-
-  private void deferMessagesIfScript(Optional<Command> found) {
-    if (deferred == null && found.filter(this::runsScript).isPresent()) {
-      deferred = new ReplyWriter(client.version());
     }
   }
 
@@ -297,28 +197,12 @@ final class CommandPipeline {
         : command.isIn(Category.SCRIPTING);
   }
 
-  private void sendDeferred(ReplyWriter expected) {
-    if (expected.equals(deferred)) {
-      sendDeferred();
-    }
-  }
-
-  private void sendDeferred() {
-    ReplyWriter out = deferred;
-    deferred = null;
-    if (out != null && out.length() > 0 && context.channel().isActive()) {
-      out.moveTo(context);
-      flushSoon();
-    }
-  }
-
   private void runBatch() {
-    busy = true;
-    record = new BatchRecord(backend, client, usualCommands);
+    BatchRecord record = replies.beginBatch();
     boolean ordered = isOrdered();
     CommandBatch batch = newBatch(ordered);
     Router.@Nullable Glance[] glances = new Router.Glance[batch.router().shards()];
-    ReplyWriter out = newWriter();
+    ReplyWriter out = replies.newWriter();
     List<Supplier<Reply>> waiting = new ArrayList<>(); // all replies from the first pending one on
     WriteOrder writes = new WriteOrder(client, batch.router(), backend, ordered);
     long now = backend.clock().epochMillis();
@@ -326,7 +210,7 @@ final class CommandPipeline {
     long weight = 0;
     int taken = 0;
     boolean more = true;
-    while (more && !inbox.isEmpty() && taken < batchSize.limit() && out.length() < LARGE) {
+    while (more && !inbox.isEmpty() && taken < replies.batchLimit() && out.length() < LARGE) {
       WireRequest request = inbox.first();
       Optional<Command> found = backend.commands().find(request.words());
       boolean blocks = found.isPresent() && mayBlock(found.get(), request);
@@ -343,14 +227,14 @@ final class CommandPipeline {
       client
           .stats()
           .recordCommand(found.isEmpty() ? ClientStats.NO_COMMAND : found.get().name(), now);
-      if (subscribed) {
-        deferMessagesIfScript(found);
+      if (subscribed && !replies.defersMessages() && found.filter(this::runsScript).isPresent()) {
+        replies.deferMessages();
       }
       Plan plan = pops.begin(CommandDispatcher.plan(found, request, client, backend));
       switch (plan) {
         case Plan.Now(var reply) -> {
           if (waiting.isEmpty()) {
-            writeReply(reply, out);
+            replies.writeReply(reply, out);
           } else {
             waiting.add(reply);
           }
@@ -365,7 +249,7 @@ final class CommandPipeline {
           if (batched) {
             throw new IllegalStateException("an asynchronous command must run alone: " + found);
           }
-          unanswered = 1;
+          replies.awaitOne();
           runAlone(plan, out);
           return;
         }
@@ -389,92 +273,12 @@ final class CommandPipeline {
   private void submit(
       CommandBatch batch, ReplyWriter out, List<Supplier<Reply>> waiting, int count) {
     if (waiting.isEmpty()) {
-      finishBatch(out, waiting, count);
+      replies.finishBatch(out, waiting, count);
       return;
     }
-    if (out.length() > 0) { // before any message that is pushed to the client in the meantime
-      out.moveTo(context);
-      flushSoon();
-    }
-    unanswered = waiting.size();
+    replies.await(waiting.size(), out);
     BatchExecution execution = batch.inParts();
-    execution.start(() -> onThread(context, () -> answer(execution, out, waiting, count)));
-  }
-
-  /** The reply to the command with that number in a batch. */
-  private record BatchReply(BatchRecord record, Plan.Keyed keyed, CommandBatch batch, int number)
-      implements PopReplies.MayPop {
-    @Override
-    public @Nullable Popped popped() {
-      return keyed.steps().size() == 1
-          ? Popped.of(keyed.steps().getFirst(), batch.answers(number).outcome(0))
-          : null;
-    }
-
-    @Override
-    public Reply get() {
-      return record.replyTo(keyed, batch.answers(number));
-    }
-  }
-
-  private record UnblockedReply(Plan.Keyed keyed, Outcome outcome) implements PopReplies.MayPop {
-    @Override
-    public @Nullable Popped popped() {
-      return Popped.of(keyed.steps().getFirst(), outcome);
-    }
-
-    @Override
-    public Reply get() {
-      return keyed.replyTo(new StepAnswers(outcome));
-    }
-  }
-
-  /** The first replies of a paused batch, which have their outcomes. */
-  private static List<Supplier<Reply>> answered(
-      BatchExecution execution, List<Supplier<Reply>> waiting) {
-    int count = 0;
-    while (!(waiting.get(count) instanceof BatchReply next) || execution.isAnswered(next.number)) {
-      count++;
-    }
-    return waiting.subList(0, count);
-  }
-
-  /** Ends a batch, or sends the replies that it has at a pause. */
-  private void answer(
-      BatchExecution execution, ReplyWriter out, List<Supplier<Reply>> waiting, int count) {
-    if (busy && !context.channel().isActive() && execution.mayStillWrite()) {
-      List<Supplier<Reply>> unsent = answered(execution, waiting);
-      pops.skip(unsent);
-      unsent.clear();
-      execution.forgetAnswered(); // the client has gone, but its writes must have no holes
-      execution.resume();
-      return;
-    }
-    if (!execution.isPaused() || !busy || !context.channel().isActive()) {
-      finishBatch(out, waiting, count);
-      return;
-    }
-    List<Supplier<Reply>> ready = answered(execution, waiting);
-    ready.forEach(reply -> writeReply(reply, out));
-    ready.clear();
-    unanswered = waiting.size();
-    execution.forgetAnswered();
-    heldBytes = execution.heldBytes();
-    atPause.run();
-    earlyBytes += out.length();
-    out.moveTo(context);
-    context.flush();
-    paused = execution::resume;
-    resumeBatch();
-  }
-
-  /** Continues a paused batch, unless the client has yet to read earlier replies. */
-  void resumeBatch() {
-    Runnable rest = paused;
-    if (rest != null && (context.channel().isWritable() || !context.channel().isActive())) {
-      paused = null;
-      rest.run();
-    }
+    execution.start(() -> onThread(context, () -> replies.answer(execution, out, waiting, count)));
   }
 
   /** A report that waited for an earlier reply would not count toward {@link #LARGE}. */
@@ -497,13 +301,13 @@ final class CommandPipeline {
             options.timeout(),
             outcome -> onThread(context, () -> unblock(keyed, outcome, out)));
     // only a connection that is read notices that its client has gone
-    BatchRecord own = record;
+    BatchRecord own = replies.record();
     call.whenWaiting(() -> {
       own.waits();
       onThread(context, () -> context.channel().config().setAutoRead(true));
     });
     own.monitor(_ -> client.database());
-    unanswered = 1;
+    replies.awaitOne();
     client.stats().setBlocking(Optional.of(call));
     client.stats().setPaused(backend.clients().publishPause().isOn());
     client.router().block(call);
@@ -516,9 +320,9 @@ final class CommandPipeline {
     client.stats().setBlocking(Optional.empty());
     if (outcome instanceof Outcome.Refused(Refusal why) && why.equals(BlockingCall.CANCELLED)) {
       inbox.close(); // a command without a reply was not executed
-      finishBatch(out, List.of(), 1);
+      replies.finishBatch(out, List.of(), 1);
     } else {
-      finishBatch(out, List.of(new UnblockedReply(keyed, outcome)), 1);
+      replies.finishBatch(out, List.of(new UnblockedReply(keyed, outcome)), 1);
     }
   }
 
@@ -536,7 +340,7 @@ final class CommandPipeline {
     StepAnswers direct =
         waiting.isEmpty() && !coordinated ? glance(keyed.steps(), batch, glances) : null;
     if (direct != null) {
-      writeReply(record.replyTo(keyed, direct), out);
+      replies.writeReply(replies.record().replyTo(keyed, direct), out);
       return;
     }
     Optional<Refusal> refusal = client.router().checks().refuse(keyed.steps());
@@ -544,7 +348,7 @@ final class CommandPipeline {
       waiting.add(() -> Reply.error(CommandException.line(refusal.get())));
     } else {
       int number = coordinated ? batch.addForCoordinator(keyed.steps()) : batch.add(keyed.steps());
-      waiting.add(new BatchReply(record, keyed, batch, number));
+      waiting.add(new BatchReply(replies.record(), keyed, batch, number));
     }
   }
 
@@ -557,7 +361,7 @@ final class CommandPipeline {
 
   private void runAlone(Plan plan, ReplyWriter out) {
     switch (plan) {
-      case Plan.Now(var reply) -> finishBatch(out, List.of(reply), 1);
+      case Plan.Now(var reply) -> replies.finishBatch(out, List.of(reply), 1);
       case Plan.Later(var work) -> runAlone(Plan.after(work, Plan::now), out);
       case Plan.Awaited(var work) -> {
         var _ =
@@ -574,11 +378,11 @@ final class CommandPipeline {
 
   private void resume(Supplier<Plan> rest, ReplyWriter out) {
     try {
-      if (busy) {
+      if (replies.isBusy()) {
         runAlone(rest.get(), out);
       }
     } catch (RuntimeException e) {
-      finishBatch(out, List.of(() -> Errors.reply(e)), 1);
+      replies.finishBatch(out, List.of(() -> Errors.reply(e)), 1);
     }
   }
 
@@ -601,82 +405,5 @@ final class CommandPipeline {
     }
     glances[shard] = glance;
     return glance == null ? null : batch.readDirectly(steps, glance);
-  }
-
-  /** Runs {@code work} on the channel's thread; drops it if the server has stopped. */
-  static void onThread(ChannelHandlerContext context, Runnable work) {
-    onThread(context.executor(), work);
-  }
-
-  static void onThread(Executor loop, Runnable work) {
-    try {
-      loop.execute(work);
-    } catch (RejectedExecutionException e) {
-      LOG.debug("dropped a reply, since the server has stopped", e);
-    }
-  }
-
-  private void finishBatch(ReplyWriter out, List<Supplier<Reply>> waiting, int requests) {
-    executed();
-    if (!busy) {
-      pops.fail(waiting);
-      return; // giveUp() has answered it
-    }
-    busy = false;
-    client.stats().setPaused(false);
-    heldBytes = 0;
-    batches++;
-    backend.clients().count(requests);
-    boolean open = context.channel().isActive();
-    for (int i = 0; open && i < waiting.size(); i++) {
-      writeReply(waiting.get(i), out);
-    }
-    usualCommands = requests;
-    record.monitor(_ -> client.database());
-    record.finish(true);
-    if (!open) {
-      pops.fail(waiting);
-      return;
-    }
-    batchSize.adapt(earlyBytes + out.length());
-    earlyBytes = 0;
-    out.moveTo(context);
-    sendDeferred();
-    if (client.transaction().isEmpty() || !inbox.hasRequest() || !context.channel().isWritable()) {
-      flushSoon(); // else the replies go out with that of EXEC, in one system call
-    }
-    whenDone.run();
-  }
-
-  /**
-   * Flushes after this thread has processed the input of all its connections. A client that wakes
-   * up earlier would compete for the processor with the requests of the others.
-   */
-  void flushSoon() {
-    if (!context.channel().isWritable()) {
-      context.flush();
-    } else if (!flushing) {
-      flushing = true;
-      onThread(
-          context,
-          () -> {
-            flushing = false;
-            context.flush();
-          });
-    }
-  }
-
-  private void writeReply(Supplier<Reply> reply, ReplyWriter out) {
-    writeReply(Errors.replyOrError(reply), out);
-    earlyBytes += pops.sendIfPopped(reply, out);
-  }
-
-  private void writeReply(Reply reply, ReplyWriter out) {
-    out.setVersion(client.version());
-    int before = out.length();
-    if (client.wantsNextReply() || reply instanceof Reply.Pushed) {
-      reply.write(out);
-    }
-    record.replied(reply, out.length() - before);
   }
 }

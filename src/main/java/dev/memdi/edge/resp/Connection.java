@@ -1,6 +1,6 @@
 package dev.memdi.edge.resp;
 
-import static dev.memdi.edge.resp.CommandPipeline.onThread;
+import static dev.memdi.edge.resp.ChannelThread.onThread;
 
 import dev.memdi.access.Need;
 import dev.memdi.access.Origin;
@@ -139,9 +139,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
             this::countMemory,
             () -> afterBatch(context));
     pipeline = commands;
-    output.excuseWhile(commands::isBusy);
+    output.excuseWhile(commands.replies()::isBusy);
     output.describe(this::bytesBesideOutput, this::isUnauthenticated);
-    gracefulClose = new GracefulClose(context, inbox, commands, opened);
+    gracefulClose = new GracefulClose(context, inbox, commands.replies(), opened);
     backend.clients().add(opened);
     context.fireChannelActive();
   }
@@ -154,7 +154,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
     client().cancelBlocking();
     endStall();
-    pipeline().closed();
+    replies().closed();
     client().channels().close();
     backend.subscriptions().unsubscribeAll(client());
     backend.tracking().close(client());
@@ -228,6 +228,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   private CommandPipeline pipeline() {
     return opened(pipeline);
+  }
+
+  private PipelineReplies replies() {
+    return pipeline().replies();
   }
 
   GracefulClose gracefulClose() {
@@ -305,7 +309,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       onThread(
           context,
           () -> {
-            pipeline().resumeBatch();
+            replies().resumeBatch();
             pushAnswers(context);
             advance(context);
           });
@@ -337,7 +341,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   void checkIdle(long limitSeconds) {
     boolean waits =
         pausing
-            || pipeline().isBusy()
+            || replies().isBusy()
             || client().isSubscribed()
             || client().stats().is(ClientStats.ClientFlag.MONITOR)
             || client().answers().areOwed()
@@ -365,7 +369,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     output()
         .holdElsewhere(
             client().answers().unsent(),
-            pipeline().heldBytes() + (open == null ? 0 : open.weight()));
+            replies().heldBytes() + (open == null ? 0 : open.weight()));
   }
 
   private long slowReaderMillis() {
@@ -412,7 +416,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   /** Starts the next batch, or ends the connection, if it can. */
   private void advance(ChannelHandlerContext context) {
-    boolean waits = pausing || pipeline().isBusy() || !context.channel().isWritable();
+    boolean waits = pausing || replies().isBusy() || !context.channel().isWritable();
     if (waits || opened(held).isHeld() || inbox.isClosed() || !context.channel().isActive()) {
       return;
     }
@@ -439,7 +443,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       if (!pipeline().nextIsPaused()) {
         pipeline().startBatch();
       } else if (!client().closeIfGone()) {
-        pipeline().flushSoon(); // the replies of an open transaction
+        replies().flushSoon(); // the replies of an open transaction
         advanceAfter(PublishPause.INTERVAL, context);
       }
     } else if (inbox.protocolError().isPresent()) {
@@ -525,13 +529,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return;
     }
     output().getsMessages();
-    if (pipeline().defer(push)) {
+    if (replies().defer(push)) {
       countMemory();
       return;
     }
     ReplyWriter.write(push, client().version(), context);
     pushedBytes += Math.max(0, output().unsent() - unsent);
-    pipeline().flushSoon(); // one system call for the messages of a batch
+    replies().flushSoon(); // one system call for the messages of a batch
   }
 
   /** Sends the answers that are ready, as long as the client reads them. */

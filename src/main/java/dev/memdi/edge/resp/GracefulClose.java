@@ -40,7 +40,7 @@ final class GracefulClose {
 
   private final ChannelHandlerContext context;
   private final RequestQueue inbox;
-  private final CommandPipeline pipeline;
+  private final PipelineReplies replies;
   private final Client client;
   private final PushedAnswers answers;
   private boolean isActive; // since the node has begun to end the connection
@@ -49,17 +49,17 @@ final class GracefulClose {
   private boolean over;
 
   GracefulClose(
-      ChannelHandlerContext context, RequestQueue inbox, CommandPipeline pipeline, Client client) {
+      ChannelHandlerContext context, RequestQueue inbox, PipelineReplies replies, Client client) {
     this.context = context;
     this.inbox = inbox;
-    this.pipeline = pipeline;
+    this.replies = replies;
     this.client = client;
     this.answers = client.answers();
   }
 
   /** Ends the connection as soon as its client is idle for a moment. */
   void whenIdle() {
-    checkIdle(pipeline.batches(), 0);
+    checkIdle(replies.batches(), 0);
   }
 
   /**
@@ -118,7 +118,7 @@ final class GracefulClose {
   }
 
   private boolean isBusy() {
-    return pipeline.isBusy() || answers.areOwed();
+    return replies.isBusy() || answers.areOwed();
   }
 
   /**
@@ -127,8 +127,8 @@ final class GracefulClose {
    */
   void withoutAnswers(String why) {
     if (isBusy()) {
-      if (pipeline.isBusy()) {
-        pipeline.giveUp(why);
+      if (replies.isBusy()) {
+        replies.giveUp(why);
       }
       closeOutput();
     }
@@ -140,7 +140,7 @@ final class GracefulClose {
     }
     client.stats().waiting().ifPresent(BlockingCall::cancel); // it can wait at another node
     boolean idle = !isBusy() && inbox.isEmpty();
-    long batches = pipeline.batches();
+    long batches = replies.batches();
     int checks = idle && batches == seen ? idleChecks + 1 : 0;
     isActive |= checks == 0 || client.stats().connection().output().unsent() > 0;
     if (hurries && !dropsInput && client.transaction().isEmpty()) {

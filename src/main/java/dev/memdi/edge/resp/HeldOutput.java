@@ -35,7 +35,7 @@ final class HeldOutput extends ChannelOutboundHandlerAdapter {
   /** Any thread may call it, before it passes the reply to the channel's thread. */
   void hold() {
     if (!connection.executor().inEventLoop()) {
-      CommandPipeline.onThread(connection, this::hold);
+      ChannelThread.onThread(connection, this::hold);
     } else if (!asksSoon && connection.channel().isActive()) {
       if (!isInPipeline) { // behind the paced output, which flushes by itself
         isInPipeline = true;
@@ -44,13 +44,13 @@ final class HeldOutput extends ChannelOutboundHandlerAdapter {
       }
       asksSoon = true;
       holds++;
-      CommandPipeline.onThread(connection, this::ask); // after the rest of the batch
+      ChannelThread.onThread(connection, this::ask); // after the rest of the batch
     }
   }
 
   private void ask() {
     asksSoon = false;
-    peers.whenHandled(peers.position(), () -> CommandPipeline.onThread(connection, this::release));
+    peers.whenHandled(peers.position(), () -> ChannelThread.onThread(connection, this::release));
   }
 
   private void release() {

@@ -11,12 +11,12 @@
  *                │  command.*: the command's own code, such as SetCommand, makes that plan
  *                ├─ a read that this node may answer from its own state: replied at once
  *                ▼
- *            CommandBatch.submit: the steps of the other commands, grouped by shard
+ *            CommandBatch, BatchExecution: the steps of the other commands, grouped by shard
  *                │ one Operation for each shard          ▲ one Outcome for each
  *                ▼                                       │
  *            routing's Router ───────────────────────────┘
  *                ▼
- *   bytes ◄─ CommandPipeline.finishBatch: the replies, in the order of the requests;
+ *   bytes ◄─ PipelineReplies.finishBatch: the replies, in the order of the requests;
  *            sent when the thread has processed the input of all its connections
  * </pre>
  *

@@ -99,7 +99,7 @@ class RequestBoundsTest {
                 channel.pipeline().context(connection),
                 Unpooled.copiedBuffer("EVAL 'return 7' 0\r\n", StandardCharsets.UTF_8));
             commands.startBatch();
-            return Stream.generate(() -> commands.defer(message)).limit(6).toList();
+            return Stream.generate(() -> commands.replies().defer(message)).limit(6).toList();
           };
 
       assertThat(inOneTask(channel, deferDuringScript))
