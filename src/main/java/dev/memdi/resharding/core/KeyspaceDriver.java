@@ -36,6 +36,8 @@ public final class KeyspaceDriver {
 
   /** Measures for how long a value has stayed the same. */
   private static final class Age {
+    static final long NONE = -1;
+
     private long value = Long.MIN_VALUE;
     private long since;
 
@@ -45,6 +47,11 @@ public final class KeyspaceDriver {
         since = now;
       }
       return now - since;
+    }
+
+    /** Notes that there is no value, so that the age of the next one starts at zero. */
+    void reset(long now) {
+      of(NONE, now);
     }
   }
 
@@ -89,7 +96,7 @@ public final class KeyspaceDriver {
     silenceWarning = warnOfSilence(seen, now);
     if (seen.loading().isPresent()) {
       // No drop meanwhile: sessions must be closed in a generation before nodes cache its marks.
-      silence.of(-1, now);
+      silence.reset(now);
       return drive(seen, seen.loading().get(), now);
     }
     String kept = "";
@@ -300,7 +307,7 @@ public final class KeyspaceDriver {
         && !seen.cluster().hasReplicaOf(old)) {
       return ""; // nothing is left to wait for
     }
-    boolean isLost = silence.of(seemsLost ? old.first() : -1, now) >= MINUTE && seemsLost;
+    boolean isLost = silence.of(seemsLost ? old.first() : Age.NONE, now) >= MINUTE && seemsLost;
     if (now - retiredAt.computeIfAbsent(old.first(), _ -> now) < dropAfter) {
       return "the old shards stay for memdi.resharding.drop-after";
     } else if ((isSilent && !isLost) || !othersAnswer) {
