@@ -12,14 +12,11 @@ import dev.memdi.edge.resp.client.GuardedNode;
 import dev.memdi.edge.resp.client.PublishPause;
 import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.client.Tracker;
-import dev.memdi.edge.resp.client.Transaction;
 import dev.memdi.edge.resp.client.UnguardedNode;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.protocol.ConnectionActivity;
 import dev.memdi.edge.resp.protocol.Reply;
-import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.RequestQueue;
-import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.guard.SetRuns;
 import dev.memdi.tls.ClientTls;
 import io.netty.buffer.ByteBuf;
@@ -34,7 +31,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -42,12 +38,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Netty handler of one client connection. It reads requests, passes them to the {@link
- * CommandPipeline}, and disconnects clients that do not read their replies. It stops reading while
- * too many requests wait, and starts no requests while replies wait to be sent. Runs on the
- * channel's thread.
+ * Netty handler of one client connection, which decides when its requests are read and started. It
+ * stops reading while too many requests wait, and {@link #whyInputWaits} names what delays the next
+ * batch of its {@link CommandPipeline}. Runs on the channel's thread.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
+  /** Why the connection starts no batch. */
+  private enum Wait {
+    /** A wait for the publish rate, the users or {@code CLIENT PAUSE} has begun and not ended. */
+    SUSPENDED,
+    BATCH_IN_FLIGHT,
+    UNREAD_REPLIES,
+    /** See {@link HeldOutput}. */
+    OTHER_NODES,
+    CLOSED,
+    PUBLISH_RATE,
+    /** The next command needs a permission that depends on users which the node has not read. */
+    USERS
+  }
+
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
   private static final Duration PUBLISHER_PAUSE = Duration.ofMillis(5);
 
@@ -63,15 +72,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private final int database;
   private final long openedAt;
   private final RequestQueue inbox;
-  private @Nullable Future<?> stall; // ends the connection while its output stays full
-  private long pushedBytes; // at least the unsent ones: a large reply must not count as messages
   private long idleSeconds;
-  private boolean pausing; // as a publisher
+  private boolean suspended; // until a timer or the arrival of the users calls advance
   private @Nullable HeldOutput held;
   private @Nullable Client client;
   private boolean hasWaitedForUsers;
   private @Nullable CommandPipeline pipeline;
   private @Nullable GracefulClose gracefulClose;
+  private @Nullable ClientOutput output;
 
   Connection(RespBackend backend, UnguardedNode node) {
     this(
@@ -104,8 +112,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelActive(ChannelHandlerContext context) {
     GuardedNode access = node.apply(context.channel());
-    PacedOutput output = PacedOutput.of(context.channel(), "Redis", backend.memory());
-    context.pipeline().addBefore(context.name(), null, output);
+    PacedOutput paced = PacedOutput.of(context.channel(), "Redis", backend.memory());
+    context.pipeline().addBefore(context.name(), null, paced);
     Client opened =
         new Client(
             backend.clients().nextId(backend.clock().epochMillis()),
@@ -114,15 +122,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 : access.caller().origin().address() + ":0", // of an HTTP request
             text(context.channel().localAddress()),
             new ClientStats(
-                new ConnectionActivity(context.channel(), inbox, output),
+                new ConnectionActivity(context.channel(), inbox, paced),
                 backend.clock().epochMillis()),
             access,
             keyspace,
             backend.live(),
-            push -> onThread(context, () -> push(context, push)),
+            push -> onThread(context, () -> output().push(push)),
             new PushedAnswers(
                 backend.settings().limits().sessionPendingBytes(),
-                () -> onThread(context, () -> pushAnswers(context))),
+                () -> onThread(context, () -> output().pushAnswers())),
             () -> close(context),
             new ConnectionMemory(backend.memory().state(), this::stateBytes, this::isAnonymous));
     opened.selectDatabase(database);
@@ -136,12 +144,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
             inbox,
             runsOf(context.executor()),
             context,
-            this::countMemory,
+            () -> output().countMemory(),
             () -> afterBatch(context));
     pipeline = commands;
-    output.excuseWhile(commands.replies()::isBusy);
-    output.describe(this::bytesBesideOutput, this::isUnauthenticated);
+    paced.excuseWhile(commands.replies()::isBusy);
+    paced.describe(this::bytesBesideOutput, this::isUnauthenticated);
     gracefulClose = new GracefulClose(context, inbox, commands.replies(), opened);
+    output = new ClientOutput(backend, context, inbox, commands.replies(), opened, gracefulClose);
     backend.clients().add(opened);
     context.fireChannelActive();
   }
@@ -153,7 +162,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return;
     }
     client().cancelBlocking();
-    endStall();
+    output().endStall();
     replies().closed();
     client().channels().close();
     backend.subscriptions().unsubscribeAll(client());
@@ -189,21 +198,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /**
-   * Whether the next command needs a permission that depends on users which the node has not read.
-   */
-  private boolean needsUsers() {
-    return backend.access().isWaiting()
-        && !hasWaitedForUsers
-        && client().node().user().isWaiting()
-        && inbox.hasRequest()
-        && backend
-            .commands()
-            .find(inbox.first().words())
-            .filter(command -> !client().node().meets(command.needs()))
-            .isPresent();
-  }
-
   private boolean isUnauthenticated() {
     return !client().node().meets(Need.USER);
   }
@@ -234,6 +228,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return pipeline().replies();
   }
 
+  private ClientOutput output() {
+    return opened(output);
+  }
+
   GracefulClose gracefulClose() {
     return opened(gracefulClose);
   }
@@ -262,13 +260,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return;
     }
     if (client().stats().waiting().isPresent()) {
-      disconnect(context, "has sent too many requests behind a blocking command");
+      output().disconnect("has sent too many requests behind a blocking command");
     } else {
       context.channel().config().setAutoRead(false);
     }
   }
 
-  /** The input of a blocked client is read on, because its end would be stuck behind it. */
+  /** Keeps reading from a blocked client, to notice when it disconnects. */
   private boolean shouldRead(ChannelHandlerContext context) {
     return inbox.shouldRead(context.channel().isWritable())
         || (client().stats().waiting().isPresent()
@@ -304,48 +302,30 @@ final class Connection extends ChannelInboundHandlerAdapter {
     boolean writable = context.channel().isWritable();
     context.channel().config().setAutoRead(gracefulClose().dropsInput() || shouldRead(context));
     if (writable) {
-      endStall();
+      output().endStall();
       // in a task, since this event may come between two pieces of a reply
       onThread(
           context,
           () -> {
             replies().resumeBatch();
-            pushAnswers(context);
+            output().pushAnswers();
             advance(context);
           });
-    } else if (stall == null) {
-      watchStall(context);
+    } else {
+      output().beginStall();
     }
     super.channelWritabilityChanged(context);
-  }
-
-  private void watchStall(ChannelHandlerContext context) {
-    long moved = output().moved();
-    stall =
-        context
-            .executor()
-            .schedule(
-                () -> disconnectIfStalled(context, moved),
-                slowReaderMillis(),
-                TimeUnit.MILLISECONDS);
-  }
-
-  private void endStall() {
-    if (stall != null) {
-      stall.cancel(false);
-      stall = null;
-    }
   }
 
   /** Closes a client that has been idle for too long. Called each second while there is a limit. */
   void checkIdle(long limitSeconds) {
     boolean waits =
-        pausing
+        suspended
             || replies().isBusy()
             || client().isSubscribed()
             || client().stats().is(ClientStats.ClientFlag.MONITOR)
             || client().answers().areOwed()
-            || output().unsent() > 0;
+            || client().stats().connection().output().unsent() > 0;
     idleSeconds = waits ? 0 : idleSeconds + 1;
     if (idleSeconds > limitSeconds) {
       gracefulClose().closeOutput();
@@ -360,46 +340,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private PacedOutput output() {
-    return client().stats().connection().output();
-  }
-
-  private void countMemory() {
-    Transaction open = client().transaction().orElse(null);
-    output()
-        .holdElsewhere(
-            client().answers().unsent(),
-            replies().heldBytes() + (open == null ? 0 : open.weight()));
-  }
-
-  private long slowReaderMillis() {
-    return backend.settings().node().resp().slowReader().toMillis();
-  }
-
-  private void disconnect(ChannelHandlerContext context, String why) {
-    LOG.warn("disconnected client {} at {}: it {}", client().id(), client().address(), why);
-    backend.clients().countCutOff();
-    client().cancelBlocking();
-    close(context);
-  }
-
   private static void close(ChannelHandlerContext context) {
     var _ = context.close();
-  }
-
-  /** The output stays full for the whole of a large reply, also while the client reads it. */
-  private void disconnectIfStalled(ChannelHandlerContext context, long movedBefore) {
-    if (!context.channel().isActive() || context.channel().isWritable()) {
-      return;
-    }
-    if (output().moved() - movedBefore >= ClientMemory.PROGRESS) {
-      watchStall(context);
-    } else {
-      disconnect(
-          context,
-          "has not read its replies for %d ms, and %d bytes of its requests are waiting"
-              .formatted(slowReaderMillis(), inbox.parsed() + inbox.unparsed()));
-    }
   }
 
   @Override
@@ -416,25 +358,49 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   /** Starts the next batch, or ends the connection, if it can. */
   private void advance(ChannelHandlerContext context) {
-    boolean waits = pausing || replies().isBusy() || !context.channel().isWritable();
-    if (waits || opened(held).isHeld() || inbox.isClosed() || !context.channel().isActive()) {
-      return;
+    switch (whyInputWaits(context)) {
+      case null -> startNext(context);
+      case PUBLISH_RATE -> advanceAfter(PUBLISHER_PAUSE, context);
+      case USERS -> advanceAfterUsers(context);
+      case SUSPENDED, BATCH_IN_FLIGHT, UNREAD_REPLIES, OTHER_NODES -> {} // their end calls advance
+      case CLOSED -> {}
     }
-    if (client().node().publishesTooFast(backend.clock())) {
-      advanceAfter(PUBLISHER_PAUSE, context);
-      return;
+  }
+
+  /**
+   * Null if the connection may take its next request. That request may still wait for {@code CLIENT
+   * PAUSE}, or in {@link CommandPipeline#startBatch}.
+   */
+  private @Nullable Wait whyInputWaits(ChannelHandlerContext context) {
+    if (suspended) {
+      return Wait.SUSPENDED;
+    } else if (replies().isBusy()) {
+      return Wait.BATCH_IN_FLIGHT;
+    } else if (!context.channel().isWritable()) {
+      return Wait.UNREAD_REPLIES;
+    } else if (opened(held).isHeld()) {
+      return Wait.OTHER_NODES;
+    } else if (inbox.isClosed() || !context.channel().isActive()) {
+      return Wait.CLOSED;
+    } else if (client().node().publishesTooFast(backend.clock())) {
+      return Wait.PUBLISH_RATE;
     }
-    if (needsUsers()) {
-      pausing = true;
-      Runnable resume =
-          () -> {
-            pausing = false;
-            hasWaitedForUsers = true;
-            advance(context);
-          };
-      var _ = backend.access().afterWaiting().thenRun(() -> onThread(context, resume));
-      return;
-    }
+    return needsUsers() ? Wait.USERS : null;
+  }
+
+  private boolean needsUsers() {
+    return backend.access().isWaiting()
+        && !hasWaitedForUsers
+        && client().node().user().isWaiting()
+        && inbox.hasRequest()
+        && backend
+            .commands()
+            .find(inbox.first().words())
+            .filter(command -> !client().node().meets(command.needs()))
+            .isPresent();
+  }
+
+  private void startNext(ChannelHandlerContext context) {
     hasWaitedForUsers = false;
     if (pipeline().startPlainSets()) {
       return;
@@ -447,17 +413,28 @@ final class Connection extends ChannelInboundHandlerAdapter {
         advanceAfter(PublishPause.INTERVAL, context);
       }
     } else if (inbox.protocolError().isPresent()) {
-      refuse(context, inbox.protocolError().get());
+      refuse(inbox.protocolError().get());
     } else if (client().stats().connection().isInputClosed()) {
       end(context);
     }
   }
 
-  private void advanceAfter(Duration time, ChannelHandlerContext context) {
-    pausing = true;
+  private void advanceAfterUsers(ChannelHandlerContext context) {
+    suspended = true;
     Runnable resume =
         () -> {
-          pausing = false;
+          suspended = false;
+          hasWaitedForUsers = true;
+          advance(context);
+        };
+    var _ = backend.access().afterWaiting().thenRun(() -> onThread(context, resume));
+  }
+
+  private void advanceAfter(Duration time, ChannelHandlerContext context) {
+    suspended = true;
+    Runnable resume =
+        () -> {
+          suspended = false;
           advance(context);
         };
     Runnable later = () -> onThread(context, resume); // the future would hide its failure
@@ -465,7 +442,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   /** Replies with a protocol error and ends the connection. */
-  private void refuse(ChannelHandlerContext context, String line) {
+  private void refuse(String line) {
     if (backend.clients().shouldLogError(backend.clock().epochMillis())) {
       LOG.warn(
           "disconnected client {} at {}: {} (logged at most once a minute)",
@@ -473,20 +450,20 @@ final class Connection extends ChannelInboundHandlerAdapter {
           client().address(),
           line);
     }
-    write(context, Reply.error(line));
+    output().write(Reply.error(line));
     gracefulClose().closeOutput();
   }
 
   /** Called after each batch. */
   private void afterBatch(ChannelHandlerContext context) {
-    countMemory();
+    output().countMemory();
     if (client().transaction().isEmpty()) { // queued commands have not run yet
       client().memory().settle();
     }
     Tracker tracker = client().tracker();
     Reply invalidations = tracker == null ? null : tracker.afterBatch();
     if (invalidations != null) {
-      push(context, invalidations);
+      output().push(invalidations);
     }
     gracefulClose().closeIfDone();
     if (inbox.isClosed()) {
@@ -514,50 +491,5 @@ final class Connection extends ChannelInboundHandlerAdapter {
     inbox.close();
     var _ =
         context.writeAndFlush(context.alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
-  }
-
-  /** Sends a message, or disconnects a client whose unread messages take too much memory. */
-  private void push(ChannelHandlerContext context, Reply push) {
-    if (inbox.isClosed() || !context.channel().isActive()) {
-      return;
-    }
-    long limit = backend.settings().limits().sessionPendingBytes();
-    long unsent = output().unsent();
-    pushedBytes = Math.min(pushedBytes, unsent);
-    if (pushedBytes > limit) {
-      disconnect(context, "reads messages too slowly: more than " + limit + " bytes are waiting");
-      return;
-    }
-    output().getsMessages();
-    if (replies().defer(push)) {
-      countMemory();
-      return;
-    }
-    ReplyWriter.write(push, client().version(), context);
-    pushedBytes += Math.max(0, output().unsent() - unsent);
-    replies().flushSoon(); // one system call for the messages of a batch
-  }
-
-  /** Sends the answers that are ready, as long as the client reads them. */
-  private void pushAnswers(ChannelHandlerContext context) {
-    while (context.channel().isWritable()
-        && !gracefulClose().isOver()) { // false too if it is closed
-      Reply answers = client().answers().take();
-      if (answers == null) {
-        break;
-      }
-      countMemory();
-      write(context, answers);
-    }
-    countMemory();
-    if (context.channel().isActive()) {
-      client().answers().requests().resume();
-      gracefulClose().closeIfDone();
-    }
-  }
-
-  private void write(ChannelHandlerContext context, Reply reply) {
-    ReplyWriter.write(reply, client().version(), context);
-    context.flush();
   }
 }

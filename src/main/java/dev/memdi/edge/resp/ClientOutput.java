@@ -1,0 +1,149 @@
+package dev.memdi.edge.resp;
+
+import dev.memdi.edge.output.PacedOutput;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.Transaction;
+import dev.memdi.edge.resp.dispatch.RespBackend;
+import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.edge.resp.protocol.ReplyWriter;
+import dev.memdi.edge.resp.protocol.RequestQueue;
+import dev.memdi.routing.ClientMemory;
+import io.netty.channel.ChannelHandlerContext;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Pushes messages and answers to a client, and disconnects a client that does not read its output.
+ * Runs on the channel's thread.
+ */
+final class ClientOutput {
+  /** Operators find all disconnects under one logger. */
+  private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+
+  private final RespBackend backend;
+  private final ChannelHandlerContext context;
+  private final RequestQueue inbox;
+  private final PipelineReplies replies;
+  private final Client client;
+  private final GracefulClose gracefulClose;
+  private final PacedOutput output;
+  private @Nullable Future<?> stall; // ends the connection while its output stays full
+  private long pushedBytes; // at least the unsent ones: a large reply must not count as messages
+
+  ClientOutput(
+      RespBackend backend,
+      ChannelHandlerContext context,
+      RequestQueue inbox,
+      PipelineReplies replies,
+      Client client,
+      GracefulClose gracefulClose) {
+    this.backend = backend;
+    this.context = context;
+    this.inbox = inbox;
+    this.replies = replies;
+    this.client = client;
+    this.gracefulClose = gracefulClose;
+    this.output = client.stats().connection().output();
+  }
+
+  /** Sends a message, or disconnects a client whose unread messages take too much memory. */
+  void push(Reply push) {
+    if (inbox.isClosed() || !context.channel().isActive()) {
+      return;
+    }
+    long limit = backend.settings().limits().sessionPendingBytes();
+    long unsent = output.unsent();
+    pushedBytes = Math.min(pushedBytes, unsent);
+    if (pushedBytes > limit) {
+      disconnect("reads messages too slowly: more than " + limit + " bytes are waiting");
+      return;
+    }
+    output.getsMessages();
+    if (replies.defer(push)) {
+      countMemory();
+      return;
+    }
+    ReplyWriter.write(push, client.version(), context);
+    pushedBytes += Math.max(0, output.unsent() - unsent);
+    replies.flushSoon(); // one system call for the messages of a batch
+  }
+
+  /** Sends the answers that are ready, as long as the client reads them. */
+  void pushAnswers() {
+    while (context.channel().isWritable() && !gracefulClose.isOver()) { // false too if it is closed
+      Reply answers = client.answers().take();
+      if (answers == null) {
+        break;
+      }
+      countMemory();
+      write(answers);
+    }
+    countMemory();
+    if (context.channel().isActive()) {
+      client.answers().requests().resume();
+      gracefulClose.closeIfDone();
+    }
+  }
+
+  void write(Reply reply) {
+    ReplyWriter.write(reply, client.version(), context);
+    context.flush();
+  }
+
+  /** Reports the memory of the answers, outcomes and commands that wait outside the output. */
+  void countMemory() {
+    Transaction open = client.transaction().orElse(null);
+    output.holdElsewhere(
+        client.answers().unsent(), replies.heldBytes() + (open == null ? 0 : open.weight()));
+  }
+
+  /** The output is full. The client must read some of it in each {@code slow-reader} period. */
+  void beginStall() {
+    if (stall == null) {
+      watchStall();
+    }
+  }
+
+  void endStall() {
+    if (stall != null) {
+      stall.cancel(false);
+      stall = null;
+    }
+  }
+
+  private void watchStall() {
+    long moved = output.moved();
+    stall =
+        context
+            .executor()
+            .schedule(() -> disconnectIfStalled(moved), slowReaderMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** The output stays full for the whole of a large reply, also while the client reads it. */
+  private void disconnectIfStalled(long movedBefore) {
+    if (!context.channel().isActive() || context.channel().isWritable()) {
+      return;
+    }
+    if (output.moved() - movedBefore >= ClientMemory.PROGRESS) {
+      watchStall();
+    } else {
+      disconnect(
+          "has not read its replies for %d ms, and %d bytes of its requests are waiting"
+              .formatted(slowReaderMillis(), inbox.parsed() + inbox.unparsed()));
+    }
+  }
+
+  private long slowReaderMillis() {
+    return backend.settings().node().resp().slowReader().toMillis();
+  }
+
+  void disconnect(String why) {
+    LOG.warn("disconnected client {} at {}: it {}", client.id(), client.address(), why);
+    backend.clients().countCutOff();
+    client.cancelBlocking();
+    var _ = context.close();
+  }
+}
