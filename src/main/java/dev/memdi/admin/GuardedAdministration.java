@@ -80,10 +80,8 @@ public final class GuardedAdministration implements CommandExecutor {
   @Override
   public CompletionStage<Verdict> execute(AdminCommand command) {
     Caller operator = caller.asOfNow();
-    boolean isOfUsers =
-        command instanceof AdminCommand.ChangeUser || command instanceof AdminCommand.RemoveUser;
     return guarded(
-        isOfUsers ? Verb.MANAGE : Verb.OPERATE,
+        permissionFor(command),
         command.action(),
         command.target(),
         () ->
@@ -91,6 +89,38 @@ public final class GuardedAdministration implements CommandExecutor {
                 .execute(command)
                 .whenComplete(
                     (verdict, failure) -> ended(operator, command, outcome(verdict, failure))));
+  }
+
+  /** The switch has no default, so a new command does not compile until it has a permission. */
+  private static Verb permissionFor(AdminCommand command) {
+    return switch (command) {
+      case AdminCommand.ChangeUser _, AdminCommand.RemoveUser _ -> Verb.MANAGE;
+      case AdminCommand.TransferLeadership _,
+          AdminCommand.ChangePrimary _,
+          AdminCommand.DrainNode _,
+          AdminCommand.CancelDrain _,
+          AdminCommand.RemoveNode _,
+          AdminCommand.RemoveGoneNode _,
+          AdminCommand.StopNode _,
+          AdminCommand.MoveReplica _,
+          AdminCommand.CancelMove _,
+          AdminCommand.ChangeSetting _,
+          AdminCommand.CreateKeyspace _,
+          AdminCommand.CreateGrowingKeyspace _,
+          AdminCommand.CreateLeaderlessKeyspace _,
+          AdminCommand.LimitKeyspace _,
+          AdminCommand.ChangeEngine _,
+          AdminCommand.ReshardKeyspace _,
+          AdminCommand.GrowKeyspace _,
+          AdminCommand.CancelResharding _,
+          AdminCommand.DropKeyspace _,
+          AdminCommand.FreezeKeyspace _,
+          AdminCommand.ThawKeyspace _,
+          AdminCommand.PauseClients _,
+          AdminCommand.UnpauseClients _,
+          AdminCommand.RebuildCatalog _ ->
+          Verb.OPERATE;
+    };
   }
 
   private static Outcome outcome(@Nullable Verdict verdict, @Nullable Throwable failure) {
