@@ -14,8 +14,6 @@ import java.util.Optional;
 
 /** The response of {@code GET /cluster/keyspaces}. */
 public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unused) {
-  public static final String ROUTE = "/cluster/keyspaces";
-
   /**
    * The settings and the size of a keyspace.
    *

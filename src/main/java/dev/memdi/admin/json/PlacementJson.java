@@ -13,8 +13,6 @@ import java.util.function.IntFunction;
 /** The response of {@code GET /cluster/placement}. Unknown values are null. */
 public record PlacementJson(
     long epoch, List<Node> nodes, List<Shard> shards, Optional<Balancer> balancer) {
-  public static final String ROUTE = "/cluster/placement";
-
   public static PlacementJson of(ClusterPlacement placement, IntFunction<String> keyspaceOf) {
     return new PlacementJson(
         placement.epoch(),

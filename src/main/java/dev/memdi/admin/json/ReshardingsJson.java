@@ -7,8 +7,6 @@ import java.util.Optional;
 
 /** The response of {@code GET /cluster/reshardings}. */
 public record ReshardingsJson(List<Entry> keyspaces) {
-  public static final String ROUTE = "/cluster/reshardings";
-
   public static ReshardingsJson of(List<ReshardingStatus> all) {
     return new ReshardingsJson(all.stream().map(Entry::of).toList());
   }

@@ -1,6 +1,7 @@
 package dev.memdi.cli.admin;
 
 import dev.memdi.admin.json.CatalogJson;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.api.CatalogState;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.CommandGroup;
@@ -44,7 +45,7 @@ public final class CatalogCommand extends CommandGroup {
     @Override
     protected void run(NodeClient node) throws IOException {
       confirmation.requirePossible();
-      CatalogJson catalog = node.get("/cluster/catalog?timeout=15s", CatalogJson.class);
+      CatalogJson catalog = node.get(Endpoint.CATALOG.with("?timeout=15s"));
       if (catalog.answers()) {
         throw new IOException("the catalog has a leader, so there is nothing to rebuild");
       }
@@ -54,7 +55,7 @@ public final class CatalogCommand extends CommandGroup {
       err().println(loss(catalog));
       confirmation.ask(
           "Type rebuild to continue: ", "rebuild", "the catalog stays as it is", err());
-      submit(node, "POST", "/cluster/catalog/rebuild?timeout=50s");
+      submit(node, Endpoint.REBUILD_CATALOG.with("?timeout=50s"));
     }
 
     /** Describes the changes that the rebuilt catalog may lack. */

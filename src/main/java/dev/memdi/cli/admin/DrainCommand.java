@@ -1,5 +1,6 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.PlacementJson;
 import dev.memdi.admin.json.VerdictJson;
 import dev.memdi.cli.client.ClusterCommand;
@@ -48,16 +49,13 @@ public final class DrainCommand extends ClusterCommand {
     if (undo && wait) {
       throw usageError("--undo is done at once: leave out --wait");
     }
-    String answer =
-        submit(
-            node,
-            undo ? "DELETE" : "POST",
-            "/cluster/nodes/%s/drain?timeout=15s".formatted(escape(name)));
+    var command = undo ? Endpoint.CANCEL_DRAIN : Endpoint.DRAIN_NODE;
+    String answer = submit(node, command.at(escape(name)).with("?timeout=15s"));
     if (!undo && !wait && !wantsJson() && parse(answer, VerdictJson.class).obstacles().isEmpty()) {
       printLateAnswer(node);
     }
     if (wait) {
-      String end = await(node, PlacementJson.ROUTE, PlacementJson.class, this::progress);
+      String end = await(node, Endpoint.PLACEMENT, this::progress);
       if (!printedAsJson(end)) {
         out().println(name + " has no replica any more.");
       }
@@ -68,7 +66,7 @@ public final class DrainCommand extends ClusterCommand {
   private void printLateAnswer(NodeClient node) throws IOException, InterruptedException {
     long begun = System.nanoTime();
     while (System.nanoTime() - begun < BALANCER_ANSWERS_IN_NANOS) {
-      PlacementJson placement = node.get(PlacementJson.ROUTE, PlacementJson.class);
+      PlacementJson placement = node.get(Endpoint.PLACEMENT);
       if (target(placement).filter(target -> target.holds() > 0).isEmpty()) {
         return;
       }

@@ -1,8 +1,8 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.KeyspacesJson;
 import dev.memdi.admin.json.PlacementJson;
-import dev.memdi.admin.json.ReshardingsJson;
 import dev.memdi.api.ByteSize;
 import dev.memdi.api.EngineNames;
 import dev.memdi.cli.client.ClusterCommand;
@@ -161,7 +161,7 @@ public final class KeyspaceCommand extends CommandGroup {
       ack.ifPresent(value -> settings.put("ack", value));
       read.ifPresent(value -> settings.put("read", value));
       onMajorityLoss.ifPresent(value -> settings.put("on-majority-loss", value));
-      submit(node, "PUT", "/cluster/keyspaces/" + escape(name) + query(settings));
+      submit(node, Endpoint.CREATE_KEYSPACE.at(escape(name)).with(query(settings)));
     }
   }
 
@@ -176,7 +176,7 @@ public final class KeyspaceCommand extends CommandGroup {
   public static final class ListAll extends ClusterCommand {
     @Override
     protected void run(NodeClient node) throws IOException, InterruptedException {
-      String answer = node.send("GET", KeyspacesJson.ROUTE);
+      String answer = node.send(Endpoint.KEYSPACES);
       if (printedAsJson(answer)) {
         return;
       }
@@ -241,7 +241,7 @@ public final class KeyspaceCommand extends CommandGroup {
 
     private void printReshardings(NodeClient node) throws IOException {
       try {
-        node.get(ReshardingsJson.ROUTE, ReshardingsJson.class).keyspaces().stream()
+        node.get(Endpoint.RESHARDINGS).keyspaces().stream()
             .filter(each -> !each.isIdle())
             .forEach(each -> out().println("Resharding: " + each.summary()));
       } catch (NodeClient.RefusedException _) {
@@ -254,7 +254,7 @@ public final class KeyspaceCommand extends CommandGroup {
       Predicate<PlacementJson> hasAllSizes =
           placement -> placement.shards().stream().allMatch(shard -> shard.keys().isPresent());
       try {
-        String answer = readSettled(node, PlacementJson.ROUTE, PlacementJson.class, hasAllSizes);
+        String answer = readSettled(node, Endpoint.PLACEMENT, hasAllSizes);
         return parse(answer, PlacementJson.class).shards();
       } catch (IOException e) {
         return List.of(); // for example, the cluster has no majority
@@ -306,18 +306,17 @@ public final class KeyspaceCommand extends CommandGroup {
       if (none && !limits.isEmpty()) {
         throw usageError("--none takes all limits away: leave out the others");
       }
-      String target = "/cluster/keyspaces/" + escape(name) + "/quota";
       if (none) {
-        submit(node, "DELETE", target + query(limits));
+        submit(node, Endpoint.REMOVE_QUOTA.at(escape(name)).with(query(limits)));
       } else if (limits.isEmpty()) {
         show(node);
       } else {
-        submit(node, "PUT", target + query(limits));
+        submit(node, Endpoint.SET_QUOTA.at(escape(name)).with(query(limits)));
       }
     }
 
     private void show(NodeClient node) throws IOException {
-      String answer = node.send("GET", KeyspacesJson.ROUTE);
+      String answer = node.send(Endpoint.KEYSPACES);
       List<KeyspacesJson.Entry> all = parse(answer, KeyspacesJson.class).keyspaces();
       int index = all.stream().map(KeyspacesJson.Entry::keyspace).toList().indexOf(name);
       if (index < 0) {
@@ -350,8 +349,7 @@ public final class KeyspaceCommand extends CommandGroup {
 
     @Override
     protected void run(NodeClient node) throws IOException {
-      String target = "/cluster/keyspaces/" + escape(name) + "/engine";
-      submit(node, "PUT", target + query(Map.of("engine", engine)));
+      submit(node, Endpoint.CHANGE_ENGINE.at(escape(name)).with(query(Map.of("engine", engine))));
     }
   }
 
@@ -369,7 +367,7 @@ public final class KeyspaceCommand extends CommandGroup {
 
     @Override
     protected void run(NodeClient node) throws IOException {
-      submit(node, "PUT", "/cluster/keyspaces/" + escape(name) + "/freeze" + query(Map.of()));
+      submit(node, Endpoint.FREEZE.at(escape(name)).with(query(Map.of())));
     }
   }
 
@@ -380,7 +378,7 @@ public final class KeyspaceCommand extends CommandGroup {
 
     @Override
     protected void run(NodeClient node) throws IOException {
-      submit(node, "DELETE", "/cluster/keyspaces/" + escape(name) + "/freeze" + query(Map.of()));
+      submit(node, Endpoint.THAW.at(escape(name)).with(query(Map.of())));
     }
   }
 
@@ -403,7 +401,7 @@ public final class KeyspaceCommand extends CommandGroup {
     protected void run(NodeClient node) throws IOException {
       String prompt = "This deletes all data of keyspace " + name + ". Type its name to continue: ";
       confirmation.ask(prompt, name, "the keyspace stays as it is", err());
-      submit(node, "DELETE", "/cluster/keyspaces/" + escape(name) + query(Map.of()));
+      submit(node, Endpoint.DROP_KEYSPACE.at(escape(name)).with(query(Map.of())));
     }
   }
 

@@ -1,7 +1,7 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.PlacementJson;
-import dev.memdi.admin.json.StatusJson;
 import dev.memdi.api.ClusterPlacement;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
@@ -33,14 +33,14 @@ public final class MembershipCommands {
   public static final class Nodes extends ClusterCommand {
     @Override
     protected void run(NodeClient node) throws IOException {
-      String answer = node.send("GET", PlacementJson.ROUTE);
+      String answer = node.send(Endpoint.PLACEMENT);
       if (printedAsJson(answer)) {
         return;
       }
       PlacementJson placement = parse(answer, PlacementJson.class);
       table(placement).print(out());
       PlacementText.printBalancer(placement, out());
-      for (String warning : node.get("/cluster", StatusJson.Cluster.class).warnings()) {
+      for (String warning : node.get(Endpoint.CLUSTER).warnings()) {
         out().println("warning: " + warning);
       }
     }
@@ -99,7 +99,7 @@ public final class MembershipCommands {
     @Override
     protected void run(NodeClient cluster) throws IOException {
       confirmation.ask("Stop " + name + "?", err());
-      submit(cluster, "POST", "/cluster/nodes/" + escape(name) + "/stop");
+      submit(cluster, Endpoint.STOP_NODE.at(escape(name)));
     }
   }
 
@@ -128,10 +128,8 @@ public final class MembershipCommands {
     @Override
     protected void run(NodeClient node) throws IOException {
       confirmation.ask("Remove " + name + " from the cluster for good?", err());
-      submit(
-          node,
-          "DELETE",
-          "/cluster/nodes/" + escape(name) + "?timeout=15s" + (gone ? "&gone=true" : ""));
+      String query = "?timeout=15s" + (gone ? "&gone=true" : "");
+      submit(node, Endpoint.REMOVE_NODE.at(escape(name)).with(query));
     }
 
     @Override

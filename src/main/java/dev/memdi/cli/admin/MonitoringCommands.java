@@ -1,5 +1,6 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.HealthJson;
 import dev.memdi.admin.json.LoadJson;
 import dev.memdi.admin.json.OperationsJson;
@@ -35,7 +36,7 @@ public final class MonitoringCommands {
   public static final class Health extends ClusterCommand {
     @Override
     protected void run(NodeClient node) throws IOException, InterruptedException {
-      String answer = readSettled(node, "/cluster/health", HealthJson.class, HealthJson::well);
+      String answer = readSettled(node, Endpoint.HEALTH, HealthJson::well);
       HealthJson health = parse(answer, HealthJson.class);
       if (!printedAsJson(answer)) {
         out().println(health.summary());
@@ -95,23 +96,21 @@ public final class MonitoringCommands {
   public static final class Top extends ClusterCommand {
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
-    private static final String LOAD = "/cluster/load";
-
     /** Moves the cursor to the first line, and clears what is below. */
     private static final String CLEAR = "\u001b[H\u001b[J";
 
     @Override
     protected void run(NodeClient node) throws IOException, InterruptedException {
       boolean repeats = !wantsJson() && StandardStreams.terminal().isPresent();
-      node.send("GET", LOAD); // a node reports its load since the previous request
+      node.send(Endpoint.LOAD); // a node reports its load since the previous request
       do {
         Thread.sleep(PAUSE);
-        String answer = Retry.poll(node, LOAD);
+        String answer = Retry.poll(node, Endpoint.LOAD);
         if (printedAsJson(answer)) {
           return;
         }
-        HealthJson health = parse(Retry.poll(node, "/cluster/health"), HealthJson.class);
-        PlacementJson placement = parse(Retry.poll(node, PlacementJson.ROUTE), PlacementJson.class);
+        HealthJson health = parse(Retry.poll(node, Endpoint.HEALTH), HealthJson.class);
+        PlacementJson placement = parse(Retry.poll(node, Endpoint.PLACEMENT), PlacementJson.class);
         unguardedOut().print(repeats ? CLEAR : "");
         out().println(health.summary());
         out().println();
@@ -166,7 +165,7 @@ public final class MonitoringCommands {
 
     @Override
     protected void run(NodeClient node) throws IOException {
-      String answer = node.send("GET", "/cluster/operations?from=" + from);
+      String answer = node.send(Endpoint.OPERATIONS.with("?from=" + from));
       if (printedAsJson(answer)) {
         return;
       }

@@ -1,5 +1,6 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.ReshardingsJson;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.cli.client.ClusterCommand;
@@ -55,20 +56,20 @@ public final class ReshardCommand extends ClusterCommand {
 
   @Override
   protected void run(NodeClient node) throws IOException, InterruptedException {
-    String route = "/cluster/keyspaces/" + escape(name) + "/resharding";
     if (cancel) {
       if (shards.isPresent() || dryRun || wait || postpone.isPresent()) {
         throw usageError(
             "--cancel stands alone: leave out --shards, --dry-run and --wait, or --postpone");
       }
-      submit(node, "DELETE", route + query(Map.of()));
+      submit(node, Endpoint.CANCEL_RESHARDING.at(escape(name)).with(query(Map.of())));
     } else if (postpone.isPresent()) {
       if (shards.isPresent() || dryRun || wait) {
         throw usageError("--postpone stands alone: leave out --shards, --dry-run and --wait");
       }
-      submit(node, "PUT", route + query(Map.of("postpone", postpone.get())));
+      String query = query(Map.of("postpone", postpone.get()));
+      submit(node, Endpoint.RESHARD.at(escape(name)).with(query));
     } else {
-      reshard(node, route, target());
+      reshard(node, target());
     }
   }
 
@@ -85,24 +86,22 @@ public final class ReshardCommand extends ClusterCommand {
     return target;
   }
 
-  private void reshard(NodeClient node, String route, int target)
-      throws IOException, InterruptedException {
+  private void reshard(NodeClient node, int target) throws IOException, InterruptedException {
     if (dryRun && wait) {
       throw usageError("--dry-run starts nothing: leave out --wait");
     }
     String query = query(Map.of("shards", target == 0 ? "auto" : Integer.toString(target)));
     if (dryRun) {
-      String plan = node.send("GET", route + "/plan" + query);
+      String plan = node.send(Endpoint.PLAN_RESHARDING.at(escape(name)).with(query));
       submit(() -> plan);
       return;
     }
-    submit(node, "PUT", route + query);
+    submit(node, Endpoint.RESHARD.at(escape(name)).with(query));
     if (wait) {
       String end =
           await(
               node,
-              ReshardingsJson.ROUTE,
-              ReshardingsJson.class,
+              Endpoint.RESHARDINGS,
               all ->
                   all.keyspaces().isEmpty()
                       ? Optional.of("the node has not read the catalog yet")

@@ -1,5 +1,6 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.SettingsJson;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
@@ -52,9 +53,8 @@ public final class SettingCommands {
       if (toDefault == value.isPresent()) {
         throw usageError("give a value or --default, as in: memdi set memdi.requests.timeout 9s");
       }
-      String target = "/cluster/settings/" + escape(key) + "?timeout=15s";
-      submit(() ->
-          value.isPresent() ? node.send("PUT", target, value.get()) : node.send("DELETE", target));
+      var command = toDefault ? Endpoint.RESET_SETTING : Endpoint.CHANGE_SETTING;
+      submit(() -> node.send(command.at(escape(key)).with("?timeout=15s"), value.orElse("")));
     }
   }
 
@@ -68,7 +68,7 @@ public final class SettingCommands {
   public static final class Show extends ClusterCommand {
     @Override
     protected void run(NodeClient node) throws IOException {
-      String answer = node.send("GET", "/cluster/settings");
+      String answer = node.send(Endpoint.SETTINGS);
       if (printedAsJson(answer)) {
         return;
       }

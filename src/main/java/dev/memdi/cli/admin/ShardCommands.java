@@ -1,5 +1,6 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.MovesJson;
 import dev.memdi.admin.json.PlacementJson;
 import dev.memdi.api.Keyspace;
@@ -31,7 +32,7 @@ public final class ShardCommands {
   public static final class Shards extends ClusterCommand {
     @Override
     protected void run(NodeClient node) throws IOException {
-      String answer = node.send("GET", PlacementJson.ROUTE);
+      String answer = node.send(Endpoint.PLACEMENT);
       if (!printedAsJson(answer)) {
         PlacementJson placement = parse(answer, PlacementJson.class);
         table(placement).print(out());
@@ -98,7 +99,7 @@ public final class ShardCommands {
 
     @Override
     protected void run(NodeClient cluster) throws IOException {
-      submit(cluster, "POST", "/cluster/shards/" + shard + "/leader?node=" + escape(node));
+      submit(cluster, Endpoint.TRANSFER_LEADERSHIP.at(shard).with("?node=" + escape(node)));
     }
   }
 
@@ -118,7 +119,7 @@ public final class ShardCommands {
 
     @Override
     protected void run(NodeClient cluster) throws IOException {
-      submit(cluster, "POST", "/cluster/primary?node=" + escape(node));
+      submit(cluster, Endpoint.CHANGE_PRIMARY.with("?node=" + escape(node)));
     }
   }
 
@@ -164,13 +165,11 @@ public final class ShardCommands {
         throw usageError("name the shard and two nodes, as in: memdi move 3 node-1 node-4");
       }
       if (undo) {
-        submit(node, "DELETE", "/cluster/moves/" + shard + "?timeout=15s");
+        submit(node, Endpoint.CANCEL_MOVE.at(shard).with("?timeout=15s"));
       } else {
-        submit(
-            node,
-            "POST",
-            "/cluster/moves?shard=%d&from=%s&to=%s&timeout=15s"
-                .formatted(shard, escape(from), escape(to)));
+        String query =
+            "?shard=%d&from=%s&to=%s&timeout=15s".formatted(shard, escape(from), escape(to));
+        submit(node, Endpoint.MOVE_REPLICA.with(query));
       }
     }
   }
@@ -179,8 +178,6 @@ public final class ShardCommands {
       name = "moves",
       description = {"Lists the moves of replicas between nodes that have not ended yet.", ""})
   public static final class Moves extends ClusterCommand {
-    private static final String ROUTE = "/cluster/moves";
-
     @Option(
         names = "--wait",
         description = "Wait until all moves have ended, and show the progress.")
@@ -189,14 +186,14 @@ public final class ShardCommands {
     @Override
     protected void run(NodeClient node) throws IOException, InterruptedException {
       String answer =
-          wait ? await(node, ROUTE, MovesJson.class, Moves::progress) : node.send("GET", ROUTE);
+          wait ? await(node, Endpoint.MOVES, Moves::progress) : node.send(Endpoint.MOVES);
       if (printedAsJson(answer)) {
         return;
       }
       List<MovesJson.Move> moves = parse(answer, MovesJson.class).moves();
       print(moves);
       if (moves.isEmpty() && !wait) {
-        PlacementText.printBalancer(node.get(PlacementJson.ROUTE, PlacementJson.class), out());
+        PlacementText.printBalancer(node.get(Endpoint.PLACEMENT), out());
       }
     }
 

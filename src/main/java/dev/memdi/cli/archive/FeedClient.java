@@ -1,5 +1,6 @@
 package dev.memdi.cli.archive;
 
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.api.codec.CheckedRecords;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
@@ -33,7 +34,7 @@ final class FeedClient {
 
   FeedCodec.LogAnswer log(LogCursor after) throws IOException {
     byte[] request = FeedCodec.encode(new FeedCodec.LogRequest(reader, after)).array();
-    try (InputStream in = post("log", request, patience())) {
+    try (InputStream in = post(Endpoint.ARCHIVE_LOG, request, patience())) {
       FeedCodec.LogAnswer answer = FeedCodec.readAnswer(in);
       var _ = in.read(); // a connection is used again only after the end of its response
       failures = 0;
@@ -42,7 +43,7 @@ final class FeedClient {
   }
 
   RestorePoint point() throws IOException {
-    try (InputStream in = post("point", new byte[0], patience())) {
+    try (InputStream in = post(Endpoint.ARCHIVE_POINT, new byte[0], patience())) {
       RestorePoint point = FeedCodec.readPoint(new CheckedRecords.Reader(in));
       failures = 0;
       return point;
@@ -67,7 +68,7 @@ final class FeedClient {
 
   /** Opens a stream with a point and its chunks. */
   InputStream base() throws IOException {
-    return post("base", new byte[0], MAX_PATIENCE);
+    return post(Endpoint.ARCHIVE_BASE, new byte[0], MAX_PATIENCE);
   }
 
   /** A node that takes connections may still be cut off from the others. */
@@ -81,8 +82,7 @@ final class FeedClient {
     return doubled.compareTo(MAX_PATIENCE) < 0 ? doubled : MAX_PATIENCE;
   }
 
-  private InputStream post(String route, byte[] body, Duration patience) throws IOException {
-    return new BufferedInputStream(
-        node.stream("/cluster/archive/" + route + parameters, body, patience));
+  private InputStream post(Endpoint<?> route, byte[] body, Duration patience) throws IOException {
+    return new BufferedInputStream(node.stream(route.with(parameters).path(), body, patience));
   }
 }

@@ -1,5 +1,6 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.api.ByteSize;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
@@ -170,7 +171,8 @@ public final class BackupDownload {
   private void copyKeyspace(int first, Part.Keyspace keyspace)
       throws IOException, InterruptedException {
     if (first < Keyspaces.FIRST_LEADERLESS && keyspace.shards() > 1) {
-      String route = "/cluster/copy?timeout=5s&keyspace=" + ClusterCommand.escape(keyspace.name());
+      String query = "?timeout=5s&keyspace=" + ClusterCommand.escape(keyspace.name());
+      String route = Endpoint.COPY_KEYSPACE.with(query).path();
       try {
         copy("keyspace " + keyspace.name(), route, first, keyspace.shards());
         return;
@@ -192,7 +194,7 @@ public final class BackupDownload {
       }
     }
     for (int shard = first; shard < first + keyspace.shards(); shard++) {
-      String route = "/cluster/shards/" + shard + "/copy?timeout=15s";
+      String route = Endpoint.COPY_SHARD.at(shard).with("?timeout=15s").path();
       copy(BackupText.part(keyspaces, copied), route, shard, 1);
     }
   }

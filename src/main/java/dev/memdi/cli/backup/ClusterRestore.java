@@ -1,5 +1,6 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
@@ -206,9 +207,9 @@ final class ClusterRestore {
       if (firstShard(there.headMap(Keyspaces.FIRST_LEADERLESS), name).isEmpty()) {
         continue;
       }
-      String target = "/revisions?timeout=15s&keyspace=" + name + "&above=" + floor(names.getKey());
+      String query = "?timeout=15s&keyspace=" + name + "&above=" + floor(names.getKey());
       try {
-        RETRY.run(() -> node.send("POST", target, ""));
+        RETRY.run(() -> node.send(Endpoint.RAISE_REVISIONS.with(query)));
       } catch (NodeClient.RefusedException e) {
         if (e.isTransient()) {
           throw e;

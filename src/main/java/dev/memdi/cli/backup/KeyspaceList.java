@@ -1,6 +1,7 @@
 package dev.memdi.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.KeyspacesJson;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
@@ -25,7 +26,7 @@ public final class KeyspaceList {
 
   /** Returns the cluster's keyspaces by their first shards. */
   public static SortedMap<Integer, Part.Keyspace> read(NodeClient node) throws IOException {
-    String answer = node.send("GET", KeyspacesJson.ROUTE + "?timeout=15s");
+    String answer = node.send(Endpoint.KEYSPACES.with("?timeout=15s"));
     SortedMap<Integer, Part.Keyspace> keyspaces = new TreeMap<>();
     for (KeyspacesJson.Entry entry :
         ClusterCommand.parse(answer, KeyspacesJson.class).keyspaces()) {
@@ -81,7 +82,7 @@ public final class KeyspaceList {
   static Part.Keyspace copyOf(NodeClient node, Part.Keyspace old, String name) throws IOException {
     SortedMap<String, String> settings = new TreeMap<>(old.settings());
     if (settings.isEmpty()) {
-      node.get(KeyspacesJson.ROUTE + "?timeout=15s", KeyspacesJson.class).keyspaces().stream()
+      node.get(Endpoint.KEYSPACES.with("?timeout=15s")).keyspaces().stream()
           .filter(it -> it.keyspace().equals(old.name()))
           .forEach(it -> settings.putAll(settings(it)));
       settings.replace("shards", Integer.toString(old.shards()));
@@ -151,16 +152,16 @@ public final class KeyspaceList {
   }
 
   private static void requestCreation(NodeClient node, Part.Keyspace keyspace) throws IOException {
-    String route = "/cluster/keyspaces/" + ClusterCommand.escape(keyspace.name());
+    var create = Endpoint.CREATE_KEYSPACE.at(ClusterCommand.escape(keyspace.name()));
     SortedMap<String, String> settings = new TreeMap<>(keyspace.settings());
     try {
-      node.send("PUT", route + ClusterCommand.query(settings));
+      node.send(create.with(ClusterCommand.query(settings)));
     } catch (NodeClient.RefusedException e) {
       // earlier releases can't reshard, and reject the parameter
       if (!e.is("invalid") || settings.remove("grow") == null) {
         throw e;
       }
-      node.send("PUT", route + ClusterCommand.query(settings));
+      node.send(create.with(ClusterCommand.query(settings)));
     }
   }
 }

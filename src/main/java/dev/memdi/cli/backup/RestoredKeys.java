@@ -1,6 +1,6 @@
 package dev.memdi.cli.backup;
 
-import dev.memdi.admin.json.ImportLimitsJson;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
@@ -125,7 +125,7 @@ public final class RestoredKeys {
   /** An earlier release would store a definition as a plain string, perhaps in the wrong shard. */
   private boolean has(Feature ofSearch) throws IOException {
     try {
-      return ofSearch.isIn(node.get("/import", ImportLimitsJson.class).level());
+      return ofSearch.isIn(node.get(Endpoint.IMPORT_LIMITS).level());
     } catch (RefusedException e) {
       if (e.isNotFound() || e.is("method-not-allowed")) {
         return false;

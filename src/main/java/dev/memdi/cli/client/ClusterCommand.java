@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.RecordJson;
 import dev.memdi.admin.json.VerdictJson;
 import dev.memdi.cli.terminal.Confirmation;
@@ -106,13 +107,9 @@ public abstract class ClusterCommand implements Callable<Integer> {
     return message;
   }
 
-  /**
-   * Submits an operator's command, prints the response, and returns it.
-   *
-   * @param target as in {@link NodeClient#send}
-   */
-  protected final String submit(NodeClient node, String method, String target) throws IOException {
-    return submit(() -> node.send(method, target));
+  /** Submits an operator's command, prints the response, and returns it. */
+  protected final String submit(NodeClient node, Endpoint<VerdictJson> command) throws IOException {
+    return submit(() -> node.send(command));
   }
 
   /** Sends one request to a node. */
@@ -147,14 +144,14 @@ public abstract class ClusterCommand implements Callable<Integer> {
    * @return the first settled answer, or else the last one
    */
   protected static <T> String readSettled(
-      NodeClient node, String route, Class<T> type, Predicate<T> isSettled)
+      NodeClient node, Endpoint<T> route, Predicate<T> isSettled)
       throws IOException, InterruptedException {
     long begun = System.nanoTime();
-    String answer = node.send("GET", route);
-    while (!isSettled.test(parse(answer, type))
+    String answer = node.send(route);
+    while (!isSettled.test(parse(answer, route.response()))
         && System.nanoTime() - begun < SETTLES_IN.toNanos()) {
       Thread.sleep(PAUSE);
-      answer = node.send("GET", route);
+      answer = node.send(route);
     }
     return answer;
   }
@@ -165,13 +162,12 @@ public abstract class ClusterCommand implements Callable<Integer> {
   }
 
   /** Polls a route and prints the progress. Returns the first response after the end. */
-  protected final <T> String await(
-      NodeClient node, String route, Class<T> type, Progress<T> progress)
+  protected final <T> String await(NodeClient node, Endpoint<T> route, Progress<T> progress)
       throws IOException, InterruptedException {
     String printed = "";
     long printedAt = System.nanoTime() - PROGRESS_INTERVAL.toNanos();
-    for (String answer = node.send("GET", route); ; answer = Retry.poll(node, route)) {
-      Optional<String> state = progress.of(parse(answer, type));
+    for (String answer = node.send(route); ; answer = Retry.poll(node, route)) {
+      Optional<String> state = progress.of(parse(answer, route.response()));
       if (state.isEmpty()) {
         return answer;
       }

@@ -1,5 +1,6 @@
 package dev.memdi.cli.client;
 
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.ReshardingsJson;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,9 +25,7 @@ public final class KeyspaceGrowth {
         return;
       } else if (before.get().isIdle() && before.get().obstacle().isEmpty()) {
         node.send(
-            "PUT",
-            "/cluster/keyspaces/%s/resharding?timeout=15s&shards=auto"
-                .formatted(ClusterCommand.escape(keyspace)));
+            Endpoint.RESHARD.at(ClusterCommand.escape(keyspace)).with("?timeout=15s&shards=auto"));
       }
       follow(node, keyspace, progress);
     } catch (NodeClient.RefusedException _) {
@@ -57,7 +56,6 @@ public final class KeyspaceGrowth {
 
   private static Optional<ReshardingsJson.Entry> status(NodeClient node, String keyspace)
       throws IOException {
-    return ClusterCommand.parse(node.send("GET", ReshardingsJson.ROUTE), ReshardingsJson.class)
-        .named(keyspace);
+    return node.get(Endpoint.RESHARDINGS).named(keyspace);
   }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -135,20 +136,30 @@ public final class NodeClient {
   /**
    * Sends a request without a body, and returns the answer.
    *
-   * @param target with its parameters, as in {@code /cluster/moves?shard=3}
+   * @param target with its parameters, as in {@code /kv?prefix=a}
    */
   public String send(String method, String target) throws IOException {
     return answer(open(method, target));
   }
 
-  /** Reads a route as one of the records in {@code dev.memdi.admin.json}. */
-  public <T> T get(String target, Class<T> type) throws IOException {
-    return ClusterCommand.parse(send("GET", target), type);
+  /** Calls an admin route, and returns the response as text. */
+  public String send(Endpoint<?> endpoint) throws IOException {
+    return send(endpoint.method(), endpoint.path());
+  }
+
+  /** Calls an admin route with a body, and returns the response as text. */
+  public String send(Endpoint<?> endpoint, String body) throws IOException {
+    return send(endpoint.method(), endpoint.path(), body);
   }
 
   /** Sends a request with a text, and returns the answer. */
   public String send(String method, String target, String body) throws IOException {
     return answer(open(method, target, Map.of(), TerminalText.encode(body)));
+  }
+
+  /** Calls an admin route, and returns the response as its record. */
+  public <T> T get(Endpoint<T> endpoint) throws IOException {
+    return ClusterCommand.parse(send(endpoint), endpoint.response());
   }
 
   /** Posts a text, and waits for the answer as long as the connection lasts. */

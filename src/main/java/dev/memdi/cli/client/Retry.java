@@ -1,5 +1,6 @@
 package dev.memdi.cli.client;
 
+import dev.memdi.admin.json.Endpoint;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -15,10 +16,10 @@ public final class Retry {
   }
 
   /** Reads a route that a command polls. The node may restart meanwhile. */
-  public static String poll(NodeClient node, String route)
+  public static String poll(NodeClient node, Endpoint<?> route)
       throws IOException, InterruptedException {
     String[] answer = {""};
-    new Retry(Duration.ofSeconds(30)).run(() -> answer[0] = node.send("GET", route));
+    new Retry(Duration.ofSeconds(30)).run(() -> answer[0] = node.send(route));
     return answer[0];
   }
 

@@ -1,5 +1,6 @@
 package dev.memdi.cli.keys;
 
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.cli.admin.DrainCommand;
 import dev.memdi.cli.admin.KeyspaceCommand;
 import dev.memdi.cli.admin.MembershipCommands;
@@ -254,7 +255,7 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
   static final class Ping extends ClusterCommand {
     @Override
     protected void run(NodeClient node) throws IOException {
-      String answer = node.send("GET", "/health/live");
+      String answer = node.send(Endpoint.LIVE);
       var _ = parse(answer);
       print(answer, "PONG");
     }

@@ -1,6 +1,7 @@
 package dev.memdi.cli.keys;
 
 import dev.memdi.admin.json.AccessJson;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.StandardStreams;
@@ -380,9 +381,7 @@ final class Repl {
     @Override
     protected void run(NodeClient node) throws IOException {
       List<String> usable =
-          node.get("/access/me", AccessJson.class).keyspaces().stream()
-              .map(AccessJson.Keys::keyspace)
-              .toList();
+          node.get(Endpoint.ACCESS).keyspaces().stream().map(AccessJson.Keys::keyspace).toList();
       if (!usable.contains(name)) {
         throw new NodeClient.RefusedException(
             400,

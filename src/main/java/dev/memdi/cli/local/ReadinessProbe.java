@@ -2,6 +2,7 @@ package dev.memdi.cli.local;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.cli.client.ClusterCa;
 import dev.memdi.cli.client.NodeClient;
 import java.io.IOException;
@@ -21,7 +22,7 @@ record ReadinessProbe(boolean ready, String answer) {
   static ReadinessProbe ask(URI url, ClusterCa ca) {
     try {
       HttpURLConnection connection =
-          (HttpURLConnection) url.resolve("/health/ready").toURL().openConnection();
+          (HttpURLConnection) url.resolve(Endpoint.READY.path()).toURL().openConnection();
       ca.addTo(connection);
       connection.setConnectTimeout(TIMEOUT_MILLIS);
       connection.setReadTimeout(TIMEOUT_MILLIS);

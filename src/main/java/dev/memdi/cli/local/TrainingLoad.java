@@ -1,5 +1,6 @@
 package dev.memdi.cli.local;
 
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.cli.local.TrainingClient.Pipeline;
 import java.io.Closeable;
 import java.io.IOException;
@@ -80,7 +81,11 @@ final class TrainingLoad implements Closeable {
   void add(int http, int redis) throws IOException {
     addRedis(redis);
     addStep(List.of(open(http, overHttp())), 8);
-    var _ = open(http, List.of(Pipeline.ofRequest("GET", "/status", ""))).call();
+    var _ = open(http, List.of(call(Endpoint.STATUS))).call();
+  }
+
+  private static Pipeline call(Endpoint<?> endpoint) {
+    return Pipeline.ofRequest(endpoint.method(), endpoint.path(), "");
   }
 
   private void addRedis(int redis) throws IOException {
@@ -105,10 +110,9 @@ final class TrainingLoad implements Closeable {
 
   /** Reshards the default keyspace under a light load. Waits for the switch, up to the timeout. */
   void reshard(int http, int shards, Duration timeout) throws IOException {
-    String route = "/cluster/keyspaces/default/resharding?shards=" + shards;
-    var _ = open(http, List.of(Pipeline.ofRequest("PUT", route, ""))).call();
-    TrainingClient status =
-        open(http, List.of(Pipeline.ofRequest("GET", "/cluster/reshardings", "")));
+    var reshard = Endpoint.RESHARD.at("default").with("?shards=" + shards);
+    var _ = open(http, List.of(call(reshard))).call();
+    TrainingClient status = open(http, List.of(call(Endpoint.RESHARDINGS)));
     long begun = System.nanoTime();
     do {
       for (int i = 0; i < 8; i++) {

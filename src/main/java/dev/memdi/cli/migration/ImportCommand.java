@@ -2,6 +2,7 @@ package dev.memdi.cli.migration;
 
 import static dev.memdi.rdb.PieceCommands.arguments;
 
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.ImportLimitsJson;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
@@ -346,7 +347,7 @@ public final class ImportCommand implements Callable<Integer> {
         }
         progress.print("memdi: warning: " + missing.getMessage());
       }
-      return new LimitCheck(node.get("/import", ImportLimitsJson.class), rooms, unsupported);
+      return new LimitCheck(node.get(Endpoint.IMPORT_LIMITS), rooms, unsupported);
     } catch (IOException e) {
       String why = "%s: %s".formatted(nodes, NodeUrl.reason(e));
       if (!check && e instanceof NodeClient.RefusedException no && no.is("method-not-allowed")) {

@@ -1,5 +1,6 @@
 package dev.memdi.cli.migration;
 
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.KeyspacesJson;
 import dev.memdi.admin.json.PlacementJson;
 import dev.memdi.api.Result;
@@ -31,7 +32,7 @@ record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
 
   static RemoteKeyspace find(NodeClient node, String name) throws IOException {
     node.useAllDatabases();
-    return node.get(KeyspacesJson.ROUTE + "?timeout=15s", KeyspacesJson.class).keyspaces().stream()
+    return node.get(Endpoint.KEYSPACES.with("?timeout=15s")).keyspaces().stream()
         .filter(it -> it.keyspace().equals(name))
         .map(it -> new RemoteKeyspace(node, it))
         .findFirst()
@@ -54,7 +55,7 @@ record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
             rooms.add(
                 new Room("the keyspace's quota", it.keys().orElse(any), it.bytes().orElse(any))));
     try {
-      PlacementJson placement = node.get(PlacementJson.ROUTE, PlacementJson.class);
+      PlacementJson placement = node.get(Endpoint.PLACEMENT);
       var memory =
           placement.nodes().stream()
               .mapToDouble(it -> it.memory().capacity().orElse(0L))
@@ -97,11 +98,14 @@ record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
    */
   void read(Visitor visitor) throws IOException {
     // not query(): by its timeout, nodes recognize readers that would overlook a resharding
-    String ofAll = "/cluster/copy?timeout=20s&keyspace=" + ClusterCommand.escape(entry.keyspace());
+    String query = "?timeout=20s&keyspace=" + ClusterCommand.escape(entry.keyspace());
     int count = entry.isLeaderless() ? 1 : entry.shards();
     for (int first = 0; first < entry.shards(); first += count) {
-      String ofOne = "/cluster/shards/%d/copy?timeout=15s".formatted(entry.firstShard() + first);
-      try (InputStream in = node.stream(entry.isLeaderless() ? ofOne : ofAll)) {
+      var copy =
+          entry.isLeaderless()
+              ? Endpoint.COPY_SHARD.at(entry.firstShard() + first).with("?timeout=15s")
+              : Endpoint.COPY_KEYSPACE.with(query);
+      try (InputStream in = node.stream(copy.path())) {
         for (int shard = first; shard < first + count; shard++) {
           CopyStream.Decoder parts = new CopyStream.Decoder(in);
           CopyStream.Head head = (CopyStream.Head) parts.next();

@@ -3,6 +3,7 @@ package dev.memdi.cli.migration;
 import dev.memdi.access.RuledCommand;
 import dev.memdi.access.UserRules;
 import dev.memdi.access.Verb;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.KeyspacesJson;
 import dev.memdi.admin.json.UsersJson;
 import dev.memdi.api.admin.AdminCommand.ChangeUser.Expected;
@@ -125,8 +126,8 @@ final class SettingsApplier {
 
   private void set(Live setting, KeyspacesJson.Entry keyspace) throws IOException {
     if (!setting.key().equals(SettingsPlan.QUOTA)) {
-      String target = "/cluster/settings/" + ClusterCommand.escape(setting.key());
-      var _ = node.send("PUT", target + ClusterCommand.query(Map.of()), setting.value());
+      var change = Endpoint.CHANGE_SETTING.at(ClusterCommand.escape(setting.key()));
+      var _ = node.send(change.with(ClusterCommand.query(Map.of())), setting.value());
       return;
     }
     long bytes = Long.parseLong(setting.value());
@@ -142,8 +143,7 @@ final class SettingsApplier {
     others
         .flatMap(it -> it.writesPerSecond())
         .ifPresent(it -> limits.put("writes-per-second", it.toString()));
-    String target = "%s/%s/quota".formatted(KeyspacesJson.ROUTE, plan.keyspace);
-    var _ = node.send("PUT", target + ClusterCommand.query(limits));
+    var _ = node.send(Endpoint.SET_QUOTA.at(plan.keyspace).with(ClusterCommand.query(limits)));
   }
 
   private void add(MovedUser user) throws IOException {

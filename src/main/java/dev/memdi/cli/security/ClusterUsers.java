@@ -1,6 +1,7 @@
 package dev.memdi.cli.security;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.UsersJson;
 import dev.memdi.admin.json.VerdictJson;
 import dev.memdi.api.admin.AdminCommand.ChangeUser;
@@ -15,12 +16,10 @@ import java.util.stream.Stream;
 
 /** The users of a cluster, as {@code memdi user} reaches them through a node. */
 public record ClusterUsers(NodeClient node) {
-  private static final String ROUTE = "/cluster/users";
-
   /** Whether a node answers that has such users. Another program or release may have the port. */
   static boolean areAt(NodesOption.Nodes nodes) {
     try {
-      return ClusterCommand.parse(nodes.client().send("GET", ROUTE)).has("open");
+      return ClusterCommand.parse(nodes.client().send(Endpoint.USERS)).has("open");
     } catch (NodeClient.RefusedException e) {
       return Stream.of("unauthenticated", "denied", "unavailable", "not-ready").anyMatch(e::is);
     } catch (IOException e) {
@@ -29,7 +28,7 @@ public record ClusterUsers(NodeClient node) {
   }
 
   public UsersJson list() throws IOException {
-    return node.get(ROUTE, UsersJson.class);
+    return node.get(Endpoint.USERS);
   }
 
   /** Returns the node's message. */
@@ -37,16 +36,16 @@ public record ClusterUsers(NodeClient node) {
       throws IOException {
     String body = new JsonMapper().writeValueAsString(Map.of("rules", rules));
     String query = "&expect=" + expected.name().toLowerCase(Locale.ROOT);
-    return message(node.send("POST", target(name) + query, body));
+    return message(node.send(target(Endpoint.CHANGE_USER, name).with(query), body));
   }
 
   /** Returns the node's message. */
   String remove(String name) throws IOException {
-    return message(node.send("DELETE", target(name)));
+    return message(node.send(target(Endpoint.REMOVE_USER, name)));
   }
 
-  private static String target(String name) {
-    return ROUTE + "/" + ClusterCommand.escape(name) + ClusterCommand.query(Map.of());
+  private static Endpoint<?> target(Endpoint<?> command, String name) {
+    return command.at(ClusterCommand.escape(name)).with(ClusterCommand.query(Map.of()));
   }
 
   private String message(String answer) throws IOException {

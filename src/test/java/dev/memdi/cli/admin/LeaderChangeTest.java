@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.memdi.admin.json.PlacementJson;
+import dev.memdi.admin.json.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -57,7 +57,8 @@ class LeaderChangeTest {
         {"shards":[{"shard":0,"keyspace":"carts","keys":%s,"bytes":%s},
                    {"shard":1024,"keyspace":"carts","keys":2,"bytes":4}]}
         """;
-    answer(PlacementJson.ROUTE, placement.formatted("null", "null"), placement.formatted(7, 13));
+    answer(
+        Endpoint.PLACEMENT.path(), placement.formatted("null", "null"), placement.formatted(7, 13));
 
     assertThat(run(new KeyspaceCommand.ListAll()).out()).containsPattern("carts .* 7 +13 B");
   }

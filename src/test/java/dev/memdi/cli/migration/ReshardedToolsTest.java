@@ -3,7 +3,7 @@ package dev.memdi.cli.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.memdi.admin.json.ReshardingsJson;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -127,8 +127,7 @@ class ReshardedToolsTest {
 
     run(new RestoreCommand(), "--create-keyspaces", file);
 
-    var restored =
-        node().get(ReshardingsJson.ROUTE, ReshardingsJson.class).named(name).orElseThrow();
+    var restored = node().get(Endpoint.RESHARDINGS).named(name).orElseThrow();
     node().send("DELETE", "/cluster/keyspaces/" + name);
     assertThat(restored.shards()).isEqualTo(2);
     assertThat(restored.auto()).isEqualTo(grows);

@@ -6,6 +6,7 @@ import dev.memdi.access.Prefixes;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.admin.json.AccessJson;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.api.Bytes;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
@@ -15,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** The route that lists a client's permissions, so that a program can hide what is not allowed. */
@@ -23,8 +23,7 @@ public final class AccessRoute {
   private AccessRoute() {}
 
   public static List<Route> routes() {
-    return List.of(
-        new Route(HttpMethods.GET, "/access/me", Need.USER, Set.of(), AccessRoute::permissions));
+    return List.of(new Route(Endpoint.ACCESS, Need.USER, Set.of(), AccessRoute::permissions));
   }
 
   private static CompletionStage<HttpResponse> permissions(RequestContext context) {

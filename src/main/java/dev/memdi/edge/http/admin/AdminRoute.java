@@ -1,6 +1,7 @@
 package dev.memdi.edge.http.admin;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.VerdictJson;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.edge.http.route.ProblemType;
@@ -15,8 +16,6 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.pekko.http.javadsl.model.HttpMethod;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Builds the two kinds of admin routes: queries and commands. Both take a {@code timeout}. */
@@ -24,15 +23,14 @@ final class AdminRoute {
   private AdminRoute() {}
 
   /** A GET route. It converts the result on the backend's executor, since it may be large. */
-  static <T> Route query(
-      String path,
+  static <T, R extends Record> Route query(
+      Endpoint<R> endpoint,
       Need need,
       Function<RequestContext, CompletionStage<T>> ask,
-      BiFunction<RequestContext, T, Record> toJson,
+      BiFunction<RequestContext, T, R> toJson,
       String... parameters) {
     return new Route(
-        HttpMethods.GET,
-        path,
+        endpoint,
         need,
         withTimeout(parameters),
         context ->
@@ -46,12 +44,11 @@ final class AdminRoute {
 
   /** A route for an operator's command. An invalid timeout is rejected before the command runs. */
   static Route command(
-      HttpMethod method,
-      String path,
+      Endpoint<VerdictJson> endpoint,
       Function<RequestContext, AdminCommand> command,
       String... parameters) {
     return new Route(
-        method, path, Need.OPERATE, withTimeout(parameters), context -> respond(context, command));
+        endpoint, Need.OPERATE, withTimeout(parameters), context -> respond(context, command));
   }
 
   static CompletionStage<HttpResponse> respond(

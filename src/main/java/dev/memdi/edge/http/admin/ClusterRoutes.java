@@ -2,11 +2,10 @@ package dev.memdi.edge.http.admin;
 
 import static dev.memdi.edge.http.admin.AdminRoute.command;
 import static dev.memdi.edge.http.admin.AdminRoute.query;
-import static org.apache.pekko.http.javadsl.model.HttpMethods.DELETE;
-import static org.apache.pekko.http.javadsl.model.HttpMethods.POST;
 
 import dev.memdi.access.Need;
 import dev.memdi.admin.json.CatalogJson;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.HealthJson;
 import dev.memdi.admin.json.LoadJson;
 import dev.memdi.admin.json.MovesJson;
@@ -48,68 +47,69 @@ public final class ClusterRoutes {
 
   private static Stream<Route> queries() {
     return Stream.of(
-        query("/status", Need.STATUS, ClusterRoutes::status, (_, status) -> status),
-        query("/cluster", Need.STATUS, context -> admin(context).cluster(), ClusterRoutes::cluster),
-        query("/cluster/health", Need.STATUS, ClusterRoutes::health, (_, health) -> health),
+        query(Endpoint.STATUS, Need.STATUS, ClusterRoutes::status, (_, status) -> status),
         query(
-            "/cluster/losses",
+            Endpoint.CLUSTER,
+            Need.STATUS,
+            context -> admin(context).cluster(),
+            ClusterRoutes::cluster),
+        query(Endpoint.HEALTH, Need.STATUS, ClusterRoutes::health, (_, health) -> health),
+        query(
+            Endpoint.LOSSES,
             Need.STATUS,
             context -> admin(context).losses(),
             (context, losses) -> StatusJson.Losses.of(losses, keyspaceOf(context))),
         query(
-            "/cluster/operations",
+            Endpoint.OPERATIONS,
             Need.OPERATE,
             context -> context.commands().operations(fromRevision(context)),
             (context, operations) -> OperationsJson.of(operations, fromRevision(context)),
             "from"),
         query(
-            PlacementJson.ROUTE,
+            Endpoint.PLACEMENT,
             Need.STATUS,
             context -> admin(context).placement(),
             (context, placement) -> PlacementJson.of(placement, keyspaceOf(context))),
         query(
-            "/cluster/shards",
+            Endpoint.SHARD_OF_KEY,
             Need.STATUS,
             ClusterRoutes::shardOfKey,
             (context, shard) -> StatusJson.Shard.of(shard, keyspaceOf(context)),
             "keyspace",
             "key"),
         query(
-            "/cluster/moves",
+            Endpoint.MOVES,
             Need.STATUS,
             context -> context.commands().moves(),
             (context, moves) -> MovesJson.of(moves, keyspaceOf(context))),
         query(
-            "/cluster/load",
+            Endpoint.LOAD,
             Need.STATUS,
             context -> admin(context).usage(),
             (_, nodes) -> LoadJson.of(nodes)),
         query(
-            "/cluster/catalog",
+            Endpoint.CATALOG,
             Need.STATUS,
             context -> admin(context).catalogState(),
             (_, state) -> catalog(state)));
   }
 
   private static Stream<Route> commands() {
-    String node = "/cluster/nodes/{name}";
+
     return Stream.of(
-        command(POST, "/cluster/shards/{n}/leader", ClusterRoutes::transferLeadership, "node"),
+        command(Endpoint.TRANSFER_LEADERSHIP, ClusterRoutes::transferLeadership, "node"),
         command(
-            POST,
-            "/cluster/primary",
+            Endpoint.CHANGE_PRIMARY,
             context -> new AdminCommand.ChangePrimary(node(context, "node", "that takes over")),
             "node"),
-        command(POST, "/cluster/moves", ClusterRoutes::move, "shard", "from", "to"),
+        command(Endpoint.MOVE_REPLICA, ClusterRoutes::move, "shard", "from", "to"),
         command(
-            DELETE,
-            "/cluster/moves/{n}",
-            context -> new AdminCommand.CancelMove(context.path().shard())),
-        command(DELETE, node, ClusterRoutes::remove, "gone"),
-        command(POST, node + "/stop", context -> new AdminCommand.StopNode(name(context))),
-        command(POST, node + "/drain", context -> new AdminCommand.DrainNode(name(context))),
-        command(DELETE, node + "/drain", context -> new AdminCommand.CancelDrain(name(context))),
-        command(POST, "/cluster/catalog/rebuild", _ -> new AdminCommand.RebuildCatalog()));
+            Endpoint.CANCEL_MOVE, context -> new AdminCommand.CancelMove(context.path().shard())),
+        command(Endpoint.REMOVE_NODE, ClusterRoutes::remove, "gone"),
+        command(Endpoint.STOP_NODE, context -> new AdminCommand.StopNode(name(context))),
+        command(Endpoint.DRAIN_NODE, context -> new AdminCommand.DrainNode(name(context))),
+        command(Endpoint.CANCEL_DRAIN, context -> new AdminCommand.CancelDrain(name(context))),
+        command(Endpoint.REBUILD_CATALOG, _ -> new AdminCommand.RebuildCatalog()));
   }
 
   private static Administration admin(RequestContext context) {

@@ -2,12 +2,11 @@ package dev.memdi.edge.http.admin;
 
 import static dev.memdi.edge.http.admin.AdminRoute.command;
 import static dev.memdi.edge.http.admin.AdminRoute.query;
-import static org.apache.pekko.http.javadsl.model.HttpMethods.DELETE;
-import static org.apache.pekko.http.javadsl.model.HttpMethods.PUT;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.Need;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.KeyspacesJson;
 import dev.memdi.admin.json.ReshardingsJson;
 import dev.memdi.api.Ack;
@@ -43,7 +42,6 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Routes that list, create, limit, reshard and drop keyspaces while the cluster runs. */
 public final class KeyspaceRoutes {
-  private static final String TEMPLATE = "/cluster/keyspaces/{name}";
   private static final String ENGINE = "engine";
   private static final String EVICTION = "eviction";
   private static final String REDELIVER = "redeliver";
@@ -83,44 +81,37 @@ public final class KeyspaceRoutes {
                 Stream.of("mode", ENGINE, EVICTION, REDELIVER, GROW, BYTES, KEYS, WRITES))
             .toArray(String[]::new);
     return List.of(
-        query(KeyspacesJson.ROUTE, Need.STATUS, KeyspaceRoutes::list, (_, list) -> list),
+        query(Endpoint.KEYSPACES, Need.STATUS, KeyspaceRoutes::list, (_, list) -> list),
         new Route(
-            PUT,
-            TEMPLATE,
+            Endpoint.CREATE_KEYSPACE,
             Need.OPERATE,
             AdminRoute.withTimeout(settings),
             KeyspaceRoutes::createAndSet),
-        command(PUT, TEMPLATE + "/engine", KeyspaceRoutes::changeEngine, ENGINE),
-        command(PUT, TEMPLATE + "/quota", KeyspaceRoutes::limit, BYTES, KEYS, WRITES),
+        command(Endpoint.CHANGE_ENGINE, KeyspaceRoutes::changeEngine, ENGINE),
+        command(Endpoint.SET_QUOTA, KeyspaceRoutes::limit, BYTES, KEYS, WRITES),
         command(
-            DELETE,
-            TEMPLATE + "/quota",
+            Endpoint.REMOVE_QUOTA,
             context -> new AdminCommand.LimitKeyspace(context.path().text(), Quota.NONE)),
-        command(
-            PUT,
-            TEMPLATE + "/freeze",
-            context -> new AdminCommand.FreezeKeyspace(context.path().text())),
-        command(
-            DELETE,
-            TEMPLATE + "/freeze",
-            context -> new AdminCommand.ThawKeyspace(context.path().text())),
+        command(Endpoint.FREEZE, context -> new AdminCommand.FreezeKeyspace(context.path().text())),
+        command(Endpoint.THAW, context -> new AdminCommand.ThawKeyspace(context.path().text())),
         query(
-            ReshardingsJson.ROUTE,
+            Endpoint.RESHARDINGS,
             Need.STATUS,
             context -> context.commands().reshardings(),
             (_, all) -> ReshardingsJson.of(all)),
         query(
-            TEMPLATE + "/resharding/plan",
+            Endpoint.PLAN_RESHARDING,
             Need.STATUS,
             context -> context.commands().planResharding(context.path().text(), target(context)),
             (_, verdict) -> AdminRoute.accepted(verdict),
             "shards"),
-        command(PUT, TEMPLATE + "/resharding", KeyspaceRoutes::reshard, "shards", POSTPONE),
+        command(Endpoint.RESHARD, KeyspaceRoutes::reshard, "shards", POSTPONE),
         command(
-            DELETE,
-            TEMPLATE + "/resharding",
+            Endpoint.CANCEL_RESHARDING,
             context -> new AdminCommand.CancelResharding(context.path().text())),
-        command(DELETE, TEMPLATE, context -> new AdminCommand.DropKeyspace(context.path().text())));
+        command(
+            Endpoint.DROP_KEYSPACE,
+            context -> new AdminCommand.DropKeyspace(context.path().text())));
   }
 
   private static CompletionStage<KeyspacesJson> list(RequestContext context) {

@@ -1,6 +1,7 @@
 package dev.memdi.edge.http.admin;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.HistoryJson;
 import dev.memdi.admin.json.LoadJson;
 import dev.memdi.api.NodeUsage;
@@ -62,7 +63,7 @@ public final class LoadHistory {
 
   public Route route() {
     return AdminRoute.query(
-        "/cluster/history",
+        Endpoint.HISTORY,
         Need.STATUS,
         _ -> CompletableFuture.completedFuture(this),
         (_, history) -> history.at(System.nanoTime()));

@@ -1,6 +1,7 @@
 package dev.memdi.edge.http.admin;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.StatusJson;
 import dev.memdi.edge.http.route.HttpBackend;
 import dev.memdi.edge.http.route.Problem;
@@ -55,13 +56,8 @@ public final class ProbeRoutes {
     Set<String> none = Set.of();
     return List.of(
         new Route(HttpMethods.GET, "/health", Need.NOTHING, none, this::ready),
-        new Route(HttpMethods.GET, "/health/live", Need.NOTHING, none, this::live),
-        new Route(
-            HttpMethods.GET,
-            "/health/ready",
-            Need.NOTHING,
-            Set.of("ignore", "timeout"),
-            this::ready),
+        new Route(Endpoint.LIVE, Need.NOTHING, none, this::live),
+        new Route(Endpoint.READY, Need.NOTHING, Set.of("ignore", "timeout"), this::ready),
         new Route(
             HttpMethods.GET,
             "/health/serving",

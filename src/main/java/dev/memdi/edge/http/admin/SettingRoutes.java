@@ -2,10 +2,9 @@ package dev.memdi.edge.http.admin;
 
 import static dev.memdi.edge.http.admin.AdminRoute.command;
 import static dev.memdi.edge.http.admin.AdminRoute.query;
-import static org.apache.pekko.http.javadsl.model.HttpMethods.DELETE;
-import static org.apache.pekko.http.javadsl.model.HttpMethods.PUT;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.SettingsJson;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.admin.AdminCommand;
@@ -21,7 +20,6 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Routes for the settings that are changed for the whole cluster while it runs. */
 public final class SettingRoutes {
-  private static final String TEMPLATE = "/cluster/settings/{key}";
   private static final int MAX_VALUE = 1024;
 
   private SettingRoutes() {}
@@ -29,12 +27,12 @@ public final class SettingRoutes {
   public static List<Route> routes() {
     return List.of(
         query(
-            "/cluster/settings",
+            Endpoint.SETTINGS,
             Need.STATUS,
             context -> context.commands().settings(),
             (_, settings) -> SettingsJson.of(settings)),
-        new Route(PUT, TEMPLATE, Need.OPERATE, Set.of("timeout"), SettingRoutes::put),
-        command(DELETE, TEMPLATE, context -> change(context, Optional.empty())));
+        new Route(Endpoint.CHANGE_SETTING, Need.OPERATE, Set.of("timeout"), SettingRoutes::put),
+        command(Endpoint.RESET_SETTING, context -> change(context, Optional.empty())));
   }
 
   private static CompletionStage<HttpResponse> put(RequestContext context) {

@@ -4,6 +4,7 @@ import dev.memdi.access.Access;
 import dev.memdi.access.Need;
 import dev.memdi.access.User;
 import dev.memdi.access.UserRules;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.UsersJson;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.admin.AdminCommand;
@@ -18,12 +19,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Routes that list and change the users of the cluster. */
 public final class UserRoutes {
-  private static final String TEMPLATE = "/cluster/users/{name}";
   private static final Set<String> TIMEOUT = Set.of("timeout");
   private static final int MAX_RULES = 1024;
 
@@ -31,14 +30,10 @@ public final class UserRoutes {
 
   public static List<Route> routes() {
     return List.of(
-        new Route(HttpMethods.GET, "/cluster/users", Need.MANAGE, Set.of(), UserRoutes::list),
+        new Route(Endpoint.USERS, Need.MANAGE, Set.of(), UserRoutes::list),
         new Route(
-            HttpMethods.POST,
-            TEMPLATE,
-            Need.MANAGE,
-            Set.of("timeout", "expect"),
-            UserRoutes::change),
-        new Route(HttpMethods.DELETE, TEMPLATE, Need.MANAGE, TIMEOUT, UserRoutes::remove));
+            Endpoint.CHANGE_USER, Need.MANAGE, Set.of("timeout", "expect"), UserRoutes::change),
+        new Route(Endpoint.REMOVE_USER, Need.MANAGE, TIMEOUT, UserRoutes::remove));
   }
 
   private static CompletionStage<HttpResponse> list(RequestContext context) {

@@ -1,6 +1,7 @@
 package dev.memdi.edge.http.data;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.feature.Feature;
@@ -19,7 +20,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
@@ -36,13 +36,13 @@ public final class ArchiveRoutes {
 
   public static List<Route> routes() {
     return List.of(
-        route("/cluster/archive/log", ArchiveRoutes::log),
-        route("/cluster/archive/point", ArchiveRoutes::point),
-        route("/cluster/archive/base", ArchiveRoutes::base));
+        route(Endpoint.ARCHIVE_LOG, ArchiveRoutes::log),
+        route(Endpoint.ARCHIVE_POINT, ArchiveRoutes::point),
+        route(Endpoint.ARCHIVE_BASE, ArchiveRoutes::base));
   }
 
-  private static Route route(String path, Route.Answer answer) {
-    return new Route(HttpMethods.POST, path, Need.OPERATE, Set.of("keyspace", "timeout"), answer);
+  private static Route route(Endpoint<?> endpoint, Route.Answer answer) {
+    return new Route(endpoint, Need.OPERATE, Set.of("keyspace", "timeout"), answer);
   }
 
   private static CompletionStage<HttpResponse> log(RequestContext context) {

@@ -1,6 +1,7 @@
 package dev.memdi.edge.http.data;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Revision;
@@ -25,7 +26,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.javadsl.Source;
 
@@ -33,8 +33,7 @@ import org.apache.pekko.stream.javadsl.Source;
 public final class BackupRoutes {
   private static final Route RAISE =
       new Route(
-          HttpMethods.POST,
-          "/revisions",
+          Endpoint.RAISE_REVISIONS,
           Need.WRITE,
           Set.of("keyspace", "above", "timeout"),
           BackupRoutes::raise);
@@ -45,15 +44,9 @@ public final class BackupRoutes {
 
   public static List<Route> routes() {
     return List.of(
+        new Route(Endpoint.COPY_SHARD, Need.OPERATE, Set.of("timeout"), BackupRoutes::copy),
         new Route(
-            HttpMethods.GET,
-            "/cluster/shards/{n}/copy",
-            Need.OPERATE,
-            Set.of("timeout"),
-            BackupRoutes::copy),
-        new Route(
-            HttpMethods.GET,
-            "/cluster/copy",
+            Endpoint.COPY_KEYSPACE,
             Need.OPERATE,
             Set.of("keyspace", "timeout"),
             BackupRoutes::copyAll),

@@ -1,6 +1,7 @@
 package dev.memdi.edge.http.data;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.ImportLimitsJson;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Database;
@@ -47,8 +48,7 @@ public final class ImportRoute {
   /** {@code GET /import}: the limits that an import checks before it changes anything. */
   public static Route limits() {
     return new Route(
-        HttpMethods.GET,
-        "/import",
+        Endpoint.IMPORT_LIMITS,
         Need.STATUS,
         Set.of(),
         context -> {

@@ -1,6 +1,7 @@
 package dev.memdi.edge.http.route;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.json.Endpoint;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -8,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpMethod;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
@@ -19,6 +21,15 @@ public record Route(
     HttpMethod method, String template, Need needs, Set<String> parameters, Answer answer) {
   public Route {
     parameters = Set.copyOf(parameters);
+  }
+
+  public Route(Endpoint<?> endpoint, Need needs, Set<String> parameters, Answer answer) {
+    this(
+        HttpMethods.lookup(endpoint.method()).orElseThrow(),
+        endpoint.path(),
+        needs,
+        parameters,
+        answer);
   }
 
   /** Answers a request. Problems are thrown as a {@link Rejection}, or fail the result with one. */
