@@ -6,9 +6,11 @@ import { DOCUMENT } from './document.js';
 import { byId, element, list, say } from './dom.js';
 import {
   INPUTS,
+  LABELS,
   WORDS,
   deleteAll,
   expire,
+  isSearchable,
   namedElement,
   readElements,
   readFieldTtls,
@@ -30,6 +32,10 @@ const ORDERS = {
   zset: ['Lowest first', 'Highest first'],
   stream: ['Oldest first', 'Newest first'],
 };
+
+for (const select of [byId('type'), byId('type-filter')]) {
+  select.append(...Object.entries(LABELS).map(([type, text]) => new Option(text, type)));
+}
 
 const card = byId('collection');
 const name = byId('element-name');
@@ -173,6 +179,7 @@ function show({ type, ttlMillis, count, elements, next, groups = [] }) {
   const size = type === DOCUMENT ? bytes(count) : counted(count, WORDS[type]).replace('entrys', 'entries');
   say(byId('collection-facts'), [typeLabel(type), size, lives].join(' · '));
   card.dataset.type = type;
+  byId('element-find').hidden = !isSearchable(type);
   order.hidden = !ORDERS[type];
   ORDERS[type]?.forEach((text, i) => say(order.options[i], text));
   order.selectedIndex = open.isReversed ? 1 : 0;

@@ -12,7 +12,12 @@ const READERS = { ...ordered.READERS, [DOCUMENT]: readDocument, [BLOOM]: readFil
 const WRITERS = { ...ordered.WRITERS, [DOCUMENT]: writeValue, [BLOOM]: addItem };
 const REMOVERS = { ...ordered.REMOVERS, [DOCUMENT]: removeValue };
 
-export const typeLabel = (type) => ({ [DOCUMENT]: 'JSON', [BLOOM]: 'Bloom filter' })[type] ?? type;
+/** The names of the types that Redis has in modules. The page lists the other types itself. */
+export const LABELS = { [DOCUMENT]: 'JSON', [BLOOM]: 'Bloom filter' };
+
+export const typeLabel = (type) => LABELS[type] ?? type;
+
+export const isSearchable = (type) => type !== BLOOM;
 
 export const WORDS = { hash: 'field', set: 'member', list: 'element', zset: 'member', stream: 'entry', [DOCUMENT]: 'value', [BLOOM]: 'item' };
 
