@@ -10,8 +10,8 @@ public interface RdbListener {
     return true;
   }
 
-  /** If not, documents and filters are {@linkplain #unsupported unsupported}, as in memdi 0.3. */
-  default boolean wantsModules() {
+  /** If not, its keys are {@linkplain #unsupported unsupported}, as in releases without it. */
+  default boolean wants(ModuleType type) {
     return true;
   }
 

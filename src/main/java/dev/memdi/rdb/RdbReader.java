@@ -1,6 +1,8 @@
 package dev.memdi.rdb;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.feature.Feature;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -91,10 +93,18 @@ public final class RdbReader {
     return footer.getChar() <= HIGHEST_PAYLOAD_VERSION && footer.getLong() == actual.getValue();
   }
 
-  /** Whether a payload of {@code DUMP} may hold the value of a module, by its first byte. */
-  public static boolean mayBeOfModule(Bytes payload) {
+  /** The feature that nodes need to restore a payload of {@code DUMP}, by its first bytes. */
+  public static Feature featureOf(Bytes payload) {
     int code = payload.isEmpty() ? Codes.END : payload.at(0) & 0xff;
-    return code == Codes.MODULE || code == Codes.KEY_METADATA_OR_SLOT_IMPORT;
+    if (code != Codes.MODULE && code != Codes.KEY_METADATA_OR_SLOT_IMPORT) {
+      return Feature.DUMPS;
+    }
+    boolean hasId =
+        code == Codes.MODULE
+            && payload.length() >= 2 + Long.BYTES
+            && (payload.at(1) & 0xff) == Codes.LENGTH_64;
+    ModuleType type = hasId ? ModuleType.of(ByteBuffer.wrap(payload.array()).getLong(2)) : null;
+    return Feature.of(type == null ? CollectionType.JSON : type.collection);
   }
 
   /** Reads a payload of {@code DUMP}, as a key of that database with that deadline. */
@@ -244,8 +254,8 @@ public final class RdbReader {
 
   private void moduleValue(Bytes name, RdbListener receiver) throws IOException {
     long id = in.number();
-    ModuleType known = receiver.wantsModules() ? ModuleType.of(id) : null;
-    if (known == null) {
+    ModuleType known = ModuleType.of(id);
+    if (known == null || !receiver.wants(known)) {
       String type = ModuleType.nameOf(id);
       RdbException why = lacks("the type '%s' of a module".formatted(type));
       skipModuleData();

@@ -12,6 +12,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.command.OwnRefusals;
+import dev.memdi.command.types.DataTypes;
 import dev.memdi.store.history.Causes;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.ElementReader;
@@ -153,7 +154,7 @@ final class CollectionExecutor {
    * corrupt a document or lose items of a filter. A retried batch has the same bytes, and passes.
    */
   private static boolean overwritesChange(Target target, ElementEdit.Restore restore) {
-    return (target.type == CollectionType.JSON || target.type == CollectionType.BLOOM)
+    return DataTypes.of(target.type).elementsDependOnEachOther()
         && !restore.first()
         && restore.elements().stream()
             .anyMatch(it -> {

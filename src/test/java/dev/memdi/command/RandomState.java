@@ -153,6 +153,11 @@ public final class RandomState {
     }
   }
 
+  /** Creates a small value of that type. */
+  public static void create(RawRespClient client, CollectionType type, String key) {
+    var _ = client.pipeline(new RandomState(client, 1, 16).creation(type, key));
+  }
+
   private List<List<String>> creation(CollectionType type, String key) {
     return switch (type) {
       case HASH ->

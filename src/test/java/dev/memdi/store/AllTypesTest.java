@@ -20,8 +20,8 @@ import dev.memdi.api.Step;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.command.PieceConverter;
 import dev.memdi.command.RandomCalls;
-import dev.memdi.command.dump.DumpCommands;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.types.DataTypes;
 import dev.memdi.rdb.Piece;
 import dev.memdi.rdb.ValueWriter;
 import dev.memdi.table.MemoryTable;
@@ -96,7 +96,7 @@ class AllTypesTest {
       var arguments = Stream.of(line.split(" ")).map(Bytes::utf8).toList();
       var _ = shard.apply((Operation.Write) DataCommands.operation(arguments, 0, 0, 0));
     }
-    PieceConverter converter = DumpCommands.converter(type, 0);
+    PieceConverter converter = DataTypes.of(type).converter(0);
     List<Piece> pieces = new ArrayList<>();
     for (Result.Entry entry : collections(shard, 1, 0)) {
       CollectionPart part = CollectionPart.of(entry.value());

@@ -1,13 +1,15 @@
 package dev.memdi.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.memdi.api.CollectionType;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.TerminalText;
+import dev.memdi.command.DataType;
+import dev.memdi.command.types.DataTypes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
 
@@ -26,8 +28,9 @@ record CollectionListing(KeyCommand command, NodeClient node, String key, String
 
   /** Passes on at most {@code limit} elements. Returns whether the limit has left some out. */
   boolean list(String type, long limit, Printer printer) throws IOException {
-    if (type.equals(CollectionType.BLOOM.text())) { // a filter does not store its items
-      String answer = command.call(node, Map.of("read", read), List.of("BF.INFO", key));
+    Optional<String> info = DataTypes.named(type).flatMap(DataType::infoCommand);
+    if (info.isPresent()) {
+      String answer = command.call(node, Map.of("read", read), List.of(info.get(), key));
       Stream<JsonNode> fields = ClusterCommand.parse(answer).path("reply").valueStream();
       printer.print(
           answer, fields.map(it -> it.path(0).asText() + ": " + it.path(1).asText("none")));

@@ -2,12 +2,14 @@ package dev.memdi.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.api.ByteSize;
+import dev.memdi.api.CollectionType;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.TerminalText;
 import dev.memdi.cli.terminal.TextTable;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -19,10 +21,18 @@ import picocli.CommandLine.Parameters;
 
 /** The commands that list or count keys by their prefix or a pattern. */
 final class ListingCommands {
-  private static final String TYPE =
-      "Only keys of this type: string, hash, set, list, zset, stream, ReJSON-RL or MBbloom--.";
+  private static final String TYPE = "Only keys of this type: ${COMPLETION-CANDIDATES}.";
 
   private ListingCommands() {}
+
+  static final class TypeNames implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return Stream.concat(
+              Stream.of("string"), Stream.of(CollectionType.values()).map(CollectionType::text))
+          .iterator();
+    }
+  }
 
   @Command(
       name = "scan",
@@ -37,7 +47,11 @@ final class ListingCommands {
         description = "How many keys to list (default: ${DEFAULT-VALUE}).")
     private int limit = 100;
 
-    @Option(names = "--type", paramLabel = "TYPE", description = TYPE)
+    @Option(
+        names = "--type",
+        paramLabel = "TYPE",
+        description = TYPE,
+        completionCandidates = TypeNames.class)
     private String type = "";
 
     @Override
@@ -81,7 +95,11 @@ final class ListingCommands {
         description = "* stands for any text, and ? for one letter (default: *).")
     private String pattern = "*";
 
-    @Option(names = "--type", paramLabel = "TYPE", description = TYPE)
+    @Option(
+        names = "--type",
+        paramLabel = "TYPE",
+        description = TYPE,
+        completionCandidates = TypeNames.class)
     private String type = "";
 
     @Override
@@ -144,7 +162,11 @@ final class ListingCommands {
         description = "How many keys to list (default: ${DEFAULT-VALUE}).")
     private int limit = 20;
 
-    @Option(names = "--type", paramLabel = "TYPE", description = TYPE)
+    @Option(
+        names = "--type",
+        paramLabel = "TYPE",
+        description = TYPE,
+        completionCandidates = TypeNames.class)
     private String type = "";
 
     @Override

@@ -7,8 +7,8 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.command.PieceConverter;
-import dev.memdi.command.dump.DumpCommands;
 import dev.memdi.command.registry.ScriptCommand;
+import dev.memdi.command.types.DataTypes;
 import dev.memdi.rdb.Piece;
 import dev.memdi.rdb.RdbKey;
 import dev.memdi.rdb.RdbListener;
@@ -54,7 +54,7 @@ final class CopyTranslator {
       out.endOfKey();
     } else {
       key = entry.key();
-      collection = begins ? DumpCommands.converter(part.type(), millis) : collection;
+      collection = begins ? DataTypes.of(part.type()).converter(millis) : collection;
       write(Objects.requireNonNull(collection).add(part.part(), part.elements()));
     }
     return begins;

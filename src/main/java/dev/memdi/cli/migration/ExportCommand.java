@@ -2,13 +2,13 @@ package dev.memdi.cli.migration;
 
 import dev.memdi.api.ByteSize;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.CollectionType;
 import dev.memdi.api.Keyspace;
 import dev.memdi.cli.client.ClusterCa;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.command.types.DataTypes;
 import dev.memdi.config.DurableFile;
 import dev.memdi.rdb.RdbWriter;
 import dev.memdi.recovery.backup.BackupWriter;
@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -65,7 +66,7 @@ public final class ExportCommand implements Callable<Integer> {
 
   @Option(
       names = UnsupportedKeys.OPTION,
-      description = "Leave out Bloom filters, which Redis cannot read.")
+      description = "Leave out the keys of types that Redis cannot read.")
   private boolean skipUnsupported;
 
   @Parameters(paramLabel = "FILE", description = "The RDB file. It appears when it is complete.")
@@ -121,16 +122,20 @@ public final class ExportCommand implements Callable<Integer> {
       throws IOException {
     keys = 0;
     Set<Bytes> indexes = new TreeSet<>();
-    UnsupportedKeys filters = new UnsupportedKeys(skipUnsupported, progress);
+    Set<String> types = new TreeSet<>();
+    UnsupportedKeys unsupported = new UnsupportedKeys(skipUnsupported, progress);
     isReading = false;
     try (RdbWriter out = new RdbWriter(partial, valkey)) {
       CopyTranslator translator = new CopyTranslator(out);
       isReading = true;
       source.read((_, millis, entry, part) -> {
         isReading = false;
-        if (part != null && part.type() == CollectionType.BLOOM) {
+        Optional<String> type =
+            part == null ? Optional.empty() : DataTypes.of(part.type()).unexportableName();
+        if (part != null && type.isPresent()) {
           if (part.first()) {
-            filters.add(ImportProblems.key(entry.key()));
+            types.add(type.get());
+            unsupported.add(ImportProblems.key(entry.key()));
           }
         } else if (StoredIndex.isKey(entry.key().bytes())) {
           indexes.add(StoredIndex.nameOf(entry.key().bytes()));
@@ -141,7 +146,7 @@ public final class ExportCommand implements Callable<Integer> {
       });
       isReading = false;
       translator.endKey();
-      filters.report("Redis cannot read memdi's Bloom filters");
+      unsupported.report("Redis cannot read memdi's " + String.join(" and ", types));
       if (!indexes.isEmpty()) {
         progress.print(
             "memdi: warning: the file lacks these search indexes, so create them in Redis: "

@@ -95,7 +95,7 @@ public final class BloomCommands {
                 "Tests whether items were probably added"),
             read("bf.card", 2, BloomCommands::count, "Counts the items of a Bloom filter").fast(),
             read("bf.info", -2, new Info(), "Returns details of a Bloom filter").fast())
-        .map(row -> row.since(Feature.DOCUMENTS))
+        .map(row -> row.since(Feature.of(CollectionType.BLOOM)))
         .toList();
   }
 

@@ -15,7 +15,7 @@ import dev.memdi.rdb.Piece;
 import java.util.List;
 
 /** Converts a filter for {@code DUMP} and back: the name and the value of each element in turn. */
-public final class BloomConverter implements PieceConverter {
+final class BloomConverter implements PieceConverter {
 
   @Override
   public List<Piece> add(int part, List<Element> elements) {

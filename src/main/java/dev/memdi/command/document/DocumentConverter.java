@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Converts a document to its text. It holds all nodes, since only the index tells their order. */
-public final class DocumentConverter implements PieceConverter {
+final class DocumentConverter implements PieceConverter {
   private final List<Element> nodes = new ArrayList<>();
 
   @Override

@@ -10,16 +10,9 @@ import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
-import dev.memdi.command.PieceConverter;
-import dev.memdi.command.bloom.BloomConverter;
-import dev.memdi.command.document.DocumentConverter;
-import dev.memdi.command.hash.HashConverter;
 import dev.memdi.command.key.Ttl;
 import dev.memdi.command.key.TtlUnit;
-import dev.memdi.command.list.ListView;
-import dev.memdi.command.set.SetTypeCommands;
-import dev.memdi.command.sortedset.SortedSetView;
-import dev.memdi.command.stream.StreamConverter;
+import dev.memdi.command.types.DataTypes;
 import dev.memdi.rdb.Piece;
 import dev.memdi.rdb.RdbReader;
 import dev.memdi.rdb.ValueWriter;
@@ -62,20 +55,7 @@ public final class DumpCommands {
       return;
     }
     long now = in.epochMillis() - keys.shardTimeAt(in.epochMillis()) + keys.shardTime();
-    converter(type, now).read(keys, key, keys.collection(key, type), visitor);
-  }
-
-  /** A converter for one collection, whose fields' TTLs count from the Unix time {@code now}. */
-  public static PieceConverter converter(CollectionType type, long now) {
-    return switch (type) {
-      case LIST -> ListView::pieces;
-      case SET -> SetTypeCommands::pieces;
-      case SORTED_SET -> SortedSetView::pieces;
-      case HASH -> new HashConverter(now);
-      case STREAM -> new StreamConverter();
-      case JSON -> new DocumentConverter();
-      case BLOOM -> new BloomConverter();
-    };
+    DataTypes.of(type).converter(now).read(keys, key, keys.collection(key, type), visitor);
   }
 
   private record Restore() implements DataCommand.Action {
@@ -86,7 +66,7 @@ public final class DumpCommands {
 
     @Override
     public Feature featureOf(List<Bytes> arguments) {
-      return RdbReader.mayBeOfModule(arguments.get(3)) ? Feature.DOCUMENTS : Feature.DUMPS;
+      return RdbReader.featureOf(arguments.get(3));
     }
   }
 

@@ -14,6 +14,8 @@ import dev.memdi.command.sortedset.Scored;
 import dev.memdi.command.sortedset.ScoredList;
 import dev.memdi.command.sortedset.SortedSetView;
 import dev.memdi.command.stream.StreamPieces;
+import dev.memdi.command.types.DataTypes;
+import dev.memdi.rdb.ModuleType;
 import dev.memdi.rdb.Piece;
 import dev.memdi.rdb.RdbException;
 import dev.memdi.rdb.RdbKey;
@@ -62,8 +64,8 @@ final class RestoredValue implements RdbListener {
 
   /** Earlier releases have refused such payloads, so the replay of their logs must too. */
   @Override
-  public boolean wantsModules() {
-    return Feature.DOCUMENTS.isIn(in.context().level());
+  public boolean wants(ModuleType type) {
+    return Feature.of(type.collection).isIn(in.context().level());
   }
 
   @Override
@@ -98,7 +100,7 @@ final class RestoredValue implements RdbListener {
       case Piece.Fields(var fields) -> add(fields);
       case Piece.ModuleValue(var type, var bytes) -> {
         keys.hold(1, bytes.length());
-        DumpCommands.converter(type.collection, 0).restore(keys, key, as(type.collection), bytes);
+        DataTypes.of(type.collection).converter(0).restore(keys, key, as(type.collection), bytes);
       }
       default -> {
         stream = stream == null ? new StreamPieces(keys, key, as(CollectionType.STREAM)) : stream;

@@ -15,8 +15,6 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.bitmap.BitmapCommands;
-import dev.memdi.command.bloom.BloomCommands;
-import dev.memdi.command.document.DocumentCommands;
 import dev.memdi.command.dump.DumpCommands;
 import dev.memdi.command.geo.GeoCommands;
 import dev.memdi.command.hash.FieldTtlCommands;
@@ -38,6 +36,7 @@ import dev.memdi.command.stream.StreamPieces;
 import dev.memdi.command.string.NumberCommands;
 import dev.memdi.command.string.StringCommands;
 import dev.memdi.command.string.SubsequenceCommand;
+import dev.memdi.command.types.DataTypes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,7 +45,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** All commands on keys. A new group of commands needs a line here. */
+/** All commands on keys. A new group needs a line here, unless it is the module of a type. */
 public final class DataCommands {
   /**
    * Commands of one type.
@@ -85,8 +84,7 @@ public final class DataCommands {
     add("memdi", "stream", List.of(StreamPieces.row()));
     add("sorted-set", "sortedset", SortedSetCommands.rows());
     add("geo", "geo", GeoCommands.rows());
-    add("json", "json", DocumentCommands.rows());
-    add("bf", "bloom", BloomCommands.rows());
+    DataTypes.modules().forEach(it -> add(it.group(), it.category(), it.commands()));
     add("generic", "keyspace", ScanCommands.keyRows());
     add("server", "keyspace", ScanCommands.serverRows());
     add("hash", "hash", ScanCommands.hashRows());

@@ -89,11 +89,11 @@ public final class BackupReader {
       throw new DamagedException(name, "cut short before its first record");
     }
     int number = ((version[0] & 0xFF) << 8) | (version[1] & 0xFF);
-    if (number < PartCodec.OLDEST || number > PartCodec.WITH_DOCUMENTS) {
+    if (number < PartCodec.OLDEST || number > PartCodec.NEWEST) {
       throw new DamagedException(
           name,
           "a backup of format version %d; this memdi reads versions %d to %d: use a newer one"
-              .formatted(number, PartCodec.OLDEST, PartCodec.WITH_DOCUMENTS));
+              .formatted(number, PartCodec.OLDEST, PartCodec.NEWEST));
     }
   }
 

@@ -3,6 +3,7 @@ package dev.memdi.recovery.backup;
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Encodes and decodes the records of a backup. The package page has the format. */
 final class PartCodec {
@@ -34,8 +36,12 @@ final class PartCodec {
   /** The format of a backup that has lists, sorted sets, streams or TTLs of fields. */
   static final int WITH_PARTS = 5;
 
-  /** The format of a backup that has JSON documents, Bloom filters or search indexes. */
+  /** The format of a backup that has search indexes, or a type of the same feature level. */
   static final int WITH_DOCUMENTS = 6;
+
+  /** The newest format that can be read. */
+  static final int NEWEST =
+      Stream.of(CollectionType.values()).mapToInt(PartCodec::versionOf).max().orElseThrow();
 
   /** The oldest format that can be read. Its backups have a single keyspace. */
   static final int OLDEST = 1;
@@ -58,10 +64,15 @@ final class PartCodec {
 
   /** The oldest format that holds these elements. */
   static int versionOf(CollectionPart part) {
-    if (Feature.of(part.type()) == Feature.DOCUMENTS) {
-      return WITH_DOCUMENTS;
-    }
-    return part.needsCommands() ? WITH_PARTS : WITH_COLLECTIONS;
+    return Math.max(versionOf(part.type()), part.needsCommands() ? WITH_PARTS : WITH_COLLECTIONS);
+  }
+
+  /**
+   * Each later feature level has a format of its own, so that earlier releases refuse its types.
+   */
+  private static int versionOf(CollectionType type) {
+    int later = Feature.of(type).level() - Feature.DOCUMENTS.level();
+    return later < 0 ? WITH_COLLECTIONS : WITH_DOCUMENTS + later;
   }
 
   /** Encodes a part as a record with the given number. */

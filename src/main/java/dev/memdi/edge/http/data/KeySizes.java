@@ -2,13 +2,14 @@ package dev.memdi.edge.http.data;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.CollectionType;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
+import dev.memdi.command.DataType;
+import dev.memdi.command.types.DataTypes;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
@@ -31,21 +32,6 @@ import java.util.concurrent.ConcurrentHashMap;
 final class KeySizes {
   /** The reads that are in flight, so that other requests get their turn. */
   private static final int AT_ONCE = 100;
-
-  private static final Map<String, String> COUNTERS =
-      Map.of(
-          "hash",
-          "HLEN",
-          "set",
-          "SCARD",
-          "list",
-          "LLEN",
-          "zset",
-          "ZCARD",
-          "stream",
-          "XLEN",
-          CollectionType.BLOOM.text(),
-          "BF.CARD");
 
   private final RequestContext context;
   private final boolean countsElements;
@@ -84,9 +70,7 @@ final class KeySizes {
     List<KeyPage.Row> wanted =
         selects()
             ? rows
-            : rows.stream()
-                .filter(row -> countsElements && COUNTERS.containsKey(row.type().utf8()))
-                .toList();
+            : rows.stream().filter(row -> countsElements && counterOf(row).isPresent()).toList();
     CompletionStage<Void> done = CompletableFuture.completedFuture(null);
     for (int from = 0; from < wanted.size(); from += AT_ONCE) {
       List<KeyPage.Row> some = wanted.subList(from, Math.min(wanted.size(), from + AT_ONCE));
@@ -94,6 +78,10 @@ final class KeySizes {
     }
     return done.thenApplyAsync(
         _ -> selects() ? largestOf(rows) : rows, context.backend().executor());
+  }
+
+  private static Optional<String> counterOf(KeyPage.Row row) {
+    return DataTypes.named(row.type().utf8()).flatMap(DataType::countCommand);
   }
 
   private CompletionStage<Void> measureAtOnce(List<KeyPage.Row> rows) {
@@ -105,7 +93,7 @@ final class KeySizes {
       List<Bytes> arguments =
           selects()
               ? List.of(Bytes.utf8("MEMORY"), Bytes.utf8("USAGE"), name)
-              : List.of(Bytes.utf8(COUNTERS.getOrDefault(row.type().utf8(), "")), name);
+              : List.of(Bytes.utf8(counterOf(row).orElseThrow()), name);
       CompletableFuture<?> read =
           CommandRoute.run(context, sending, arguments, Condition.ALWAYS)
               .thenAccept(done -> keep(key, done))

@@ -1,5 +1,7 @@
 package dev.memdi.edge.resp.command.server;
 
+import dev.memdi.command.DataType;
+import dev.memdi.command.types.DataTypes;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -12,29 +14,26 @@ import java.util.stream.Stream;
  * Commands that are built into memdi, and that Redis has as a module. Clients look for the module's
  * name and version before they use its commands.
  */
-enum BuiltInModule {
-  JSON("ReJSON", 20600, Category.JSON),
-  BLOOM("bf", 20600, Category.BLOOM),
-  SEARCH("search", 21005, Category.SEARCH);
+record BuiltInModule(String title, int version, Category category) {
+  private static final List<BuiltInModule> ALL =
+      Stream.concat(
+              DataTypes.modules().stream().map(BuiltInModule::of),
+              Stream.of(new BuiltInModule("search", 21005, Category.SEARCH)))
+          .toList();
 
-  private final String title;
-  private final int version;
-  private final Category category;
-
-  BuiltInModule(String title, int version, Category category) {
-    this.title = title;
-    this.version = version;
-    this.category = category;
+  private static BuiltInModule of(DataType.RedisModule module) {
+    return new BuiltInModule(
+        module.name(), module.version(), Category.named(module.category()).orElseThrow());
   }
 
   /** The modules, as {@code MODULE LIST} and {@code HELLO} return them. */
   static Reply list() {
-    return Reply.array(Stream.of(values()).map(BuiltInModule::describe).toList());
+    return Reply.array(ALL.stream().map(BuiltInModule::describe).toList());
   }
 
   /** The values of the lines in {@code INFO}. */
   static List<String> info() {
-    return Stream.of(values())
+    return ALL.stream()
         .map(it ->
             "name=%s,ver=%s,api=1,filters=0,usedby=[],using=[],options=[]"
                 .formatted(it.title, it.version))
@@ -43,7 +42,7 @@ enum BuiltInModule {
 
   /** Whether the module with that name has the command. */
   static boolean provides(String name, Command command) {
-    return Stream.of(values())
+    return ALL.stream()
         .anyMatch(it -> it.title.equalsIgnoreCase(name) && command.isIn(it.category));
   }
 
