@@ -245,11 +245,6 @@ public final class DirectReads {
       this.served = served;
     }
 
-    /** The last index that its table has. */
-    public long appliedIndex() {
-      return view.appliedIndex();
-    }
-
     /** The answer, or null if the read must go to the actors. */
     public @Nullable Outcome read(Operation.Read read) {
       if (linearizable != null && linearizable.mustWait(read)) {

@@ -141,7 +141,7 @@ public final class ShardRouter extends NodeRouter {
     } else if (ScriptKills.isKill(operation)) {
       kills.kill(submission.whenDone());
     } else if (DoubleRead.takes(operation, shards())) {
-      readAcrossShards(submission);
+      new DoubleRead(coordinators, reads, submission).start();
     } else {
       coordinators.submit(withAck(submission));
     }
@@ -171,20 +171,6 @@ public final class ShardRouter extends NodeRouter {
       new OutcomeCollector(operation, parts, answerBytes, submission.whenDone())
           .start((part, whenPartDone) ->
               send(part.shard(), submission.part(part.operation(), whenPartDone)));
-    }
-  }
-
-  private void readAcrossShards(Submission submission) {
-    Request request = submission.request();
-    Outcome direct =
-        request.consistency() == Consistency.LINEARIZABLE
-                && request.operation() instanceof Operation.ReadEach(List<Operation.Read> each)
-            ? new DirectMultiRead(reads).read(each, coordinators)
-            : null;
-    if (direct == null) {
-      new DoubleRead(coordinators, reads, submission).start();
-    } else {
-      submission.complete(direct);
     }
   }
 
