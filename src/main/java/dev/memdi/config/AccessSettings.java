@@ -29,7 +29,8 @@ public record AccessSettings(
         reader.text("memdi.access.file"),
         reader.flag("memdi.access.create-admin"),
         reader.text(
-            "memdi.access.anonymous", Range.matching(ROLE, "must be the name of a role, or none")),
+            "memdi.access.anonymous",
+            SettingRange.matching(ROLE, "must be the name of a role, or none")),
         reader.flag("memdi.access.required"),
         reader.flag("memdi.access.audit-writes"));
   }

@@ -29,8 +29,8 @@ public record ClusterSettings(
     List<String> autoShards) {
   private static final Set<String> EVERYWHERE = Set.of("0.0.0.0", "::", "[::]");
 
-  private static final Range<String> NAME =
-      Range.matching(
+  private static final SettingRange<String> NAME =
+      SettingRange.matching(
           Pattern.compile("[A-Za-z0-9._-]{0,63}"),
           "must have at most 63 letters, digits, dots, hyphens and underscores");
   private static final String NO_HOST =
@@ -122,20 +122,20 @@ public record ClusterSettings(
   static ClusterSettings read(ConfigReader reader, KeyspaceEntries.All keyspaces) {
     return new ClusterSettings(
         reader.text("memdi.cluster.host"),
-        reader.integer("memdi.cluster.port", Range.PORT),
+        reader.integer("memdi.cluster.port", SettingRange.PORT),
         reader.addresses("memdi.cluster.seeds"),
-        reader.integer("memdi.cluster.expect", Range.COUNT),
-        reader.integer("memdi.cluster.replicas", Range.COUNT),
+        reader.integer("memdi.cluster.expect", SettingRange.COUNT),
+        reader.integer("memdi.cluster.replicas", SettingRange.COUNT),
         keyspaces.inOrder(),
         keyspaces.leaderless(),
-        reader.duration("memdi.cluster.rebalance-after", Range.POSITIVE),
+        reader.duration("memdi.cluster.rebalance-after", SettingRange.POSITIVE),
         reader.choice("memdi.cluster.leaders", Leaders.class),
         new Link(
             reader.flag("memdi.cluster.link.enabled"),
-            reader.integer("memdi.cluster.link.port", Range.PORT),
+            reader.integer("memdi.cluster.link.port", SettingRange.PORT),
             reader.bytes(
                 "memdi.cluster.link.pending-bytes",
-                Range.from(1L << 20, 1L << 30, "1MiB to 1GiB"))),
+                SettingRange.from(1L << 20, 1L << 30, "1MiB to 1GiB"))),
         Discovery.read(reader),
         keyspaces.autoShards());
   }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * Reads settings by their full names, and records those names as the known keys. If a value is
  * invalid, it records the problem and returns a placeholder, so that one run finds all problems. A
- * value outside its {@link Range} is recorded as a problem, and returned as it is.
+ * value outside its {@link SettingRange} is recorded as a problem, and returned as it is.
  */
 final class ConfigReader {
   private final Config config;
@@ -67,11 +67,11 @@ final class ConfigReader {
     return read(key, "a string", "", config::getString);
   }
 
-  String text(String key, Range<String> range) {
+  String text(String key, SettingRange<String> range) {
     return within(key, text(key), range);
   }
 
-  List<String> texts(String key, Range<List<String>> range) {
+  List<String> texts(String key, SettingRange<List<String>> range) {
     return within(key, read(key, "a list of strings", List.of(), config::getStringList), range);
   }
 
@@ -91,7 +91,7 @@ final class ConfigReader {
                 : Optional.of(config.getBoolean(path)));
   }
 
-  int integer(String key, Range<Long> range) {
+  int integer(String key, SettingRange<Long> range) {
     return Math.toIntExact(within(key, whole(key, Integer.MIN_VALUE, Integer.MAX_VALUE), range));
   }
 
@@ -102,16 +102,16 @@ final class ConfigReader {
             whole(key, "a whole number or auto", Integer.MIN_VALUE, Integer.MAX_VALUE));
   }
 
-  long count(String key, Range<Long> range) {
+  long count(String key, SettingRange<Long> range) {
     return within(key, whole(key, Long.MIN_VALUE, Long.MAX_VALUE), range);
   }
 
-  double fraction(String key, Range<Double> range) {
+  double fraction(String key, SettingRange<Double> range) {
     return within(key, read(key, "a number", 0.0, config::getDouble), range);
   }
 
   /** Empty for {@code auto}. */
-  Optional<Duration> durationOrAuto(String key, Range<Duration> range) {
+  Optional<Duration> durationOrAuto(String key, SettingRange<Duration> range) {
     return isAuto(key)
         ? Optional.empty()
         : Optional.of(within(key, duration(key, "auto or a duration, such as 0s or 10s"), range));
@@ -121,7 +121,7 @@ final class ConfigReader {
     return duration(key, "a duration, such as 75ms or 2s");
   }
 
-  Duration duration(String key, Range<Duration> range) {
+  Duration duration(String key, SettingRange<Duration> range) {
     return within(key, duration(key), range);
   }
 
@@ -141,7 +141,7 @@ final class ConfigReader {
     return read(key, "a size, such as 128KiB", 0L, path -> Sizes.read(config, path));
   }
 
-  long bytes(String key, Range<Long> range) {
+  long bytes(String key, SettingRange<Long> range) {
     return within(key, bytes(key), range);
   }
 
@@ -178,7 +178,7 @@ final class ConfigReader {
         path -> Math.toIntExact(Sizes.read(config, path)));
   }
 
-  int arrayBytes(String key, Range<Long> range) {
+  int arrayBytes(String key, SettingRange<Long> range) {
     return Math.toIntExact(within(key, (long) arrayBytes(key), range));
   }
 
@@ -239,7 +239,7 @@ final class ConfigReader {
         });
   }
 
-  private <T> T within(String key, T value, Range<T> range) {
+  private <T> T within(String key, T value, SettingRange<T> range) {
     problems.expect(range.contains().test(value), key, value, range.rule());
     return value;
   }

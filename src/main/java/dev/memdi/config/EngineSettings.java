@@ -26,7 +26,7 @@ public record EngineSettings(
 
   static EngineSettings read(ConfigReader reader, KeyspaceEntries.All keyspaces) {
     return new EngineSettings(
-        reader.bytes("memdi.engine.memory", Range.atLeast(8L << 20, "8MiB")),
+        reader.bytes("memdi.engine.memory", SettingRange.atLeast(8L << 20, "8MiB")),
         reader.bytesOrShare("memdi.engine.disk-reserve", "the disk"),
         keyspaces.engines());
   }

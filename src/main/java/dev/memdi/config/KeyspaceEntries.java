@@ -216,7 +216,7 @@ final class KeyspaceEntries {
     Siblings siblings = siblings(at);
     int copies =
         reader.has(at + "copies")
-            ? reader.integer(at + "copies", Range.COUNT)
+            ? reader.integer(at + "copies", SettingRange.COUNT)
             : LeaderlessKeyspace.EVERYWHERE;
     if (copies != LeaderlessKeyspace.EVERYWHERE && kept != Durability.MEMORY) {
       copiedOnDisk.add(at);

@@ -82,14 +82,16 @@ public record Limits(
             : reader.bytesOrShare(COMMAND_MEMORY, "the heap").of(usable);
     boolean valueIsAuto = reader.isAuto(VALUE);
     boolean messageIsAuto = reader.isAuto(MESSAGE);
-    Range<Long> values = Range.from(1L, (long) MAX_VALUE_BYTES, "1 byte to 512MiB");
-    Range<Long> messages = new Range<>(bytes -> bytes <= MAX_MESSAGE, "must be at most 1GiB");
+    SettingRange<Long> values = SettingRange.from(1L, (long) MAX_VALUE_BYTES, "1 byte to 512MiB");
+    SettingRange<Long> messages =
+        new SettingRange<>(bytes -> bytes <= MAX_MESSAGE, "must be at most 1GiB");
     return new Limits(
-            reader.arrayBytes("memdi.limits.key", Range.from(1L, 64L << 10, "1 byte to 64KiB")),
+            reader.arrayBytes(
+                "memdi.limits.key", SettingRange.from(1L, 64L << 10, "1 byte to 64KiB")),
             valueIsAuto ? 0 : reader.arrayBytes(VALUE, values),
-            reader.integer("memdi.limits.batch-operations", Range.COUNT),
-            reader.integer("memdi.limits.scan", Range.COUNT),
-            reader.bytes("memdi.limits.session-pending-bytes", Range.SIZE),
+            reader.integer("memdi.limits.batch-operations", SettingRange.COUNT),
+            reader.integer("memdi.limits.scan", SettingRange.COUNT),
+            reader.bytes("memdi.limits.session-pending-bytes", SettingRange.SIZE),
             memory,
             messageIsAuto ? 0 : reader.bytes(MESSAGE, messages),
             commandMemory,
@@ -222,6 +224,6 @@ public record Limits(
         "memdi.limits.session-pending-bytes",
         VALUE);
     problems.expect(commandMemory >= MIB, COMMAND_MEMORY, commandMemory, "must be at least 1MiB");
-    problems.expect(memory >= 1, "memdi.limits.memory", memory, Range.SIZE.rule());
+    problems.expect(memory >= 1, "memdi.limits.memory", memory, SettingRange.SIZE.rule());
   }
 }

@@ -33,10 +33,10 @@ public record NodeSettings(
   static final Pattern EVENTS = Pattern.compile("[KEAg$lshzxetdnm]*");
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:@\\[\\]-]{1,255}");
   private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9._-]{0,63}");
-  private static final Range<String> HOST =
-      new Range<>(host -> !host.isBlank(), "must be the address to listen on");
-  private static final Range<Duration> SECONDS =
-      new Range<>(
+  private static final SettingRange<String> HOST =
+      new SettingRange<>(host -> !host.isBlank(), "must be the address to listen on");
+  private static final SettingRange<Duration> SECONDS =
+      new SettingRange<>(
           time -> !time.isNegative() && time.toNanosPart() == 0,
           "must be whole seconds, such as 300s, or 0 for none");
 
@@ -76,8 +76,8 @@ public record NodeSettings(
    */
   public record Http(boolean enabled, String host, int port, List<String> allowedHosts) {
     private static final Pattern HOST_NAME = Pattern.compile("[^\\s/:@\\[\\]]+");
-    private static final Range<List<String>> HOST_NAMES =
-        new Range<>(
+    private static final SettingRange<List<String>> HOST_NAMES =
+        new SettingRange<>(
             names -> names.stream().allMatch(HOST_NAME.asMatchPredicate()),
             "must be a list of host names, without scheme and port, as in [ \"kv.example.com\" ]");
 
@@ -167,8 +167,8 @@ public record NodeSettings(
       List<String> names)
       implements OptionalPort {
     private static final Pattern MASTER_NAME = Pattern.compile("[A-Za-z0-9._:-]{1,255}");
-    private static final Range<List<String>> NAMES =
-        new Range<>(
+    private static final SettingRange<List<String>> NAMES =
+        new SettingRange<>(
             names ->
                 !names.isEmpty()
                     && names.stream().filter(MASTER_NAME.asMatchPredicate()).distinct().count()
@@ -198,7 +198,7 @@ public record NodeSettings(
         name.isEmpty() ? new Address(cluster.host(), cluster.port()).toString() : name,
         reader.text(
             "memdi.node.zone",
-            Range.matching(ZONE, "must be at most 63 letters, digits and . _ -")),
+            SettingRange.matching(ZONE, "must be at most 63 letters, digits and . _ -")),
         reader.flag("memdi.node.holds-data"),
         new Storage(
             reader.text("memdi.node.data"),
@@ -208,58 +208,59 @@ public record NodeSettings(
         new Http(
             reader.flag("memdi.node.http.enabled"),
             reader.text("memdi.node.http.host", HOST),
-            reader.integer("memdi.node.http.port", Range.PORT),
+            reader.integer("memdi.node.http.port", SettingRange.PORT),
             reader.texts("memdi.node.http.allowed-hosts", Http.HOST_NAMES)),
         new Resp(
             reader.flag("memdi.node.resp.enabled"),
             reader.text("memdi.node.resp.host", HOST),
-            reader.integer("memdi.node.resp.port", Range.PORT),
+            reader.integer("memdi.node.resp.port", SettingRange.PORT),
             reader.text("memdi.node.resp.keyspace"),
             advertised(reader, "memdi.node.resp.advertise"),
             reader.flag("memdi.node.resp.redirect"),
             reader.flag(Resp.CLUSTER_COMMANDS),
             reader.flagOrAuto("memdi.node.resp.ordered-writes"),
-            reader.integer("memdi.node.resp.max-clients", Range.COUNT),
+            reader.integer("memdi.node.resp.max-clients", SettingRange.COUNT),
             reader.bytes("memdi.node.resp.in-flight-bytes"),
-            reader.duration("memdi.node.resp.slow-reader", Range.UP_TO_A_DAY),
+            reader.duration("memdi.node.resp.slow-reader", SettingRange.UP_TO_A_DAY),
             reader.duration(Resp.IDLE_TIMEOUT, SECONDS),
             reader.duration(Resp.TCP_KEEPALIVE, SECONDS),
             reader.text(
                 "memdi.node.resp.notify-keyspace-events",
-                Range.matching(EVENTS, "must consist of the letters KEA g$lshzxetd n m"))),
+                SettingRange.matching(EVENTS, "must consist of the letters KEA g$lshzxetd n m"))),
         new Sentinel(
             reader.flag("memdi.node.sentinel.enabled"),
             reader.text("memdi.node.sentinel.host", HOST),
-            reader.integer("memdi.node.sentinel.port", Range.PORT),
+            reader.integer("memdi.node.sentinel.port", SettingRange.PORT),
             advertised(reader, "memdi.node.sentinel.advertise"),
             reader.flag("memdi.node.sentinel.sign-in"),
             reader.texts("memdi.node.sentinel.names", Sentinel.NAMES)),
         new RespReplica(
             reader.flag("memdi.node.resp-replica.enabled"),
             reader.text("memdi.node.resp-replica.host", HOST),
-            reader.integer("memdi.node.resp-replica.port", Range.PORT),
+            reader.integer("memdi.node.resp-replica.port", SettingRange.PORT),
             advertised(reader, "memdi.node.resp-replica.advertise")),
         new Grpc(
             reader.flag("memdi.node.grpc.enabled"),
             reader.text("memdi.node.grpc.host", HOST),
-            reader.integer("memdi.node.grpc.port", Range.PORT),
-            reader.integer("memdi.node.grpc.max-clients", Range.COUNT),
-            reader.integer("memdi.node.grpc.max-calls", Range.COUNT)),
+            reader.integer("memdi.node.grpc.port", SettingRange.PORT),
+            reader.integer("memdi.node.grpc.max-clients", SettingRange.COUNT),
+            reader.integer("memdi.node.grpc.max-calls", SettingRange.COUNT)),
         reader
             .bytesOrShare("memdi.node.client-memory", "the heap")
             .of(Runtime.getRuntime().maxMemory()),
         reader
             .durationOrAuto(
                 "memdi.node.warm-up",
-                Range.from(Duration.ZERO, Duration.ofMinutes(1), "0 to 60 seconds"))
+                SettingRange.from(Duration.ZERO, Duration.ofMinutes(1), "0 to 60 seconds"))
             .orElse(Duration.ZERO),
         reader.flag("memdi.node.enabled"),
-        reader.duration("memdi.node.drain-on-stop", Range.ZERO_OR_POSITIVE));
+        reader.duration("memdi.node.drain-on-stop", SettingRange.ZERO_OR_POSITIVE));
   }
 
   private static Optional<String> advertised(ConfigReader reader, String key) {
-    Range<String> range =
-        new Range<>(a -> a.isEmpty() || Address.parse(a).isPresent(), "must be host:port or empty");
+    SettingRange<String> range =
+        new SettingRange<>(
+            a -> a.isEmpty() || Address.parse(a).isPresent(), "must be host:port or empty");
     return Optional.of(reader.text(key, range)).filter(a -> !a.isEmpty());
   }
 

@@ -31,8 +31,8 @@ public record PlacementConfig(
         reader.flag("memdi.placement.balance"),
         reader.duration("memdi.placement.replace-in-memory-after"),
         reader.duration("memdi.placement.replace-on-disk-after"),
-        reader.bytes("memdi.placement.rate", Range.atLeast(1L << 20, "1MiB (a second)")),
-        reader.duration(INTERVAL, Range.from(MIN_INTERVAL, MAX_INTERVAL, "1s to 10s")),
+        reader.bytes("memdi.placement.rate", SettingRange.atLeast(1L << 20, "1MiB (a second)")),
+        reader.duration(INTERVAL, SettingRange.from(MIN_INTERVAL, MAX_INTERVAL, "1s to 10s")),
         ReshardingSettings.read(reader));
   }
 

@@ -82,30 +82,30 @@ public record RaftSettings(
     Duration linger = reader.duration(LINGER);
     Duration byEarlierName = reader.duration(EARLIER_LINGER);
     return new RaftSettings(
-        reader.duration("memdi.raft.beat-interval", Range.POSITIVE),
+        reader.duration("memdi.raft.beat-interval", SettingRange.POSITIVE),
         reader.duration("memdi.raft.lease"),
         new SuspectAfter(
             reader.duration("memdi.raft.suspect-after.min"),
             reader.duration("memdi.raft.suspect-after.max")),
-        reader.duration("memdi.raft.canvass-retry", Range.POSITIVE),
+        reader.duration("memdi.raft.canvass-retry", SettingRange.POSITIVE),
         reader.fraction(
             "memdi.raft.clock-drift",
-            new Range<>(n -> n >= 0 && n <= 0.2, "must be from 0 to 0.2")),
+            new SettingRange<>(n -> n >= 0 && n <= 0.2, "must be from 0 to 0.2")),
         reader.flag("memdi.raft.lease-reads"),
-        reader.duration("memdi.raft.defer-for", Range.ZERO_OR_POSITIVE),
+        reader.duration("memdi.raft.defer-for", SettingRange.ZERO_OR_POSITIVE),
         reader.isSet(LINGER) ? linger : byEarlierName,
-        reader.arrayBytes("memdi.raft.batch-bytes", Range.SIZE),
+        reader.arrayBytes("memdi.raft.batch-bytes", SettingRange.SIZE),
         reader.arrayBytes("memdi.raft.window-bytes"),
         reader.bytes("memdi.raft.pending-bytes"),
         new Snapshot(
-            reader.bytes("memdi.raft.snapshot.log-bytes", Range.SIZE),
-            reader.bytes("memdi.raft.snapshot.memory-log-bytes", Range.SIZE),
-            reader.count("memdi.raft.snapshot.log-entries", Range.COUNT),
-            reader.arrayBytes("memdi.raft.snapshot.chunk-bytes", Range.SIZE)),
+            reader.bytes("memdi.raft.snapshot.log-bytes", SettingRange.SIZE),
+            reader.bytes("memdi.raft.snapshot.memory-log-bytes", SettingRange.SIZE),
+            reader.count("memdi.raft.snapshot.log-entries", SettingRange.COUNT),
+            reader.arrayBytes("memdi.raft.snapshot.chunk-bytes", SettingRange.SIZE)),
         new Flush(
-            reader.duration("memdi.raft.flush.after", Range.POSITIVE),
+            reader.duration("memdi.raft.flush.after", SettingRange.POSITIVE),
             reader.bytes("memdi.raft.flush.bytes")),
-        reader.count("memdi.raft.caught-up-entries", Range.NOT_NEGATIVE));
+        reader.count("memdi.raft.caught-up-entries", SettingRange.NOT_NEGATIVE));
   }
 
   void check(Problems problems, Limits limits) {

@@ -10,8 +10,9 @@ import java.time.Duration;
  */
 public record ReshardingSettings(Duration growAfter, Duration dropAfter) {
   static ReshardingSettings read(ConfigReader reader) {
-    Range<Duration> range =
-        Range.atLeast(Duration.ofSeconds(1), "1s; a number without a unit is in milliseconds");
+    SettingRange<Duration> range =
+        SettingRange.atLeast(
+            Duration.ofSeconds(1), "1s; a number without a unit is in milliseconds");
     return new ReshardingSettings(
         reader.duration("memdi.resharding.grow-after", range),
         reader.duration("memdi.resharding.drop-after", range));

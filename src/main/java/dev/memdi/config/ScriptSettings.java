@@ -4,6 +4,6 @@ package dev.memdi.config;
 public record ScriptSettings(long maxSteps) {
   static ScriptSettings read(ConfigReader reader) {
     return new ScriptSettings(
-        reader.count("memdi.scripts.max-steps", Range.from(1L, 1L << 60, "1 to 2^60")));
+        reader.count("memdi.scripts.max-steps", SettingRange.from(1L, 1L << 60, "1 to 2^60")));
   }
 }

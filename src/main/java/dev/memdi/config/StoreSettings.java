@@ -18,8 +18,8 @@ public record StoreSettings(
 
   static StoreSettings read(ConfigReader reader, KeyspaceEntries.All keyspaces) {
     return new StoreSettings(
-        reader.bytes("memdi.store.history-bytes", Range.NOT_NEGATIVE),
-        reader.integer("memdi.store.loop-work", Range.COUNT),
+        reader.bytes("memdi.store.history-bytes", SettingRange.NOT_NEGATIVE),
+        reader.integer("memdi.store.loop-work", SettingRange.COUNT),
         keyspaces.evictions(),
         keyspaces.redelivering());
   }

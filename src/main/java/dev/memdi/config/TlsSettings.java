@@ -51,7 +51,7 @@ public record TlsSettings(
         reader.text("memdi.tls.ca-file"),
         reader.text("memdi.tls.server-cert-file"),
         reader.text("memdi.tls.server-key-file"),
-        reader.duration("memdi.tls.reload-every", Range.UP_TO_A_DAY),
+        reader.duration("memdi.tls.reload-every", SettingRange.UP_TO_A_DAY),
         reader.choice("memdi.tls.clients", Clients.class),
         reader.choice("memdi.tls.client-certificates", ClientCertificates.class),
         reader.text("memdi.tls.node-name").toLowerCase(Locale.ROOT));

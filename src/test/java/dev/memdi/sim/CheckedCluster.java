@@ -34,11 +34,11 @@ final class CheckedCluster implements AutoCloseable {
   private static final Key FOREIGN = Key.utf8("foreign");
 
   final World world;
-  final Directories directories;
+  final SimDirectories directories;
   final Cluster cluster;
   private final Watchers watchers;
 
-  CheckedCluster(long seed, Directories directories) {
+  CheckedCluster(long seed, SimDirectories directories) {
     this.world = new World(seed, RunTrace.ofHash());
     this.directories = directories;
     this.watchers = new Watchers(world, new Coverage(), SCENARIO.bug().lossRules());
@@ -52,7 +52,7 @@ final class CheckedCluster implements AutoCloseable {
   }
 
   /** Adds a machine with that directory and the name of that node. */
-  SimNode machineFor(String node, Directories.Image directory) {
+  SimNode machineFor(String node, SimDirectories.Image directory) {
     SimNode spare = cluster.addMachine("spare");
     directories.options(spare.name()).node = node;
     directories.restore(spare, directory);
@@ -148,7 +148,7 @@ final class CheckedCluster implements AutoCloseable {
   }
 
   /** The process ends by itself, and its directory is as it was. */
-  void isRefused(SimNode machine, String reason, Directories.Image directory) {
+  void isRefused(SimNode machine, String reason, SimDirectories.Image directory) {
     await(machine + " ends", () -> !machine.alive());
     assertThat(directories.refusal(machine).orElse("")).contains(reason);
     assertThat(directories.copy(machine).equals(directory))

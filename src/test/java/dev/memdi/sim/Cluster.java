@@ -109,7 +109,7 @@ final class Cluster {
   private final boolean hasCatalog;
   private final SimLinks links;
   private final ObservedResponses responses;
-  private final Optional<Directories> directories;
+  private final Optional<SimDirectories> directories;
   private final TreeMap<NodeId, SimNode> machines = new TreeMap<>();
   private final TreeMap<String, Boolean> withoutData = new TreeMap<>(); // and whether others know
   private final TreeMap<NodeId, Integer> levels = new TreeMap<>();
@@ -153,9 +153,9 @@ final class Cluster {
       Watchers watchers,
       boolean hasCatalog,
       Config others,
-      Optional<Directories> directories) {
+      Optional<SimDirectories> directories) {
     this.directories = directories;
-    this.incarnations = directories.map(Directories::firstIncarnation).orElse(0L);
+    this.incarnations = directories.map(SimDirectories::firstIncarnation).orElse(0L);
     this.world = world;
     this.scenario = scenario;
     // leaders gather only with a catalog, and then in half of the seeds
@@ -281,7 +281,7 @@ final class Cluster {
   }
 
   /** Several faults may want to start a machine that is down. */
-  private boolean claim(Directories all, SimNode machine) {
+  private boolean claim(SimDirectories all, SimNode machine) {
     return !machine.alive() && all.claim(machine, settings.cluster().keyspaces().layout());
   }
 

@@ -17,7 +17,7 @@ import java.util.List;
 final class MixedUpDisks {
   private final World world;
   private final Cluster cluster;
-  private final Directories directories;
+  private final SimDirectories directories;
   private final Coverage coverage;
   private final List<SimNode> nodes;
   private final SimNode spare;
@@ -25,7 +25,11 @@ final class MixedUpDisks {
   private boolean isMistaken;
 
   MixedUpDisks(
-      World world, Cluster cluster, Directories directories, Coverage coverage, Duration trouble) {
+      World world,
+      Cluster cluster,
+      SimDirectories directories,
+      Coverage coverage,
+      Duration trouble) {
     this.world = world;
     this.cluster = cluster;
     this.directories = directories;
@@ -42,7 +46,7 @@ final class MixedUpDisks {
 
   void play() {
     SimNode node = nodes.get(world.random().nextInt(nodes.size()));
-    Directories.Image copy = directories.copy(node);
+    SimDirectories.Image copy = directories.copy(node);
     Identity copied = directories.identity(node);
     later(() -> whenOutdated(node, copy, copied));
   }
@@ -51,7 +55,7 @@ final class MixedUpDisks {
     world.schedule(Duration.ofMillis(100 + world.random().nextInt(2_500)), step);
   }
 
-  private void whenOutdated(SimNode node, Directories.Image copy, Identity copied) {
+  private void whenOutdated(SimNode node, SimDirectories.Image copy, Identity copied) {
     if (world.nanos() >= until) {
       return;
     }
@@ -76,9 +80,9 @@ final class MixedUpDisks {
                 && known.version().compareTo(copied.version()) > 0);
   }
 
-  private void replace(SimNode node, Directories.Image wrong, String fault) {
+  private void replace(SimNode node, SimDirectories.Image wrong, String fault) {
     end(node);
-    Directories.Image right = directories.copy(node);
+    SimDirectories.Image right = directories.copy(node);
     directories.restore(node, wrong);
     cluster.start(node);
     later(() -> {
@@ -90,7 +94,7 @@ final class MixedUpDisks {
     });
   }
 
-  private void duplicate(SimNode node, Directories.Image copy) {
+  private void duplicate(SimNode node, SimDirectories.Image copy) {
     directories.options(spare.name()).node = node.name();
     directories.restore(spare, copy);
     cluster.start(spare);

@@ -71,7 +71,7 @@ final class Simulation implements AutoCloseable {
   private final HistoryRecorder recorder;
   private final Nemesis nemesis;
   private final Nemesis links;
-  private final Optional<Directories> directories;
+  private final Optional<SimDirectories> directories;
   private final DiskNemesis disks;
   private final Optional<RandomReshardings> resharder;
   private Optional<FieldWriters> fieldWriters = Optional.empty();
@@ -99,7 +99,7 @@ final class Simulation implements AutoCloseable {
         scenario,
         RunTrace.ofHash(),
         ConfigFactory.empty(),
-        Optional.of(new Directories(rules, 0)),
+        Optional.of(new SimDirectories(rules, 0)),
         false);
   }
 
@@ -115,7 +115,7 @@ final class Simulation implements AutoCloseable {
       Scenario scenario,
       RunTrace trace,
       Config settings,
-      Optional<Directories> directories,
+      Optional<SimDirectories> directories,
       boolean reshards) {
     this.directories = directories;
     this.scenario = scenario;

@@ -83,7 +83,7 @@ class WrongDirectoriesTest {
   }
 
   private static void run(long seed, AdmissionRules rules, Consumer<CheckedCluster> course) {
-    try (CheckedCluster cluster = new CheckedCluster(seed, new Directories(rules, 0))) {
+    try (CheckedCluster cluster = new CheckedCluster(seed, new SimDirectories(rules, 0))) {
       cluster.awaitWell();
       course.accept(cluster);
     }
@@ -139,7 +139,7 @@ class WrongDirectoriesTest {
     if (!thirdKnows) {
       it.n(3).kill();
     }
-    Directories.Image snapshot = it.directories.copy(it.n(2));
+    SimDirectories.Image snapshot = it.directories.copy(it.n(2));
     it.write(it.n(1), "earlier");
     it.world.run(Duration.ofSeconds(5));
     if (thirdKnows) {
@@ -162,7 +162,7 @@ class WrongDirectoriesTest {
     it.reads(it.n(3), "acknowledged");
     it.isRefused(it.n(2), "older copy", snapshot);
 
-    it.directories.restore(it.n(2), Directories.Image.EMPTY); // as the message advises
+    it.directories.restore(it.n(2), SimDirectories.Image.EMPTY); // as the message advises
     it.start(it.n(2));
     it.awaitWell();
     it.reads(it.n(2), "acknowledged");
@@ -184,7 +184,7 @@ class WrongDirectoriesTest {
   private static void copyBesideOriginal(CheckedCluster it) {
     it.write(it.n(1), "earlier");
     it.world.run(Duration.ofSeconds(5));
-    Directories.Image copy = it.directories.copy(it.n(2));
+    SimDirectories.Image copy = it.directories.copy(it.n(2));
     SimNode spare = it.machineFor("n2", copy);
     it.start(spare);
     it.world.run(Duration.ofSeconds(4));
@@ -246,8 +246,8 @@ class WrongDirectoriesTest {
           it.n(2).kill();
           // A last handshake between the two would show a new process that its directory is in use.
           it.world.run(Duration.ofMillis(50));
-          Directories.Image first = it.directories.copy(it.n(1));
-          Directories.Image second = it.directories.copy(it.n(2));
+          SimDirectories.Image first = it.directories.copy(it.n(1));
+          SimDirectories.Image second = it.directories.copy(it.n(2));
           it.directories.restore(it.n(1), second);
           it.directories.restore(it.n(2), first);
           it.start(it.n(1), it.n(2));
@@ -267,7 +267,7 @@ class WrongDirectoriesTest {
   @MethodSource("seeds")
   @Tag("long")
   void foreignDirectoryIsRefusedAlsoIfItStartsFirst(long seed) {
-    Directories.Image foreign = foreign(seed);
+    SimDirectories.Image foreign = foreign(seed);
     run(
         seed,
         AdmissionRules.SOUND,
@@ -275,7 +275,7 @@ class WrongDirectoriesTest {
           foreignBesideOthers(it, foreign);
           it.n(1).kill();
           it.n(3).kill();
-          it.directories.restore(it.n(1), Directories.Image.EMPTY);
+          it.directories.restore(it.n(1), SimDirectories.Image.EMPTY);
           it.start(it.n(2));
           it.world.run(Duration.ofSeconds(1));
           it.start(it.n(1), it.n(3)); // one directory of each cluster, and an empty one
@@ -283,7 +283,7 @@ class WrongDirectoriesTest {
           assertThat(it.directories.identity(it.n(1)).cluster()).as("nobody prevails").isEmpty();
           it.lacksForeignKey(it.n(3));
           it.n(2).kill();
-          it.directories.restore(it.n(2), Directories.Image.EMPTY);
+          it.directories.restore(it.n(2), SimDirectories.Image.EMPTY);
           it.start(it.n(2));
           it.await("empty disks take the ID of the last one", it::haveOneId);
           assertThat(it.directories.refusal(it.n(3))).isEmpty();
@@ -293,7 +293,7 @@ class WrongDirectoriesTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("fixedSeeds")
   void foreignDirectoryThatTakesPartIsNoticed(long seed) {
-    Directories.Image foreign = foreign(seed);
+    SimDirectories.Image foreign = foreign(seed);
     isNoticed(
         seed,
         ACCEPTS_FOREIGN,
@@ -302,9 +302,9 @@ class WrongDirectoriesTest {
   }
 
   /** The directory of n2 in another cluster. */
-  private static Directories.Image foreign(long seed) {
+  private static SimDirectories.Image foreign(long seed) {
     try (CheckedCluster other =
-        new CheckedCluster(seed + 1, new Directories(AdmissionRules.SOUND, 1_000))) {
+        new CheckedCluster(seed + 1, new SimDirectories(AdmissionRules.SOUND, 1_000))) {
       other.awaitWell();
       other.writeForeignKey(other.n(2));
       other.n(2).kill();
@@ -312,7 +312,7 @@ class WrongDirectoriesTest {
     }
   }
 
-  private static void foreignBesideOthers(CheckedCluster it, Directories.Image foreign) {
+  private static void foreignBesideOthers(CheckedCluster it, SimDirectories.Image foreign) {
     it.write(it.n(1), "acknowledged");
     it.n(2).kill();
     it.directories.restore(it.n(2), foreign);
@@ -333,7 +333,7 @@ class WrongDirectoriesTest {
         it -> {
           it.write(it.n(1), "in all snapshots");
           List<SimNode> nodes = List.copyOf(it.world.nodes());
-          List<Directories.Image> snapshots =
+          List<SimDirectories.Image> snapshots =
               nodes.stream()
                   .map(node -> {
                     it.write(node, "in all snapshots");
@@ -358,12 +358,12 @@ class WrongDirectoriesTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void clusterGetsItsIdInARollingUpgrade(long seed) {
-    Directories directories = new Directories(AdmissionRules.SOUND, 0);
+    SimDirectories directories = new SimDirectories(AdmissionRules.SOUND, 0);
     Stream.of("n1", "n2", "n3").forEach(name -> directories.options(name).isEarlierRelease = true);
     try (CheckedCluster it = new CheckedCluster(seed, directories)) {
       it.awaitLeaderless();
       it.write(it.n(1), "before");
-      Directories.Image before = directories.copy(it.n(1));
+      SimDirectories.Image before = directories.copy(it.n(1));
       for (SimNode node : List.of(it.n(1), it.n(2), it.n(3))) {
         node.kill();
         directories.options(node.name()).isEarlierRelease = false;

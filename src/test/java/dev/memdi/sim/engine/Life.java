@@ -24,7 +24,7 @@ final class Life {
   private boolean ended;
 
   private @Nullable ActorSystem<?> system;
-  private @Nullable Endpoint endpoint;
+  private @Nullable SimEndpoint endpoint;
 
   Life(SimNode node, int number) {
     this.node = node;
@@ -97,10 +97,10 @@ final class Life {
 
   /** Called when remoting starts, in the middle of the actor system's own start. */
   void attach(ExtendedActorSystem classic) {
-    endpoint = new Endpoint(classic, node.world().network().wire());
+    endpoint = new SimEndpoint(classic, node.world().network().wire());
   }
 
-  Endpoint endpoint() {
+  SimEndpoint endpoint() {
     if (endpoint == null) {
       throw new IllegalStateException(node.name() + " has no remoting yet");
     }

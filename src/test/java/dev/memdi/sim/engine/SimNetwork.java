@@ -159,7 +159,7 @@ public final class SimNetwork {
     }
     SimLink link = links.between(from.node(), target);
     try {
-      Endpoint endpoint = from.endpoint();
+      SimEndpoint endpoint = from.endpoint();
       packet = new SimPacket(this, link, endpoint.seal(message), to, endpoint.pathOf(sender));
     } catch (RuntimeException e) {
       // Pekko logs it and drops the message. Here it is a bug of the program under test.

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A life's side of the network: packs what it sends, unpacks what it is sent, and finds the actors
  * meant. A path with a uid means one incarnation of an actor, and no successor at the same path.
  */
-final class Endpoint {
+final class SimEndpoint {
   private static final int CACHED_RECIPIENTS = 4096;
 
   private final ExtendedActorSystem system;
@@ -27,7 +27,7 @@ final class Endpoint {
   private final Map<ActorPath, InternalActorRef> recipients = new IdentityHashMap<>();
   private @Nullable Serialization serialization;
 
-  Endpoint(ExtendedActorSystem system, SimWire wire) {
+  SimEndpoint(ExtendedActorSystem system, SimWire wire) {
     this.system = system;
     this.wire = wire;
     this.frameSize =

@@ -40,7 +40,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * can copy a directory and put it into any machine. The small files are on a disk of their own,
  * since their writers wait for it.
  */
-final class Directories {
+final class SimDirectories {
   private static final Path DATA = Path.of("/data");
 
   /** A copy of a directory, by the names of its files. */
@@ -79,7 +79,7 @@ final class Directories {
   /**
    * @param firstIncarnation differs between clusters whose directories meet
    */
-  Directories(AdmissionRules rules, long firstIncarnation) {
+  SimDirectories(AdmissionRules rules, long firstIncarnation) {
     this.rules = rules;
     this.firstIncarnation = firstIncarnation;
   }
