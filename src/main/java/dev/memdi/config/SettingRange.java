@@ -9,33 +9,6 @@ import java.util.regex.Pattern;
  *
  * @param rule the problem that is reported for any other value
  */
-<<<<<<< Updated upstream
-record Range<T>(Predicate<T> contains, String rule) {
-  static final Range<Long> COUNT = atLeast(1L, "1");
-  static final Range<Long> SIZE = atLeast(1L, "1 byte");
-  static final Range<Long> NOT_NEGATIVE = new Range<>(n -> n >= 0, "must not be negative");
-  static final Range<Long> PORT =
-      new Range<>(n -> n >= 0 && n <= 65535, "must be a port from 0 (any free one) to 65535");
-  static final Range<Duration> POSITIVE = new Range<>(Duration::isPositive, "must be positive");
-  static final Range<Duration> ZERO_OR_POSITIVE =
-      new Range<>(time -> !time.isNegative(), NOT_NEGATIVE.rule);
-  static final Range<Duration> UP_TO_A_DAY =
-      new Range<>(
-          time -> time.isPositive() && time.compareTo(Duration.ofDays(1)) <= 0,
-          "must be positive and at most a day");
-
-  static <T extends Comparable<T>> Range<T> atLeast(T min, String inWords) {
-    return new Range<>(value -> value.compareTo(min) >= 0, "must be at least " + inWords);
-  }
-
-  static <T extends Comparable<T>> Range<T> from(T min, T max, String inWords) {
-    return new Range<>(
-        value -> value.compareTo(min) >= 0 && value.compareTo(max) <= 0, "must be from " + inWords);
-  }
-
-  static Range<String> matching(Pattern pattern, String rule) {
-    return new Range<>(pattern.asMatchPredicate(), rule);
-=======
 record SettingRange<T>(Predicate<T> contains, String rule) {
   static final SettingRange<Long> COUNT = atLeast(1L, "1");
   static final SettingRange<Long> SIZE = atLeast(1L, "1 byte");
@@ -64,6 +37,5 @@ record SettingRange<T>(Predicate<T> contains, String rule) {
 
   static SettingRange<String> matching(Pattern pattern, String rule) {
     return new SettingRange<>(pattern.asMatchPredicate(), rule);
->>>>>>> Stashed changes
   }
 }
