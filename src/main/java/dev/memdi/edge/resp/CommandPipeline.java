@@ -227,7 +227,7 @@ final class CommandPipeline {
       client
           .stats()
           .recordCommand(found.isEmpty() ? ClientStats.NO_COMMAND : found.get().name(), now);
-      if (subscribed && !replies.defersMessages() && found.filter(this::runsScript).isPresent()) {
+      if (subscribed && found.filter(this::runsScript).isPresent()) {
         replies.deferMessages();
       }
       Plan plan = pops.begin(CommandDispatcher.plan(found, request, client, backend));
@@ -249,7 +249,7 @@ final class CommandPipeline {
           if (batched) {
             throw new IllegalStateException("an asynchronous command must run alone: " + found);
           }
-          replies.awaitOne();
+          replies.await(1, out);
           runAlone(plan, out);
           return;
         }
@@ -307,7 +307,7 @@ final class CommandPipeline {
       onThread(context, () -> context.channel().config().setAutoRead(true));
     });
     own.monitor(_ -> client.database());
-    replies.awaitOne();
+    replies.await(1, out);
     client.stats().setBlocking(Optional.of(call));
     client.stats().setPaused(backend.clients().publishPause().isOn());
     client.router().block(call);

@@ -175,7 +175,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private SetRuns runsOf(EventExecutor thread) {
     long pendingBytes = backend.settings().limits().sessionPendingBytes();
     Executor loop = task -> onThread(thread, task);
-    return backend.setRuns().computeIfAbsent(thread, _ -> new SetRuns(loop, pendingBytes));
+    return backend.shared().setRuns().computeIfAbsent(thread, _ -> new SetRuns(loop, pendingBytes));
   }
 
   private static String text(Object address) {

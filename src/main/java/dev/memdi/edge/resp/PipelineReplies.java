@@ -79,7 +79,7 @@ final class PipelineReplies {
   private long batches; // completed ones
   private int usualCommands; // in the last batch
   private BatchRecord record; // of the latest batch
-  private @Nullable Runnable paused; // continues the batch when the client has read its replies
+  private @Nullable BatchExecution paused; // continues when the client has read its replies
   private long heldBytes; // of the outcomes that wait behind a deferred command
   private @Nullable ReplyWriter deferred; // the messages that follow the replies of the batch
   private long earlyBytes; // of the replies that the batch has sent already
@@ -169,11 +169,6 @@ final class PipelineReplies {
     unanswered = commands;
   }
 
-  /** The batch waits for a command that runs alone. */
-  void awaitOne() {
-    unanswered = 1;
-  }
-
   /** Ends a batch, or sends the replies that it has at a pause. */
   void answer(BatchExecution execution, ReplyWriter out, List<Supplier<Reply>> waiting, int count) {
     if (busy && !context.channel().isActive() && execution.mayStillWrite()) {
@@ -198,16 +193,16 @@ final class PipelineReplies {
     earlyBytes += out.length();
     out.moveTo(context);
     context.flush();
-    paused = execution::resume;
+    paused = execution;
     resumeBatch();
   }
 
   /** Continues a paused batch, unless the client has yet to read earlier replies. */
   void resumeBatch() {
-    Runnable rest = paused;
+    BatchExecution rest = paused;
     if (rest != null && (context.channel().isWritable() || !context.channel().isActive())) {
       paused = null;
-      rest.run();
+      rest.resume();
     }
   }
 
@@ -312,13 +307,11 @@ final class PipelineReplies {
     }
   }
 
-  boolean defersMessages() {
-    return deferred != null;
-  }
-
   /** The batch has a script, so {@link #defer} keeps messages from now on. */
   void deferMessages() {
-    deferred = new ReplyWriter(client.version());
+    if (deferred == null) {
+      deferred = new ReplyWriter(client.version());
+    }
   }
 
   /**

@@ -13,9 +13,7 @@ import dev.memdi.edge.resp.cluster.Redirection;
 import dev.memdi.edge.resp.cluster.Sentinels;
 import dev.memdi.edge.resp.pubsub.Subscriptions;
 import dev.memdi.routing.ClientMemory;
-import dev.memdi.routing.guard.SetRuns;
 import java.util.List;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 
 /**
@@ -91,10 +89,6 @@ public record RespBackend(
 
   public Tracking tracking() {
     return shared.tracking();
-  }
-
-  public ConcurrentMap<Executor, SetRuns> setRuns() {
-    return shared.setRuns();
   }
 
   public Executor worker() {
