@@ -2,7 +2,6 @@ package dev.memdi.edge.http.route;
 
 import dev.memdi.api.Bytes;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,7 +50,7 @@ final class Gzip {
    * if {@code reserve} has no memory left for it.
    */
   static Bytes unpack(Bytes packed, String what, long limit, IntPredicate reserve) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    BodyBuffer bytes = new BodyBuffer();
     byte[] piece = new byte[PIECE];
     try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(packed.array()), PIECE)) {
       for (int read = in.read(piece); read >= 0; read = in.read(piece)) {
@@ -61,13 +60,13 @@ final class Gzip {
         if (!reserve.test(read)) {
           throw new Rejection(Problem.noCapacity());
         }
-        bytes.write(piece, 0, read);
+        bytes.write(piece, read);
       }
     } catch (EOFException e) {
       throw Rejection.invalid(what + " is not gzip, or is incomplete");
     } catch (IOException e) {
       throw Rejection.invalid(what + " is not gzip: " + e.getMessage());
     }
-    return Bytes.wrap(bytes.toByteArray());
+    return bytes.toBytes();
   }
 }

@@ -6,7 +6,6 @@ import dev.memdi.api.codec.DecodeBudget;
 import dev.memdi.api.jdk.Failures;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.routing.memory.InputBudget;
-import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -177,7 +176,7 @@ public final class RequestBody {
     private final String what;
     private final long limit;
     private final long more;
-    private ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    private BodyBuffer bytes = new BodyBuffer();
     private Optional<Problem> problem = Optional.empty();
     private long dropped;
 
@@ -191,12 +190,12 @@ public final class RequestBody {
       if (problem.isEmpty()) {
         problem = whyNot(chunk);
         if (problem.isPresent()) { // other uploads need the memory while the rest is dropped
-          bytes = new ByteArrayOutputStream(0);
+          bytes = new BodyBuffer();
           giveBack();
         }
       }
       if (problem.isEmpty()) {
-        bytes.writeBytes(chunk.toArrayUnsafe());
+        bytes.write(chunk.toArrayUnsafe(), chunk.size());
       } else {
         dropped += chunk.size();
         if (dropped > DROPPED) {
@@ -217,8 +216,8 @@ public final class RequestBody {
       if (problem.isPresent()) {
         throw new Rejection(problem.get());
       }
-      Bytes whole = Bytes.wrap(bytes.toByteArray());
-      bytes = new ByteArrayOutputStream(0); // this object outlives the decoding of the body
+      Bytes whole = bytes.toBytes();
+      bytes = new BodyBuffer(); // this object outlives the decoding of the body
       return whole;
     }
   }
