@@ -44,14 +44,10 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -238,22 +234,6 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   public static Behavior<Command> create(NodeParts parts) {
     return Behaviors.setup(context -> new NodeGuardian(context, parts));
-  }
-
-  /** Sends a request, and starts a system actor with that name for the reply. Never times out. */
-  static <T> CompletableFuture<T> ask(
-      ActorSystem<?> system,
-      ActorRef<Command> guardian,
-      String name,
-      Function<ActorRef<T>, Command> request) {
-    CompletableFuture<T> answer = new CompletableFuture<>();
-    Behavior<T> receiver =
-        Behaviors.receiveMessage(reply -> {
-          answer.complete(reply);
-          return Behaviors.stopped();
-        });
-    guardian.tell(request.apply(system.systemActorOf(receiver, name, Props.empty())));
-    return answer;
   }
 
   private static Administrator.Parts administratorParts(

@@ -12,6 +12,9 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * Hands over the primary and all leaderships before a node stops, so that clients wait only for
@@ -48,8 +51,20 @@ record PlannedStop(
     Runnable proceed = () -> pops.complete(Done.getInstance());
     guardian.tell(new NodeGuardian.SettlePops(proceed));
     system.scheduler().scheduleOnce(POPS_TIMEOUT, proceed, system.executionContext());
-    return pops.thenCompose(
-        _ -> NodeGuardian.ask(system, guardian, "memdi-stop", NodeGuardian.Settle::new));
+    return pops.thenCompose(_ -> settleReplicas());
+  }
+
+  /** Unlike Pekko's ask, this never times out. */
+  private CompletionStage<Done> settleReplicas() {
+    CompletableFuture<Done> settled = new CompletableFuture<>();
+    Behavior<Done> receiver =
+        Behaviors.receiveMessage(done -> {
+          settled.complete(done);
+          return Behaviors.stopped();
+        });
+    guardian.tell(
+        new NodeGuardian.Settle(system.systemActorOf(receiver, "memdi-stop", Props.empty())));
+    return settled;
   }
 
   /** Comes first, so that the leaderships go where the clients go. */

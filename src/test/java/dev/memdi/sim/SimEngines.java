@@ -66,7 +66,7 @@ final class SimEngines {
   /** The engines for a process that starts on that machine. */
   KeyspaceEngines start(SimNode machine) {
     if (!hasEngine(machine)) {
-      return KeyspaceEngines.NONE;
+      return (_, _) -> Optional.empty();
     }
     SimEngine engine = of(machine);
     engine.setFaults((call, store) -> before(machine, call, store));

@@ -7,9 +7,6 @@ import java.util.Optional;
 
 /** The storage engines of a node's keyspaces. */
 public interface KeyspaceEngines extends EngineSupport {
-  /** All keyspaces are in memory. */
-  KeyspaceEngines NONE = (_, _) -> Optional.empty();
-
   /**
    * The stores for a new replica of a shard or a partition; empty if its table is in memory. It
    * never waits for the disk.
