@@ -80,7 +80,9 @@ final class DocumentSweep {
               ? SourceDocument.json(text(key))
               : SourceDocument.hash(name -> field(key, name));
       var _ = reader.values(document);
-      return filter.admits(key, document);
+      boolean isAdmitted = filter.admits(key, document);
+      bytes += filter.bytesUsed();
+      return isAdmitted;
     } catch (SearchException e) {
       return false;
     } catch (CommandException e) {

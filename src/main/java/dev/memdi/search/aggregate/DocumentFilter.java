@@ -19,15 +19,16 @@ public final class DocumentFilter {
   private static final Bytes KEY = Bytes.utf8("__key");
   private static final int BYTES_PER_EXPRESSION_BYTE = 64;
 
-  /** Bounds the texts that the expression computes for one document, on all replicas alike. */
-  private static final int MAX_COMPUTED_BYTES = 24 << 20;
+  /** Bounds the texts that it reads for one document, and also those that it computes. */
+  private static final int MAX_BYTES = 24 << 20;
 
-  private final AggregateBudget budget =
-      new AggregateBudget(MAX_COMPUTED_BYTES, new AtomicLong(), () -> false);
+  private final AtomicLong computed = new AtomicLong();
+  private final AggregateBudget budget = new AggregateBudget(MAX_BYTES, computed, () -> false);
   private final List<Bytes> properties = new ArrayList<>();
   private final IndexDefinition definition;
   private final DocumentReader reader;
   private final Function<Datum[], Datum> condition;
+  private long bytesUsed;
 
   /** Throws {@link SearchException} if the expression is invalid. */
   public DocumentFilter(IndexDefinition definition, DocumentReader reader) {
@@ -53,16 +54,33 @@ public final class DocumentFilter {
     return properties.indexOf(name);
   }
 
-  /** As in Redis, a document fails the filter if it lacks a value or has one of the wrong type. */
+  /**
+   * As in Redis, it is false if a value is missing or has the wrong type. Throws {@link
+   * SearchException} if the values are too long.
+   */
   public boolean admits(Key key, SourceDocument document) {
-    Datum[] row = properties.stream().map(name -> value(name, key, document)).toArray(Datum[]::new);
+    Datum[] row = new Datum[properties.size()];
+    bytesUsed = 0;
+    for (int i = 0; i < row.length; i++) {
+      row[i] = value(properties.get(i), key, document);
+      bytesUsed += row[i].bytes();
+      if (bytesUsed > MAX_BYTES) {
+        throw new SearchException("The document's values for FILTER are too long");
+      }
+    }
     try {
       return condition.apply(row).isTrue();
     } catch (SearchException notComputable) {
       return false;
     } finally {
+      bytesUsed += computed.get();
       budget.endRow();
     }
+  }
+
+  /** What it has read and computed for the latest document. */
+  public long bytesUsed() {
+    return bytesUsed;
   }
 
   private Datum value(Bytes name, Key key, SourceDocument document) {

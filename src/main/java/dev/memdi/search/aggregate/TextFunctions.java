@@ -7,7 +7,6 @@ import dev.memdi.search.TextTokenizer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
@@ -29,17 +28,33 @@ record TextFunctions(AggregateBudget budget) {
     return new Datum.Text(Bytes.wrap(upper.toString().getBytes(charset)));
   }
 
-  /** Counts overlapping occurrences too. */
+  /** Counts overlapping occurrences too, in linear time (Knuth, Morris and Pratt). */
   Datum occurrences(Bytes text, Bytes part) {
+    if (part.isEmpty()) {
+      return Datum.of(text.length() + 1.0);
+    }
+    // The text counts too, since the budget of an index's filter also bounds its work.
+    budget.claimForRow((long) Integer.BYTES * part.length() + text.length());
+    int[] borders = new int[part.length() + 1];
+    for (int at = 1; at < part.length(); at++) {
+      borders[at + 1] = extended(borders[at], part.at(at), part, borders);
+    }
     int count = 0;
-    for (int at = 0; at + part.length() <= text.length(); at++) {
-      budget.checkTime();
-      count +=
-          Arrays.equals(text.array(), at, at + part.length(), part.array(), 0, part.length())
-              ? 1
-              : 0;
+    int matched = 0;
+    for (byte letter : text.array()) {
+      matched = extended(matched, letter, part, borders);
+      count += matched == part.length() ? 1 : 0;
     }
     return Datum.of(count);
+  }
+
+  /** The length of the longest start of the part that ends with this next letter. */
+  private static int extended(int matched, byte letter, Bytes part, int[] borders) {
+    int length = matched;
+    while (length == part.length() || (length > 0 && part.at(length) != letter)) {
+      length = borders[length];
+    }
+    return part.at(length) == letter ? length + 1 : 0;
   }
 
   /** A negative offset counts from the end. A count of -1 takes the rest, and -2 one byte less. */

@@ -87,8 +87,13 @@ final class TimeFormats {
       case 'V' -> to.appendValue(IsoFields.WEEK_OF_WEEK_BASED_YEAR, 2);
       case 'U' -> to.appendValue(WeekFields.of(DayOfWeek.SUNDAY, 7).weekOfYear(), 2);
       case 'W' -> to.appendValue(WeekFields.of(DayOfWeek.MONDAY, 7).weekOfYear(), 2);
-      default ->
-          to.appendPattern(parses ? pattern(directive).replace("pp", "") : pattern(directive));
+      default -> {
+        if (parses) {
+          to.appendPattern(pattern(directive).replace("pp", ""));
+        } else { // the builder would throw if a number followed a padded one
+          to.append(DateTimeFormatter.ofPattern(pattern(directive), Locale.US));
+        }
+      }
     }
   }
 

@@ -74,6 +74,7 @@ record QuantizedVector(
             + dimensions * mean * other.mean
             + step * other.step * ofCodes;
     double error = ROUNDING * (step * other.spread + other.step * spread);
+    error += dimensions * Math.ulp(Math.abs(withCenter) + Math.abs(other.withCenter)); // of the sum
     return error < TOLERANCE * (norm * other.norm - product) ? product : Double.NaN;
   }
 
@@ -85,9 +86,9 @@ record QuantizedVector(
     long sum = 0;
     for (int i = 0; i < x.length; i++) {
       long reversed = Long.reverseBytes(y[i]);
-      sum +=
-          ((x[i] & EVEN_BYTES) * ((reversed >>> 8) & EVEN_BYTES) >>> 48)
-              + (((x[i] >>> 8) & EVEN_BYTES) * (reversed & EVEN_BYTES) >>> 48);
+      long ofEven = (x[i] & EVEN_BYTES) * ((reversed >>> 8) & EVEN_BYTES);
+      long ofOdd = ((x[i] >>> 8) & EVEN_BYTES) * (reversed & EVEN_BYTES);
+      sum += (ofEven >>> 48) + (ofOdd >>> 48);
     }
     return sum;
   }

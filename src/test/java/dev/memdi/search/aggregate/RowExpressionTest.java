@@ -77,6 +77,8 @@ class RowExpressionTest {
           split(' a, b ,,c'); [a b c]
           split('_a_:b/c', ':/', '_'); [a b c]
           case(exists(@missing), @missing, 'no'); no
+          timefmt(0, '%H%e%H%k%M'); 00 100 000
+          contains('aabaabaaab', 'aabaa') + contains('ab', '') + contains('aaa', 'aa'); 7
           timefmt(1517417144); 2018-01-31T16:45:44Z
           timefmt(86400 * 3, '%a %b %e %y, day %j, %I%p %w %U %s'); Sun Jan  4 70, day 004, 12AM 0 01 259200
           parsetime('2018-01-31T16:45:44Z'); 1517417144

@@ -240,6 +240,20 @@ class VectorIndexTest {
     assertThat(known / (all.size() - 1.0)).isGreaterThanOrEqualTo(leastShareKnown);
   }
 
+  @Test
+  void hugeCenterGivesNoProductThatRoundingHasSpoiled() {
+    double[] center = new double[128];
+    Arrays.fill(center, 1e9);
+    for (int i = 0; i < 20; i++) {
+      float[] elements = new float[center.length];
+      elements[i] = 1;
+      elements[i + 1] = random.nextFloat();
+      var vector = QuantizedVector.of(elements, Math.hypot(1, elements[i + 1]), center);
+
+      assertThat(vector.dot(vector)).isNaN();
+    }
+  }
+
   @ParameterizedTest
   @Tag("long")
   @CsvSource({"plain,IP", "offset,COSINE", "sparse,COSINE", "outlier,L2", "far clusters,L2"})
