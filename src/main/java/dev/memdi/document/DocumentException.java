@@ -4,7 +4,6 @@ package dev.memdi.document;
 public final class DocumentException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 
-  private final int position;
   private final String reason;
   private final boolean isUnsupported;
 
@@ -14,7 +13,6 @@ public final class DocumentException extends IllegalArgumentException {
 
   DocumentException(String subject, int position, String reason, boolean isUnsupported) {
     super("invalid " + subject + " at position " + position + ": " + reason);
-    this.position = position;
     this.reason = reason;
     this.isUnsupported = isUnsupported;
   }
@@ -22,11 +20,6 @@ public final class DocumentException extends IllegalArgumentException {
   /** Whether only memdi refuses the input, and Redis may accept it. */
   public boolean isUnsupported() {
     return isUnsupported;
-  }
-
-  /** The offset of the fault in bytes, from 0. */
-  public int position() {
-    return position;
   }
 
   String reason() {
