@@ -1,8 +1,8 @@
 package dev.memdi.access;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.jdk.Digests;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Optional;
@@ -90,11 +90,7 @@ public final class Secrets {
   }
 
   public static Bytes sha256(Bytes secret) {
-    try {
-      return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(secret.array()));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JVM has SHA-256", e);
-    }
+    return Bytes.wrap(Digests.sha256().digest(secret.array()));
   }
 
   static byte[] hmac(byte[] key, byte[]... parts) {

@@ -8,6 +8,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.jdk.Digests;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.ScriptKeys;
@@ -19,7 +20,6 @@ import dev.memdi.lua.LuaTable;
 import dev.memdi.lua.LuaValues;
 import dev.memdi.lua.library.StandardLibrary;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -37,8 +37,7 @@ public final class LuaScripts {
   private static final int BYTES_OF_ENTRY = 128;
   private static final int STACK_OF_ANY_THREAD = 1 << 20;
 
-  private static final ThreadLocal<MessageDigest> SHA_1 =
-      ThreadLocal.withInitial(LuaScripts::newDigest);
+  private static final ThreadLocal<MessageDigest> SHA_1 = ThreadLocal.withInitial(Digests::sha1);
 
   final ScriptHost host;
   private final long replyBytes;
@@ -85,14 +84,6 @@ public final class LuaScripts {
   /** The name of a text: its SHA-1 in lower case. */
   public static String sha(Bytes text) {
     return HexFormat.of().formatHex(SHA_1.get().digest(text.array()));
-  }
-
-  private static MessageDigest newDigest() {
-    try {
-      return MessageDigest.getInstance("SHA-1");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-1", e);
-    }
   }
 
   /** A script that was compiled lately. That does not tell whether it is loaded. */

@@ -3,6 +3,7 @@ package dev.memdi.cli.migration;
 import static dev.memdi.rdb.PieceCommands.arguments;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.jdk.Digests;
 import dev.memdi.command.hyperloglog.HyperLogLog;
 import dev.memdi.document.DocumentBudget;
 import dev.memdi.document.DocumentException;
@@ -16,7 +17,6 @@ import dev.memdi.rdb.RdbListener;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -43,8 +43,8 @@ final class KeyDigests implements RdbListener {
   private final KeyScope scope;
   private final boolean skipsUnsupported;
   private final Consumer<Digest> out;
-  private final MessageDigest ordered = sha256();
-  private final MessageDigest scratch = sha256();
+  private final MessageDigest ordered = Digests.sha256();
+  private final MessageDigest scratch = Digests.sha256();
   private RdbKey key = new RdbKey(0, Bytes.EMPTY, "", RdbKey.NEVER);
   private long unordered;
   private boolean hasContent;
@@ -183,14 +183,6 @@ final class KeyDigests implements RdbListener {
     for (Bytes argument : arguments) {
       digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(argument.length()).array());
       digest.update(argument.array());
-    }
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
     }
   }
 }

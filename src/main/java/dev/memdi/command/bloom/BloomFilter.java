@@ -5,6 +5,7 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
 import dev.memdi.api.Key;
+import dev.memdi.api.jdk.Digests;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
@@ -41,7 +42,7 @@ public final class BloomFilter {
   private final Keys keys;
   private final CollectionView collection;
   private final BloomHeader header;
-  private final MessageDigest digest = ItemHash.newDigest();
+  private final MessageDigest digest = Digests.sha256();
 
   /** A command writes each block once, however many of its items fall into that block. */
   private final Map<Bytes, byte[]> changedBlocks = new TreeMap<>();

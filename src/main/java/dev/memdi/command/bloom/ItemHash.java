@@ -3,21 +3,12 @@ package dev.memdi.command.bloom;
 import dev.memdi.api.Bytes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * 128 bits of an item's SHA-256. With 64 bits, collisions alone would exceed a tiny error rate.
  * Stored filters depend on every detail of this class.
  */
 record ItemHash(long high, long low) {
-  static MessageDigest newDigest() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
-  }
-
   static ItemHash of(Bytes item, MessageDigest digest) {
     ByteBuffer hash = ByteBuffer.wrap(digest.digest(item.array()));
     return new ItemHash(hash.getLong(0), hash.getLong(Long.BYTES));

@@ -1,8 +1,7 @@
 package dev.memdi.durable.disk;
 
+import dev.memdi.api.jdk.Digests;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -81,18 +80,11 @@ public record SnapshotName(String owner, long sequenceNr, long timestamp) {
       return name.toString();
     }
     name.setLength(KEPT_OF_LONG_OWNERS);
-    return name.append('~').append(hex.formatHex(sha256(bytes), 0, DIGEST_BYTES)).toString();
+    byte[] digest = Digests.sha256().digest(bytes);
+    return name.append('~').append(hex.formatHex(digest, 0, DIGEST_BYTES)).toString();
   }
 
   private static boolean isPlain(byte b) {
     return (b >= 'a' && b <= 'z') || (b >= '0' && b <= '9') || b == '.' || b == '_';
-  }
-
-  private static byte[] sha256(byte[] bytes) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(bytes);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
   }
 }

@@ -2,6 +2,7 @@ package dev.memdi.search.index;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.api.jdk.Digests;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.IndexField;
 import dev.memdi.search.IndexedValue;
@@ -58,7 +59,7 @@ public final class ShardIndex implements AutoCloseable {
   private final NavigableMap<Key, IndexedDocument> documents = new TreeMap<>();
   private final Map<Integer, VectorIndex> vectors = new TreeMap<>();
   private final InvertedIndex inverted;
-  private final MessageDigest digest = ValueDigest.newDigest();
+  private final MessageDigest digest = Digests.sha256();
   private long documentBytes;
   private long length;
   private long leftOut;

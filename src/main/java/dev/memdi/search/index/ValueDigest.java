@@ -4,21 +4,11 @@ import dev.memdi.api.Bytes;
 import dev.memdi.search.IndexedValue;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Identifies values without keeping them: 128 bits of their SHA-256. */
 record ValueDigest(long high, long low) {
-
-  static MessageDigest newDigest() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
   static ValueDigest of(MessageDigest digest, List<IndexedValue> values) {
     ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
     for (IndexedValue value : values) {

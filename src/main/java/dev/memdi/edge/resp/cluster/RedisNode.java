@@ -1,10 +1,9 @@
 package dev.memdi.edge.resp.cluster;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.jdk.Digests;
 import dev.memdi.config.Address;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
 
@@ -42,12 +41,7 @@ public record RedisNode(String name, RedisAddress address, int bus) {
 
   /** 40 hexadecimal digits from a hash of the node's name, so that they survive a restart. */
   public static String id(String name) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-1");
-      return HexFormat.of().formatHex(digest.digest(name.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has it", e);
-    }
+    return HexFormat.of().formatHex(Digests.sha1().digest(name.getBytes(StandardCharsets.UTF_8)));
   }
 
   public String id() {

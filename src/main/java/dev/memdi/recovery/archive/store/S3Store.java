@@ -1,11 +1,10 @@
 package dev.memdi.recovery.archive.store;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.jdk.Digests;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -199,11 +198,7 @@ final class S3Store implements ArchiveStore {
   }
 
   static String md5(byte[] content) {
-    try {
-      return Base64.getEncoder().encodeToString(MessageDigest.getInstance("MD5").digest(content));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    return Base64.getEncoder().encodeToString(Digests.md5().digest(content));
   }
 
   @Override

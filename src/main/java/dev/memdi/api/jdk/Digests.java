@@ -1,0 +1,29 @@
+package dev.memdi.api.jdk;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/** Creates the message digests that every JDK has, without a checked exception. */
+public final class Digests {
+  private Digests() {}
+
+  public static MessageDigest sha256() {
+    return named("SHA-256");
+  }
+
+  public static MessageDigest sha1() {
+    return named("SHA-1");
+  }
+
+  public static MessageDigest md5() {
+    return named("MD5");
+  }
+
+  private static MessageDigest named(String algorithm) {
+    try {
+      return MessageDigest.getInstance(algorithm);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("this JVM has no " + algorithm, e);
+    }
+  }
+}
