@@ -110,8 +110,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
       }
       case Administrator.Answer answer -> writeAnswer(answer, out);
       case Administrator.Unwant unwant -> {
-        out.putVarint(unwant.nodes().size());
-        unwant.nodes().forEach(node -> StatusCodec.writeNodeId(node, out));
+        out.putList(unwant.nodes(), node -> StatusCodec.writeNodeId(node, out));
       }
       case Administrator.Leave leave -> StatusCodec.writeNodeId(leave.node(), out);
       case Administrator.Full(NodeId node, Shortage shortage) -> {
@@ -123,8 +122,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
               out.putVarint(shard);
               out.putSigned(bytes);
             });
-        out.putVarint(shortage.inEngine().size());
-        shortage.inEngine().forEach(out::putVarint);
+        out.putList(shortage.inEngine(), shard -> out.putVarint(shard));
         out.putBoolean(shortage.diskIsFull());
       }
     }
@@ -212,8 +210,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
   }
 
   private static void writeNames(List<String> names, ByteWriter out) {
-    out.putVarint(names.size());
-    names.forEach(out::putText);
+    out.putList(names, out::putText);
   }
 
   private static List<String> readNames(ByteReader in) {

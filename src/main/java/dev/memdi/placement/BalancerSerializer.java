@@ -88,8 +88,7 @@ public final class BalancerSerializer extends ActorMessageSerializer<Balancer.Re
   }
 
   private static void write(List<String> names, ByteWriter out) {
-    out.putVarint(names.size());
-    names.forEach(out::putText);
+    out.putList(names, out::putText);
   }
 
   private static NodeDescription read(ByteReader in) {

@@ -116,8 +116,7 @@ final class NodeSurveys {
           out.putVarint(replica.keys());
           put(out, replica.size());
         });
-    out.putVarint(node.backups().size());
-    node.backups().forEach(out::putInt);
+    out.putList(node.backups(), out::putInt);
     node.replicas().values().forEach(replica -> put(out, replica.indexes()));
     return out.toBytes();
   }

@@ -95,8 +95,7 @@ public record StoredIndex(
     out.putLong(identity);
     out.putVarint(version);
     for (List<Bytes> list : List.of(aliases, arguments)) {
-      out.putVarint(list.size());
-      list.forEach(out::putBytes);
+      out.putList(list, out::putBytes);
     }
     return out.toBytes();
   }

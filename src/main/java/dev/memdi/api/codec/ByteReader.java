@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -164,6 +165,11 @@ public final class ByteReader {
       list.add(element.get());
     }
     return list;
+  }
+
+  /** Reads whether there is a value, and then that value. */
+  public <T> Optional<T> takeOptional(Supplier<T> value) {
+    return takeBoolean() ? Optional.of(value.get()) : Optional.empty();
   }
 
   /** Reads a byte string as a copy, so that a small value does not keep a large burst in memory. */

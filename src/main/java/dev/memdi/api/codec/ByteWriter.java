@@ -9,7 +9,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes numbers, text and byte strings into an array that grows. */
@@ -187,6 +190,18 @@ public final class ByteWriter {
   public void putDuration(Duration duration) {
     putSigned(duration.getSeconds());
     putVarint(duration.getNano());
+  }
+
+  /** Writes the number of elements, and then each of them. */
+  public <T> void putList(Collection<T> elements, Consumer<T> put) {
+    putVarint(elements.size());
+    elements.forEach(put);
+  }
+
+  /** Writes whether there is a value, and then that value. */
+  public <T> void putOptional(Optional<T> value, Consumer<T> put) {
+    putBoolean(value.isPresent());
+    value.ifPresent(put);
   }
 
   private void reserve(int more) {

@@ -156,8 +156,7 @@ final class CallCodec {
       case ReplyValue.Aggregate(ReplyValue.Shape shape, List<ReplyValue> items) -> {
         out.putByte(AGGREGATE);
         out.putVarint(shape.ordinal());
-        out.putVarint(items.size());
-        items.forEach(item -> writeReply(item, out, depth - 1));
+        out.putList(items, item -> writeReply(item, out, depth - 1));
       }
       case ReplyValue.Blocked blocked -> {
         out.putByte(BLOCKED);

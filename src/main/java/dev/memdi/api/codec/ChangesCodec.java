@@ -32,11 +32,9 @@ public final class ChangesCodec {
     for (Changes.Event event : changes.events()) {
       OperationCodec.putKey(event.key(), out);
       out.putSigned(event.revision().index() - previous);
-      out.putBoolean(event.value().isPresent());
-      event.value().ifPresent(out::putBytes);
+      out.putOptional(event.value(), out::putBytes);
       if (causes) {
-        out.putVarint(event.causes().size());
-        event.causes().forEach(cause -> out.putVarint(cause.code()));
+        out.putList(event.causes(), cause -> out.putVarint(cause.code()));
       }
       previous = event.revision().index();
     }

@@ -56,8 +56,7 @@ final class ElementCodec {
       }
       case ElementQuery.Page(Optional<Bytes> after, int limit) -> {
         out.putByte(PAGE);
-        out.putBoolean(after.isPresent());
-        after.ifPresent(out::putBytes);
+        out.putOptional(after, out::putBytes);
         out.putVarint(limit);
       }
       case ElementQuery.Sample sample -> {
@@ -173,8 +172,7 @@ final class ElementCodec {
   }
 
   private static void putNames(List<Bytes> names, ByteWriter out) {
-    out.putVarint(names.size());
-    names.forEach(out::putBytes);
+    out.putList(names, out::putBytes);
   }
 
   private static List<Bytes> takeNames(ByteReader in) {

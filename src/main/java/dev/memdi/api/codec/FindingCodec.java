@@ -14,8 +14,7 @@ public final class FindingCodec {
       out.putText(finding.kind().label());
       out.putBoolean(finding.kind().isProblem());
       out.putText(finding.text());
-      out.putVarint(finding.keyspaces().size());
-      finding.keyspaces().forEach(out::putText);
+      out.putList(finding.keyspaces(), out::putText);
     }
   }
 

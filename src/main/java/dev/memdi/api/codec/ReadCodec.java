@@ -90,8 +90,7 @@ final class ReadCodec {
       }
       case ReadEach(List<Operation.Read> reads) -> {
         out.putByte(READ_EACH);
-        out.putVarint(reads.size());
-        reads.forEach(each -> write(each, out));
+        out.putList(reads, each -> write(each, out));
       }
     }
   }
@@ -105,8 +104,7 @@ final class ReadCodec {
 
   private static void putRange(Bytes prefix, Optional<Key> after, int limit, ByteWriter out) {
     out.putBytes(prefix);
-    out.putBoolean(after.isPresent());
-    after.ifPresent(key -> OperationCodec.putKey(key, out));
+    out.putOptional(after, key -> OperationCodec.putKey(key, out));
     out.putVarint(limit);
   }
 

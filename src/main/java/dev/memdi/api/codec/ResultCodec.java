@@ -178,8 +178,7 @@ public final class ResultCodec {
   }
 
   private static void putTtl(Optional<Duration> ttl, ByteWriter out) {
-    out.putBoolean(ttl.isPresent());
-    ttl.ifPresent(out::putDuration);
+    out.putOptional(ttl, out::putDuration);
   }
 
   private static Optional<Duration> takeTtl(ByteReader in) {

@@ -155,10 +155,7 @@ public final class StatusCodec {
     out.putDuration(node.uptime());
     out.putBoolean(node.ready());
     out.putText(node.readiness());
-    out.putVarint(node.replicas().size());
-    for (Status.Replica replica : node.replicas()) {
-      writeReplica(replica, out);
-    }
+    out.putList(node.replicas(), replica -> writeReplica(replica, out));
   }
 
   public static Status.Node readNode(ByteReader in) {
@@ -177,8 +174,7 @@ public final class StatusCodec {
     for (Status.Member member : cluster.nodes()) {
       writeNodeId(member.id(), out);
       out.putText(member.address());
-      out.putBoolean(member.http().isPresent());
-      member.http().ifPresent(out::putText);
+      out.putOptional(member.http(), out::putText);
       out.putText(member.state());
       out.putBoolean(member.reachable());
     }
@@ -201,7 +197,7 @@ public final class StatusCodec {
   private static Status.Member takeMember(ByteReader in) {
     NodeId id = readNodeId(in);
     String address = in.takeText();
-    Optional<String> http = in.takeBoolean() ? Optional.of(in.takeText()) : Optional.empty();
+    Optional<String> http = in.takeOptional(in::takeText);
     return new Status.Member(id, address, http, in.takeText(), in.takeBoolean());
   }
 
@@ -228,12 +224,11 @@ public final class StatusCodec {
   }
 
   private static void putNodeId(Optional<NodeId> node, ByteWriter out) {
-    out.putBoolean(node.isPresent());
-    node.ifPresent(id -> writeNodeId(id, out));
+    out.putOptional(node, id -> writeNodeId(id, out));
   }
 
   private static Optional<NodeId> takeNodeId(ByteReader in) {
-    return in.takeBoolean() ? Optional.of(readNodeId(in)) : Optional.empty();
+    return in.takeOptional(() -> readNodeId(in));
   }
 
   private static void putPeers(List<Status.Peer> peers, ByteWriter out) {
@@ -241,15 +236,14 @@ public final class StatusCodec {
     for (Status.Peer peer : peers) {
       writeNodeId(peer.node(), out);
       out.putBoolean(peer.voter());
-      out.putBoolean(peer.lag().isPresent());
-      peer.lag().ifPresent(out::putVarint);
+      out.putOptional(peer.lag(), out::putVarint);
     }
   }
 
   private static Status.Peer takePeer(ByteReader in) {
     NodeId node = readNodeId(in);
     boolean voter = in.takeBoolean();
-    Optional<Long> lag = in.takeBoolean() ? Optional.of(in.takeVarint()) : Optional.empty();
+    Optional<Long> lag = in.takeOptional(in::takeVarint);
     return new Status.Peer(node, voter, lag);
   }
 

@@ -107,8 +107,7 @@ final class StepCodec {
     out.putByte(RETIME);
     OperationCodec.putKey(retime.key(), out);
     out.putByte(tagOf(retime.when()));
-    out.putBoolean(retime.ttl().isPresent());
-    retime.ttl().ifPresent(duration -> out.putSigned(duration.toMillis()));
+    out.putOptional(retime.ttl(), duration -> out.putSigned(duration.toMillis()));
   }
 
   /** {@code before} is the previous step of the same write. */

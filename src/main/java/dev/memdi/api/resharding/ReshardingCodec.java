@@ -6,7 +6,6 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -57,7 +56,7 @@ public final class ReshardingCodec {
       }
       case ReshardingMessage.CloseSessions(List<Long> sessions) -> {
         out.putByte(CLOSE_SESSIONS);
-        putSessions(sessions, out);
+        out.putList(sessions, out::putLong);
       }
       case ReshardingMessage.CommitTime() -> out.putByte(COMMIT_TIME);
     }
@@ -96,8 +95,7 @@ public final class ReshardingCodec {
   public static void write(ShardLifecycle lifecycle, ByteWriter out) {
     out.putByte(PHASES.indexOf(lifecycle.phase()));
     lifecycle.successor().ifPresent(successor -> write(successor, out));
-    out.putBoolean(lifecycle.cancelled().isPresent());
-    lifecycle.cancelled().ifPresent(cancelled -> write(cancelled, out));
+    out.putOptional(lifecycle.cancelled(), cancelled -> write(cancelled, out));
     out.putVarint(lifecycle.openedAt());
     out.putVarint(lifecycle.loads().size());
     lifecycle
@@ -112,8 +110,7 @@ public final class ReshardingCodec {
     ShardLifecycle.Phase phase = PHASES.get((int) in.takeUpTo(PHASES.size() - 1, "a phase"));
     Optional<ShardGeneration> successor =
         phase == ShardLifecycle.Phase.RETIRED ? Optional.of(readGeneration(in)) : Optional.empty();
-    Optional<ShardGeneration> cancelled =
-        in.takeBoolean() ? Optional.of(readGeneration(in)) : Optional.empty();
+    Optional<ShardGeneration> cancelled = in.takeOptional(() -> readGeneration(in));
     long openedAt = in.takeVarint();
     SortedMap<Integer, Long> loads = new TreeMap<>();
     for (int left = in.takeCount("sources"); left > 0; left--) {
@@ -135,7 +132,7 @@ public final class ReshardingCodec {
           out.putLong(session);
           out.putSigned(mark);
         });
-    putSessions(status.marks().closed(), out);
+    out.putList(status.marks().closed(), out::putLong);
     out.putVarint(status.unconfirmedPops());
     return out.toBytes();
   }
@@ -156,11 +153,6 @@ public final class ReshardingCodec {
       open.put(in.takeLong(), in.takeSigned());
     }
     return new SessionMarks(open, new TreeSet<>(in.takeList("sessions", in::takeLong)));
-  }
-
-  private static void putSessions(Collection<Long> sessions, ByteWriter out) {
-    out.putVarint(sessions.size());
-    sessions.forEach(out::putLong);
   }
 
   private static int takeShard(ByteReader in) {

@@ -116,12 +116,10 @@ public record ClusterMap(
       out.putText(node.host());
       out.putVarint(node.port());
     }
-    out.putVarint(leaders.size());
-    leaders.forEach(out::putText);
+    out.putList(leaders, out::putText);
     out.putVarint(level);
     if (level >= SESSIONS) {
-      out.putBoolean(ticket.isPresent());
-      ticket.ifPresent(session -> session.write(out));
+      out.putOptional(ticket, session -> session.write(out));
     }
     if (level >= LEADERLESS) {
       out.putBoolean(leaderless);

@@ -22,8 +22,7 @@ public record ContinuationAnswer(long sequence, Continuation continuation) imple
     ByteWriter out = NodeAnswer.begin(sequence, CONTINUATION | MOVED);
     out.putVarint(continuation.generation().first());
     out.putVarint(continuation.generation().shards());
-    out.putVarint(continuation.positions().size());
-    continuation.positions().forEach(out::putVarint);
+    out.putList(continuation.positions(), out::putVarint);
     return out.toBytes();
   }
 

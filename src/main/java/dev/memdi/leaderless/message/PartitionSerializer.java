@@ -112,8 +112,7 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
       }
       case PartitionMessage.ReadRequest read -> {
         out.putVarint(read.number());
-        out.putVarint(read.keys().size());
-        read.keys().forEach(key -> out.putBytes(key.bytes()));
+        out.putList(read.keys(), key -> out.putBytes(key.bytes()));
       }
       case PartitionMessage.ReadResponse response -> {
         write(response.status(), out);
@@ -263,8 +262,7 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
   }
 
   private static void writeNumbers(List<Long> numbers, ByteWriter out) {
-    out.putVarint(numbers.size());
-    numbers.forEach(out::putLong);
+    out.putList(numbers, out::putLong);
   }
 
   private static List<Long> readNumbers(ByteReader in) {

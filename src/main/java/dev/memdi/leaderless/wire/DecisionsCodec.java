@@ -36,8 +36,7 @@ public final class DecisionsCodec {
   public static Bytes write(Decisions decisions) {
     ByteWriter out = new ByteWriter(256);
     out.putSigned(decisions.lastStamp());
-    out.putVarint(decisions.writes().size());
-    decisions.writes().forEach(put -> StatesCodec.write(put, out));
+    out.putList(decisions.writes(), put -> StatesCodec.write(put, out));
     return out.toBytes();
   }
 

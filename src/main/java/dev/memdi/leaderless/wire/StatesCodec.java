@@ -46,8 +46,7 @@ public final class StatesCodec {
   }
 
   private static void write(Optional<Key> key, ByteWriter out) {
-    out.putBoolean(key.isPresent());
-    key.ifPresent(present -> out.putBytes(present.bytes()));
+    out.putOptional(key, present -> out.putBytes(present.bytes()));
   }
 
   private static Optional<Key> readKey(ByteReader in) {

@@ -73,10 +73,7 @@ final class BootstrapCodec {
         out.putByte(PROMISE);
         writeBallot(ballot, out);
         PeerCodec.writeNode(from, out);
-        out.putVarint(earlier.size());
-        for (InitialVoters initialVoters : earlier) {
-          writeInitialVoters(initialVoters, out);
-        }
+        out.putList(earlier, initialVoters -> writeInitialVoters(initialVoters, out));
       }
       case ShardBootstrap.Message.Outbid(Ballot ballot, Ballot promised) -> {
         out.putByte(OUTBID);
@@ -122,8 +119,7 @@ final class BootstrapCodec {
   }
 
   static void writeInitialVoters(InitialVoters initialVoters, ByteWriter out) {
-    out.putVarint(initialVoters.peers().size());
-    initialVoters.peers().forEach(peer -> PeerCodec.write(peer, out));
+    out.putList(initialVoters.peers(), peer -> PeerCodec.write(peer, out));
   }
 
   static InitialVoters readInitialVoters(ByteReader in) {

@@ -19,10 +19,7 @@ final class ConfigurationCodec {
       PeerCodec.write(member.peer(), out);
       out.putBoolean(member.voter());
     }
-    out.putVarint(configuration.barred().size());
-    for (NodeId node : configuration.barred()) {
-      PeerCodec.writeNode(node, out);
-    }
+    out.putList(configuration.barred(), node -> PeerCodec.writeNode(node, out));
   }
 
   static Configuration read(ByteReader in) {

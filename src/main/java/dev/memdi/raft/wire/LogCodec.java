@@ -78,8 +78,7 @@ final class LogCodec {
 
   static void writeState(DurableState state, FrameWriter out) {
     ByteWriter head = out.head();
-    head.putBoolean(state.created().isPresent());
-    state.created().ifPresent(created -> writeCreated(created, head));
+    head.putOptional(state.created(), created -> writeCreated(created, head));
     head.putBoolean(state.discarded());
     writeTerm(state.term(), state.vote(), head);
     ConfigurationCodec.writeBase(state.log().base(), head);
@@ -91,8 +90,7 @@ final class LogCodec {
    */
   static DurableState readState(FrameReader in, boolean exposed) {
     ByteReader head = in.head();
-    Optional<DurableChange.Created> created =
-        head.takeBoolean() ? Optional.of(readCreated(head)) : Optional.empty();
+    Optional<DurableChange.Created> created = head.takeOptional(() -> readCreated(head));
     boolean discarded = head.takeBoolean();
     long term = EntryCodec.takeTerm(head);
     Optional<NodeId> vote = readVote(head);
@@ -121,11 +119,10 @@ final class LogCodec {
 
   private static void writeTerm(long term, Optional<NodeId> vote, ByteWriter out) {
     out.putVarint(term);
-    out.putBoolean(vote.isPresent());
-    vote.ifPresent(node -> PeerCodec.writeNode(node, out));
+    out.putOptional(vote, node -> PeerCodec.writeNode(node, out));
   }
 
   private static Optional<NodeId> readVote(ByteReader in) {
-    return in.takeBoolean() ? Optional.of(PeerCodec.readNode(in)) : Optional.empty();
+    return in.takeOptional(() -> PeerCodec.readNode(in));
   }
 }

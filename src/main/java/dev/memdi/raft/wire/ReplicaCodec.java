@@ -19,13 +19,11 @@ final class ReplicaCodec {
   private ReplicaCodec() {}
 
   static void writeTransfer(TransferLeadership transferLeadership, ByteWriter out) {
-    out.putBoolean(transferLeadership.target().isPresent());
-    transferLeadership.target().ifPresent(node -> PeerCodec.writeNode(node, out));
+    out.putOptional(transferLeadership.target(), node -> PeerCodec.writeNode(node, out));
   }
 
   static TransferLeadership readTransfer(ByteReader in) {
-    Optional<NodeId> target =
-        in.takeBoolean() ? Optional.of(PeerCodec.readNode(in)) : Optional.empty();
+    Optional<NodeId> target = in.takeOptional(() -> PeerCodec.readNode(in));
     return new TransferLeadership(target);
   }
 
@@ -35,8 +33,7 @@ final class ReplicaCodec {
     switch (rejected.reason()) {
       case Reason.NotLeader(Optional<Peer> leader) -> {
         out.putByte(NOT_LEADER);
-        out.putBoolean(leader.isPresent());
-        leader.ifPresent(peer -> PeerCodec.write(peer, out));
+        out.putOptional(leader, peer -> PeerCodec.write(peer, out));
       }
       case Reason.Busy() -> out.putByte(BUSY);
       case Reason.OverRate() -> out.putByte(OVER_RATE);
@@ -51,9 +48,7 @@ final class ReplicaCodec {
   private static Reason readReason(ByteReader in) {
     int tag = in.takeByte();
     return switch (tag) {
-      case NOT_LEADER ->
-          new Reason.NotLeader(
-              in.takeBoolean() ? Optional.of(PeerCodec.read(in)) : Optional.empty());
+      case NOT_LEADER -> new Reason.NotLeader(in.takeOptional(() -> PeerCodec.read(in)));
       case BUSY -> new Reason.Busy();
       case OVER_RATE -> new Reason.OverRate();
       default -> throw new MalformedBytesException("no reason has the tag " + tag);

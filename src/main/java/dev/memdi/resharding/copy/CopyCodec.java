@@ -8,7 +8,6 @@ import dev.memdi.api.resharding.ReshardingCodec;
 import dev.memdi.api.resharding.RetirementHook.LockPoint;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.cluster.peer.PeerNote;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -41,8 +40,7 @@ final class CopyCodec {
         yield POLL;
       }
       case CopyMessage.Report report -> {
-        out.putVarint(report.led().size());
-        report.led().forEach(out::putInt);
+        out.putList(report.led(), out::putInt);
         out.putVarint(report.copiers().size());
         report
             .copiers()
@@ -51,7 +49,7 @@ final class CopyCodec {
               out.putVarint(progress.copiedBytes());
               out.putVarint(progress.totalBytes());
               out.putBoolean(progress.ready());
-              putProblem(progress.failure(), out);
+              out.putOptional(progress.failure(), out::putText);
             });
         yield REPORT;
       }
@@ -86,7 +84,7 @@ final class CopyCodec {
       case CopyMessage.Answer answer -> {
         out.putVarint(answer.call());
         out.putDuration(answer.result().pause());
-        putProblem(answer.result().problem(), out);
+        out.putOptional(answer.result().problem(), out::putText);
         yield ANSWER;
       }
     };
@@ -117,7 +115,8 @@ final class CopyCodec {
               in.takeDuration());
       case ANSWER ->
           new CopyMessage.Answer(
-              in.takeVarint(), new CopyAttempt.SwitchResult(in.takeDuration(), takeProblem(in)));
+              in.takeVarint(),
+              new CopyAttempt.SwitchResult(in.takeDuration(), in.takeOptional(in::takeText)));
       default ->
           throw new MalformedBytesException("no message of a copy has the kind " + note.kind());
     };
@@ -129,17 +128,8 @@ final class CopyCodec {
       copiers.put(
           in.takeInt(),
           new CopyAttempt.Progress(
-              in.takeVarint(), in.takeVarint(), in.takeBoolean(), takeProblem(in)));
+              in.takeVarint(), in.takeVarint(), in.takeBoolean(), in.takeOptional(in::takeText)));
     }
     return copiers;
-  }
-
-  private static void putProblem(Optional<String> problem, ByteWriter out) {
-    out.putBoolean(problem.isPresent());
-    problem.ifPresent(out::putText);
-  }
-
-  private static Optional<String> takeProblem(ByteReader in) {
-    return in.takeBoolean() ? Optional.of(in.takeText()) : Optional.empty();
   }
 }

@@ -69,16 +69,13 @@ public record AggregateCursor(
     out.putBoolean(rest instanceof Stored);
     switch (rest) {
       case Stored(var rows, boolean isLast) -> {
-        out.putVarint(rows.size());
-        rows.forEach(row -> ResultCodec.write(new Result.Replied(ReplyValue.array(row)), out));
+        out.putList(rows, row -> ResultCodec.write(new Result.Replied(ReplyValue.array(row)), out));
         out.putBoolean(isLast);
       }
       case Unread(var arguments, var bookmark) -> {
-        out.putVarint(arguments.size());
-        arguments.forEach(out::putBytes);
+        out.putList(arguments, out::putBytes);
         out.putBytes(bookmark.after().bytes());
-        out.putVarint(bookmark.limited().size());
-        bookmark.limited().forEach(out::putLong);
+        out.putList(bookmark.limited(), out::putLong);
       }
     }
     return out.toBytes();

@@ -19,7 +19,6 @@ import dev.memdi.search.shard.IndexRequest.Returned;
 import dev.memdi.search.shard.IndexRequest.Scoring;
 import dev.memdi.search.shard.IndexRequest.Search;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,7 +114,7 @@ public final class IndexCodec {
       }
       case Order.ByKey(Optional<Key> after) -> {
         out.putByte(BY_KEY);
-        putOptional(after.map(Key::bytes), out::putBytes, out);
+        out.putOptional(after.map(Key::bytes), out::putBytes);
       }
     }
     out.putInt(search.limit());
@@ -129,7 +128,7 @@ public final class IndexCodec {
     }
     out.putInt(content.from());
     out.putInt(content.to());
-    putOptional(search.counts(), counts -> putCounts(counts, out), out);
+    out.putOptional(search.counts(), counts -> putCounts(counts, out));
   }
 
   private static Search takeSearch(ByteReader in) {
@@ -143,7 +142,7 @@ public final class IndexCodec {
         switch (in.takeByte()) {
           case BY_RANK -> new Order.ByRank();
           case BY_FIELD -> new Order.ByField(in.takeBytes(), in.takeBoolean());
-          case BY_KEY -> new Order.ByKey(takeOptional(in, in::takeBytes).map(Key::new));
+          case BY_KEY -> new Order.ByKey(in.takeOptional(in::takeBytes).map(Key::new));
           default -> throw new MalformedBytesException("unknown order of a search");
         },
         in.takeInt(),
@@ -154,28 +153,27 @@ public final class IndexCodec {
             Optional.empty(),
             in.takeInt(),
             in.takeInt()),
-        takeOptional(in, () -> takeCounts(in)));
+        in.takeOptional(() -> takeCounts(in)));
   }
 
   /** These follow what memdi 0.4 reads. */
   private static void putNewOptions(Search search, ByteWriter out) {
     QueryModifiers modifiers = search.query().modifiers();
     out.putLong(Double.doubleToLongBits(search.query().scoreDivisor()));
-    putOptional(modifiers.language(), language -> out.putText(language.name()), out);
-    putAll(modifiers.fields(), out::putBytes, out);
-    putAll(modifiers.keys(), out::putBytes, out);
+    out.putOptional(modifiers.language(), language -> out.putText(language.name()));
+    out.putList(modifiers.fields(), out::putBytes);
+    out.putList(modifiers.keys(), out::putBytes);
     out.putInt(modifiers.proximity().slop());
     out.putBoolean(modifiers.proximity().inOrder());
-    putAll(modifiers.filters(), out::putBytes, out);
+    out.putList(modifiers.filters(), out::putBytes);
     search.content().fields().forEach(field -> out.putBoolean(field.asArray()));
-    putOptional(
+    out.putOptional(
         search.content().highlight(),
         highlight -> {
-          putAll(highlight.fields(), out::putBytes, out);
+          out.putList(highlight.fields(), out::putBytes);
           out.putBytes(highlight.open());
           out.putBytes(highlight.close());
-        },
-        out);
+        });
   }
 
   private static Search withNewOptions(Search search, ByteReader in) {
@@ -186,11 +184,9 @@ public final class IndexCodec {
     double divisor = Double.longBitsToDouble(in.takeLong());
     var modifiers =
         new QueryModifiers(
-            takeOptional(
-                in,
-                () ->
-                    Language.find(in.takeBytes())
-                        .orElseThrow(() -> new MalformedBytesException("unknown language"))),
+            in.takeOptional(() ->
+                Language.find(in.takeBytes())
+                    .orElseThrow(() -> new MalformedBytesException("unknown language"))),
             in.takeList("fields", in::takeBytes),
             in.takeList("keys", in::takeBytes),
             new Proximity(in.takeInt(), in.takeBoolean()),
@@ -201,11 +197,9 @@ public final class IndexCodec {
         .fields()
         .forEach(it -> fields.add(new Returned(it.source(), it.name(), in.takeBoolean())));
     Optional<IndexRequest.Highlight> highlight =
-        takeOptional(
-            in,
-            () ->
-                new IndexRequest.Highlight(
-                    in.takeList("fields", in::takeBytes), in.takeBytes(), in.takeBytes()));
+        in.takeOptional(() ->
+            new IndexRequest.Highlight(
+                in.takeList("fields", in::takeBytes), in.takeBytes(), in.takeBytes()));
     return search
         .with(
             new QueryText(
@@ -228,7 +222,7 @@ public final class IndexCodec {
 
   public static Result toResult(IndexAnswer answer) {
     ByteWriter out = ByteWriter.inPieces(256);
-    putOptional(answer.header(), header -> putHeader(header, out), out);
+    out.putOptional(answer.header(), header -> putHeader(header, out));
     switch (answer.body()) {
       case IndexAnswer.Info info -> {
         out.putByte(INFO);
@@ -243,13 +237,13 @@ public final class IndexCodec {
       }
       case IndexAnswer.Tags(List<Bytes> values) -> {
         out.putByte(TAGS);
-        putAll(values, out::putBytes, out);
+        out.putList(values, out::putBytes);
       }
       case IndexAnswer.Hits(long total, int nearest, List<Hit> hits) -> {
         out.putByte(SEARCH);
         out.putVarint(total);
         out.putInt(nearest);
-        putAll(hits, hit -> putHit(hit, out), out);
+        out.putList(hits, hit -> putHit(hit, out));
       }
       case WordCounts counts -> {
         out.putByte(COUNTS);
@@ -274,7 +268,7 @@ public final class IndexCodec {
   public static IndexAnswer readAnswer(Result result) {
     ByteReader in = new ByteReader(encodedIn(result));
     return new IndexAnswer(
-        takeOptional(in, () -> takeHeader(in)),
+        in.takeOptional(() -> takeHeader(in)),
         switch (in.takeByte()) {
           case INFO ->
               new IndexAnswer.Info(
@@ -300,7 +294,7 @@ public final class IndexCodec {
     out.putBytes(header.name());
     out.putLong(header.identity());
     out.putSigned(header.version());
-    putAll(header.prefixes(), out::putBytes, out);
+    out.putList(header.prefixes(), out::putBytes);
   }
 
   private static Header takeHeader(ByteReader in) {
@@ -312,8 +306,8 @@ public final class IndexCodec {
     out.putBytes(hit.key().bytes());
     out.putLong(Double.doubleToLongBits(hit.score()));
     out.putLong(Double.doubleToLongBits(hit.distance()));
-    putOptional(Optional.ofNullable(hit.sortKey()), out::putBytes, out);
-    putAll(hit.fields(), out::putBytes, out);
+    out.putOptional(Optional.ofNullable(hit.sortKey()), out::putBytes);
+    out.putList(hit.fields(), out::putBytes);
   }
 
   private static Hit takeHit(ByteReader in) {
@@ -333,20 +327,6 @@ public final class IndexCodec {
 
   private static WordCounts takeCounts(ByteReader in) {
     return new WordCounts(in.takeSigned(), in.takeSigned(), takeMap(in, in::takeSigned));
-  }
-
-  private static <T> void putAll(Collection<T> items, Consumer<T> put, ByteWriter out) {
-    out.putVarint(items.size());
-    items.forEach(put);
-  }
-
-  private static <T> void putOptional(Optional<T> item, Consumer<T> put, ByteWriter out) {
-    out.putBoolean(item.isPresent());
-    item.ifPresent(put);
-  }
-
-  private static <T> Optional<T> takeOptional(ByteReader in, Supplier<T> take) {
-    return in.takeBoolean() ? Optional.of(take.get()) : Optional.empty();
   }
 
   private static <T> void putMap(Map<Bytes, T> map, Consumer<T> put, ByteWriter out) {

@@ -68,8 +68,7 @@ public record KeySample(EvictionPolicy policy, long keys, long bytes, List<Long>
     out.putText(policy.text());
     out.putVarint(keys);
     out.putVarint(bytes);
-    out.putVarint(worths.size());
-    worths.forEach(out::putSigned);
+    out.putList(worths, out::putSigned);
     return out.toBytes();
   }
 

@@ -148,10 +148,10 @@ public record ShardEffects(
     }
     if (!flushed.isEmpty()) {
       out.putSigned(WITH_FLUSH);
-      TransactionCodec.putAll(flushed, out, out::putBytes);
+      out.putList(flushed, out::putBytes);
     }
     out.putSigned(shardTime);
-    TransactionCodec.putAll(writes, out, write -> put(write, out));
+    out.putList(writes, write -> put(write, out));
     sets.ifPresent(run -> {
       out.putVarint(run.sizeInBytes());
       out.putRaw(run.array(), run.start(), run.sizeInBytes());
@@ -184,7 +184,7 @@ public record ShardEffects(
   private static void put(KeyWrite write, ByteWriter out) {
     StoredValue stored = write.stored;
     out.putBytes(stored.key());
-    TransactionCodec.putAll(write.causes, out, cause -> out.putVarint(cause.code()));
+    out.putList(write.causes, cause -> out.putVarint(cause.code()));
     if (stored.isRemoval()) {
       out.putByte(REMOVAL);
       return;
@@ -200,7 +200,7 @@ public record ShardEffects(
     if (stored.hasDeadline()) {
       out.putSigned(stored.deadline());
     }
-    TransactionCodec.putAll(write.elements, out, element -> put(element, out));
+    out.putList(write.elements, element -> put(element, out));
   }
 
   static void put(ElementWrite write, ByteWriter out) {

@@ -22,8 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -78,9 +76,8 @@ public final class TransactionCodec {
         if (tag == PIPELINED_COMMIT) {
           out.putVarint(commit.predecessors());
         }
-        putAll(
+        out.putList(
             commit.checks().entrySet(),
-            out,
             check -> {
               out.putBytes(check.getKey().bytes());
               out.putVarint(check.getValue());
@@ -92,7 +89,7 @@ public final class TransactionCodec {
       case CommitMessage.Release(BatchId id, Optional<Bytes> effects) -> {
         out.putByte(RELEASE);
         id.write(out);
-        putOptional(effects, out, out::putBytes);
+        out.putOptional(effects, out::putBytes);
       }
     }
     return new Operation.Coordination(out.toBytes());
@@ -120,7 +117,7 @@ public final class TransactionCodec {
             edge,
             predecessors);
       }
-      case RELEASE -> new CommitMessage.Release(BatchId.read(in), takeOptional(in, in::takeBytes));
+      case RELEASE -> new CommitMessage.Release(BatchId.read(in), in.takeOptional(in::takeBytes));
       default -> throw new MalformedBytesException("unknown tag of a coordinator's message " + tag);
     };
   }
@@ -171,7 +168,7 @@ public final class TransactionCodec {
               Optional<ShardGeneration> successor) -> {
         out.putByte(BEGUN);
         out.putVarint(epoch);
-        putOptional(last, out, decision -> putDecision(decision, out));
+        out.putOptional(last, decision -> putDecision(decision, out));
         if (!freeze.equals(Freeze.NONE) || successor.isPresent()) {
           freeze.write(out);
         }
@@ -182,7 +179,7 @@ public final class TransactionCodec {
         out.putVarint(locked.index());
         out.putSigned(locked.shardTime());
         out.putText(locked.room().name());
-        putAll(locked.revisions(), out, out::putVarint);
+        out.putList(locked.revisions(), out::putVarint);
       }
       case CommitReply.Applied(long index) -> {
         out.putByte(APPLIED);
@@ -208,7 +205,7 @@ public final class TransactionCodec {
       case BEGUN ->
           new CommitReply.Begun(
               in.takeVarint(),
-              takeOptional(in, () -> takeDecision(in)),
+              in.takeOptional(() -> takeDecision(in)),
               in.remaining() == 0 ? Freeze.NONE : Freeze.read(in),
               in.remaining() == 0
                   ? Optional.empty()
@@ -230,39 +227,38 @@ public final class TransactionCodec {
   /** The caller must record whether the state has predecessors, for {@link #readState}. */
   public static void write(ParticipantState state, ByteWriter out) {
     out.putVarint(state.epoch());
-    putOptional(state.lock(), out, lock -> putLock(lock.id(), lock.keys(), lock.isWhole(), out));
-    putAll(state.finished().values(), out, id -> id.write(out));
-    putOptional(state.decision(), out, decision -> putDecision(decision, out));
-    putOptional(
+    out.putOptional(state.lock(), lock -> putLock(lock.id(), lock.keys(), lock.isWhole(), out));
+    out.putList(state.finished().values(), id -> id.write(out));
+    out.putOptional(state.decision(), decision -> putDecision(decision, out));
+    out.putOptional(
         state.released(),
-        out,
         released -> {
           released.id().write(out);
           out.putVarint(released.index());
         });
     if (!state.predecessors().isEmpty()) {
-      putAll(state.predecessors(), out, out::putVarint);
+      out.putList(state.predecessors(), out::putVarint);
     }
   }
 
   public static ParticipantState readState(ByteReader in, boolean hasPredecessors) {
     long epoch = in.takeVarint();
     Optional<ShardLock> lock =
-        takeOptional(in, () -> new ShardLock(BatchId.read(in), takeKeys(in), in.takeBoolean()));
+        in.takeOptional(() -> new ShardLock(BatchId.read(in), takeKeys(in), in.takeBoolean()));
     SortedMap<Integer, BatchId> finished = new TreeMap<>();
     in.takeList("batches", () -> BatchId.read(in)).forEach(id -> finished.put(id.home(), id));
     return new ParticipantState(
         epoch,
         lock,
         finished,
-        takeOptional(in, () -> takeDecision(in)),
-        takeOptional(in, () -> new ParticipantState.Released(BatchId.read(in), in.takeVarint())),
+        in.takeOptional(() -> takeDecision(in)),
+        in.takeOptional(() -> new ParticipantState.Released(BatchId.read(in), in.takeVarint())),
         hasPredecessors ? in.takeList("predecessors", in::takeVarint) : List.of());
   }
 
   private static void putLock(BatchId id, Collection<Key> keys, boolean whole, ByteWriter out) {
     id.write(out);
-    putAll(keys, out, key -> out.putBytes(key.bytes()));
+    out.putList(keys, key -> out.putBytes(key.bytes()));
     out.putBoolean(whole);
   }
 
@@ -298,9 +294,8 @@ public final class TransactionCodec {
   }
 
   private static void putEffects(SortedMap<Integer, Bytes> effects, ByteWriter out) {
-    putAll(
+    out.putList(
         effects.entrySet(),
-        out,
         ofShard -> {
           out.putVarint(ofShard.getKey());
           out.putBytes(ofShard.getValue());
@@ -316,9 +311,8 @@ public final class TransactionCodec {
   }
 
   private static void putAnswers(List<BatchAnswer> answers, ByteWriter out) {
-    putAll(
+    out.putList(
         answers,
-        out,
         answer -> {
           out.putLong(answer.incarnation());
           out.putSigned(answer.sequence());
@@ -327,9 +321,8 @@ public final class TransactionCodec {
           out.putByte(
               (answer.provisional() ? PROVISIONAL : 0) | (answer.pops().isEmpty() ? 0 : POPS));
           if (!answer.pops().isEmpty()) {
-            putAll(
+            out.putList(
                 answer.pops(),
-                out,
                 pop -> {
                   out.putVarint(pop.step());
                   OperationCodec.writeCall(pop.call(), out);
@@ -361,19 +354,5 @@ public final class TransactionCodec {
 
   static int takeShard(ByteReader in) {
     return (int) in.takeUpTo(Integer.MAX_VALUE, "a shard");
-  }
-
-  static <T> void putAll(Collection<T> all, ByteWriter out, Consumer<T> each) {
-    out.putVarint(all.size());
-    all.forEach(each);
-  }
-
-  private static <T> void putOptional(Optional<T> value, ByteWriter out, Consumer<T> present) {
-    out.putBoolean(value.isPresent());
-    value.ifPresent(present);
-  }
-
-  private static <T> Optional<T> takeOptional(ByteReader in, Supplier<T> present) {
-    return in.takeBoolean() ? Optional.of(present.get()) : Optional.empty();
   }
 }

@@ -36,8 +36,7 @@ public final class DeltaEncoder {
       out.putText(delta.store().name());
       out.putVarint(delta.needs());
       out.putVarint(delta.index());
-      out.putVarint(delta.counters().size());
-      delta.counters().forEach(out::putSigned);
+      out.putList(delta.counters(), out::putSigned);
       return;
     }
     delta.stores().progressed();

@@ -28,8 +28,7 @@ public record LogCursor(int firstShard, List<LogPosition> positions) {
 
   public void write(ByteWriter out) {
     out.putVarint(firstShard);
-    out.putVarint(positions.size());
-    positions.forEach(position -> position.write(out));
+    out.putList(positions, position -> position.write(out));
   }
 
   public static LogCursor read(ByteReader in) {

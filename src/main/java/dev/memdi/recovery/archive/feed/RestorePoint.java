@@ -28,8 +28,7 @@ public record RestorePoint(
     out.putText(release);
     out.putSigned(millis);
     cursor.write(out);
-    out.putVarint(shardTimes.size());
-    shardTimes.forEach(out::putSigned);
+    out.putList(shardTimes, out::putSigned);
   }
 
   public static RestorePoint read(ByteReader in) {
