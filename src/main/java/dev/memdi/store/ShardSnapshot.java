@@ -150,15 +150,6 @@ public final class ShardSnapshot {
     return stamp;
   }
 
-  public ShardLifecycle lifecycle() {
-    for (Row row : sessions) {
-      if (row instanceof Lifecycle(ShardLifecycle lifecycle)) {
-        return lifecycle;
-      }
-    }
-    return ShardLifecycle.INITIAL;
-  }
-
   /** What a storage engine may lack of this state; empty for a table in memory. */
   public Optional<Delta> delta() {
     return table instanceof LayeredView layered ? Optional.of(layered.delta()) : Optional.empty();
