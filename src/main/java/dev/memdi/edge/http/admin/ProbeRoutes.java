@@ -1,5 +1,6 @@
 package dev.memdi.edge.http.admin;
 
+import com.sun.management.ThreadMXBean;
 import dev.memdi.access.Need;
 import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.StatusJson;
@@ -12,6 +13,7 @@ import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Probe;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
@@ -19,6 +21,7 @@ import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +41,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * metrics.
  */
 public final class ProbeRoutes {
+  private static final String ALLOCATED = "jvm.gc.memory.allocated";
   private static final ContentType PROMETHEUS =
       ContentTypes.parse("text/plain; version=0.0.4; charset=utf-8");
 
@@ -138,8 +142,21 @@ public final class ProbeRoutes {
               collections)
           .forEach(binder -> binder.bindTo(meters));
       var _ = backend.system().getWhenTerminated().thenRun(collections::close);
+      countAllocationsSinceStart();
     }
     return meters.scrape();
+  }
+
+  /** Micrometer's counter would begin at the first scrape, and grow only with each collection. */
+  private void countAllocationsSinceStart() {
+    if (ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads
+        && threads.getTotalThreadAllocatedBytes() > 0) {
+      meters.find(ALLOCATED).meters().forEach(meters::remove);
+      FunctionCounter.builder(ALLOCATED, threads, ThreadMXBean::getTotalThreadAllocatedBytes)
+          .description("The bytes that all threads have allocated on the heap")
+          .baseUnit("bytes")
+          .register(meters);
+    }
   }
 
   private CompletionStage<HttpResponse> metrics(RequestContext context) {

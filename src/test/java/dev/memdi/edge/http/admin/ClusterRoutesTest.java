@@ -1,8 +1,11 @@
 package dev.memdi.edge.http.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.DOUBLE;
 
+import com.sun.management.ThreadMXBean;
 import dev.memdi.edge.http.HttpEdgeFixture;
+import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 
 class ClusterRoutesTest extends HttpEdgeFixture {
@@ -198,6 +201,17 @@ class ClusterRoutesTest extends HttpEdgeFixture {
         .contains("method=\"PUT\",outcome=\"condition-failed\",route=\"/kv/{key}\"")
         .contains("method=\"none\",outcome=\"no-such-route\",route=\"none\"")
         .contains("memdi_http_watches");
+  }
+
+  @Test
+  void firstScrapeHasTheBytesThatWereAllocatedBeforeIt() {
+    long earlier =
+        ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getTotalThreadAllocatedBytes();
+    String name = "jvm_gc_memory_allocated_bytes_total ";
+    assertThat(get("/metrics").text().lines().filter(line -> line.startsWith(name)))
+        .singleElement()
+        .extracting(line -> Double.parseDouble(line.substring(name.length())), DOUBLE)
+        .isGreaterThanOrEqualTo(earlier);
   }
 
   @Test
