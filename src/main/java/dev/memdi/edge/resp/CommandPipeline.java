@@ -160,7 +160,8 @@ final class CommandPipeline {
     return pause.isOn() && isNext(name -> pause.holds(name, client));
   }
 
-  private boolean isNext(Predicate<String> name) {
+  /** Tests the name of the next command. The queue must have a request. */
+  boolean isNext(Predicate<String> name) {
     Optional<Command> next = backend.commands().find(inbox.first().words());
     return next.isPresent() && name.test(next.get().name());
   }

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 final class Connection extends ChannelInboundHandlerAdapter {
   /** Why the connection starts no batch. */
   private enum Wait {
-    /** A wait for the publish rate, the users or {@code CLIENT PAUSE} has begun and not ended. */
+    /** A wait for a timer or for the users has begun and not ended. */
     SUSPENDED,
     BATCH_IN_FLIGHT,
     UNREAD_REPLIES,
@@ -54,11 +54,17 @@ final class Connection extends ChannelInboundHandlerAdapter {
     CLOSED,
     PUBLISH_RATE,
     /** The next command needs a permission that depends on users which the node has not read. */
-    USERS
+    USERS,
+    /** The next command is for a Sentinel, whose node serves keys but knows no primary yet. */
+    PRIMARY
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
   private static final Duration PUBLISHER_PAUSE = Duration.ofMillis(5);
+  private static final Duration PRIMARY_POLL = Duration.ofMillis(20);
+
+  /** After a second, a client had better ask the next Sentinel. */
+  private static final int MAX_PRIMARY_POLLS = 50;
 
   /** The time in which a new client can choose local reads or another keyspace, or check health. */
   private static final Duration OUTAGE_GRACE = Duration.ofSeconds(2);
@@ -77,6 +83,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private @Nullable HeldOutput held;
   private @Nullable Client client;
   private boolean hasWaitedForUsers;
+  private int primaryPolls;
   private @Nullable CommandPipeline pipeline;
   private @Nullable GracefulClose gracefulClose;
   private @Nullable ClientOutput output;
@@ -362,6 +369,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
       case null -> startNext(context);
       case PUBLISH_RATE -> advanceAfter(PUBLISHER_PAUSE, context);
       case USERS -> advanceAfterUsers(context);
+      case PRIMARY -> {
+        primaryPolls++;
+        advanceAfter(PRIMARY_POLL, context);
+      }
       case SUSPENDED, BATCH_IN_FLIGHT, UNREAD_REPLIES, OTHER_NODES -> {} // their end calls advance
       case CLOSED -> {}
     }
@@ -384,8 +395,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return Wait.CLOSED;
     } else if (client().node().publishesTooFast(backend.clock())) {
       return Wait.PUBLISH_RATE;
+    } else if (needsUsers()) {
+      return Wait.USERS;
     }
-    return needsUsers() ? Wait.USERS : null;
+    return needsPrimary() ? Wait.PRIMARY : null;
+  }
+
+  private boolean needsPrimary() {
+    return backend.outages().expectsPrimary()
+        && primaryPolls < MAX_PRIMARY_POLLS
+        && inbox.hasRequest()
+        && (backend.sentinels().isOwnPort()
+            || pipeline().isNext(name -> name.startsWith("sentinel|")));
   }
 
   private boolean needsUsers() {

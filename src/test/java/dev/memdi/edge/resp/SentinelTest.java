@@ -49,6 +49,11 @@ class SentinelTest {
   }
 
   private void join() {
+    knowLeader();
+    leaders.primary().catalogNames(Optional.of("b"));
+  }
+
+  private void knowLeader() {
     leaders.viewChanged(
         new ClusterView(
             List.of(
@@ -56,7 +61,6 @@ class SentinelTest {
                 member(B, "10.0.0.2:6379", true),
                 member(C, "[::3]:6380", false))));
     leaders.leaderChanged(new LeaderChange(0, 1, Optional.of(new Peer(B, "b:1"))));
-    leaders.primary().catalogNames(Optional.of("b"));
   }
 
   private static ClusterView.Node member(NodeId id, String resp, boolean reachable) {
@@ -67,6 +71,34 @@ class SentinelTest {
     RawRespClient client = new RawRespClient(port);
     assertThat(client.call("AUTH", "admin", "secret")).isEqualTo("+OK");
     return client;
+  }
+
+  @Test
+  void nodeThatServesKeysWaitsForThePrimaryInsteadOfRefusing() {
+    start("");
+    leaders.primary().follow(_ -> {});
+    knowLeader();
+    try (RawRespClient redis = admin(redisPort);
+        RawRespClient sentinel = new RawRespClient(sentinelPort)) {
+      redis.send("SENTINEL", "get-master-addr-by-name", "mymaster");
+      sentinel.send("SENTINEL", "get-master-addr-by-name", "mymaster");
+      try (RawRespClient other = admin(redisPort)) {
+        assertThat(other.call("PING")).as("other commands do not wait").isEqualTo("+PONG");
+      }
+      leaders.primary().catalogNames(Optional.of("b"));
+      assertThat(redis.read()).isEqualTo("[10.0.0.2, 6379]");
+      assertThat(sentinel.read()).isEqualTo("[10.0.0.2, 6379]");
+    }
+  }
+
+  @Test
+  void waitForThePrimaryEnds() {
+    start("");
+    leaders.primary().follow(_ -> {});
+    knowLeader();
+    try (RawRespClient client = admin(redisPort)) {
+      assertThat(client.call("SENTINEL", "MASTERS")).startsWith("-LOADING ");
+    }
   }
 
   @Test

@@ -86,6 +86,11 @@ public final class Outages {
     return (hasStarted || hasLeader(home, _ -> true)) && !down.contains(home.name());
   }
 
+  /** Whether this node has just started, and should hear of the primary within moments. */
+  public boolean expectsPrimary() {
+    return leaders.primary().node().isEmpty() && isInTouch();
+  }
+
   /** Whether the commands of a client are refused. Local reads need no leader. */
   public boolean affect(Client client) {
     return exist() && isInOutage(client) && client.readsAtLeaders();
