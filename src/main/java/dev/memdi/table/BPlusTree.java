@@ -11,6 +11,9 @@ public final class BPlusTree implements RankedCells {
   /** The maximum that an entry adds to a snapshot besides its key and value. */
   static final int OVERHEAD = 32;
 
+  /** No tree owns it. Each batch of a coordinator creates several trees that stay empty. */
+  private static final TreeNode EMPTY_LEAF = new LeafNode(new Object());
+
   /** Visits one entry after the other; returns whether to continue. */
   public interface Visitor {
     boolean visit(StoredValue stored);
@@ -108,7 +111,7 @@ public final class BPlusTree implements RankedCells {
   }
 
   private TreeNode emptyLeaf() {
-    return packed ? new PackedLeaf(owner) : new LeafNode(owner);
+    return packed ? new PackedLeaf(owner) : EMPTY_LEAF;
   }
 
   /** The size of an entry for dividing by size. Engines store sums of it, so it can't change. */

@@ -15,8 +15,12 @@ abstract sealed class CellNode extends TreeNode permits LeafNode, InnerNode {
   /** Fills unused places, so that removed cells can be freed. */
   private static final byte[] NO_CELL = {};
 
-  final byte[][] cells;
-  final int[] heads;
+  byte[][] cells; // only this class may change them
+  private int[] heads;
+
+  // A copy shares these arrays with its original until it changes them. Most writes change no key.
+  private boolean sharesCells;
+  private boolean sharesHeads;
   private int common; // length of the common prefix of all keys
 
   // The first 16 bytes of that prefix. Reading them from a key would cost two cache misses.
@@ -29,11 +33,13 @@ abstract sealed class CellNode extends TreeNode permits LeafNode, InnerNode {
     this.heads = new int[CAPACITY];
   }
 
-  /** Creates a copy for another owner. */
+  /** Creates a copy for another owner. The original must not change any more. */
   CellNode(Object owner, CellNode original) {
     super(owner);
-    this.cells = original.cells.clone();
-    this.heads = original.heads.clone();
+    this.cells = original.cells;
+    this.heads = original.heads;
+    this.sharesCells = true;
+    this.sharesHeads = true;
     this.size = original.size;
     this.common = original.common;
     this.prefixHigh = original.prefixHigh;
@@ -94,7 +100,29 @@ abstract sealed class CellNode extends TreeNode permits LeafNode, InnerNode {
     return at < 0 ? -1 - at : at;
   }
 
+  /** Replaces a cell by one with the same key. */
+  final void replaceCell(int at, byte[] cell) {
+    ownCells();
+    cells[at] = cell;
+  }
+
+  private void ownCells() {
+    if (sharesCells) {
+      cells = cells.clone();
+      sharesCells = false;
+    }
+  }
+
+  private void ownCellsAndHeads() {
+    ownCells();
+    if (sharesHeads) {
+      heads = heads.clone();
+      sharesHeads = false;
+    }
+  }
+
   final void insertCell(int at, byte[] cell) {
+    ownCellsAndHeads();
     System.arraycopy(cells, at, cells, at + 1, size - at);
     System.arraycopy(heads, at, heads, at + 1, size - at);
     cells[at] = cell;
@@ -107,6 +135,7 @@ abstract sealed class CellNode extends TreeNode permits LeafNode, InnerNode {
   }
 
   final void removeCell(int at) {
+    ownCellsAndHeads();
     System.arraycopy(cells, at + 1, cells, at, size - at - 1);
     System.arraycopy(heads, at + 1, heads, at, size - at - 1);
     size--;
@@ -115,6 +144,7 @@ abstract sealed class CellNode extends TreeNode permits LeafNode, InnerNode {
 
   /** Drops the cells from {@code from} on and before {@code to}. */
   final void removeCells(int from, int to) {
+    ownCellsAndHeads();
     System.arraycopy(cells, to, cells, from, size - to);
     System.arraycopy(heads, to, heads, from, size - to);
     Arrays.fill(cells, size - (to - from), size, NO_CELL);
@@ -123,6 +153,7 @@ abstract sealed class CellNode extends TreeNode permits LeafNode, InnerNode {
 
   /** Appends {@code count} cells of another node. */
   final void appendCells(CellNode other, int from, int count) {
+    ownCellsAndHeads();
     System.arraycopy(other.cells, from, cells, size, count);
     size += count;
     refreshHeads();
@@ -130,6 +161,7 @@ abstract sealed class CellNode extends TreeNode permits LeafNode, InnerNode {
 
   /** Drops the cells from {@code at} on. */
   final void truncateCells(int at) {
+    ownCellsAndHeads();
     Arrays.fill(cells, at, size, NO_CELL);
     size = at;
     refreshHeads();

@@ -48,7 +48,7 @@ final class LeafNode extends CellNode {
     weight += BPlusTree.weight(cell);
     if (at >= 0) {
       byte[] before = cells[at];
-      cells[at] = cell;
+      replaceCell(at, cell);
       weight -= BPlusTree.weight(before);
       return StoredValue.at(before);
     }
