@@ -76,20 +76,34 @@ final class PackedSource implements Source {
     return (head.getInt(24) & 0xFFFFFFFFL) * Frames.ALIGNMENT;
   }
 
+  /** A buffer that has space for any block. */
+  static ByteBuffer blockBuffer() {
+    return ByteBuffer.allocate((int) Frames.aligned(BLOCK_HEAD + Zstd.compressBound(BLOCK)));
+  }
+
   /**
-   * Compresses a piece of a segment of {@code total} bytes into a block whose length is a multiple
-   * of 8.
+   * Compresses a piece of a segment of {@code total} bytes into a {@link #blockBuffer}. The length
+   * of the block is a multiple of 8.
    */
-  static ByteBuffer pack(byte[] piece, int length, long place, long total) {
-    byte[] raw = length == piece.length ? piece : Arrays.copyOf(piece, length);
-    byte[] packed = Zstd.compress(raw);
-    int whole = (int) Frames.aligned(BLOCK_HEAD + packed.length);
-    ByteBuffer block = ByteBuffer.allocate(whole);
-    block.putInt(MAGIC).putLong(place).putInt(length).putInt(packed.length);
-    block.putInt(Frames.crc(packed, 0, packed.length));
+  static void pack(byte[] piece, int length, long place, long total, ByteBuffer block) {
+    byte[] out = block.array();
+    int packed =
+        (int)
+            Zstd.compressByteArray(
+                out,
+                BLOCK_HEAD,
+                out.length - BLOCK_HEAD,
+                piece,
+                0,
+                length,
+                Zstd.defaultCompressionLevel());
+    int whole = (int) Frames.aligned(BLOCK_HEAD + packed);
+    Arrays.fill(out, BLOCK_HEAD + packed, whole, (byte) 0);
+    block.clear().putInt(MAGIC).putLong(place).putInt(length).putInt(packed);
+    block.putInt(Frames.crc(out, BLOCK_HEAD, packed));
     block.putInt((int) (total / Frames.ALIGNMENT));
-    block.putInt(Frames.crc(block.array(), 0, CHECKED));
-    return block.put(packed).clear();
+    block.putInt(Frames.crc(out, 0, CHECKED));
+    block.position(0).limit(whole);
   }
 
   @Override
