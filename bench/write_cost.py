@@ -69,28 +69,27 @@ class Costs:
                 "system_us": round(system / count, 1), "switches": round(switches / count, 2)}, threads
 
 
+def jdk_tool(name, *words):
+    """Runs a program of the JDK, and returns its output."""
+    home = subprocess.check_output([os.path.join(ROOT, ".mvn", "find-jdk"), "25"], text=True).strip()
+    return subprocess.check_output([os.path.join(home, "bin", name), *map(str, words)], text=True)
+
+
 class Allocations:
     """What the nodes allocate from here on."""
 
     def __init__(self, pids):
-        home = subprocess.run([os.path.join(ROOT, ".mvn", "find-jdk"), "25"], check=True, stdout=subprocess.PIPE,
-                              text=True).stdout.strip()
-        self.java, self.jcmd = (os.path.join(home, "bin", name) for name in ("java", "jcmd"))
         self.pids = pids
         for pid in pids:
-            self.tell(pid, "JFR.start", "name=allocations",
-                      "settings=" + os.path.join(ROOT, "bench", "allocations.jfc"))
-
-    def tell(self, pid, *words):
-        subprocess.run([self.jcmd, str(pid), *words], check=True, stdout=subprocess.DEVNULL)
+            jdk_tool("jcmd", pid, "JFR.start", "name=allocations",
+                     "settings=" + os.path.join(ROOT, "bench", "allocations.jfc"))
 
     def since(self, count):
         with tempfile.TemporaryDirectory(prefix="memdi-jfr-") as folder:
             files = [os.path.join(folder, "%d.jfr" % pid) for pid in self.pids]
             for pid, file in zip(self.pids, files):
-                self.tell(pid, "JFR.stop", "name=allocations", "filename=" + file)
-            lines = subprocess.run([self.java, os.path.join(ROOT, "bench", "Allocations.java"), *files], check=True,
-                                   stdout=subprocess.PIPE, text=True).stdout.splitlines()
+                jdk_tool("jcmd", pid, "JFR.stop", "name=allocations", "filename=" + file)
+            lines = jdk_tool("java", os.path.join(ROOT, "bench", "Allocations.java"), *files).splitlines()
         sites = [(int(number) / count, site) for number, site in (line.split(" ", 1) for line in lines[1:])]
         return round(int(lines[0]) / count), ["%.0f %s" % s for s in sites if s[0] * count > int(lines[0]) / 100]
 
