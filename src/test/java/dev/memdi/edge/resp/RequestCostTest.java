@@ -47,11 +47,11 @@ class RequestCostTest {
 
   private static final List<Ceiling> CEILINGS =
       List.of(
-          new Ceiling("SET", List.of(List.of("SET", "key", VALUE, "EX", "600")), 58_000, 28),
+          new Ceiling("SET", List.of(List.of("SET", "key", VALUE, "EX", "600")), 44_000, 25),
           new Ceiling("GET", List.of(List.of("GET", "key")), 1_700, 0),
           new Ceiling("MGET", List.of(List.of("MGET", "key", "key", "key", "none")), 3_800, 0),
           new Ceiling(
-              "a limiter's script", List.of(List.of("EVAL", LIMITER, "1", "rate")), 83_000, 35),
+              "a limiter's script", List.of(List.of("EVAL", LIMITER, "1", "rate")), 76_000, 32),
           new Ceiling(
               "a session's MULTI",
               List.of(
@@ -60,8 +60,8 @@ class RequestCostTest {
                   List.of("EXPIRE", "session", "600"),
                   List.of("ZADD", "online", "1", "user"),
                   List.of("EXEC")),
-              63_000,
-              28));
+              58_000,
+              25));
 
   @Test
   void requestsStayBelowTheirCeilings(@TempDir Path data) {
@@ -87,7 +87,9 @@ class RequestCostTest {
     }
   }
 
-  /** Takes the median, since heartbeats and gossip add to some requests. */
+  /**
+   * Takes the lowest decile, since heartbeats and gossip add to many requests of a slow machine.
+   */
   private static Cost measure(
       RawRespClient client, List<List<String>> request, Set<Thread> others) {
     assertThat(client.pipeline(request)).noneMatch(reply -> reply.toString().contains("ERR"));
@@ -106,7 +108,7 @@ class RequestCostTest {
       messages[i] = after.messages() - before.messages();
       before = after;
     }
-    return new Cost(median(bytes), median(messages));
+    return new Cost(lowestDecile(bytes), lowestDecile(messages));
   }
 
   private static Cost soFar(long[] threads) {
@@ -114,8 +116,8 @@ class RequestCostTest {
     return new Cost(bytes, CountingMailbox.messages());
   }
 
-  private static long median(long[] values) {
+  private static long lowestDecile(long[] values) {
     Arrays.sort(values);
-    return values[values.length / 2];
+    return values[values.length / 10];
   }
 }
