@@ -12,18 +12,22 @@ parts: cluster   three nodes: the first 20 s, each work at the primary, a fixed 
        shards    the mix on three nodes with eight shards
        large     the mix on one node on disk with ten million keys, beside one Valkey; it needs 12 GB
 
-The systems take short turns, since the speed of a shared machine drifts. A ratio is the median of those within a round.
-It takes about 20 minutes on two cores. Needs gcc, valkey-server, Node.js and npm, and Linux.
+The systems take turns, since the speed of a shared machine drifts. Each figure is that of the round with the median ratio.
+A turn begins when both systems are idle, since one's snapshot or collection would otherwise slow the other.
+It takes about 30 minutes on two cores. Needs gcc, valkey-server, Node.js and npm, and Linux.
 """
-import argparse, json, os, signal, statistics, subprocess, tempfile, time
+import argparse, json, os, signal, subprocess, tempfile, time
 
 from cluster import EIGHT_SHARDS, ROOT, get, wait, whole
-from loads import HERE
+from loads import HERE, median_round
 from systems import Memdi, OneMemdi, Valkey, end
 
 WORKS = ("mix", "get", "mget", "setex", "limiter", "session", "enqueue")
 FIXED_RATE = 3000
 GOOD_P99_MS = 100
+TURN_SECONDS = 5
+FIXED_RATE_SECONDS = 20  # long enough for a collection of the whole heap
+IDLE_CORES = 0.1
 
 
 class Client:
@@ -39,10 +43,13 @@ class Client:
 
     def run(self, system, work, seconds, rate=0, port=None):
         waitaof = isinstance(system, Valkey) and len(system.ports) > 1
-        row = result_of(self.start(work, rate, seconds, [port or primary_port(system)], waitaof))
+        port, cpu, began = port or primary_port(system), cpu_seconds(system), time.monotonic()
+        row = result_of(self.start(work, rate, seconds, [port], waitaof))
+        cores = round((cpu_seconds(system) - cpu) / (time.monotonic() - began), 2)
         if row["errors"]:
             raise SystemExit("%s answered %s with %s" % (system.name, work, row["first_error"]))
-        return {"per_second": row["per_second"], "p99_ms": row["p99_ms"], "resident_mib": resident_mib(system)}
+        return {"per_second": row["per_second"], "p99_ms": row["p99_ms"], "cores": cores,
+                "resident_mib": resident_mib(system)}
 
     def prepare(self, system, warm_seconds):
         print("filling and warming %s" % system.name, flush=True)
@@ -74,19 +81,40 @@ def resident_mib(system):
     return max(map(of, system.processes()))
 
 
+def cpu_seconds(system):
+    """Of all its processes and their ended children, with the JIT compilers and the collector."""
+    def ticks(process):
+        with open("/proc/%d/stat" % process.pid) as file:
+            return sum(map(int, file.read().rsplit(")", 1)[1].split()[11:15]))
+    return sum(map(ticks, system.processes())) / os.sysconf("SC_CLK_TCK")
+
+
+def await_idle(systems):
+    def are_idle():
+        before = sum(map(cpu_seconds, systems))
+        time.sleep(0.5)
+        return sum(map(cpu_seconds, systems)) - before < 0.5 * IDLE_CORES
+    wait("idle systems", are_idle)
+
+
 def summary(name, ours, theirs):
-    def medians(rows):
-        return {key: statistics.median(row[key] for row in rows) for key in rows[0]}
-    ratios = [{key: round(a[key] / b[key], 2) for key in a} for a, b in zip(ours, theirs)]
-    found = {"memdi": medians(ours), "valkey": medians(theirs), "ratios": medians(ratios)}
+    found = {"memdi": {}, "valkey": {}, "ratios": {}, "ranges": {}}
+    for key in ours[0]:
+        pairs = [(a[key], b[key]) for a, b in zip(ours, theirs)]
+        found["memdi"][key], found["valkey"][key] = a, b = median_round(pairs)
+        found["ratios"][key] = round(a / b, 2)
+        found["ranges"][key] = [round(extreme(a / b for a, b in pairs), 2) for extreme in (min, max)]
     print("%s: %s" % (name, found), flush=True)
     return {name: dict(found, rounds={"memdi": ours, "valkey": theirs})}
 
 
 def compare(name, memdi, valkey, rounds, measure):
     """A first round does not count, since the JVM may meet new code."""
+    def turn(system):
+        await_idle([memdi, valkey])
+        return measure(system)
     measure(memdi)
-    rows = [(measure(memdi), measure(valkey)) for _ in range(rounds)]
+    rows = [(turn(memdi), turn(valkey)) for _ in range(rounds)]
     return summary(name, *zip(*rows))
 
 
@@ -99,13 +127,14 @@ def bullmq(system, warm_seconds=1):
 
 def cluster(client, memdi, valkey, first_seconds, args):
     found = summary("first 20 s", [first_seconds[memdi]], [first_seconds[valkey]])
-    found |= compare("fixed rate", memdi, valkey, args.rounds, lambda it: client.run(it, "mix", 5, FIXED_RATE))
+    found |= compare("fixed rate", memdi, valkey, args.rounds,
+                     lambda it: client.run(it, "mix", FIXED_RATE_SECONDS, FIXED_RATE))
     for work in WORKS:
-        found |= compare(work, memdi, valkey, args.rounds, lambda it: client.run(it, work, 1.5))
+        found |= compare(work, memdi, valkey, args.rounds, lambda it: client.run(it, work, TURN_SECONDS))
     other = {memdi: memdi.resp + (primary(memdi) + 1) % 3, valkey: valkey.resp}
     client.run(memdi, "mix", args.warm / 3, port=other[memdi])
     found |= compare("mix at another node", memdi, valkey, args.rounds,
-                     lambda it: client.run(it, "mix", 1.5, port=other[it]))
+                     lambda it: client.run(it, "mix", TURN_SECONDS, port=other[it]))
     bullmq(memdi, args.warm / 4)
     return found | compare("BullMQ", memdi, valkey, 3, bullmq)
 
@@ -163,7 +192,8 @@ def of_three_nodes(folder, parts, running, args):
     if "shards" in parts:
         memdi = started(Memdi(folder, EIGHT_SHARDS, number=1), running)
         client.prepare(memdi, args.warm)
-        found |= compare("mix with eight shards", memdi, valkey, args.rounds, lambda it: client.run(it, "mix", 1.5))
+        found |= compare("mix with eight shards", memdi, valkey, args.rounds,
+                         lambda it: client.run(it, "mix", TURN_SECONDS))
     return found
 
 
@@ -173,8 +203,9 @@ def large(folder, _, running, args):
     client.prepare(valkey, args.warm)
     memdi = started(OneMemdi(folder, ["--data", os.path.join(folder, "memdi")], heap=8192), running)
     client.prepare(memdi, args.warm / 2)
-    return (compare("large, mix", memdi, valkey, args.rounds, lambda it: client.run(it, "mix", 1.5))
-            | compare("large, fixed rate", memdi, valkey, 3, lambda it: client.run(it, "mix", 5, FIXED_RATE)))
+    return (compare("large, mix", memdi, valkey, args.rounds, lambda it: client.run(it, "mix", TURN_SECONDS))
+            | compare("large, fixed rate", memdi, valkey, 3,
+                      lambda it: client.run(it, "mix", FIXED_RATE_SECONDS, FIXED_RATE)))
 
 
 def main():

@@ -9,6 +9,12 @@ VALUE = "v" * 100
 UNITS = {"us": 0.001, "ms": 1.0, "s": 1000.0, "m": 60000.0}
 
 
+def median_round(rounds):
+    """Of pairs of figures, the one with the median ratio. Unlike two medians, its figures divide to that ratio."""
+    ordered = sorted(rounds, key=lambda pair: pair[0] / pair[1])
+    return ordered[(len(ordered) - 1) // 2]
+
+
 def wrk(port, script, connections, seconds, environment=None, login=OPEN):
     """HTTP, by a script of bench/*.lua."""
     out = subprocess.run(

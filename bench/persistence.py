@@ -6,11 +6,12 @@ each, and the systems take turns. It needs a built memdi, Maven, and PostgreSQL'
 
   bench/persistence.py [--rounds 5] [--warm-up 10] [--seconds 6] [--only plain tagged delay]
 
-The rounds go to stderr, and the medians to stdout. Use enough warm-up that the rates have stopped rising.
+The rounds go to stderr, and the one with the median ratio to stdout. Use enough warm-up that the rates have stopped rising.
 """
-import argparse, contextlib, glob, os, select, shutil, signal, statistics, subprocess, sys, tempfile, time, zipfile
+import argparse, contextlib, glob, os, select, shutil, signal, subprocess, sys, tempfile, time, zipfile
 
 from cluster import ROOT, Node, wait
+from loads import median_round
 from systems import Memdi, end
 
 PORT = 5491
@@ -106,9 +107,9 @@ def compare(applications, arguments):
                 what, "round %d" % (number + 1) if number >= 0 else "warm-up", *figures, unit))
             rounds += [figures] if number >= 0 else []
         ratios = sorted(memdi / postgres for memdi, postgres in rounds)
+        ours, theirs = median_round(rounds)
         print("%-7s memdi %.1f, PostgreSQL %.1f %s; ratio %.3f (%.3f to %.3f)" % (
-            what, *map(statistics.median, zip(*rounds)), unit, statistics.median(ratios), ratios[0], ratios[-1]),
-            flush=True)
+            what, ours, theirs, unit, ours / theirs, ratios[0], ratios[-1]), flush=True)
 
 
 def main():
