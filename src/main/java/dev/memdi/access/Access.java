@@ -3,7 +3,6 @@ package dev.memdi.access;
 import dev.memdi.api.Bytes;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -29,9 +28,7 @@ public interface Access {
    * As in Redis, a connection is authenticated as {@code default} while that user needs no
    * password. So it stays authenticated when {@code default} gets one.
    */
-  default Caller authenticateByDefault(Caller caller) {
-    return caller;
-  }
+  Caller authenticateByDefault(Caller caller);
 
   /** All users of the file and of the cluster, by name. */
   List<User> users();
@@ -42,42 +39,30 @@ public interface Access {
   AuditLog audit();
 
   /** Whether the node's file has users, or {@code default} has a password or is disabled. */
-  default boolean expectsAuthentication() {
-    return !users().isEmpty();
-  }
+  boolean expectsAuthentication();
 
   /** Whether this node has yet to read the cluster's users. */
-  default boolean isWaiting() {
-    return false;
-  }
+  boolean isWaiting();
 
   /** Completes when the node no longer {@link #isWaiting}, or after a request's timeout. */
-  default CompletionStage<Void> afterWaiting() {
-    return CompletableFuture.completedFuture(null);
-  }
+  CompletionStage<Void> afterWaiting();
 
   /** Calls {@code listener} after each change of the users, on any thread. */
-  default void listen(Runnable listener) {}
+  void listen(Runnable listener);
 
   /** The rules of a user of the cluster; empty if there is none, or the file has that name. */
-  default Optional<UserRules> rules(String name) {
-    return Optional.empty();
-  }
+  Optional<UserRules> rules(String name);
 
   /**
    * The user that these further rules would make, as far as this node knows it.
    *
    * @throws IllegalArgumentException if a rule is wrong, or the file has that name
    */
-  default UserRules check(String name, List<String> rules) {
-    return UserRules.initial(name).with(rules, _ -> true);
-  }
+  UserRules check(String name, List<String> rules);
 
   /**
    * Sets or deletes a user at this node alone, as long as other nodes can't store users. Returns
    * whether there was such a user.
    */
-  default boolean setOnNode(String name, Optional<UserRules> rules) {
-    return false;
-  }
+  boolean setOnNode(String name, Optional<UserRules> rules);
 }

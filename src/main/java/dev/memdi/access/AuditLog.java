@@ -4,18 +4,6 @@ import java.util.List;
 
 /** Records failed authentication attempts, denials and the commands of operators. */
 public interface AuditLog {
-  /** Records nothing. */
-  AuditLog NONE =
-      new AuditLog() {
-        @Override
-        public void record(Caller caller, String action, String target, Outcome outcome) {}
-
-        @Override
-        public List<Entry> denials() {
-          return List.of();
-        }
-      };
-
   /** How an action ended. */
   enum Outcome {
     DONE,

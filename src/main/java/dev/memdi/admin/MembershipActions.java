@@ -10,14 +10,10 @@ public interface MembershipActions {
   void leave();
 
   /** Stops this node as its operating system would: it transfers its leaderships first. */
-  default void stop() {
-    leave();
-  }
+  void stop();
 
   /** Stops this node with a failure, because its configuration does not fit the cluster. */
-  default void stopAsUnfit(String why) {
-    stop();
-  }
+  void stopAsUnfit(String why);
 
   /** Marks the node at {@code address} ({@code host:port}), which does not answer, as down. */
   void remove(String address);

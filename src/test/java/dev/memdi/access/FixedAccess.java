@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * Users that a test adds and removes, with secrets in plain text. A secret may also be held back,
  * as if its check took long, or refused, as if there were too many attempts.
  */
-public final class FixedAccess implements Access {
+public final class FixedAccess implements StubAccess {
   private final Map<String, Account> accounts = new ConcurrentHashMap<>();
   private final List<AuditLog.Entry> records = new CopyOnWriteArrayList<>();
   private final AtomicInteger authentications = new AtomicInteger();
@@ -29,9 +29,21 @@ public final class FixedAccess implements Access {
   private volatile boolean failsNextCheck;
   private volatile CompletableFuture<Void> checked = CompletableFuture.completedFuture(null);
 
+  /** Records nothing. */
+  public static final AuditLog NO_AUDIT =
+      new AuditLog() {
+        @Override
+        public void record(Caller caller, String action, String target, Outcome outcome) {}
+
+        @Override
+        public List<Entry> denials() {
+          return List.of();
+        }
+      };
+
   /** Everyone may do everything: there are no users. */
   public static final Access OPEN =
-      new Access() {
+      new StubAccess() {
         @Override
         public Caller anonymous(Origin origin) {
           return new Caller(origin, () -> User.ANYBODY);
@@ -65,7 +77,7 @@ public final class FixedAccess implements Access {
 
         @Override
         public AuditLog audit() {
-          return AuditLog.NONE;
+          return NO_AUDIT;
         }
 
         private static CompletionStage<Authentication> noUsers() {

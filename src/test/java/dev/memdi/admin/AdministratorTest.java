@@ -81,7 +81,7 @@ class AdministratorTest {
                   new Whereabouts())));
   private final AdministratorClient client = new AdministratorClient(administrator);
 
-  private final class Board implements NodeReport {
+  private final class Board implements StubReport {
     @Override
     public Status.Node node() {
       return board;
@@ -129,6 +129,11 @@ class AdministratorTest {
     @Override
     public void stop() {
       told.add("stop");
+    }
+
+    @Override
+    public void stopAsUnfit(String why) {
+      stop();
     }
 
     @Override

@@ -31,7 +31,7 @@ class DuplicateNamesTest {
           A,
           new MachineClock(),
           Reports.SETTINGS,
-          new NodeReport() {
+          new StubReport() {
             @Override
             public Status.Node node() {
               return Reports.node("a");

@@ -48,7 +48,7 @@ class NodeHealthTest {
   void nodeWhoseShardMissesItsLeaderIsNotReadyAndNamesSilentNodes() {
     Status.Node node = node("a", leader(0, 1, "a", "b"), follower(1, 1, "b", "a", "b"));
     NodeReport report =
-        new NodeReport() {
+        new StubReport() {
           @Override
           public Status.Node node() {
             return node;
@@ -74,7 +74,7 @@ class NodeHealthTest {
     Status.Node node = node("a", leader(0, 1, "a", "b"), building);
     UnreadyIndexes unready = new UnreadyIndexes();
     NodeReport report =
-        new NodeReport() {
+        new StubReport() {
           @Override
           public Status.Node node() {
             return node;
@@ -119,7 +119,8 @@ class NodeHealthTest {
           }
         };
     Status.Node spare = node("d", unborn(0), unborn(1));
-    NodeHealth health = new NodeHealth(spare.id(), clock, Reports.SETTINGS, () -> spare);
+    NodeHealth health =
+        new NodeHealth(spare.id(), clock, Reports.SETTINGS, (StubReport) () -> spare);
     ClusterView four = view("a", "b", "c", "d");
     assertThat(health.needsReports(four)).as("it knows nothing").isTrue();
 
@@ -146,7 +147,7 @@ class NodeHealthTest {
     Status.Replica second = follower(1, 1, "a", "a", "b");
     AtomicReference<Status.Node> own = new AtomicReference<>(node("b", first, second));
     NodeReport report =
-        new NodeReport() {
+        new StubReport() {
           @Override
           public Status.Node node() {
             return own.get();
@@ -185,7 +186,8 @@ class NodeHealthTest {
   void queryFromBeforeTheJoinShowsNoCreatedShardAsNew() {
     Status.Node own =
         node("b", follower(0, 1, "a", "a", "b"), follower(1, 1, "a", "a", "b"), unborn(1024));
-    NodeHealth health = new NodeHealth(own.id(), new MachineClock(), Reports.SETTINGS, () -> own);
+    NodeHealth health =
+        new NodeHealth(own.id(), new MachineClock(), Reports.SETTINGS, (StubReport) () -> own);
 
     health.found(report(ClusterView.EMPTY, own), ClusterView.EMPTY);
 
@@ -194,7 +196,7 @@ class NodeHealthTest {
   }
 
   /** A node whose shards are well, and which has no catalog at first. */
-  private static final class Starting implements NodeReport, Clock {
+  private static final class Starting implements StubReport, Clock {
     private final NodeHealth health = new NodeHealth(Reports.id("b"), this, Reports.SETTINGS, this);
     private boolean hasCatalog;
     private boolean votes;
@@ -295,7 +297,7 @@ class NodeHealthTest {
 
   private static Status.Node judged(Status.Node node) {
     NodeReport report =
-        new NodeReport() {
+        new StubReport() {
           @Override
           public Status.Node node() {
             return node;

@@ -31,7 +31,7 @@ class ProbeTest {
           id("a"),
           new MachineClock(),
           Reports.TWO_KEYSPACES,
-          new NodeReport() {
+          new StubReport() {
             @Override
             public Status.Node node() {
               return node;

@@ -32,7 +32,8 @@ class ReadinessTest {
       reports.put(other.id(), other);
     }
     ClusterReport clusterReport = new ClusterReport(settings.keyspaces().shards(), view, reports);
-    Status.Node judged = Readiness.judge(() -> node, view, settings, Optional.of(clusterReport));
+    StubReport board = () -> node;
+    Status.Node judged = Readiness.judge(board, view, settings, Optional.of(clusterReport));
     assertThat(judged.ready()).isEqualTo(judged.readiness().equals("serving"));
     return judged.readiness();
   }
@@ -47,7 +48,7 @@ class ReadinessTest {
   @Test
   void nodeIsNotReadyWhileItReplaysALog() {
     NodeReport report =
-        new NodeReport() {
+        new StubReport() {
           @Override
           public Status.Node node() {
             return Reports.node("a", leader(0, 1, "a", "b", "c"), follower(1, 1, "b", "a", "b"));
@@ -83,7 +84,7 @@ class ReadinessTest {
         new ShardGeneration(own.shard(), 1).applyTo(Reports.SETTINGS.keyspaces().byDefault()),
         ShardState.STANDBY);
     NodeReport board =
-        new NodeReport() {
+        new StubReport() {
           @Override
           public Status.Node node() {
             return Reports.node("a", leader(0, 1, "a", "b", "c"), leader(1, 1, "a", "b", "c"), own);

@@ -104,7 +104,7 @@ class RollingRestartTest {
     Map<NodeId, Status.Node> reports = new TreeMap<>();
     nodes.forEach(node -> reports.put(Reports.id(node), report(node, reported)));
     return Readiness.judge(
-            () -> report(name, reported),
+            (StubReport) () -> report(name, reported),
             view,
             Reports.SETTINGS,
             Optional.of(new ClusterReport(2, view, reports)))

@@ -2,8 +2,8 @@ package dev.memdi.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
+import dev.memdi.access.FixedAccess;
 import dev.memdi.access.Grant;
 import dev.memdi.access.Grants;
 import dev.memdi.access.Origin;
@@ -57,7 +57,7 @@ class GuardedRouterPropertyTest {
   private GuardedRouter guard(Router router) {
     User user = new User("shop", List.of(), new Grants(grants));
     Caller caller = new Caller(new Origin("http", "127.0.0.1"), () -> user);
-    return new GuardedRouter(router, caller, AuditLog.NONE, () -> LIMITS);
+    return new GuardedRouter(router, caller, FixedAccess.NO_AUDIT, () -> LIMITS);
   }
 
   private boolean may(Verb verb, Key key) {

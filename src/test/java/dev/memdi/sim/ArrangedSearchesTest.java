@@ -3,8 +3,8 @@ package dev.memdi.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
+import dev.memdi.access.FixedAccess;
 import dev.memdi.access.Grant;
 import dev.memdi.access.Grants;
 import dev.memdi.access.Origin;
@@ -311,7 +311,7 @@ class ArrangedSearchesTest {
         new GuardedRouter(
                 edge.routers().byDefault(),
                 new Caller(new Origin("resp", "client"), () -> user),
-                AuditLog.NONE,
+                FixedAccess.NO_AUDIT,
                 run.cluster.settings()::limits)
             .indexReads("ft.search", SearchRequests.options(edge, run.rules));
     return run.await(

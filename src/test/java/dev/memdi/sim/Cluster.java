@@ -5,6 +5,7 @@ import static dev.memdi.api.EngineNames.MEMORY;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.admin.MembershipActions;
+import dev.memdi.admin.StubReport;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
@@ -239,7 +240,7 @@ final class Cluster {
         scenario.bug().storeRules(),
         watchers.replicaListener(name, machine.name(), clock::nanos),
         shard -> watchers.storeListener(name, shard),
-        () -> new Status.Node(id, "", Duration.ZERO, true, "", List.of()),
+        (StubReport) () -> new Status.Node(id, "", Duration.ZERO, true, "", List.of()),
         () -> new Status.NodeLosses(id, 0, 0, List.of()),
         memory,
         ClusterLimits.none(),
@@ -886,6 +887,12 @@ final class Cluster {
   private static final class NoMembership implements MembershipActions {
     @Override
     public void leave() {}
+
+    @Override
+    public void stop() {}
+
+    @Override
+    public void stopAsUnfit(String why) {}
 
     @Override
     public void remove(String address) {}

@@ -2,7 +2,6 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.access.Origin;
@@ -93,7 +92,10 @@ class LeaderlessHomeTest {
       Caller caller = access.anonymous(new Origin("http", "127.0.0.1"));
       Router guarded =
           new GuardedRouter(
-              router, caller, AuditLog.NONE, () -> new Limits(99, 99, 99, 99, 1 << 20, 1 << 30));
+              router,
+              caller,
+              FixedAccess.NO_AUDIT,
+              () -> new Limits(99, 99, 99, 99, 1 << 20, 1 << 30));
       assertThat(router.shardOf(Key.utf8("x"))).isNotEqualTo(router.shardOf(Key.utf8("y")));
       assertThat(submit(guarded, "MSET x 1 y 2")).startsWith("-NOPERM");
       assertThat(submit(guarded, "GET x")).isEqualTo("nil");

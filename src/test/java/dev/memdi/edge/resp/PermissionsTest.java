@@ -2,8 +2,8 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
+import dev.memdi.access.FixedAccess;
 import dev.memdi.access.Grant;
 import dev.memdi.access.Grants;
 import dev.memdi.access.Origin;
@@ -330,7 +330,7 @@ class PermissionsTest {
         new GuardedRouter(
             SharedClusters.oneNode().node(0).routers().named("carts").orElseThrow(),
             new Caller(new Origin("http", "127.0.0.1"), () -> shop),
-            AuditLog.NONE,
+            FixedAccess.NO_AUDIT,
             () -> new Limits(1024, 1024, 1000, 1000, 1 << 20, 1 << 30));
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     var _ =

@@ -165,7 +165,7 @@ class PlainSetsTest {
   void pipelinesOfOneTurnShareARunIfTheyAskForTheSameAck() {
     scripted = secondOfThreeRefused();
     for (Ack ack : List.of(Ack.QUORUM, Ack.QUORUM, Ack.QUORUM, Ack.DISK)) {
-      assertThat(submit(AuditLog.NONE, ack)).isTrue();
+      assertThat(submit(FixedAccess.NO_AUDIT, ack)).isTrue();
     }
     loop.runAll();
 
@@ -182,10 +182,16 @@ class PlainSetsTest {
     for (int i = 0; i < 3; i++) {
       sets.add(0, 1, 1, 1);
     }
-    assertThat(submit(AuditLog.NONE, Ack.QUORUM)).isTrue();
+    assertThat(submit(FixedAccess.NO_AUDIT, Ack.QUORUM)).isTrue();
     assertThat(
             runs.submit(
-                guard(AuditLog.NONE), 0, sets, Ack.QUORUM, TIMEOUT, () -> false, answers::add))
+                guard(FixedAccess.NO_AUDIT),
+                0,
+                sets,
+                Ack.QUORUM,
+                TIMEOUT,
+                () -> false,
+                answers::add))
         .isTrue();
     loop.tasks.remove().run();
 
@@ -219,7 +225,7 @@ class PlainSetsTest {
         };
 
     assertThat(submit(ofWrites, Ack.QUORUM)).isFalse();
-    assertThat(submit(AuditLog.NONE, Ack.LEADER)).isFalse();
+    assertThat(submit(FixedAccess.NO_AUDIT, Ack.LEADER)).isFalse();
   }
 
   @Test
@@ -228,7 +234,7 @@ class PlainSetsTest {
     builder.add(Bytes.EMPTY, new byte[2], 0, 1, 1, 1);
     List<Outcome> outcomes = new ArrayList<>();
 
-    guard(AuditLog.NONE)
+    guard(FixedAccess.NO_AUDIT)
         .submit(
             0,
             new Request(builder.build(), Ack.QUORUM, Consistency.LINEARIZABLE, TIMEOUT),

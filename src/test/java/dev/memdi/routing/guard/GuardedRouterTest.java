@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
 import dev.memdi.access.CommandPermissions;
+import dev.memdi.access.FixedAccess;
 import dev.memdi.access.Grant;
 import dev.memdi.access.Grants;
 import dev.memdi.access.Origin;
@@ -587,7 +588,7 @@ class GuardedRouterTest {
         };
     Caller caller = new Caller(new Origin("resp", "127.0.0.1"), () -> User.ANYBODY);
     Router.Glance glance =
-        new GuardedRouter(direct, caller, AuditLog.NONE, () -> limits(4, 8))
+        new GuardedRouter(direct, caller, FixedAccess.NO_AUDIT, () -> limits(4, 8))
             .glance(0, Consistency.LOCAL);
 
     assertThat(glance.read(new Operation.Get(Key.utf8("1234"))))

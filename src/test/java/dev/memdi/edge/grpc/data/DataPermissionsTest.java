@@ -13,7 +13,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.Access;
-import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.api.Ack;
@@ -135,7 +134,8 @@ class DataPermissionsTest extends GrpcEdgeFixture {
   void aWatchEndsIfItsUserCouldReadLessWhileTheClientDidNotRead() {
     Caller caller = access.callerOf(null, Optional.of("shop"));
     LiveSettings settings = LiveSettings.of(ConfigFactory.empty());
-    Router guarded = new GuardedRouter(router, caller, AuditLog.NONE, settings.get()::limits);
+    Router guarded =
+        new GuardedRouter(router, caller, FixedAccess.NO_AUDIT, settings.get()::limits);
     ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
     try {
       GrpcCall call =

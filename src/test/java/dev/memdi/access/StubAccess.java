@@ -1,0 +1,47 @@
+package dev.memdi.access;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Access without users of a cluster. */
+interface StubAccess extends Access {
+  @Override
+  default Caller authenticateByDefault(Caller caller) {
+    return caller;
+  }
+
+  @Override
+  default boolean expectsAuthentication() {
+    return !users().isEmpty();
+  }
+
+  @Override
+  default boolean isWaiting() {
+    return false;
+  }
+
+  @Override
+  default CompletionStage<Void> afterWaiting() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  default void listen(Runnable listener) {}
+
+  @Override
+  default Optional<UserRules> rules(String name) {
+    return Optional.empty();
+  }
+
+  @Override
+  default UserRules check(String name, List<String> rules) {
+    return UserRules.initial(name).with(rules, _ -> true);
+  }
+
+  @Override
+  default boolean setOnNode(String name, Optional<UserRules> rules) {
+    return false;
+  }
+}

@@ -1,0 +1,161 @@
+package dev.memdi.admin;
+
+import dev.memdi.api.EngineUsage;
+import dev.memdi.api.Findings;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.NodeUsage;
+import dev.memdi.api.Shortage;
+import dev.memdi.api.Status;
+import dev.memdi.api.resharding.ReplicaIndexes;
+import dev.memdi.raft.environment.UnreadyIndexes;
+import dev.memdi.routing.Latencies;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+
+/** A node with nothing to report but its replicas. A test overrides what it needs. */
+@FunctionalInterface
+public interface StubReport extends NodeReport {
+  @Override
+  default Findings findings() {
+    return new Findings();
+  }
+
+  @Override
+  default Optional<Keyspace> keyspaceOf(int shard) {
+    return Optional.empty();
+  }
+
+  @Override
+  default ShardStates shardStates() {
+    return new ShardStates();
+  }
+
+  @Override
+  default List<LeaderlessReport> leaderless() {
+    return List.of();
+  }
+
+  @Override
+  default void started(LeaderlessReport keyspace) {}
+
+  @Override
+  default void dropped(LeaderlessReport keyspace) {}
+
+  @Override
+  default Shortage shortage() {
+    return Shortage.NONE;
+  }
+
+  @Override
+  default void onShortage(Runnable changed) {}
+
+  @Override
+  default void fullNodes(Map<String, Shortage> byNode) {}
+
+  @Override
+  default long diskBytes(int shard) {
+    return 0;
+  }
+
+  @Override
+  default NodeUsage usage() {
+    return new NodeUsage(node().id(), node().memory(), 0, List.of());
+  }
+
+  @Override
+  default Optional<EngineUsage> engine() {
+    return Optional.empty();
+  }
+
+  @Override
+  default Latencies latencies() {
+    return new Latencies();
+  }
+
+  @Override
+  default LongAdder blockedClients() {
+    return new LongAdder();
+  }
+
+  @Override
+  default LongAdder returnedElements() {
+    return new LongAdder();
+  }
+
+  @Override
+  default boolean knowsAllKeyspaces() {
+    return true;
+  }
+
+  @Override
+  default void catalogCached() {}
+
+  @Override
+  default boolean hasCatalog() {
+    return true;
+  }
+
+  @Override
+  default void catalogRestored() {}
+
+  @Override
+  default boolean hasBeenInCluster() {
+    return true;
+  }
+
+  @Override
+  default boolean votesInCatalog() {
+    return true;
+  }
+
+  @Override
+  default void catchesUp(String keyspace, boolean catchesUp) {}
+
+  @Override
+  default void keyExpired() {}
+
+  @Override
+  default void replaced(Status.Loss write) {}
+
+  @Override
+  default Optional<String> catchingUp() {
+    return Optional.empty();
+  }
+
+  @Override
+  default boolean isReplaying(int shard) {
+    return false;
+  }
+
+  @Override
+  default boolean hasFailed(int shard) {
+    return true;
+  }
+
+  @Override
+  default UnreadyIndexes unreadyIndexes() {
+    return new UnreadyIndexes();
+  }
+
+  @Override
+  default ReplicaIndexes indexes(int shard) {
+    return ReplicaIndexes.NONE;
+  }
+
+  @Override
+  default boolean isBuildingIndex(int shard) {
+    return false;
+  }
+
+  @Override
+  default Optional<String> logFailure() {
+    return Optional.empty();
+  }
+
+  @Override
+  default Optional<String> leaderMissing(int shard) {
+    return Optional.empty();
+  }
+}
