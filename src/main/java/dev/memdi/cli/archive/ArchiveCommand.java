@@ -2,9 +2,9 @@ package dev.memdi.cli.archive;
 
 import dev.memdi.cli.backup.ScratchFile;
 import dev.memdi.cli.client.ClusterCa;
-import dev.memdi.cli.client.CommandEnvironment;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodesOption;
+import dev.memdi.cli.client.Subcommand;
 import dev.memdi.config.Durations;
 import dev.memdi.durable.compression.Zstandard;
 import dev.memdi.recovery.archive.ArchivePolicy;
@@ -18,17 +18,13 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code memdi archive}: keeps a continuous backup, or shows what it can restore. */
 @Command(
@@ -54,7 +50,7 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
-public final class ArchiveCommand implements Callable<Integer> {
+public final class ArchiveCommand extends Subcommand {
   private static final Duration SHORTEST = Duration.ofMillis(100);
 
   /**
@@ -64,8 +60,6 @@ public final class ArchiveCommand implements Callable<Integer> {
   private static final Duration SHORTEST_BARE_MINUTES = Duration.ofMinutes(30);
 
   private static final Duration USUAL_KEEP = Duration.ofDays(1);
-
-  @Spec private CommandSpec spec;
 
   @Mixin private NodesOption at = new NodesOption();
 
@@ -107,7 +101,7 @@ public final class ArchiveCommand implements Callable<Integer> {
     checkOptions();
     var policy = ArchivePolicy.of(duration("--every", every), keep());
     Optional<InetSocketAddress> address = metrics.map(this::address);
-    Map<String, String> environment = CommandEnvironment.of(spec).variables();
+    Map<String, String> environment = environment().variables();
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
     Consumer<IOException> onRetry =
@@ -166,14 +160,14 @@ public final class ArchiveCommand implements Callable<Integer> {
 
   private void checkOptions() {
     if (target.isBlank() || target.equals("-")) {
-      throw wrong("TARGET must be a directory, or s3://BUCKET/PREFIX");
+      throw usageError("TARGET must be a directory, or s3://BUCKET/PREFIX");
     }
     if (points && !list && !verify) {
-      throw wrong("--points needs --list or --verify");
+      throw usageError("--points needs --list or --verify");
     }
     for (String option : List.of("--every", "--keep", "--metrics")) {
       if ((list || verify) && spec.commandLine().getParseResult().hasMatchedOption(option)) {
-        throw wrong(option + " is for the archiver: leave it out with --list or --verify");
+        throw usageError(option + " is for the archiver: leave it out with --list or --verify");
       }
     }
   }
@@ -193,7 +187,7 @@ public final class ArchiveCommand implements Callable<Integer> {
     Duration duration = duration("--keep", keep);
     if (keep.matches("[\\d.]+ ?y(ears?)?[ ,]*[\\d.]+ ?m ?")
         || (keep.matches("[\\d.]+ ?m ?") && duration.compareTo(SHORTEST_BARE_MINUTES) < 0)) {
-      throw wrong(
+      throw usageError(
           "--keep: '%1$s' may mean minutes or months: write %2$smin or %2$smo"
               .formatted(keep, keep.replaceFirst(" ?m ?$", "")));
     }
@@ -204,7 +198,7 @@ public final class ArchiveCommand implements Callable<Integer> {
     return Durations.parse(text, ChronoUnit.YEARS)
         .filter(it -> it.compareTo(SHORTEST) >= 0)
         .orElseThrow(() ->
-            wrong(
+            usageError(
                 "%s: '%s' is no duration of 100ms or more, such as 10s, 30min, 7d, 2w, 6mo or 1y"
                     .formatted(option, text)));
   }
@@ -215,11 +209,7 @@ public final class ArchiveCommand implements Callable<Integer> {
     try {
       return new InetSocketAddress(host, Integer.parseInt(text.substring(colon + 1)));
     } catch (IllegalArgumentException e) {
-      throw wrong("--metrics: '%s' is no port, and no HOST:PORT".formatted(text));
+      throw usageError("--metrics: '%s' is no port, and no HOST:PORT".formatted(text));
     }
-  }
-
-  private ParameterException wrong(String message) {
-    return new ParameterException(spec.commandLine(), message);
   }
 }

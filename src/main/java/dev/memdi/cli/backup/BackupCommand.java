@@ -7,6 +7,7 @@ import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.NodesOption;
+import dev.memdi.cli.client.Subcommand;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.StandardStreams;
@@ -23,14 +24,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code memdi backup}: copies the keys of a running cluster into a file. */
 @Command(
@@ -59,15 +57,13 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
-public final class BackupCommand implements Callable<Integer> {
+public final class BackupCommand extends Subcommand {
   static final String S3_HELP =
       "For S3, set AWS_REGION and the usual credentials, such as AWS_ACCESS_KEY_ID and"
           + " AWS_SECRET_ACCESS_KEY. AWS_ENDPOINT_URL names a compatible store. With S3 or a pipe,"
           + " the backup passes through a temporary file in TMPDIR.";
 
   private final Duration pause;
-
-  @Spec private CommandSpec spec;
 
   @Mixin private NodesOption at = new NodesOption();
 
@@ -100,7 +96,7 @@ public final class BackupCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     NodesOption.Nodes nodes = at.nodes("--from", from);
-    CommandEnvironment environment = CommandEnvironment.of(spec);
+    CommandEnvironment environment = environment();
     ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
     try (ScratchFile scratch = new ScratchFile(environment.variables())) {
       if (target.equals(BackupSource.PIPE)) {

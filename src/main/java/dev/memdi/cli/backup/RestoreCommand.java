@@ -2,10 +2,10 @@ package dev.memdi.cli.backup;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.cli.client.ClusterCa;
-import dev.memdi.cli.client.CommandEnvironment;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodesOption;
+import dev.memdi.cli.client.Subcommand;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.TimeText;
@@ -30,16 +30,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code memdi restore}: writes the keys of a backup into a running cluster. */
 @Command(
@@ -72,11 +68,9 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
-public final class RestoreCommand implements Callable<Integer> {
+public final class RestoreCommand extends Subcommand {
   /** A restore by time loses at most the writes of these last seconds: see docs/recovery.md. */
   private static final Duration MAX_COPY_AGE = Duration.ofSeconds(15);
-
-  @Spec private CommandSpec spec;
 
   @Mixin private NodesOption at = new NodesOption();
 
@@ -172,7 +166,7 @@ public final class RestoreCommand implements Callable<Integer> {
         "the file of --to-file has the original deadlines: add --keep-deadlines when you restore it");
     Optional<Long> until = time.map(this::until);
     ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
-    try (ScratchFile scratch = new ScratchFile(CommandEnvironment.of(spec).variables())) {
+    try (ScratchFile scratch = new ScratchFile(environment().variables())) {
       Optional<NodeClient> node =
           check || toFile.isPresent()
               ? Optional.empty()
@@ -180,7 +174,7 @@ public final class RestoreCommand implements Callable<Integer> {
       Path file =
           until.isPresent()
               ? replay(until.get(), scratch, progress)
-              : BackupSource.fetch(source, CommandEnvironment.of(spec), scratch, progress);
+              : BackupSource.fetch(source, environment(), scratch, progress);
       CheckedBackup backup = CheckedBackup.check(file, source, progress);
       describe(backup.summary());
       Map<String, String> names = names(backup.summary().header());
@@ -201,12 +195,6 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new ParameterException(spec.commandLine(), otherwise);
-    }
-  }
-
   /** A time in the future would restore what the user wants to undo. Its zone is often wrong. */
   private long until(String text) {
     if (List.of("latest", "now").contains(text.strip().toLowerCase(Locale.ROOT))) {
@@ -221,8 +209,7 @@ public final class RestoreCommand implements Callable<Integer> {
               .formatted(TimeText.format(millis, now.getZone())));
       return millis;
     } catch (DateTimeException e) {
-      throw new ParameterException(
-          spec.commandLine(), "--time '%s': %s".formatted(text, e.getMessage()));
+      throw usageError("--time '%s': %s".formatted(text, e.getMessage()));
     }
   }
 
@@ -235,7 +222,7 @@ public final class RestoreCommand implements Callable<Integer> {
     Path file = toFile.isPresent() ? toFile.get() : scratch.path();
     var transfer = new TransferProgress(source, "received", progress);
     try (ArchiveStore store =
-        ArchiveStores.open(source, CommandEnvironment.of(spec).variables(), transfer::retrying)) {
+        ArchiveStores.open(source, environment().variables(), transfer::retrying)) {
       new ArchiveRestore(store, until, ZoneId.systemDefault(), scratch.directory(), progress)
           .toFile(file, keyspaces);
     }

@@ -18,15 +18,11 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** A command that sends its requests to any node of a running cluster. */
 @Command(
@@ -40,7 +36,7 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
-public abstract class ClusterCommand implements Callable<Integer> {
+public abstract class ClusterCommand extends Subcommand {
 
   /** Longer than a change of leader takes, also on a busy machine. */
   private static final Duration SETTLES_IN = Duration.ofSeconds(2);
@@ -50,8 +46,6 @@ public abstract class ClusterCommand implements Callable<Integer> {
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
   private int exitCode = ExitCode.OK;
-
-  @Spec private CommandSpec spec;
 
   @Mixin private NodesOption at = new NodesOption();
 
@@ -70,10 +64,6 @@ public abstract class ClusterCommand implements Callable<Integer> {
       err().println("memdi: " + explain(e, nodes));
       return exitCode(e);
     }
-  }
-
-  protected final CommandEnvironment environment() {
-    return CommandEnvironment.of(spec);
   }
 
   /** Returns the exit code for an error. */
@@ -237,9 +227,5 @@ public abstract class ClusterCommand implements Callable<Integer> {
 
   protected final PrintWriter err() {
     return TerminalText.guarded(spec.commandLine().getErr());
-  }
-
-  protected final ParameterException usageError(String message) {
-    return new ParameterException(spec.commandLine(), message);
   }
 }

@@ -11,6 +11,7 @@ import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.CommandEnvironment;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodesOption;
+import dev.memdi.cli.client.Subcommand;
 import dev.memdi.cli.terminal.HelpGroups;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.StandardStreams;
@@ -24,7 +25,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
@@ -33,11 +33,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** {@code memdi cli}: reads and changes keys from a terminal or a script. */
@@ -54,11 +51,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
       ""
     },
     mixinStandardHelpOptions = true)
-public final class CliCommand implements Callable<Integer>, CommandEnvironment {
+public final class CliCommand extends Subcommand implements CommandEnvironment {
   private final Map<String, String> environment;
   private final StandardStreams streams;
-
-  @Spec private CommandSpec spec;
 
   @Mixin private NodesOption at = new NodesOption();
 
@@ -223,20 +218,18 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
     if (!unknown.isEmpty()) {
       RedisArguments command = new RedisArguments(unknown);
       if (!RedisArguments.summaries().containsKey(command.name())) {
-        throw new ParameterException(
-            spec.commandLine(),
+        throw usageError(
             "there is no command '%s'".formatted(TerminalText.masked(unknown.getFirst())));
       }
       if (command.lateOption().isPresent()) {
-        throw new ParameterException(
-            spec.commandLine(),
+        throw usageError(
             "%s must come before %s; if it is a value, put call before %2$s"
                 .formatted(command.lateOption().get(), command.name()));
       }
       return CallCommand.run(spec.commandLine(), List.of(), unknown);
     }
     if (streams.in().isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "the line has no command");
+      throw usageError("the line has no command");
     }
     var _ = at.nodes(); // refuses a wrong address before the first command
     at.given().ifPresent(urls -> environment.put(NodesOption.VARIABLE, urls));

@@ -1,6 +1,7 @@
 package dev.memdi.cli.local;
 
 import dev.memdi.api.Durability;
+import dev.memdi.cli.client.Subcommand;
 import dev.memdi.cli.server.ConfigFile;
 import dev.memdi.cli.server.NodeOptions;
 import java.io.IOException;
@@ -13,14 +14,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code memdi local}: runs a cluster of node processes on this machine, to try memdi and its
@@ -36,7 +33,7 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
-public final class LocalCommand implements Callable<Integer> {
+public final class LocalCommand extends Subcommand {
   private static final int MAX_PORT = 65535;
 
   private static final String EXPECT = "memdi.cluster.expect";
@@ -45,8 +42,6 @@ public final class LocalCommand implements Callable<Integer> {
   private static final int DEFAULT_EXPECT = 3;
 
   private final Class<?> mainClass;
-
-  @Spec private CommandSpec spec;
 
   @Option(
       names = {"-n", "--nodes"},
@@ -210,11 +205,10 @@ public final class LocalCommand implements Callable<Integer> {
   /** Returns the nodes to start. Throws if the options are wrong. */
   List<LocalNode> plan() {
     if (nodes < 1) {
-      throw new ParameterException(spec.commandLine(), "--nodes " + nodes + ": must be at least 1");
+      throw usageError("--nodes " + nodes + ": must be at least 1");
     }
     if (inMemory && durability.filter(chosen -> chosen != Durability.MEMORY).isPresent()) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "--in-memory and --durability "
               + NodeOptions.DurabilityWord.of(durability.get())
               + ": choose one");
@@ -273,8 +267,7 @@ public final class LocalCommand implements Callable<Integer> {
 
   private void checkRange(String option, int first) {
     if (first < 1 || first + nodes - 1 > MAX_PORT) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "%s %d: the %d ports from there on must be between 1 and %d"
               .formatted(option, first, nodes, MAX_PORT));
     }
@@ -282,8 +275,7 @@ public final class LocalCommand implements Callable<Integer> {
 
   private void checkApart(String option, int first, String otherOption, int other) {
     if (Math.abs(first - other) < nodes) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "%s %d and %s %d are too close for %d nodes"
               .formatted(option, first, otherOption, other, nodes));
     }

@@ -7,6 +7,7 @@ import dev.memdi.cli.client.ClusterCa;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.NodesOption;
+import dev.memdi.cli.client.Subcommand;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.command.types.DataTypes;
 import dev.memdi.config.DurableFile;
@@ -20,14 +21,11 @@ import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code memdi export}: writes a keyspace into an RDB file. */
 @Command(
@@ -47,9 +45,7 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
-public final class ExportCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
-
+public final class ExportCommand extends Subcommand {
   @Mixin private NodesOption at = new NodesOption();
 
   @Option(

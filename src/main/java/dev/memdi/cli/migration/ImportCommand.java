@@ -7,12 +7,12 @@ import dev.memdi.admin.json.ImportLimitsJson;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.cli.client.ClusterCa;
-import dev.memdi.cli.client.CommandEnvironment;
 import dev.memdi.cli.client.KeyspaceGrowth;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.NodesOption;
+import dev.memdi.cli.client.Subcommand;
 import dev.memdi.cli.migration.RedisConnection.Server;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.ProgressPrinter;
@@ -27,7 +27,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,11 +34,8 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code memdi import}: copies the keys of Redis or Valkey into a running cluster. */
 @Command(
@@ -68,12 +64,10 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
-public final class ImportCommand implements Callable<Integer> {
+public final class ImportCommand extends Subcommand {
   private static final Pattern URL =
       Pattern.compile(
           "redis(s)?://(?:(?:([^:]*):)?(.*)@)?(\\[[^]]+]|[^:/@]+)(?::(\\d{1,5}))?(?:/(\\d|1[0-5])?)?");
-
-  @Spec private CommandSpec spec;
 
   @Mixin private NodesOption at = new NodesOption();
 
@@ -412,7 +406,7 @@ public final class ImportCommand implements Callable<Integer> {
   }
 
   private String variable(String name) {
-    return CommandEnvironment.of(spec).variables().getOrDefault(name, "");
+    return environment().variables().getOrDefault(name, "");
   }
 
   /** As in {@code 12 keys and 3 commands}. */
@@ -425,11 +419,5 @@ public final class ImportCommand implements Callable<Integer> {
   private void print(String line) {
     spec.commandLine().getOut().println(line);
     spec.commandLine().getOut().flush();
-  }
-
-  private void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new ParameterException(spec.commandLine(), otherwise);
-    }
   }
 }

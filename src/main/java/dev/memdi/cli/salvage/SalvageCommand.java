@@ -1,5 +1,6 @@
 package dev.memdi.cli.salvage;
 
+import dev.memdi.cli.client.Subcommand;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.durable.compression.Zstandard;
 import dev.memdi.engine.EngineException;
@@ -18,14 +19,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code memdi salvage}: makes a backup from the data directories of stopped nodes. */
 @Command(
@@ -48,10 +45,8 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
-public final class SalvageCommand implements Callable<Integer> {
+public final class SalvageCommand extends Subcommand {
   private final Survivors.Opener opener;
-
-  @Spec private CommandSpec spec;
 
   @Option(
       names = "--accept-loss",
@@ -83,13 +78,10 @@ public final class SalvageCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (paths.size() < 2 || Files.isDirectory(paths.getLast())) {
-      throw new ParameterException(
-          spec.commandLine(), "give the data directories, and then the name of the backup file");
+      throw usageError("give the data directories, and then the name of the backup file");
     }
     if (paths.getLast().toString().matches("-|s3:/.*")) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "salvage writes only a file: copy that to a bucket or a pipe afterwards");
+      throw usageError("salvage writes only a file: copy that to a bucket or a pipe afterwards");
     }
     try {
       return salvage(paths.subList(0, paths.size() - 1), paths.getLast());

@@ -1,5 +1,6 @@
 package dev.memdi.cli.security;
 
+import dev.memdi.cli.client.Subcommand;
 import dev.memdi.tls.CertificateAuthority;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -10,14 +11,10 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code memdi certs}: makes the files for {@code memdi.tls}. */
 @Command(
@@ -31,12 +28,10 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
-public final class CertsCommand implements Callable<Integer> {
+public final class CertsCommand extends Subcommand {
   private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._@-]{0,63}");
   private static final String CA = "ca";
   private static final int MAX_DAYS = 3650;
-
-  @Spec private CommandSpec spec;
 
   @Option(
       names = "--node",
@@ -80,15 +75,15 @@ public final class CertsCommand implements Callable<Integer> {
   public Integer call() throws FileSystemException {
     Map<String, List<String>> hosts = new LinkedHashMap<>();
     nodes.forEach(text -> addNode(text, hosts));
-    check(!nodes.isEmpty() || !clients.isEmpty(), "give at least one --node or --client");
-    check(
+    require(!nodes.isEmpty() || !clients.isEmpty(), "give at least one --node or --client");
+    require(
         CertificateAuthority.isHost(nodeName),
         "--node-name %s: this is no DNS name".formatted(nodeName));
-    check(
+    require(
         days >= 1 && days <= MAX_DAYS, "--days %d: must be from 1 to %d".formatted(days, MAX_DAYS));
     for (String user : clients) {
       checkName("--client", user);
-      check(
+      require(
           !hosts.containsKey(user),
           "--client %s: there is a node of that name; give it another one".formatted(user));
     }
@@ -123,29 +118,23 @@ public final class CertsCommand implements Callable<Integer> {
 
   private void addNode(String text, Map<String, List<String>> hosts) {
     int equals = text.indexOf('=');
-    check(equals > 0, "--node %s: expected NAME=HOST[,HOST...]".formatted(text));
+    require(equals > 0, "--node %s: expected NAME=HOST[,HOST...]".formatted(text));
     String name = text.substring(0, equals);
     checkName("--node", name);
     List<String> given = List.of(text.substring(equals + 1).split(",", -1));
     for (String host : given) {
-      check(
+      require(
           CertificateAuthority.isHost(host),
           "--node %s: '%s' is no host name and no IP address".formatted(text, host));
     }
-    check(hosts.put(name, given) == null, "--node %s is given twice".formatted(name));
+    require(hosts.put(name, given) == null, "--node %s is given twice".formatted(name));
   }
 
   private void checkName(String option, String name) {
-    check(
+    require(
         FILE_NAME.matcher(name).matches() && !name.equalsIgnoreCase(CA),
         "%s %s: the name must be up to 64 letters, digits and . _ @ - and not %s"
             .formatted(option, name, CA));
-  }
-
-  private void check(boolean holds, String problem) {
-    if (!holds) {
-      throw new ParameterException(spec.commandLine(), problem);
-    }
   }
 
   /** Refuses to mix up nodes and clients: a client with the files of a node could join. */
@@ -156,7 +145,7 @@ public final class CertsCommand implements Callable<Integer> {
       return true;
     }
     boolean wasNode = authority.isOfNode(name);
-    check(
+    require(
         wasNode == isNode,
         "%s is the certificate of a %s: choose another name for the %s"
             .formatted(

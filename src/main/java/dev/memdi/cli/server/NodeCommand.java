@@ -3,18 +3,16 @@ package dev.memdi.cli.server;
 import com.typesafe.config.Config;
 import dev.memdi.access.OpenPorts;
 import dev.memdi.api.Durability;
+import dev.memdi.cli.client.Subcommand;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code memdi node}: runs one node in this process. */
 @Command(
@@ -39,7 +37,7 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
-public final class NodeCommand implements Callable<Integer> {
+public final class NodeCommand extends Subcommand {
   /** Starts a node, and returns when it serves. The node's threads keep the process alive. */
   public interface Start {
     void start(Config config);
@@ -56,8 +54,6 @@ public final class NodeCommand implements Callable<Integer> {
 
   private final Start start;
   private final Check check;
-
-  @Spec private CommandSpec spec;
 
   @Option(
       names = {"-c", "--config"},

@@ -1,14 +1,12 @@
 package dev.memdi.cli.server;
 
 import com.typesafe.config.Config;
+import dev.memdi.cli.client.Subcommand;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code memdi registry}: runs a registry without a node. */
 @Command(
@@ -28,12 +26,10 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
-public final class RegistryCommand implements Callable<Integer> {
+public final class RegistryCommand extends Subcommand {
   private static final String NAME = "memdi.node.name";
 
   private final NodeCommand.Start start;
-
-  @Spec private CommandSpec spec;
 
   @Option(
       names = {"-c", "--config"},
