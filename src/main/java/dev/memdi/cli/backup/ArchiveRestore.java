@@ -29,33 +29,20 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Turns each keyspace's last point before a time into an ordinary backup file. */
-public final class ArchiveRestore {
+/**
+ * Turns each keyspace's last point before a time into an ordinary backup file.
+ *
+ * @param until milliseconds since 1970
+ * @param zone in which times are printed
+ * @param scratch an empty directory
+ */
+public record ArchiveRestore(
+    ArchiveStore store, long until, ZoneId zone, Path scratch, ProgressPrinter progress) {
   /** A keyspace of the file, and what writes its shards, from that number on. */
   private record Chosen(Part.Keyspace keyspace, long millis, Content content) {}
 
   private interface Content {
     void write(BackupWriter writer, int firstShard) throws IOException;
-  }
-
-  private final ArchiveStore store;
-  private final long until;
-  private final ZoneId zone;
-  private final Path scratch;
-  private final ProgressPrinter progress;
-
-  /**
-   * @param until milliseconds since 1970
-   * @param zone in which times are printed
-   * @param scratch an empty directory
-   */
-  ArchiveRestore(
-      ArchiveStore store, long until, ZoneId zone, Path scratch, ProgressPrinter progress) {
-    this.store = store;
-    this.until = until;
-    this.zone = zone;
-    this.scratch = scratch;
-    this.progress = progress;
   }
 
   /** Writes these keyspaces, or all if none is named. */

@@ -15,7 +15,10 @@ public final class BackupText {
   public static String contents(List<Part.Keyspace> keyspaces) {
     int all = keyspaces.stream().mapToInt(Part.Keyspace::shards).sum();
     int partitions =
-        keyspaces.stream().filter(BackupText::isLeaderless).mapToInt(Part.Keyspace::shards).sum();
+        keyspaces.stream()
+            .filter(Part.Keyspace::isLeaderless)
+            .mapToInt(Part.Keyspace::shards)
+            .sum();
     int shards = all - partitions;
     String names = keyspaces.stream().map(Part.Keyspace::name).collect(Collectors.joining(", "));
     return (shards == 1 ? "1 shard" : shards + " shards")
@@ -35,16 +38,12 @@ public final class BackupText {
         return "%s, %s %d of %d"
             .formatted(
                 keyspace.name(),
-                isLeaderless(keyspace) ? "partition" : "shard",
+                keyspace.isLeaderless() ? "partition" : "shard",
                 number - first + 1,
                 keyspace.shards());
       }
       first += keyspace.shards();
     }
     throw new IllegalArgumentException("no shard " + number + " in " + keyspaces);
-  }
-
-  private static boolean isLeaderless(Part.Keyspace keyspace) {
-    return "leaderless".equals(keyspace.settings().get("mode"));
   }
 }

@@ -143,7 +143,7 @@ final class AnyKeyCommands {
           "Delete all keys of %s that begin with %s?"
               .formatted(keyspace, TerminalText.word(prefix)),
           err());
-      Pages pages = keyPages(node, prefix, "names", Long.MAX_VALUE);
+      Pages pages = keyPages(node, prefix, /* type= */ "", "names", Long.MAX_VALUE);
       while (pages.hasNext()) {
         for (JsonNode entry : pages.next().path("entries")) {
           deleteIfThere(node, KeyText.key(entry));

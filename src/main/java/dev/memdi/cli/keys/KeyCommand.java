@@ -220,11 +220,6 @@ abstract class KeyCommand extends ClusterCommand {
     }
   }
 
-  /** Lists the keys of all types that begin with {@code prefix}. */
-  final Pages keyPages(NodeClient node, String prefix, String show, long limit) {
-    return new Pages(node, target("/kv", Map.of("prefix", prefix)), show, limit);
-  }
-
   /** Lists the keys of one type, or of all types if {@code type} is empty. */
   final Pages keyPages(NodeClient node, String prefix, String type, String show, long limit) {
     return new Pages(

@@ -152,11 +152,10 @@ public final class CertsCommand extends Subcommand {
                 directory.resolve(name + ".crt"),
                 wasNode ? "node" : "client",
                 isNode ? "node" : "client"));
-    boolean kept = !renew;
-    if (kept) {
+    if (!renew) {
       out.println("kept " + directory.resolve(name + ".crt") + ", which --renew would replace");
     }
-    return !kept;
+    return renew;
   }
 
   private void made(String name, String whatFor, PrintWriter out) {
