@@ -109,9 +109,8 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
         }
       }
       case Administrator.Answer answer -> writeAnswer(answer, out);
-      case Administrator.Unwant unwant -> {
-        out.putList(unwant.nodes(), node -> StatusCodec.writeNodeId(node, out));
-      }
+      case Administrator.Unwant unwant ->
+          out.putList(unwant.nodes(), node -> StatusCodec.writeNodeId(node, out));
       case Administrator.Leave leave -> StatusCodec.writeNodeId(leave.node(), out);
       case Administrator.Full(NodeId node, Shortage shortage) -> {
         StatusCodec.writeNodeId(node, out);
@@ -142,8 +141,8 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
       case Administrator.UsageReport report -> StatusCodec.writeUsage(report.usage(), out);
       case Administrator.StoredReport report -> {
         StatusCodec.writeNodeId(report.from(), out);
-        writeNames(report.data().used(), out);
-        writeNames(report.data().unused(), out);
+        out.putList(report.data().used(), out::putText);
+        out.putList(report.data().unused(), out::putText);
       }
     }
   }
@@ -207,10 +206,6 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
         in.takeList(
             "keyspaces",
             () -> new EngineUsage.Stored(in.takeText(), in.takeText(), in.takeSigned())));
-  }
-
-  private static void writeNames(List<String> names, ByteWriter out) {
-    out.putList(names, out::putText);
   }
 
   private static List<String> readNames(ByteReader in) {

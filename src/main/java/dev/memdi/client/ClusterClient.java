@@ -163,7 +163,7 @@ public final class ClusterClient implements AutoCloseable {
       Consumer<Outcome> answered =
           outcome -> {
             Duration left = request.timeout().minusNanos(System.nanoTime() - begun);
-            if (isUnavailable(outcome)
+            if (outcome instanceof Outcome.Refused(Refusal.Unavailable _)
                 && nodes > 1
                 && left.isPositive()
                 && connections.leave(asked)) {
@@ -225,11 +225,6 @@ public final class ClusterClient implements AutoCloseable {
       QuorumReadRequest request = new QuorumReadRequest(0, keyspace, shard, key, all, timeout);
       execute(new PendingQuorumRead(request, whenDone, whenRefused, System.nanoTime()));
     }
-  }
-
-  private static boolean isUnavailable(Outcome outcome) {
-    return outcome instanceof Outcome.Refused refused
-        && refused.refusal() instanceof Refusal.Unavailable;
   }
 
   private void execute(PendingCall call) {

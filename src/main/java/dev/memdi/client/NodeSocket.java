@@ -222,7 +222,7 @@ public final class NodeSocket {
 
   /** When the node last sent anything, also a part of a message. */
   long lastReadAt() {
-    return input.at();
+    return input.at;
   }
 
   /**
@@ -250,10 +250,6 @@ public final class NodeSocket {
       int count = super.read(bytes, from, length);
       at = System.nanoTime();
       return count;
-    }
-
-    long at() {
-      return at;
     }
   }
 }

@@ -6,7 +6,6 @@ import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -144,21 +143,14 @@ public record ClusterMap(
     int longestWord = (int) in.takeUpTo(Integer.MAX_VALUE, "the longest argument");
     long longestCommand = in.takeUpTo(Long.MAX_VALUE, "the longest command");
     String self = in.takeText();
-    int nodeCount = in.takeCount("nodes");
-    List<Node> nodes = new ArrayList<>(nodeCount);
-    for (int i = 0; i < nodeCount; i++) {
-      nodes.add(new Node(in.takeText(), in.takeText(), (int) in.takeUpTo(65_535, "a port")));
-    }
-    int shards = in.takeCount("shards");
-    List<String> leaders = new ArrayList<>(shards);
-    for (int i = 0; i < shards; i++) {
-      leaders.add(in.takeText());
-    }
+    List<Node> nodes =
+        in.takeList(
+            "nodes",
+            () -> new Node(in.takeText(), in.takeText(), (int) in.takeUpTo(65_535, "a port")));
+    List<String> leaders = in.takeList("shards", in::takeText);
     int level = in.remaining() == 0 ? 0 : (int) in.takeUpTo(Integer.MAX_VALUE, "a level");
     Optional<SessionTicket> ticket =
-        level >= SESSIONS && in.takeBoolean()
-            ? Optional.of(SessionTicket.read(in))
-            : Optional.empty();
+        level >= SESSIONS ? in.takeOptional(() -> SessionTicket.read(in)) : Optional.empty();
     boolean leaderless = level >= LEADERLESS && in.takeBoolean();
     Optional<Storage> storage =
         level >= LONG_COMMANDS && in.remaining() > 0 ? Storage.read(in) : Optional.empty();

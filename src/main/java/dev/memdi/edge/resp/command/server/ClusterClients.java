@@ -113,8 +113,7 @@ public final class ClusterClients {
                 Stream.concat(Stream.of(own), others.stream().filter(one -> one.length() > 0))
                     .toList());
     ByteWriter arguments = new ByteWriter();
-    arguments.putVarint(sent.size());
-    sent.forEach(arguments::putBytes);
+    arguments.putList(sent, arguments::putBytes);
     PeerNote note =
         new PeerNote(
             PeerNote.Topic.CLIENTS,
