@@ -22,16 +22,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The standard health service. The empty name asks for the node's readiness. The name of a service
  * asks whether clients should be sent to this node.
+ *
+ * @param node checks no permissions, since probes need no user
  */
-final class HealthCalls {
-  private final Administration node;
-  private final List<Rpc<?, ?>> served;
-
-  /** {@code node} checks no permissions, since probes need no user. */
-  HealthCalls(Administration node, List<Rpc<?, ?>> served) {
-    this.node = node;
-    this.served = served;
-  }
+record HealthCalls(Administration node, List<Rpc<?, ?>> served) {
 
   List<Rpc<?, ?>> calls() {
     return List.of(

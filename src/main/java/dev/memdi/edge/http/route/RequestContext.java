@@ -39,48 +39,21 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
  * One request that is being answered, with validated access to its parameters, headers and body.
+ *
+ * @param node the node as the request's caller may use it
  */
-public final class RequestContext {
+public record RequestContext(
+    HttpRequest request,
+    RequestTarget target,
+    PathVariables path,
+    HttpBackend backend,
+    GuardedServices node,
+    RequestBody body) {
   private static final Duration MIN_PATIENCE = Duration.ofSeconds(5);
   private static final Duration MAX_MARGIN = Duration.ofSeconds(1);
 
-  private final HttpRequest request;
-  private final RequestTarget target;
-  private final PathVariables path;
-  private final HttpBackend backend;
-  private final GuardedServices node;
-  private final RequestBody body;
-
-  public RequestContext(
-      HttpRequest request,
-      RequestTarget target,
-      PathVariables path,
-      HttpBackend backend,
-      GuardedServices node,
-      RequestBody body) {
-    this.request = request;
-    this.target = target;
-    this.path = path;
-    this.backend = backend;
-    this.node = node;
-    this.body = body;
-  }
-
-  public HttpBackend backend() {
-    return backend;
-  }
-
-  /** The node as the request's caller may use it. */
-  public GuardedServices node() {
-    return node;
-  }
-
   public Limits limits() {
     return backend.settings().limits();
-  }
-
-  public RequestBody body() {
-    return body;
   }
 
   /** Reads the body, which must be a JSON object. */
@@ -95,10 +68,6 @@ public final class RequestContext {
   /** Is triggered when the client has closed its side of the connection. */
   public ShutdownSignal clientGone() {
     return request.getAttribute(ShutdownSignal.CLIENT).orElseGet(ShutdownSignal::new);
-  }
-
-  public PathVariables path() {
-    return path;
   }
 
   /** The path's first variable as a key. */

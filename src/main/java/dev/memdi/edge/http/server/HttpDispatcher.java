@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
  * Passes each request to its route if its caller may use it, and turns every failure into a {@link
  * Problem}.
  */
-public final class HttpDispatcher {
+public record HttpDispatcher(
+    CrossOriginGuard guard, RouteTable routes, HttpBackend backend, RequestTimers timers) {
   private static final Logger LOG = LoggerFactory.getLogger(HttpDispatcher.class);
   private static final HttpHeader ASK_AGAIN = RawHeader.create("Cache-Control", "no-cache");
 
@@ -46,19 +47,6 @@ public final class HttpDispatcher {
       List.of(
           RawHeader.create("Cross-Origin-Resource-Policy", "same-origin"),
           RawHeader.create("X-Content-Type-Options", "nosniff"));
-
-  private final CrossOriginGuard guard;
-  private final RouteTable routes;
-  private final HttpBackend backend;
-  private final RequestTimers timers;
-
-  public HttpDispatcher(
-      CrossOriginGuard guard, RouteTable routes, HttpBackend backend, RequestTimers timers) {
-    this.guard = guard;
-    this.routes = routes;
-    this.backend = backend;
-    this.timers = timers;
-  }
 
   /** Answers a request; {@code callers} identifies the callers of its connection. */
   public CompletionStage<HttpResponse> answer(

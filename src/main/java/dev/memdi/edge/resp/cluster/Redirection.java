@@ -17,24 +17,11 @@ import java.util.Optional;
  * memdi.node.resp.redirect} is on. If the leader or its address is unknown, this node serves the
  * command itself, as any node can.
  */
-public final class Redirection {
-  private final boolean on;
-  private final NodeId self;
-  private final LeaderDirectory leaders;
-
-  public Redirection(boolean on, NodeId self, LeaderDirectory leaders) {
-    this.on = on;
-    this.self = self;
-    this.leaders = leaders;
-  }
-
-  public boolean isOn() {
-    return on;
-  }
+public record Redirection(boolean isOn, NodeId self, LeaderDirectory leaders) {
 
   /** The mode that {@code HELLO} and {@code INFO} report. */
   public String mode() {
-    return on ? "cluster" : "standalone";
+    return isOn ? "cluster" : "standalone";
   }
 
   /**
@@ -45,7 +32,7 @@ public final class Redirection {
    */
   public void check(List<Bytes> keys, Client client, boolean reads) {
     // the web console and the Java API can't follow a redirection
-    if (!on
+    if (!isOn
         || keys.isEmpty()
         || client.isJavaClient()
         || client.node().caller().origin().protocol().equals("http")) {
