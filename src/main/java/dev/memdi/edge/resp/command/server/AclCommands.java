@@ -61,7 +61,7 @@ public final class AclCommands {
         parent("acl"),
         server("acl|cat", -2, AclCommands::categories).noScript(),
         server("acl|whoami", 2, AclCommands::whoAmI).noScript(),
-        server("acl|users", 2, call -> eachUser(call, AclRules::nameOf)).admin(Need.MANAGE),
+        server("acl|users", 2, call -> eachUser(call, User::redisName)).admin(Need.MANAGE),
         server("acl|list", 2, AclCommands::list).admin(Need.MANAGE),
         server("acl|getuser", 3, AclCommands::getUser).admin(Need.MANAGE),
         server("acl|dryrun", -4, AclCommands::dryRun).admin(Need.MANAGE),
@@ -75,7 +75,7 @@ public final class AclCommands {
   }
 
   private static Plan whoAmI(Call call) {
-    return Plan.now(Reply.bulk(AclRules.nameOf(call.client().node().user())));
+    return Plan.now(Reply.bulk(call.client().node().user().redisName()));
   }
 
   private static Plan list(Call call) {
@@ -177,7 +177,7 @@ public final class AclCommands {
   private static List<User> users(Call call) {
     Access access = call.backend().access();
     List<User> users = new ArrayList<>(access.users());
-    if (users.stream().noneMatch(user -> user.name().equals(AuthenticationCommands.DEFAULT))) {
+    if (users.stream().noneMatch(user -> user.name().equals(UserRules.DEFAULT))) {
       users.add(access.anonymous(call.client().node().caller().origin()).user());
     }
     users.sort(Comparator.comparing(User::redisName));
@@ -186,7 +186,7 @@ public final class AclCommands {
 
   private static Optional<User> user(Call call) {
     String name = call.text(2);
-    return users(call).stream().filter(user -> AclRules.nameOf(user).equals(name)).findFirst();
+    return users(call).stream().filter(user -> user.redisName().equals(name)).findFirst();
   }
 
   private static AclRules rules(Call call, User user) {
@@ -295,7 +295,7 @@ public final class AclCommands {
   }
 
   private static Reply describe(AuditLog.Entry entry, long now) {
-    String user = entry.user().isEmpty() ? AuthenticationCommands.DEFAULT : entry.user();
+    String user = entry.user().isEmpty() ? UserRules.DEFAULT : entry.user();
     Reply time = Reply.integer(entry.epochMillis());
     Map<String, Reply> about = new LinkedHashMap<>();
     about.put("count", Reply.integer(1));

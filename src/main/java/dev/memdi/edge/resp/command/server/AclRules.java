@@ -10,6 +10,7 @@ import dev.memdi.command.Arguments;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -19,25 +20,20 @@ import java.util.stream.Stream;
  * @param given the rules of a user of the cluster
  */
 record AclRules(User user, String keyspace, Optional<UserRules> given) {
-  /** Redis calls a client without a user {@code default}. */
-  static String nameOf(User user) {
-    return user.redisName();
-  }
 
   /** A line of {@code ACL LIST}. */
   String line() {
     String channels = channels();
     boolean all = given.isPresent() ? channels.equals("&*") : user.grants().isUnlimited();
     return Stream.of(
-            "user " + nameOf(user),
+            "user " + user.redisName(),
             String.join(" ", flags()),
             String.join(" ", hashes().stream().map("#"::concat).toList()),
             keys(),
             all ? channels : ("resetchannels " + channels).strip(),
             commands())
         .filter(part -> !part.isEmpty())
-        .reduce((left, right) -> left + " " + right)
-        .orElseThrow();
+        .collect(Collectors.joining(" "));
   }
 
   List<String> flags() {

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionStage;
 /** {@code AUTH} and {@code HELLO}, which sign a client in. Secrets appear in no error. */
 public final class AuthenticationCommands {
   /** The name of the anonymous user in Redis. */
-  static final String DEFAULT = UserRules.DEFAULT;
+  private static final String DEFAULT = UserRules.DEFAULT;
 
   private AuthenticationCommands() {}
 

@@ -1,5 +1,6 @@
 package dev.memdi.edge.resp.command.server;
 
+import dev.memdi.access.UserRules;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.feature.Feature;
@@ -25,7 +26,7 @@ final class ClientKill {
   private ClientKill() {}
 
   static Plan plan(Call call) {
-    Set<String> users = new HashSet<>(Set.of(AuthenticationCommands.DEFAULT));
+    Set<String> users = new HashSet<>(Set.of(UserRules.DEFAULT));
     call.backend().users().forEach(user -> users.add(user.name()));
     Map<String, Bytes> filters = filters(call.words(), users::contains);
     if (filters.containsKey("maxage") && !call.router().has(Feature.KILL_BY_AGE)) {
@@ -89,7 +90,7 @@ final class ClientKill {
       case "addr" -> client -> client.address().equals(text);
       case "laddr" -> client -> client.local().equals(text);
       case "type" -> ClientList.ofType(text);
-      case "user" -> client -> AclRules.nameOf(client.node().user()).equals(text);
+      case "user" -> client -> client.node().user().redisName().equals(text);
       case "skipme" ->
           switch (Arguments.lower(value)) {
             case "yes" -> client -> client.id() != asker;

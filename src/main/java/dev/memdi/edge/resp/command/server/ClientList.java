@@ -153,7 +153,7 @@ final class ClientList {
             Map.entry("tot-mem", unparsed + parsed + queued + unsent),
             Map.entry("events", (connection.reads() ? "r" : "") + (unsent > 0 ? "w" : "")),
             Map.entry("cmd", stats.command()),
-            Map.entry("user", AclRules.nameOf(client.node().user())),
+            Map.entry("user", client.node().user().redisName()),
             Map.entry("redir", TrackingCommands.redirect(client)),
             Map.entry("resp", client.version()),
             Map.entry("lib-name", stats.library()),
