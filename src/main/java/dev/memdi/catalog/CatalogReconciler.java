@@ -64,13 +64,10 @@ final class CatalogReconciler {
       String name = crash.getKey().name();
       CatalogEntry before = catalog.node(name);
       if (catalog.has(crash.getKey()) && !NodeEntries.hasCrashed(before)) {
+        Key key = ClusterCatalog.keyOfNode(name);
+        var operation = ClusterCatalog.recording(crash.getValue(), recorder, "crash", name);
         return Optional.of(
-            recorded(
-                catalog,
-                ClusterCatalog.keyOfNode(name),
-                NodeEntries.crashed(before),
-                new ClusterOperation(
-                    Revision.NONE, crash.getValue(), recorder, "", "crash", name)));
+            catalog.setIfUnchanged(key, NodeEntries.crashed(before), List.of(operation)));
       }
     }
     return Optional.empty();
@@ -92,14 +89,12 @@ final class CatalogReconciler {
           && !node.leaving()
           && !(wasIn && NodeEntries.isSameIncarnation(before, id))) {
         String action = wasIn ? "restart" : "join";
-        return Optional.of(
-            recorded(
-                catalog,
-                key,
-                node.holdsData()
-                    ? NodeEntries.joined(before, id, epochMillis)
-                    : NodeEntries.joinedWithoutData(id, epochMillis),
-                new ClusterOperation(Revision.NONE, epochMillis, recorder, "", action, id.name())));
+        CatalogEntry after =
+            node.holdsData()
+                ? NodeEntries.joined(before, id, epochMillis)
+                : NodeEntries.joinedWithoutData(id, epochMillis);
+        var operation = ClusterCatalog.recording(epochMillis, recorder, action, id.name());
+        return Optional.of(catalog.setIfUnchanged(key, after, List.of(operation)));
       }
     }
     return Optional.empty();
@@ -126,12 +121,8 @@ final class CatalogReconciler {
         }
         // DOWN without a crash: this node has not seen how the process ended
         String action = departure == Departure.DOWN ? "down" : "leave";
-        return Optional.of(
-            recorded(
-                catalog,
-                key,
-                after,
-                new ClusterOperation(Revision.NONE, epochMillis, recorder, "", action, name)));
+        var operation = ClusterCatalog.recording(epochMillis, recorder, action, name);
+        return Optional.of(catalog.setIfUnchanged(key, after, List.of(operation)));
       }
     }
     return Optional.empty();
@@ -148,12 +139,6 @@ final class CatalogReconciler {
       }
     }
     return Optional.empty();
-  }
-
-  /** A change of a node's entry, together with the operation that records it. */
-  private static Operation.Write recorded(
-      ClusterCatalog catalog, Key key, CatalogEntry changed, ClusterOperation operation) {
-    return catalog.setIfUnchanged(key, changed, List.of(ClusterCatalog.recording(operation)));
   }
 
   private static Optional<Operation.Write> outdated(ClusterCatalog catalog) {
@@ -196,15 +181,12 @@ final class CatalogReconciler {
         .findFirst()
         .map(found -> {
           String name = freeName(listed, found);
-          ClusterOperation operation =
-              new ClusterOperation(
-                  Revision.NONE, epochMillis, recorder, "", "recover-keyspace", name);
           return catalog.setIfUnchanged(
               ClusterCatalog.KEYSPACES,
               listed.withFound(found).toCounter(),
               List.of(
                   Operation.Set.of(ClusterCatalog.keyOfKeyspace(name), found.toEntry().toBytes()),
-                  ClusterCatalog.recording(operation)));
+                  ClusterCatalog.recording(epochMillis, recorder, "recover-keyspace", name)));
         });
   }
 

@@ -1,10 +1,8 @@
 package dev.memdi.catalog;
 
-import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
-import dev.memdi.api.Revision;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
@@ -38,12 +36,9 @@ final class RecoveredGenerations {
         .findFirst()
         .map(record -> {
           String target = record.listed().getLast().toString();
-          var operation =
-              new ClusterOperation(
-                  Revision.NONE, epochMillis, recorder, "", "recover-shards", target);
+          var operation = ClusterCatalog.recording(epochMillis, recorder, "recover-shards", target);
           // a rebuilt catalog has an origin already, so the writer's incarnation is not used
-          return catalog.setShards(
-              record, new NodeId(recorder, 0), List.of(ClusterCatalog.recording(operation)));
+          return catalog.setShards(record, new NodeId(recorder, 0), List.of(operation));
         });
   }
 

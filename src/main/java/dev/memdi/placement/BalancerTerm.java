@@ -1,13 +1,11 @@
 package dev.memdi.placement;
 
 import dev.memdi.api.Clock;
-import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Operation;
-import dev.memdi.api.Revision;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.placement.core.CatalogNode;
@@ -135,11 +133,12 @@ final class BalancerTerm {
     return switch (PlacementPlan.next(placement, reports, now())) {
       case Decision.Reassign decision -> {
         isBusy = true;
-        Optional<ClusterOperation> operation = operation(decision);
+        Optional<String> move = describe(decision);
+        Optional<Operation.Change> operation =
+            move.map(
+                text -> ClusterCatalog.recording(clock.epochMillis(), self, "move-replica", text));
         yield Optional.of(
-            new Planned(
-                PlacementEntries.reassign(catalog, decision, operation),
-                operation.map(ClusterOperation::target).orElse("")));
+            new Planned(PlacementEntries.reassign(catalog, decision, operation), move.orElse("")));
       }
       case Decision.Drained(String node) -> {
         isBusy = true;
@@ -164,21 +163,19 @@ final class BalancerTerm {
   }
 
   /** An adopted assignment and a change of leader move no data, so they are not recorded. */
-  private Optional<ClusterOperation> operation(Decision.Reassign decision) {
+  private static Optional<String> describe(Decision.Reassign decision) {
     ShardAssignment before = decision.before();
     ShardAssignment after = decision.after();
     if (after.why() == Reason.ADOPTED || after.why().isOfLeader()) {
       return Optional.empty();
     }
-    String target =
+    return Optional.of(
         "%s from %s to %s: %s"
             .formatted(
                 Keyspaces.nameOf(decision.shard()),
                 without(before.nodes(), after.nodes()),
                 without(after.nodes(), before.nodes()),
-                after.why().name().toLowerCase(Locale.ROOT));
-    return Optional.of(
-        new ClusterOperation(Revision.NONE, clock.epochMillis(), self, "", "move-replica", target));
+                after.why().name().toLowerCase(Locale.ROOT)));
   }
 
   private static String without(List<String> names, List<String> others) {

@@ -1,6 +1,5 @@
 package dev.memdi.placement;
 
-import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
@@ -86,12 +85,10 @@ final class PlacementEntries {
    * @param operation the record of the move; empty if nothing moves
    */
   static Operation.Write reassign(
-      ClusterCatalog catalog, Decision.Reassign decision, Optional<ClusterOperation> operation) {
+      ClusterCatalog catalog, Decision.Reassign decision, Optional<Operation.Change> operation) {
     Key key = ClusterCatalog.keyOfShard(decision.shard());
     return catalog.setIfUnchanged(
-        key,
-        entry(catalog.entry(key), decision.after()),
-        operation.stream().map(ClusterCatalog::recording).toList());
+        key, entry(catalog.entry(key), decision.after()), operation.stream().toList());
   }
 
   /** The latest time in the entries of nodes and shards. */

@@ -1,10 +1,8 @@
 package dev.memdi.placement;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
-import dev.memdi.api.Revision;
 import dev.memdi.api.Seats;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
@@ -58,9 +56,8 @@ final class PrimaryEntry {
       return catalog.setIfUnchanged(KEY, entry);
     }
     String target = "%s replaces %s: %s".formatted(record.node(), before, entry.field("why"));
-    ClusterOperation change =
-        new ClusterOperation(Revision.NONE, epochMillis, recorder, "", "new-primary", target);
-    return catalog.setIfUnchanged(KEY, entry, List.of(ClusterCatalog.recording(change)));
+    var change = ClusterCatalog.recording(epochMillis, recorder, "new-primary", target);
+    return catalog.setIfUnchanged(KEY, entry, List.of(change));
   }
 
   /** Passes a record on to another node. Receivers ignore the kind, which 0.4.0 may set to 1. */

@@ -1,12 +1,10 @@
 package dev.memdi.resharding;
 
-import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Revision;
 import dev.memdi.api.Seats;
 import dev.memdi.api.resharding.ReshardingMessage;
 import dev.memdi.api.resharding.ReshardingRecord;
@@ -298,20 +296,15 @@ final class DriverLoop {
                 initial.name(),
                 ShardGeneration.count(basis.shards.serving().shards()),
                 next.serving().shards());
+    String self = parts.peers().self().name();
     var operation =
-        new ClusterOperation(
-            Revision.NONE,
-            parts.clock().epochMillis(),
-            parts.peers().self().name(),
-            "",
-            "resharded",
-            change);
+        ClusterCatalog.recording(parts.clock().epochMillis(), self, "resharded", change);
     afterAll(
         next.serving(),
         new ReshardingMessage.Open(),
         () ->
             write(
-                change(basis, next, record, List.of(ClusterCatalog.recording(operation))),
+                change(basis, next, record, List.of(operation)),
                 () -> LOG.info("resharded keyspace {}", change)));
   }
 

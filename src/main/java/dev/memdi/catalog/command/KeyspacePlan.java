@@ -324,12 +324,7 @@ final class KeyspacePlan {
   /** Makes these changes and writes the counter, unless another command has written it since. */
   private Operation.Write counted(CreatedKeyspaces after, List<Operation.Change> changes) {
     List<Operation.Change> all = new ArrayList<>(changes);
-    all.add(
-        new Operation.Set(
-            ClusterCatalog.KEYSPACES,
-            after.toCounter().toBytes(),
-            Expiry.NEVER,
-            catalog.unchanged(ClusterCatalog.KEYSPACES)));
+    all.add(catalog.setIfUnchanged(ClusterCatalog.KEYSPACES, after.toCounter()));
     return new Operation.Batch(List.of(), all);
   }
 

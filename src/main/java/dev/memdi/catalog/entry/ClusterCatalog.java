@@ -270,7 +270,7 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
   }
 
   /** A write of an entry that fails if the entry has changed since this catalog. */
-  public Operation.Write setIfUnchanged(Key key, CatalogEntry entry) {
+  public Operation.Set setIfUnchanged(Key key, CatalogEntry entry) {
     return new Operation.Set(key, entry.toBytes(), Expiry.NEVER, unchanged(key));
   }
 
@@ -282,8 +282,10 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
     return new Operation.Batch(List.of(new Operation.Check(key, unchanged(key))), changes);
   }
 
-  /** The change that adds an operation to the list of operations. */
-  public static Operation.Change recording(ClusterOperation operation) {
+  /** The change that adds an operation to the list of operations, without a user. */
+  public static Operation.Change recording(
+      long epochMillis, String recorder, String action, String target) {
+    var operation = new ClusterOperation(Revision.NONE, epochMillis, recorder, "", action, target);
     return Operation.Set.of(key(operation), entry(operation).toBytes());
   }
 

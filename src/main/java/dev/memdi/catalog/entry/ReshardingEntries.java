@@ -1,6 +1,5 @@
 package dev.memdi.catalog.entry;
 
-import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
@@ -191,6 +190,6 @@ public final class ReshardingEntries {
             .with("obstacle", progress.obstacle())
             .with("warning", progress.warning())
             .with("missing-nodes", Integer.toString(progress.missingNodes()));
-    return new Operation.Set(key, entry.toBytes(), Expiry.NEVER, catalog.unchanged(key));
+    return catalog.setIfUnchanged(key, entry);
   }
 }
