@@ -17,11 +17,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>Revisions are comparable only within one incarnation of the catalog's shard. So each
  * incarnation gets an ID in the entry {@code cluster}, and a catalog without an ID is not written.
  */
-public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.Command> {
+public final class CatalogFileWriter {
   public sealed interface Command {}
 
   public record CatalogChanged(ClusterCatalog catalog) implements Command {}
@@ -53,6 +51,7 @@ public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.
 
   private static final Logger LOG = LoggerFactory.getLogger(CatalogFileWriter.class);
 
+  private final ActorRef<Command> actor;
   private final TimerScheduler<Command> timers;
   private final CatalogFile file;
   private final Router router;
@@ -62,12 +61,12 @@ public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.
   private boolean hasFailed;
 
   private CatalogFileWriter(
-      ActorContext<Command> context,
+      ActorRef<Command> actor,
       TimerScheduler<Command> timers,
       CatalogFile file,
       Router router,
       NodeId self) {
-    super(context);
+    this.actor = actor;
     this.timers = timers;
     this.file = file;
     this.router = router;
@@ -79,7 +78,9 @@ public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.
    */
   public static Behavior<Command> create(CatalogFile file, Router router, NodeId self) {
     return Behaviors.withTimers(timers ->
-        Behaviors.setup(context -> new CatalogFileWriter(context, timers, file, router, self)));
+        Behaviors.setup(context ->
+            Behaviors.receiveMessage(
+                new CatalogFileWriter(context.getSelf(), timers, file, router, self)::on)));
   }
 
   /** Reads the cached catalog. A damaged file is ignored, because the cluster has the catalog. */
@@ -91,11 +92,6 @@ public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.
       LOG.warn("ignoring this node's cached catalog: {}", e.getMessage());
       return Optional.empty();
     }
-  }
-
-  @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
   }
 
   private Behavior<Command> on(Command command) {
@@ -122,7 +118,7 @@ public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.
         }
       }
     }
-    return this;
+    return Behaviors.same();
   }
 
   private boolean differs(ClusterCatalog catalog, String prefix) {
@@ -138,7 +134,6 @@ public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.
   /** Several nodes may try. The first one wins. */
   private void name() {
     isNaming = true;
-    var actor = getContext().getSelf();
     CatalogEntry entry =
         CatalogEntry.EMPTY.with(
             "id", self.name() + "/" + Long.toHexString(self.incarnation())); // unique

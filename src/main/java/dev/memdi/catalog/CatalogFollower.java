@@ -16,17 +16,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Keeps this node's cached catalog current. It starts from a full scan or from the node's file, and
  * then polls for changes. If the history no longer has them, it scans again.
  */
-public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Command> {
+public final class CatalogFollower {
   sealed interface Command {}
 
   private record Arrived(Changes changes) implements Command {}
@@ -57,7 +55,6 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
       Router router,
       Optional<ClusterCatalog> fromFile,
       Consumer<ClusterCatalog> readers) {
-    super(context);
     this.timers = timers;
     this.self = context.getSelf();
     this.router = router;
@@ -74,13 +71,9 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
   public static Behavior<?> create(
       Router router, Optional<ClusterCatalog> fromFile, Consumer<ClusterCatalog> readers) {
     return Behaviors.<Command>withTimers(timers ->
-        Behaviors.setup(
-            context -> new CatalogFollower(context, timers, router, fromFile, readers)));
-  }
-
-  @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
+        Behaviors.setup(context ->
+            Behaviors.receiveMessage(
+                new CatalogFollower(context, timers, router, fromFile, readers)::on)));
   }
 
   private Behavior<Command> on(Command command) {
@@ -92,7 +85,7 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
       case ClusterRead failed -> timers.startSingleTimer(TryAgain.class, new TryAgain(), PAUSE);
       case TryAgain again -> ask();
     }
-    return this;
+    return Behaviors.same();
   }
 
   /**

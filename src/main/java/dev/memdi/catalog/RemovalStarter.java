@@ -12,10 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -23,7 +20,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * the node that leads the catalog's shard, whose cached catalog is never stale. Repeats the command
  * until the node has left, because all nodes may have restarted since.
  */
-public final class RemovalStarter extends AbstractBehavior<RemovalStarter.Command> {
+public final class RemovalStarter {
   public sealed interface Command {}
 
   public record CatalogChanged(ClusterCatalog catalog) implements Command {}
@@ -47,12 +44,10 @@ public final class RemovalStarter extends AbstractBehavior<RemovalStarter.Comman
   private boolean leads;
 
   private RemovalStarter(
-      ActorContext<Command> context,
       TimerScheduler<Command> timers,
       Clock clock,
       List<LeaderlessKeyspace> configured,
       Consumer<String> removal) {
-    super(context);
     this.timers = timers;
     this.clock = clock;
     this.configured = configured;
@@ -66,13 +61,7 @@ public final class RemovalStarter extends AbstractBehavior<RemovalStarter.Comman
   public static Behavior<Command> create(
       Clock clock, List<LeaderlessKeyspace> configured, Consumer<String> removal) {
     return Behaviors.withTimers(timers ->
-        Behaviors.setup(
-            context -> new RemovalStarter(context, timers, clock, configured, removal)));
-  }
-
-  @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
+        Behaviors.receiveMessage(new RemovalStarter(timers, clock, configured, removal)::on));
   }
 
   private Behavior<Command> on(Command command) {
@@ -97,7 +86,7 @@ public final class RemovalStarter extends AbstractBehavior<RemovalStarter.Comman
         }
       }
     }
-    return this;
+    return Behaviors.same();
   }
 
   private List<String> leaving() {

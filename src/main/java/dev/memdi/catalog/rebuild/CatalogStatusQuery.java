@@ -18,13 +18,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /** Finds out whether the catalog has a leader, and which revision each node has cached. */
-final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Command> {
+final class CatalogStatusQuery {
   sealed interface Command {}
 
   private record Answered(GenerationMessage.Answer answer) implements Command {}
@@ -94,7 +92,6 @@ final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Comma
 
   private CatalogStatusQuery(
       ActorContext<Command> context, Context around, Consumer<Findings> whenDone) {
-    super(context);
     this.around = around;
     this.whenDone = whenDone;
     ActorRef<GenerationMessage.Answer> replies =
@@ -112,7 +109,8 @@ final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Comma
   static Behavior<Command> create(Context around, Consumer<Findings> whenDone) {
     return Behaviors.withTimers(timers -> {
       timers.startSingleTimer(new Timeout(), LASTS);
-      return Behaviors.setup(context -> new CatalogStatusQuery(context, around, whenDone));
+      return Behaviors.setup(context ->
+          Behaviors.receiveMessage(new CatalogStatusQuery(context, around, whenDone)::on));
     });
   }
 
@@ -124,11 +122,6 @@ final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Comma
             outcome -> self.tell(new CatalogRead(outcome)));
   }
 
-  @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
-  }
-
   private Behavior<Command> on(Command command) {
     boolean isLate = false;
     switch (command) {
@@ -138,7 +131,7 @@ final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Comma
       case Timeout _ -> isLate = true;
     }
     if (!isLate && (states.size() < around.reached().size() || answers.isEmpty())) {
-      return this;
+      return Behaviors.same();
     }
     whenDone.accept(
         new Findings(

@@ -19,11 +19,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * replicas if enough other nodes have the same digests. One message covers all partitions. If a
  * digest differs or is late, the partition does a full quorum read with read repair.
  */
-public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
+public final class DigestReads {
   public sealed interface Command permits DigestMessage, Read, ViewChanged, Flush, Review, Drop {}
 
   /**
@@ -97,6 +95,7 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
   private record Sent(String node, long at, List<Waiting> reads) {}
 
   private final Parts parts;
+  private final ActorRef<Command> self;
   private final TimerScheduler<Command> timers;
   private final Map<String, String> addresses = new HashMap<>();
   private final Map<String, Long> lateAt = new HashMap<>();
@@ -106,8 +105,8 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
   private long last;
   private boolean dropped;
 
-  private DigestReads(ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
-    super(context);
+  private DigestReads(ActorRef<Command> self, TimerScheduler<Command> timers, Parts parts) {
+    this.self = self;
     this.timers = timers;
     this.parts = parts;
     // responses to an earlier incarnation may still arrive
@@ -115,8 +114,9 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
   }
 
   public static Behavior<Command> create(Parts parts) {
-    return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new DigestReads(context, timers, parts)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers ->
+            Behaviors.receiveMessage(new DigestReads(context.getSelf(), timers, parts)::on)));
   }
 
   /** Whether a request may be for this. */
@@ -126,11 +126,6 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
             || request.operation() instanceof Operation.Contains
             || request.operation() instanceof Operation.GetMany)
         && request.timeout().compareTo(QuorumReads.LATE.multipliedBy(5)) > 0;
-  }
-
-  @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
   }
 
   private Behavior<Command> on(Command command) {
@@ -152,7 +147,7 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
         timers.startSingleTimer(Drop.class, drop, KNOWN_FOR);
       }
     }
-    return this;
+    return Behaviors.same();
   }
 
   private void begin(Read read) {
@@ -182,7 +177,7 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
         new DigestMessage.Digest(
             read.partition(), draft.quorum().epoch(), replicaCount, draft.keys(), draft.digest());
     if (gathered.isEmpty()) {
-      getContext().getSelf().tell(new Flush()); // once the rest of the mailbox was handled
+      self.tell(new Flush()); // once the rest of the mailbox was handled
     }
     for (String node : nodes) {
       Batch batch =

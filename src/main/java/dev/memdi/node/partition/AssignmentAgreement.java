@@ -26,10 +26,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -39,7 +37,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * <p>It starts from the catalog as it is after this node's start. So a restarted node never uses an
  * older assignment than before.
  */
-final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Command> {
+final class AssignmentAgreement {
   sealed interface Command {}
 
   private record CatalogChanged(ClusterCatalog catalog) implements Command {}
@@ -56,6 +54,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
+  private final ActorRef<Command> self;
   private final TimerScheduler<Command> timers;
   private final LeaderlessKeyspace keyspace;
   private final int expect;
@@ -72,13 +71,12 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
       int expect,
       List<ActorRef<PartitionCommand>> partitions,
       Router router) {
-    super(context);
     this.timers = timers;
     this.keyspace = keyspace;
     this.expect = expect;
     this.partitions = List.copyOf(partitions);
     this.router = router;
-    ActorRef<Command> self = context.getSelf();
+    this.self = context.getSelf();
     context.spawn(
         CatalogFollower.create(
             router, Optional.empty(), changed -> self.tell(new CatalogChanged(changed))),
@@ -97,12 +95,9 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
       Router router) {
     return Behaviors.withTimers(timers ->
         Behaviors.setup(context ->
-            new AssignmentAgreement(context, timers, keyspace, expect, partitions, router)));
-  }
-
-  @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
+            Behaviors.receiveMessage(
+                new AssignmentAgreement(context, timers, keyspace, expect, partitions, router)
+                    ::on)));
   }
 
   private Behavior<Command> on(Command command) {
@@ -122,7 +117,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
       case Answered(Key key) -> inProgress.remove(key);
       case TryAgain _ -> tellPartitions();
     }
-    return this;
+    return Behaviors.same();
   }
 
   /** Earlier releases ignore zones, and would move replicas back. */
@@ -214,7 +209,6 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
 
   /** Ignores the outcome: the requester sees it in the catalog, or asks again. */
   private void write(Key key, Operation write) {
-    ActorRef<Command> self = getContext().getSelf();
     router.submit(ClusterCatalog.request(write), _ -> self.tell(new Answered(key)));
   }
 }
