@@ -68,7 +68,7 @@ public final class ReshardingDriver extends AbstractBehavior<ReshardingDriver.Co
       CompletableFuture<CompletionStage<Preview>> result)
       implements Command {}
 
-  private record Task(Runnable work) implements Command {}
+  record Task(Runnable work) implements Command {}
 
   /**
    * The dependencies of a driver.
@@ -102,24 +102,6 @@ public final class ReshardingDriver extends AbstractBehavior<ReshardingDriver.Co
     }
   }
 
-  private record ActorMailbox(ActorRef<Command> self, TimerScheduler<Command> timers)
-      implements Mailbox {
-    @Override
-    public void run(Runnable task) {
-      self.tell(new Task(task));
-    }
-
-    @Override
-    public void schedule(Object key, Duration delay, Runnable task) {
-      timers.startSingleTimer(key, new Task(task), delay);
-    }
-
-    @Override
-    public void cancel(Object key) {
-      timers.cancel(key);
-    }
-  }
-
   private final Parts parts;
   private final Mailbox mailbox;
   private final NodeSurveys surveys;
@@ -132,7 +114,7 @@ public final class ReshardingDriver extends AbstractBehavior<ReshardingDriver.Co
       ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
     super(context);
     this.parts = parts;
-    this.mailbox = new ActorMailbox(context.getSelf(), timers);
+    this.mailbox = new Mailbox(context.getSelf(), timers);
     this.surveys = new NodeSurveys(parts.peers(), mailbox, () -> parts.space().apply(catalog));
   }
 
