@@ -89,7 +89,7 @@ public final class ConditionalWrites {
     this.reads = reads;
     this.operations = operations;
     this.waiting = waiting;
-    this.log = new DecisionLog(sequencer, thread, replica.plan());
+    this.log = new DecisionLog(sequencer, thread, replica.plan().decisions());
     this.secrets = new DecisionSecrets(replica, nodes.absent(), operations.writes(), sequencer);
     this.waitsForQuorum = state.rules().waitsForQuorum(replica.isOnDisk() && !sequencer.isOnDisk());
     this.proposals = new ProposedWrites(state.writer());

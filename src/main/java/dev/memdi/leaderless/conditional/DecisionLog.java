@@ -10,7 +10,6 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.leaderless.core.Decisions;
-import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.wire.DecisionsCodec;
 import java.time.Duration;
 import java.util.List;
@@ -18,8 +17,12 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** The latest conditional writes of a partition, as its {@link Sequencer} has them. */
-final class DecisionLog {
+/**
+ * The latest conditional writes of a partition, as its {@link Sequencer} has them.
+ *
+ * @param thread where answers are handled
+ */
+record DecisionLog(Sequencer sequencer, Executor thread, Key key) {
   /** The sequencer's value at one revision. The key is never deleted, so no revision repeats. */
   record Known(Revision revision, Decisions decisions) {
     static final Known NOTHING = new Known(Revision.NONE, Decisions.NONE);
@@ -31,19 +34,6 @@ final class DecisionLog {
     Known outdated() {
       return new Known(revision, new Decisions(DecisionsCodec.lastStamp(value), List.of()));
     }
-  }
-
-  private final Sequencer sequencer;
-  private final Executor thread;
-  private final Key key;
-
-  /**
-   * @param thread where answers are handled
-   */
-  DecisionLog(Sequencer sequencer, Executor thread, PartitionPlan plan) {
-    this.sequencer = sequencer;
-    this.thread = thread;
-    this.key = plan.decisions();
   }
 
   private void ask(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {

@@ -51,6 +51,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -69,7 +70,7 @@ public final class KeyspacePartitions {
   private final NodeParts parts;
   private final ClientMemory memory;
   private final Executor dataPath;
-  private final PartitionBudget.Share share;
+  private final Supplier<PartitionBudget.Share> share;
   private final ActorRef<DigestReads.Command> digestReads;
   private volatile Optional<ActorRef<AssignmentAgreement.Command>> agreement = Optional.empty();
 
@@ -83,7 +84,7 @@ public final class KeyspacePartitions {
       MessageSender sender,
       Sequencer sequencer,
       LeaderlessKeyspace keyspace,
-      PartitionBudget.Share share,
+      Supplier<PartitionBudget.Share> share,
       boolean isInitial) {
     this.keyspace = keyspace;
     this.share = share;
@@ -123,7 +124,7 @@ public final class KeyspacePartitions {
     // A keyspace that is created again has another number, so earlier tokens get a gap.
     long incarnation = parts.self().id().incarnation() + keyspace.number();
     PartitionHistory history =
-        new PartitionHistory(incarnation, share::historyBytes, parts.clock());
+        new PartitionHistory(incarnation, () -> share.get().historyBytes(), parts.clock());
     PublishedKeys published = new PublishedKeys();
     reads.add(new LocalReads(published, parts.clock(), keyspace.siblings().shown()));
     PartitionsReport.Part part = report.part(plan.partition());
@@ -143,7 +144,7 @@ public final class KeyspacePartitions {
             LeaderlessRules.SOUND,
             part::room,
             parts.settings().limits().sessionPendingBytes(),
-            share::recentBytes,
+            () -> share.get().recentBytes(),
             transport,
             (now, next) -> move(plan.partition(), now, next),
             sequencer,
@@ -283,11 +284,11 @@ public final class KeyspacePartitions {
         PartitionStorage.logName(parts.self().id().name(), keyspace.id(), plan.partition()),
         new DurableLog.Plugins(storage.journal(), storage.snapshotStore()),
         keyspace.durability() == Durability.SYNC,
-        share::logBytes,
+        () -> share.get().logBytes(),
         report.part(plan.partition()).log(),
         stores.map(present ->
             new PartitionStorage.InEngine(
-                table, present, share::deltaBytes, parts.memory()::isDiskFullHere)));
+                table, present, () -> share.get().deltaBytes(), parts.memory()::isDiskFullHere)));
   }
 
   private PartitionListener listener(

@@ -17,60 +17,34 @@ final class PartitionBudget {
   /** Smaller deltas would cost more in snapshots than they save. */
   private static final long MIN_DELTA = 128 << 10;
 
-  private record Amounts(long recentBytes, long historyBytes, long logBytes, long deltaBytes) {}
-
-  /** The memory that each partition of a keyspace may use now. Thread-safe. */
-  static final class Share {
-    private final Supplier<Amounts> amounts;
-
-    private Share(Supplier<Amounts> amounts) {
-      this.amounts = amounts;
-    }
-
-    /** For the writes that a node may miss before it needs a full sync. */
-    long recentBytes() {
-      return amounts.get().recentBytes();
-    }
-
-    /** For watches. */
-    long historyBytes() {
-      return amounts.get().historyBytes();
-    }
-
-    /** The log on disk, which a restart reads into memory. */
-    long logBytes() {
-      return amounts.get().logBytes();
-    }
-
-    /** The size of the delta at which it is flushed to a storage engine. */
-    long deltaBytes() {
-      return amounts.get().deltaBytes();
-    }
-  }
+  /**
+   * The memory that each partition of a keyspace may use.
+   *
+   * @param recentBytes for the writes that a node may miss before it needs a full sync
+   * @param historyBytes for watches
+   * @param logBytes the log on disk, which a restart reads into memory
+   * @param deltaBytes the size of the delta at which it is flushed to a storage engine
+   */
+  record Share(long recentBytes, long historyBytes, long logBytes, long deltaBytes) {}
 
   private final Settings settings;
   private final Share ofConfigured;
-  private final Share ofCreated = new Share(this::ofCreated);
   private int created;
-  private volatile Amounts eachCreated;
+  private volatile Share ofCreated;
 
   PartitionBudget(Settings settings) {
     this.settings = settings;
-    Amounts configured = half(Math.max(1, settings.cluster().leaderless().size()));
-    this.ofConfigured = new Share(() -> configured);
-    this.eachCreated = half(RESERVED);
+    this.ofConfigured = half(Math.max(1, settings.cluster().leaderless().size()));
+    this.ofCreated = half(RESERVED);
   }
 
-  private Amounts ofCreated() {
-    return eachCreated;
-  }
-
-  Share start(LeaderlessKeyspace keyspace) {
+  /** Returns the share that the keyspace has at the moment. Any thread may ask for it. */
+  Supplier<Share> start(LeaderlessKeyspace keyspace) {
     if (!keyspace.isCreated()) {
-      return ofConfigured;
+      return () -> ofConfigured;
     }
     change(1);
-    return ofCreated;
+    return () -> ofCreated;
   }
 
   /** A created keyspace was dropped, and its partitions have ended. */
@@ -80,14 +54,14 @@ final class PartitionBudget {
 
   private void change(int by) {
     created += by;
-    eachCreated = half(Math.max(RESERVED, created));
+    ofCreated = half(Math.max(RESERVED, created));
   }
 
   /** The share of one of these keyspaces, which have half of all. */
-  private Amounts half(int keyspaces) {
+  private Share half(int keyspaces) {
     int partitions = 2 * keyspaces * LeaderlessKeyspace.PARTITIONS;
     long delta = Flusher.limit(settings.raft().snapshot());
-    return new Amounts(
+    return new Share(
         settings.limits().beside(settings.raft().snapshot().memoryLogBytes(), partitions, 8),
         settings.limits().beside(settings.store().historyBytes(), partitions, 8),
         settings.raft().within(settings.limits(), partitions).snapshot().logBytes(),

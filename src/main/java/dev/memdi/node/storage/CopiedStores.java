@@ -25,18 +25,8 @@ import java.util.stream.Stream;
  * An engine in a scratch directory, with copies of a stopped node's stores. Hard links would not
  * do, since an engine may write to any of its files.
  */
-final class CopiedStores implements Engine {
+record CopiedStores(Path source, Path target, Engine engine) implements Engine {
   private static final long MEMORY_BYTES = 64 << 20;
-
-  private final Path source;
-  private final Path target;
-  private final Engine engine;
-
-  private CopiedStores(Path source, Path target, Engine engine) {
-    this.source = source;
-    this.target = target;
-    this.engine = engine;
-  }
 
   /**
    * @param source the engine's folder in the data directory

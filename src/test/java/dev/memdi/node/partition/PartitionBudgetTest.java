@@ -11,6 +11,7 @@ import dev.memdi.api.Siblings;
 import dev.memdi.config.Settings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +30,7 @@ class PartitionBudgetTest {
               """));
   private final PartitionBudget budget = new PartitionBudget(settings);
 
-  private PartitionBudget.Share create(int number) {
+  private Supplier<PartitionBudget.Share> create(int number) {
     return budget.start(
         new LeaderlessKeyspace(
             "created",
@@ -41,15 +42,15 @@ class PartitionBudgetTest {
   }
 
   private static long sum(
-      List<PartitionBudget.Share> shares, ToLongFunction<PartitionBudget.Share> of) {
-    return shares.stream().mapToLong(of).sum() * LeaderlessKeyspace.PARTITIONS;
+      List<Supplier<PartitionBudget.Share>> shares, ToLongFunction<PartitionBudget.Share> of) {
+    return shares.stream().map(Supplier::get).mapToLong(of).sum() * LeaderlessKeyspace.PARTITIONS;
   }
 
   @Test
   void allKeyspacesTogetherStayWithinTheLimit() {
-    List<PartitionBudget.Share> shares = new ArrayList<>();
+    List<Supplier<PartitionBudget.Share>> shares = new ArrayList<>();
     settings.cluster().leaderless().forEach(keyspace -> shares.add(budget.start(keyspace)));
-    assertThat(shares).allMatch(share -> share.recentBytes() == 2 * MIB);
+    assertThat(shares).allMatch(share -> share.get().recentBytes() == 2 * MIB);
 
     for (int i = 0; i < 500; i++) {
       shares.add(create(i));
@@ -57,19 +58,19 @@ class PartitionBudgetTest {
       assertThat(sum(shares, PartitionBudget.Share::historyBytes)).isLessThanOrEqualTo(128 * MIB);
     }
     assertThat(sum(shares, PartitionBudget.Share::recentBytes)).isGreaterThan(120 * MIB);
-    assertThat(shares).allMatch(share -> share.recentBytes() > 0);
+    assertThat(shares).allMatch(share -> share.get().recentBytes() > 0);
   }
 
   @Test
   void createdKeyspacesHaveEqualShares() {
-    PartitionBudget.Share first = create(0);
-    assertThat(first.recentBytes()).isEqualTo(MIB);
+    Supplier<PartitionBudget.Share> first = create(0);
+    assertThat(first.get().recentBytes()).isEqualTo(MIB);
     for (int i = 1; i < 8; i++) {
-      assertThat(create(i).recentBytes()).isEqualTo(first.recentBytes());
+      assertThat(create(i).get().recentBytes()).isEqualTo(first.get().recentBytes());
     }
-    assertThat(first.recentBytes()).isEqualTo(MIB / 2);
+    assertThat(first.get().recentBytes()).isEqualTo(MIB / 2);
     budget.ended();
-    assertThat(first.recentBytes()).isEqualTo(64 * MIB / 7 / LeaderlessKeyspace.PARTITIONS);
+    assertThat(first.get().recentBytes()).isEqualTo(64 * MIB / 7 / LeaderlessKeyspace.PARTITIONS);
   }
 
   @Test
@@ -77,6 +78,6 @@ class PartitionBudgetTest {
     for (int i = 0; i < 100; i++) {
       create(i);
     }
-    assertThat(create(100).logBytes()).isEqualTo(settings.raft().windowBytes());
+    assertThat(create(100).get().logBytes()).isEqualTo(settings.raft().windowBytes());
   }
 }
