@@ -52,23 +52,6 @@ public record NodeRole(
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
   static final List<String> EVERYWHERE = List.of("0.0.0.0", "::", "[::]");
 
-  /** A node of an earlier version. */
-  public NodeRole(
-      NodeId id,
-      Optional<String> http,
-      Optional<String> resp,
-      Optional<Long> memory,
-      int level,
-      boolean holdsData) {
-    this(id, http, resp, memory, level, holdsData, Optional.empty());
-  }
-
-  /** A node that holds data. */
-  public NodeRole(
-      NodeId id, Optional<String> http, Optional<String> resp, Optional<Long> memory, int level) {
-    this(id, http, resp, memory, level, true);
-  }
-
   /**
    * A node with these settings. An edge that listens on all interfaces has the node's host. The
    * address of an edge on any free port is unknown before the node has started, unless it is

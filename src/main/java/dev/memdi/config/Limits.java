@@ -53,22 +53,6 @@ public record Limits(
   private static final int EARLIER_VALUE = 16 << 20;
   private static final long EARLIER_MESSAGE = 32 << 20;
 
-  /** Fixed limits, with messages as large as what a connection may have pending. */
-  public Limits(
-      int key, int value, int batchOperations, int scan, long sessionPendingBytes, long memory) {
-    this(
-        key,
-        value,
-        batchOperations,
-        scan,
-        sessionPendingBytes,
-        memory,
-        sessionPendingBytes,
-        Math.max(EARLIER_MESSAGE, memory),
-        false,
-        false);
-  }
-
   static Limits read(ConfigReader reader) {
     return read(reader, Runtime.getRuntime().maxMemory());
   }

@@ -56,14 +56,12 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   /** A message from this node. */
   sealed interface Local extends PartitionCommand {}
 
-  /** {@code whenDone} runs on this actor's thread. */
+  /**
+   * @param whenDone runs on this actor's thread
+   * @param unreserved false if the request may read any size: see {@link Coordinator#submit}
+   */
   public record Submit(Request request, Consumer<Outcome> whenDone, boolean unreserved)
-      implements Local {
-    /** A request that may read any size: see {@link Coordinator#submit}. */
-    public Submit(Request request, Consumer<Outcome> whenDone) {
-      this(request, whenDone, false);
-    }
-  }
+      implements Local {}
 
   /** A read with {@code read=one} that is refused where {@link Submit} would forward it. */
   public record ReadHere(Request request, Consumer<Outcome> whenDone) implements Local {}

@@ -29,7 +29,8 @@ class DownedWhileAliveTest {
             Optional.empty(),
             Optional.of(1L),
             3,
-            holdsData);
+            holdsData,
+            Optional.empty());
     return new Member(
         new UniqueAddress(new Address("pekko", "memdi", "127.0.0.1", port), 1L),
         port,

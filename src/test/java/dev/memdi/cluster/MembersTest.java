@@ -132,7 +132,7 @@ class MembersTest {
 
   private static Member member(String name, long incarnation, int port, MemberStatus status) {
     NodeRole role =
-        new NodeRole(
+        EarlierRole.of(
             new NodeId(name, incarnation),
             Optional.of("h:1"),
             Optional.empty(),

@@ -19,7 +19,7 @@ class NodeRoleTest {
   @Test
   void readsLikeWhatItSays() {
     var role =
-        new NodeRole(
+        EarlierRole.of(
             new NodeId("node-1", 0xcafeL),
             Optional.of("127.0.0.1:3001"),
             Optional.of("db:6379"),
@@ -50,7 +50,8 @@ class NodeRoleTest {
       })
   void anyNameComesBackAsItWent(String name) {
     var role =
-        new NodeRole(new NodeId(name, -1), Optional.empty(), Optional.empty(), Optional.empty(), 0);
+        EarlierRole.of(
+            new NodeId(name, -1), Optional.empty(), Optional.empty(), Optional.empty(), 0);
 
     assertThat(NodeRole.decode(role.encode())).contains(role);
   }
@@ -62,7 +63,7 @@ class NodeRoleTest {
       @ForAll("texts") String http,
       @ForAll("texts") String resp) {
     var role =
-        new NodeRole(
+        EarlierRole.of(
             new NodeId(name, incarnation),
             Optional.of(http),
             Optional.of(resp),
@@ -106,14 +107,14 @@ class NodeRoleTest {
   void fieldsOfLaterVersionsAreIgnored() {
     assertThat(NodeRole.decode("memdi/0000000000000001/a/h%3A1/r%3A2/more/and%20more"))
         .contains(
-            new NodeRole(
+            EarlierRole.of(
                 new NodeId("a", 1), Optional.of("h:1"), Optional.of("r:2"), Optional.empty(), 0));
   }
 
   @Test
   void tellsWhatItsDataMayTake() {
     NodeRole role =
-        new NodeRole(new NodeId("a", 1), Optional.empty(), Optional.empty(), Optional.of(5L), 0);
+        EarlierRole.of(new NodeId("a", 1), Optional.empty(), Optional.empty(), Optional.of(5L), 0);
     assertThat(role.encode()).isEqualTo("memdi/0000000000000001/a///5");
     assertThat(NodeRole.decode(role.encode())).contains(role);
     assertThat(NodeRole.decode("memdi/0000000000000001/a///5/more")).contains(role);
@@ -123,7 +124,13 @@ class NodeRoleTest {
   void reportsThatItHoldsNoData() {
     NodeRole role =
         new NodeRole(
-            new NodeId("a", 1), Optional.empty(), Optional.empty(), Optional.of(5L), 3, false);
+            new NodeId("a", 1),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(5L),
+            3,
+            false,
+            Optional.empty());
     assertThat(role.encode()).isEqualTo("memdi/0000000000000001/a///5/3/no-data");
     for (String text : new String[] {"/a///5/8/no-data/9", "/a///5/8//9"}) {
       NodeRole later = NodeRole.decode("memdi/0000000000000001" + text).orElseThrow();
@@ -136,7 +143,7 @@ class NodeRoleTest {
   @Test
   void tellsWhatItUnderstands() {
     NodeRole role =
-        new NodeRole(new NodeId("a", 1), Optional.empty(), Optional.empty(), Optional.of(5L), 7);
+        EarlierRole.of(new NodeId("a", 1), Optional.empty(), Optional.empty(), Optional.of(5L), 7);
     assertThat(role.encode()).isEqualTo("memdi/0000000000000001/a///5/7");
     assertThat(NodeRole.decode(role.encode())).contains(role);
     assertThat(NodeRole.decode("memdi/0000000000000001/a///5/7/more")).contains(role);
@@ -146,7 +153,7 @@ class NodeRoleTest {
   void whatAnEarlierVersionDidNotTellIsMissing() {
     assertThat(NodeRole.decode("memdi/0000000000000001/a/h%3A1"))
         .contains(
-            new NodeRole(
+            EarlierRole.of(
                 new NodeId("a", 1), Optional.of("h:1"), Optional.empty(), Optional.empty(), 0));
   }
 

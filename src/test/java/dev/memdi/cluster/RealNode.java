@@ -75,7 +75,7 @@ final class RealNode {
   }
 
   private static String role(NodeId id) {
-    return new NodeRole(id, Optional.of("h:1"), Optional.empty(), Optional.empty(), 0).encode();
+    return EarlierRole.of(id, Optional.of("h:1"), Optional.empty(), Optional.empty(), 0).encode();
   }
 
   private static Config config(NodeId id, int port, Map<String, ?> settings) {

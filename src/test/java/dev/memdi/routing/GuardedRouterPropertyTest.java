@@ -21,6 +21,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
+import dev.memdi.config.FixedLimits;
 import dev.memdi.config.Limits;
 import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.testing.FewerTries;
@@ -45,7 +46,7 @@ import net.jqwik.api.lifecycle.AddLifecycleHook;
  */
 @AddLifecycleHook(FewerTries.class)
 class GuardedRouterPropertyTest {
-  private static final Limits LIMITS = new Limits(1024, 1024, 1000, 1000, 1 << 20, 1 << 30);
+  private static final Limits LIMITS = FixedLimits.of(1024, 1024, 1000, 1000, 1 << 20);
   private static final Bytes A = Bytes.utf8("a");
 
   private PlainRouter one = new PlainRouter();

@@ -113,7 +113,7 @@ class LeaderlessArrangedTest {
           new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5));
       List<Outcome> outcomes = new ArrayList<>();
       for (int i = 0; i < 5; i++) {
-        cluster.replica(node).submit(new Partition.Submit(request, outcomes::add));
+        cluster.replica(node).submit(new Partition.Submit(request, outcomes::add, false));
       }
       world.run(Duration.ofMillis(100));
 

@@ -233,7 +233,8 @@ final class LeaderlessClients {
             outcome -> {
               done += outcome instanceof Outcome.Done ? 1 : 0;
               whenDone.accept(outcome);
-            }));
+            },
+            false));
   }
 
   /** No increment is lost, or done twice. */

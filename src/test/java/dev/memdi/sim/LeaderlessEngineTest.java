@@ -63,7 +63,7 @@ class LeaderlessEngineTest {
   private Outcome outcome(SimNode node, Operation operation, Ack ack) {
     List<Outcome> outcomes = new ArrayList<>();
     Request request = new Request(operation, ack, Consistency.ONE, Duration.ofSeconds(5));
-    cluster.replica(node).submit(new Partition.Submit(request, outcomes::add));
+    cluster.replica(node).submit(new Partition.Submit(request, outcomes::add, false));
     assertThat(world.runUntil(() -> !outcomes.isEmpty(), Duration.ofSeconds(10))).isTrue();
     return outcomes.getFirst();
   }
@@ -269,7 +269,7 @@ class LeaderlessEngineTest {
           if (call == Call.READ && !later.isEmpty()) {
             Request request =
                 new Request(later.removeFirst(), Ack.ONE, Consistency.ONE, Duration.ofSeconds(5));
-            cluster.replica(first).submit(new Partition.Submit(request, _ -> {}));
+            cluster.replica(first).submit(new Partition.Submit(request, _ -> {}, false));
           }
         });
 
@@ -298,7 +298,8 @@ class LeaderlessEngineTest {
                   outcome -> {
                     outcomes.add(outcome);
                     fail(last, Call.READ, EngineException.failure("no answer of the disk", null));
-                  }));
+                  },
+                  false));
     }
     assertThat(world.runUntil(() -> outcomes.size() == 2, Duration.ofSeconds(1))).isTrue();
     assertThat(outcomes).hasExactlyElementsOfTypes(Outcome.Done.class, Outcome.Refused.class);

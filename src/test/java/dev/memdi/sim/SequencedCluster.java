@@ -231,17 +231,17 @@ final class SequencedCluster implements AutoCloseable {
   /** Sends a request to some node. It may never be answered. */
   void submit(Operation operation, Ack ack, Consumer<Outcome> whenDone) {
     Request request = new Request(operation, ack, Consistency.ONE, Duration.ofSeconds(2));
-    anyPartition().tell(new Partition.Submit(request, whenDone));
+    anyPartition().tell(new Partition.Submit(request, whenDone, false));
   }
 
   /** Asks some node, which asks a quorum. */
   void read(Operation.Read read, Consumer<Outcome> whenDone) {
     Request request = new Request(read, Ack.ONE, Consistency.QUORUM, Duration.ofSeconds(2));
-    anyPartition().tell(new Partition.Submit(request, whenDone));
+    anyPartition().tell(new Partition.Submit(request, whenDone, false));
   }
 
   void submit(SimNode node, Request request, Consumer<Outcome> whenDone) {
-    running.get(node.name()).partition().tell(new Partition.Submit(request, whenDone));
+    running.get(node.name()).partition().tell(new Partition.Submit(request, whenDone, false));
   }
 
   /** Sends a request to this node. */
@@ -352,7 +352,7 @@ final class SequencedCluster implements AutoCloseable {
               }
               next(client);
             });
-    anyPartition().tell(new Partition.Submit(request, whenDone));
+    anyPartition().tell(new Partition.Submit(request, whenDone, false));
     int incarnation = client + 100;
     world.schedule(
         Duration.ofSeconds(4),
@@ -366,7 +366,7 @@ final class SequencedCluster implements AutoCloseable {
   void submit(SimNode node, int client, Operation operation) {
     Request request = new Request(operation, Ack.ONE, Consistency.ONE, Duration.ofSeconds(2));
     var whenDone = recorder.around(client, request, outcome -> done++);
-    running.get(node.name()).partition().tell(new Partition.Submit(request, whenDone));
+    running.get(node.name()).partition().tell(new Partition.Submit(request, whenDone, false));
   }
 
   /** How many requests were executed. */

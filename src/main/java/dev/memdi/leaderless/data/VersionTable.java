@@ -58,14 +58,8 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
   private int cancelledElements;
 
   /**
-   * @param published for other threads
-   */
-  public VersionTable(Listener listener, PublishedKeys published) {
-    this(listener, published, Optional.empty());
-  }
-
-  /**
-   * @param published stays empty with an engine, since its readers must not wait for the disk
+   * @param published for other threads. It stays empty with an engine, since its readers must not
+   *     wait for the disk
    * @param stores empty for a table in the heap
    */
   public VersionTable(Listener listener, PublishedKeys published, Optional<ReplicaStores> stores) {

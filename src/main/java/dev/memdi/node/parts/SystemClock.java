@@ -35,12 +35,7 @@ public final class SystemClock implements Clock {
         () -> ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
   }
 
-  public SystemClock(LongSupplier monotonicNanos, LongSupplier wallMillis) {
-    this(monotonicNanos, wallMillis, () -> wallMillis.getAsLong() * 1000);
-  }
-
-  private SystemClock(
-      LongSupplier monotonicNanos, LongSupplier wallMillis, LongSupplier wallMicros) {
+  SystemClock(LongSupplier monotonicNanos, LongSupplier wallMillis, LongSupplier wallMicros) {
     this.wallMicros = wallMicros;
     this.monotonicNanos = monotonicNanos;
     this.wallMillis = wallMillis;

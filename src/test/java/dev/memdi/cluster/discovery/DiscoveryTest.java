@@ -6,8 +6,8 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.MachineClock;
 import dev.memdi.Ports;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.EarlierRole;
 import dev.memdi.cluster.Members;
-import dev.memdi.cluster.NodeRole;
 import dev.memdi.config.Address;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -166,7 +166,7 @@ class DiscoveryTest {
     private ActorTestKit start(int port) {
       NodeId id = new NodeId("n" + port, System.nanoTime());
       String role =
-          new NodeRole(id, Optional.empty(), Optional.empty(), Optional.empty(), 0).encode();
+          EarlierRole.of(id, Optional.empty(), Optional.empty(), Optional.empty(), 0).encode();
       ActorTestKit kit =
           ActorTestKit.create(
               "memdi",

@@ -15,7 +15,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.command.CommandException;
-import dev.memdi.config.Limits;
+import dev.memdi.config.FixedLimits;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.command.CommandSubmission;
 import dev.memdi.routing.guard.GuardedRouter;
@@ -92,10 +92,7 @@ class LeaderlessHomeTest {
       Caller caller = access.anonymous(new Origin("http", "127.0.0.1"));
       Router guarded =
           new GuardedRouter(
-              router,
-              caller,
-              FixedAccess.NO_AUDIT,
-              () -> new Limits(99, 99, 99, 99, 1 << 20, 1 << 30));
+              router, caller, FixedAccess.NO_AUDIT, () -> FixedLimits.of(99, 99, 99, 99, 1 << 20));
       assertThat(router.shardOf(Key.utf8("x"))).isNotEqualTo(router.shardOf(Key.utf8("y")));
       assertThat(submit(guarded, "MSET x 1 y 2")).startsWith("-NOPERM");
       assertThat(submit(guarded, "GET x")).isEqualTo("nil");

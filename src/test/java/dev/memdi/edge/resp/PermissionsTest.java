@@ -13,7 +13,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
-import dev.memdi.config.Limits;
+import dev.memdi.config.FixedLimits;
 import dev.memdi.routing.command.CommandSubmission;
 import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.testing.Await;
@@ -331,7 +331,7 @@ class PermissionsTest {
             SharedClusters.oneNode().node(0).routers().named("carts").orElseThrow(),
             new Caller(new Origin("http", "127.0.0.1"), () -> shop),
             FixedAccess.NO_AUDIT,
-            () -> new Limits(1024, 1024, 1000, 1000, 1 << 20, 1 << 30));
+            () -> FixedLimits.of(1024, 1024, 1000, 1000, 1 << 20));
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     var _ =
         CommandSubmission.submit(

@@ -28,6 +28,7 @@ import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.data.ElementCells;
 import dev.memdi.leaderless.data.PublishedKeys;
+import dev.memdi.leaderless.data.SharedTable;
 import dev.memdi.leaderless.data.VersionTable;
 import dev.memdi.store.DetachedKeys;
 import dev.memdi.testing.TestProfile;
@@ -48,7 +49,7 @@ class DryRunTest {
   private static final WriteBounds BOUNDS =
       new WriteBounds(32 << 20, 32 << 20, WriteBounds.Room.FREE);
 
-  private final VersionTable table = new VersionTable((_, _, _) -> {}, new PublishedKeys());
+  private final VersionTable table = SharedTable.of(new PublishedKeys());
   private final PartitionState state =
       new PartitionState(1, () -> 70_000, table, LeaderlessRules.SOUND);
   private final ProposedWrites proposals = new ProposedWrites(1);
@@ -226,10 +227,7 @@ class DryRunTest {
     accept(first);
     PartitionState other =
         new PartitionState(
-            2,
-            () -> 70_000,
-            new VersionTable((_, _, _) -> {}, new PublishedKeys()),
-            LeaderlessRules.SOUND);
+            2, () -> 70_000, SharedTable.of(new PublishedKeys()), LeaderlessRules.SOUND);
     Key row = TableKeys.of(key);
     Dot dot =
         TestValues.set(other, row, Version.stampAt(NOW + 1), Version.NO_DEADLINE, Bytes.utf8("a"));

@@ -34,7 +34,7 @@ class DigestReadsOfNodesTest {
   private static final Key KEY = Key.utf8("k");
 
   private final PublishedKeys published = new PublishedKeys();
-  private final VersionTable table = new VersionTable((_, _, _) -> {}, published);
+  private final VersionTable table = SharedTable.of(published);
   private final TreeMap<String, DigestMessage> sent = new TreeMap<>(); // by address
   private final List<DigestReads.Read> passedOn = new ArrayList<>();
   private final List<Outcome> answers = new ArrayList<>();

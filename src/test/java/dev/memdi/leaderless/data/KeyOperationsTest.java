@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 class KeyOperationsTest {
   private long now = 1_000_000;
   private Room room = Room.FREE;
-  private final VersionTable table = new VersionTable((_, _, _) -> {}, new PublishedKeys());
+  private final VersionTable table = SharedTable.of(new PublishedKeys());
   private final PartitionState state =
       new PartitionState(1, () -> 7_000, table, LeaderlessRules.SOUND);
   private KeyOperations operations = operations(Siblings.HIDDEN);
@@ -165,10 +165,7 @@ class KeyOperationsTest {
     Key key = Key.utf8("n");
     PartitionState other =
         new PartitionState(
-            2,
-            () -> 7_000,
-            new VersionTable((_, _, _) -> {}, new PublishedKeys()),
-            LeaderlessRules.SOUND);
+            2, () -> 7_000, SharedTable.of(new PublishedKeys()), LeaderlessRules.SOUND);
     other.add(key, Version.stampAt(now), Timing.NONE, 5);
     execute(
         new Operation.Set(
@@ -247,10 +244,7 @@ class KeyOperationsTest {
   void whatAnExpiredVersionHasHiddenIsDeletedEverywhere() {
     PartitionState other =
         new PartitionState(
-            2,
-            () -> 7_000,
-            new VersionTable((_, _, _) -> {}, new PublishedKeys()),
-            LeaderlessRules.SOUND);
+            2, () -> 7_000, SharedTable.of(new PublishedKeys()), LeaderlessRules.SOUND);
     Key key = Key.utf8("a");
     Dot old = TestValues.set(other, key, 1, Version.NO_DEADLINE, Bytes.utf8("old"));
     Expiry soon = new Expiry.After(Duration.ofMillis(50));
@@ -271,10 +265,7 @@ class KeyOperationsTest {
   void replicasAgreeOnACounterThatHasExpiredAtSomeOfThem() {
     PartitionState other =
         new PartitionState(
-            2,
-            () -> 7_000,
-            new VersionTable((_, _, _) -> {}, new PublishedKeys()),
-            LeaderlessRules.SOUND);
+            2, () -> 7_000, SharedTable.of(new PublishedKeys()), LeaderlessRules.SOUND);
     Key key = Key.utf8("n");
     long begin = Version.stampAt(now);
     state.add(key, begin, new Timing(now + 50, begin), 5);
@@ -294,10 +285,7 @@ class KeyOperationsTest {
   void whatWasDeletedDoesNotComeBackWhenItsCounterHasExpired() {
     PartitionState other =
         new PartitionState(
-            2,
-            () -> 7_000,
-            new VersionTable((_, _, _) -> {}, new PublishedKeys()),
-            LeaderlessRules.SOUND);
+            2, () -> 7_000, SharedTable.of(new PublishedKeys()), LeaderlessRules.SOUND);
     Key key = Key.utf8("n");
     long begin = Version.stampAt(now);
     other.add(key, begin, Timing.NONE, 3);
@@ -317,10 +305,7 @@ class KeyOperationsTest {
   void whatWasAddedToAnExpiredCounterIsDeletedEverywhere() {
     PartitionState other =
         new PartitionState(
-            2,
-            () -> 7_000,
-            new VersionTable((_, _, _) -> {}, new PublishedKeys()),
-            LeaderlessRules.SOUND);
+            2, () -> 7_000, SharedTable.of(new PublishedKeys()), LeaderlessRules.SOUND);
     Key key = Key.utf8("n");
     other.add(key, Version.stampAt(now), Timing.NONE, 5);
     Timing soon = new Timing(now + 50, Version.stampAt(now));
@@ -338,10 +323,7 @@ class KeyOperationsTest {
   void oneNodeDeletesAnExpiredCounterUnlessItIsGone() {
     PartitionState other =
         new PartitionState(
-            2,
-            () -> 7_000,
-            new VersionTable((_, _, _) -> {}, new PublishedKeys()),
-            LeaderlessRules.SOUND);
+            2, () -> 7_000, SharedTable.of(new PublishedKeys()), LeaderlessRules.SOUND);
     Key key = Key.utf8("n");
     other.add(key, Version.stampAt(now), new Timing(now + 50, Version.stampAt(now)), 5);
     state.merge(other.statesOf(Map.of(key, other.versionVector())).getFirst());

@@ -36,10 +36,7 @@ class MissedWritesTest {
 
   private static PartitionState state(long writer) {
     return new PartitionState(
-        writer,
-        () -> 16 << 20,
-        new VersionTable((_, _, _) -> {}, new PublishedKeys()),
-        LeaderlessRules.SOUND);
+        writer, () -> 16 << 20, SharedTable.of(new PublishedKeys()), LeaderlessRules.SOUND);
   }
 
   private static OtherReplicas replicas(PartitionState state, String other) {

@@ -48,7 +48,7 @@ public final class MortalCounter {
 
   /** A replica, without the actor. */
   private final class Node implements Clock {
-    private final VersionTable table = new VersionTable((_, _, _) -> {}, new PublishedKeys());
+    private final VersionTable table = SharedTable.of(new PublishedKeys());
     private long fast = random.nextInt(FASTEST + 1);
     private final PartitionState state;
     private final KeyOperations operations;

@@ -21,8 +21,7 @@ import org.junit.jupiter.api.Test;
 class PartitionSnapshotTest {
   private static final long NOW = 10_000;
 
-  private final VersionTable table =
-      new VersionTable((keys, bytes, heap) -> {}, new PublishedKeys());
+  private final VersionTable table = SharedTable.of(new PublishedKeys());
 
   private void put(int key, long deadline, String... values) {
     List<Version> versions = new ArrayList<>();

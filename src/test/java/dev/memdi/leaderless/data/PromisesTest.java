@@ -42,7 +42,7 @@ class PromisesTest {
 
   /** A replica, without the actor. */
   private static final class Node {
-    private final VersionTable table = new VersionTable((_, _, _) -> {}, new PublishedKeys());
+    private final VersionTable table = SharedTable.of(new PublishedKeys());
     private final PartitionState state;
     private final KeyOperations operations;
 

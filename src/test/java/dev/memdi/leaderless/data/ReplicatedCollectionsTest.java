@@ -64,7 +64,7 @@ class ReplicatedCollectionsTest {
 
   /** A replica, without the actor. */
   private final class Node implements Clock, PartitionListener {
-    private final VersionTable table = new VersionTable((_, _, _) -> {}, new PublishedKeys());
+    private final VersionTable table = SharedTable.of(new PublishedKeys());
     private final PartitionState state;
     private final KeyOperations operations;
 

@@ -103,7 +103,8 @@ class VersionTableTest {
               sizes[1] += bytes;
               sizes[2] += heap;
             },
-            new PublishedKeys());
+            new PublishedKeys(),
+            Optional.empty());
     KeyTable plain = new TreeKeyTable();
     for (int i = 0; i < 5_000; i++) {
       Key key = key();

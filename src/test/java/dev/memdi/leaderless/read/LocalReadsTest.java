@@ -14,6 +14,7 @@ import dev.memdi.leaderless.core.version.Dot;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.data.PublishedKeys;
+import dev.memdi.leaderless.data.SharedTable;
 import dev.memdi.leaderless.data.VersionTable;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +25,7 @@ class LocalReadsTest {
   private static final ReadQuorum ALONE = new ReadQuorum(true, 0, 1, List.of());
 
   private final PublishedKeys published = new PublishedKeys();
-  private final VersionTable table = new VersionTable((keys, bytes, heap) -> {}, published);
+  private final VersionTable table = SharedTable.of(published);
   private final LocalReads reads = new LocalReads(published, new MachineClock(), true);
   private long count;
 

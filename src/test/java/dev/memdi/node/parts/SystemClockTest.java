@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 class SystemClockTest {
   private long monotonic = TimeUnit.DAYS.toNanos(3);
   private long wall = TimeUnit.DAYS.toNanos(20_000);
-  private final SystemClock clock = new SystemClock(() -> monotonic, () -> wall / 1_000_000);
+  private final SystemClock clock =
+      new SystemClock(() -> monotonic, () -> wall / 1_000_000, () -> wall / 1_000);
 
   private void pass(long monotonicMillis, long wallMillis) {
     monotonic += TimeUnit.MILLISECONDS.toNanos(monotonicMillis);
@@ -59,7 +60,8 @@ class SystemClockTest {
                 pass(50, 50);
               }
               return wall / 1_000_000;
-            });
+            },
+            () -> wall / 1_000);
     stalled[0] = true;
     assertThat(slow.nanos()).isLessThan(monotonic);
     stalled[0] = false;

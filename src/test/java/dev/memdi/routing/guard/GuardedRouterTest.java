@@ -38,6 +38,7 @@ import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.command.PlainShard;
 import dev.memdi.command.control.ControlRequest;
 import dev.memdi.command.registry.CommandSteps;
+import dev.memdi.config.FixedLimits;
 import dev.memdi.config.Limits;
 import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.raft.core.log.LogPosition;
@@ -126,7 +127,7 @@ class GuardedRouterTest {
   }
 
   private static Limits limits(int key, int value) {
-    return new Limits(key, value, 1000, 1000, 1 << 20, 1 << 30);
+    return FixedLimits.of(key, value, 1000, 1000, 1 << 20);
   }
 
   private Outcome submit(Operation operation) {

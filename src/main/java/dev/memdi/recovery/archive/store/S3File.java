@@ -43,7 +43,7 @@ public final class S3File implements Closeable {
       throw new DeniedException(
           "an object is named like s3://BUCKET/PATH/monday.backup. For a local file, begin with ./");
     }
-    this.store = new S3Store(url.substring(0, slash), environment, patience);
+    this.store = new S3Store(url.substring(0, slash), environment, patience, _ -> {});
     this.name = url.substring(slash + 1);
   }
 

@@ -70,10 +70,6 @@ final class S3Store implements ArchiveStore {
     }
   }
 
-  S3Store(String target, Map<String, String> environment, Duration patience) throws IOException {
-    this(target, environment, patience, _ -> {});
-  }
-
   String key(String name) {
     return root + name;
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.DecodeBudget;
+import dev.memdi.config.FixedLimits;
 import dev.memdi.config.Limits;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +21,7 @@ class JsonTest {
   @Test
   void stringAboveTheLimitOfAValueIsNotDecoded() {
     Bytes body = Bytes.utf8("{\"value\": \"" + "x".repeat(2 << 20) + "\"}");
-    Limits limits = new Limits(32, 1024, 3, 5, 4 << 20, 1 << 30);
+    Limits limits = FixedLimits.of(32, 1024, 3, 5, 4 << 20);
 
     assertThatThrownBy(() ->
             Json.read(

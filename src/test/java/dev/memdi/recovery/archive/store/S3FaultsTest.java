@@ -284,7 +284,8 @@ class S3FaultsTest {
   void deadAndHangingServersAreNamed() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       for (int port : List.of(Ports.free(), silent.getLocalPort())) {
-        S3Store store = new S3Store(TARGET, S3Server.environment(port), Duration.ofSeconds(1));
+        S3Store store =
+            new S3Store(TARGET, S3Server.environment(port), Duration.ofSeconds(1), _ -> {});
         byte[] beyondTheBuffers = new byte[16 << 20];
 
         assertThatThrownBy(() -> store.put("a", beyondTheBuffers, null, Map.of()))

@@ -135,7 +135,7 @@ public final class S3Server implements AutoCloseable {
     builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
     builder.environment().put("WEED_MASTER_VOLUME_GROWTH_COPY_1", "1");
     process = builder.start();
-    try (S3Store store = new S3Store(url(""), environment(), Duration.ofSeconds(30))) {
+    try (S3Store store = new S3Store(url(""), environment(), Duration.ofSeconds(30), _ -> {})) {
       Await.value("S3 serves", () -> process.isAlive() ? problem(store) : "", String::isEmpty);
     }
     if (!process.isAlive()) {
