@@ -72,8 +72,8 @@ public final class BalancerSerializer extends ActorMessageSerializer<Balancer.Re
       out.putVarint(shard.term());
       write(shard.size(), out);
       out.putVarint(shard.load());
-      write(shard.voters(), out);
-      write(shard.answering(), out);
+      out.putList(shard.voters(), out::putText);
+      out.putList(shard.answering(), out::putText);
       out.putVarint(shard.idleMillis());
       // Earlier releases read a node and its percentage of the requests. With 0 percent, they move
       // leaders only by load. Without a node, they wait.
@@ -85,10 +85,6 @@ public final class BalancerSerializer extends ActorMessageSerializer<Balancer.Re
   private static void write(Space space, ByteWriter out) {
     out.putVarint(space.memory());
     out.putVarint(space.disk());
-  }
-
-  private static void write(List<String> names, ByteWriter out) {
-    out.putList(names, out::putText);
   }
 
   private static NodeDescription read(ByteReader in) {

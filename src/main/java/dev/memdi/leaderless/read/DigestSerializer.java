@@ -33,13 +33,11 @@ public final class DigestSerializer extends ActorMessageSerializer<DigestMessage
     switch (message) {
       case DigestMessage.DigestRequest request -> {
         out.putVarint(request.number());
-        out.putVarint(request.digests().size());
-        request.digests().forEach(digest -> write(digest, out));
+        out.putList(request.digests(), digest -> write(digest, out));
       }
       case DigestMessage.DigestResponse answer -> {
         out.putVarint(answer.number());
-        out.putVarint(answer.same().size());
-        answer.same().forEach(out::putBoolean);
+        out.putList(answer.same(), out::putBoolean);
       }
     }
   }
@@ -48,8 +46,7 @@ public final class DigestSerializer extends ActorMessageSerializer<DigestMessage
     out.putVarint(digest.partition());
     out.putVarint(digest.epoch());
     out.putVarint(digest.replicaCount());
-    out.putVarint(digest.keys().size());
-    digest.keys().forEach(key -> out.putBytes(key.bytes()));
+    out.putList(digest.keys(), key -> out.putBytes(key.bytes()));
     out.putLong(digest.digest());
   }
 

@@ -14,8 +14,6 @@ import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.durable.compression.Zstandard;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -123,14 +121,14 @@ final class PartCodec {
     ByteReader in = new ByteReader(record.payload());
     Part part =
         switch (record.kind()) {
-          case HEADER_OF_ONE -> new Part.Header(List.of(keyspace(in)), in.takeSigned());
+          case HEADER_OF_ONE -> new Part.Header(List.of(keyspace(in, false)), in.takeSigned());
           case HEADER -> new Part.Header(keyspaces(in, false), in.takeSigned());
           case HEADER_WITH_SETTINGS -> new Part.Header(keyspaces(in, true), in.takeSigned());
           case SHARD ->
               new Part.Shard(
                   number(in), in.takeUpTo(Long.MAX_VALUE, "a revision"), in.takeSigned());
-          case PAGE -> new Part.Page(takePage(in, record.payload()), false);
-          case COLLECTIONS -> new Part.Page(takePage(in, record.payload()), true);
+          case PAGE -> new Part.Page(takePage(in), false);
+          case COLLECTIONS -> new Part.Page(takePage(in), true);
           case SHARD_END -> new Part.ShardEnd(keys(in));
           case END -> new Part.End(keys(in));
           default -> throw new MalformedBytesException("unknown record kind " + record.kind());
@@ -148,20 +146,12 @@ final class PartCodec {
   }
 
   private static List<Part.Keyspace> keyspaces(ByteReader in, boolean withSettings) {
-    int count = in.takeCount("keyspaces");
-    List<Part.Keyspace> keyspaces = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      Part.Keyspace keyspace = keyspace(in);
-      keyspaces.add(
-          withSettings
-              ? new Part.Keyspace(keyspace.name(), keyspace.shards(), settings(in))
-              : keyspace);
-    }
-    return keyspaces;
+    return in.takeList("keyspaces", () -> keyspace(in, withSettings));
   }
 
-  private static Part.Keyspace keyspace(ByteReader in) {
-    return new Part.Keyspace(in.takeText(), number(in));
+  private static Part.Keyspace keyspace(ByteReader in, boolean withSettings) {
+    return new Part.Keyspace(
+        in.takeText(), number(in), withSettings ? settings(in) : new TreeMap<>());
   }
 
   private static SortedMap<String, String> settings(ByteReader in) {
@@ -192,14 +182,14 @@ final class PartCodec {
     }
   }
 
-  private static List<Result.Entry> takePage(ByteReader in, Bytes payload) throws IOException {
+  private static List<Result.Entry> takePage(ByteReader in) throws IOException {
     int form = in.takeByte();
     return switch (form) {
       case PLAIN -> CopyStream.readPage(in);
       case ZSTD -> {
         Zstandard.require("the backup");
         int length = (int) in.takeUpTo(Integer.MAX_VALUE - 8, "a page's length");
-        byte[] page = decompress(rest(in, payload), length);
+        byte[] page = decompress(in.takeRest().array(), length);
         ByteReader inner = new ByteReader(page, 0, page.length);
         List<Result.Entry> entries = CopyStream.readPage(inner);
         inner.expectEnd();
@@ -207,12 +197,6 @@ final class PartCodec {
       }
       default -> throw new MalformedBytesException("unknown page form " + form);
     };
-  }
-
-  private static byte[] rest(ByteReader in, Bytes payload) {
-    int length = in.remaining();
-    in.skip(length);
-    return Arrays.copyOfRange(payload.array(), payload.length() - length, payload.length());
   }
 
   private static byte[] decompress(byte[] compressed, int length) {

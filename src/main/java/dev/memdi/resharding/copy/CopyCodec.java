@@ -4,6 +4,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.codec.StatusCodec;
 import dev.memdi.api.resharding.ReshardingCodec;
 import dev.memdi.api.resharding.RetirementHook.LockPoint;
 import dev.memdi.api.resharding.ShardGeneration;
@@ -62,11 +63,7 @@ final class CopyCodec {
       case CopyMessage.Switch request -> {
         out.putVarint(request.call());
         ReshardingCodec.write(request.from(), out);
-        out.putVarint(request.copiers().size());
-        for (NodeId node : request.copiers()) {
-          out.putText(node.name());
-          out.putLong(node.incarnation());
-        }
+        out.putList(request.copiers(), node -> StatusCodec.writeNodeId(node, out));
         out.putDuration(request.maxPause());
         yield SWITCH;
       }
