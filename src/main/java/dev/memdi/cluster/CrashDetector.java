@@ -134,11 +134,7 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
   private Behavior<Command> on(Command command) {
     switch (command) {
       case ViewChanged changed -> follow(changed.view());
-      case Connect connect -> {
-        if (probes.containsKey(connect.node())) {
-          connect(connect.node());
-        }
-      }
+      case Connect(NodeId node) -> connect(node);
       case Heard heard -> {
         Probe probe = probes.get(heard.node());
         if (probe != null && probe.attempt() == heard.attempt()) {

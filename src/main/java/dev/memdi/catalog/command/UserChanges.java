@@ -1,5 +1,7 @@
 package dev.memdi.catalog.command;
 
+import static dev.memdi.catalog.command.CatalogClient.impossible;
+
 import dev.memdi.access.UserRules;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Key;
@@ -115,9 +117,5 @@ record UserChanges(
 
   private static CompletionStage<Verdict> unknown(String name) {
     return CatalogClient.answer(new Verdict.NotFound("the cluster has no user " + name));
-  }
-
-  private static CompletionStage<Verdict> impossible(String why) {
-    return CatalogClient.impossible(why);
   }
 }

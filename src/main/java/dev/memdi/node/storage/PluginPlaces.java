@@ -91,17 +91,22 @@ record PluginPlaces(Path data, Optional<Path> journal, Optional<Path> snapshots)
   /** An earlier place that has files of a plugin, while its present one has none. */
   private static Optional<Path> leftBehind(
       List<Path> earlier, Optional<Path> present, Predicate<String> isOfPlugin) throws IOException {
-    if (present.isEmpty() || !has(present.get(), isOfPlugin)) {
-      for (Path place : earlier) {
-        if (has(place, isOfPlugin)) {
-          return Optional.of(place);
-        }
+    boolean isInPlace = present.isPresent() && has(present.get(), isOfPlugin);
+    return isInPlace ? Optional.empty() : firstWith(earlier, isOfPlugin);
+  }
+
+  /** The first of these places that has a file with such a name. */
+  static Optional<Path> firstWith(List<Path> places, Predicate<String> isWanted)
+      throws IOException {
+    for (Path place : places) {
+      if (has(place, isWanted)) {
+        return Optional.of(place);
       }
     }
     return Optional.empty();
   }
 
-  static boolean has(Path directory, Predicate<String> isWanted) throws IOException {
+  private static boolean has(Path directory, Predicate<String> isWanted) throws IOException {
     if (!Files.isDirectory(directory)) {
       return false;
     }

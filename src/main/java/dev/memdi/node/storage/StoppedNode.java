@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * The small files of a stopped node's data directory.
@@ -56,8 +55,8 @@ record StoppedNode(
                         .formatted(path, OTHER_JOURNAL)));
     List<Path> places = new ArrayList<>(List.of(path));
     Note.inFile(disk, StorageCheck.PLACES).read().lines().map(Path::of).forEach(places::add);
-    Optional<Path> journal = first(places, JournalDirectory::isOfJournal);
-    Optional<Path> snapshots = first(places, JournalDirectory::isOfSnapshots);
+    Optional<Path> journal = PluginPlaces.firstWith(places, JournalDirectory::isOfJournal);
+    Optional<Path> snapshots = PluginPlaces.firstWith(places, JournalDirectory::isOfSnapshots);
     for (Path place : places) {
       if (!Files.isDirectory(place) && (journal.isEmpty() || snapshots.isEmpty())) {
         throw new IOException(
@@ -77,16 +76,6 @@ record StoppedNode(
         catalog(disk),
         journal.orElseThrow(() -> new IOException(path + " has no journal. " + OTHER_JOURNAL)),
         snapshots.orElse(path));
-  }
-
-  private static Optional<Path> first(List<Path> places, Predicate<String> isWanted)
-      throws IOException {
-    for (Path place : places) {
-      if (PluginPlaces.has(place, isWanted)) {
-        return Optional.of(place);
-      }
-    }
-    return Optional.empty();
   }
 
   /** The cache adds only settings, so its damage must not keep anyone from the keys. */

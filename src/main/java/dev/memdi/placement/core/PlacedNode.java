@@ -126,10 +126,7 @@ final class PlacedNode {
   }
 
   double fillWithout(Space less) {
-    return new Space(
-            Math.max(0, assignedSpace.memory() - less.memory()),
-            Math.max(0, assignedSpace.disk() - less.disk()))
-        .fillOf(node.capacity());
+    return assignedSpace.minus(less).fillOf(node.capacity());
   }
 
   boolean hasCapacityFor(Space more) {
