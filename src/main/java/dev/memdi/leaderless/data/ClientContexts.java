@@ -18,18 +18,8 @@ import java.util.Optional;
  * Issues and checks the causal contexts of clients. A client gets one with a read, and passes it
  * back with a write, at any node and any time later.
  */
-final class ClientContexts {
-  private final ContextCodec codec;
-  private final Siblings siblings;
-  private final PartitionState state;
-  private final RetiredWriters retired;
-
-  ClientContexts(String keyspace, Siblings siblings, PartitionState state, RetiredWriters retired) {
-    this.codec = new ContextCodec(keyspace);
-    this.siblings = siblings;
-    this.state = state;
-    this.retired = retired;
-  }
+record ClientContexts(
+    ContextCodec codec, Siblings siblings, PartitionState state, RetiredWriters retired) {
 
   /** This replica's causal context of a key. */
   Context of(Key key) {

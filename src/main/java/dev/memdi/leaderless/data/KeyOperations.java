@@ -21,6 +21,7 @@ import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.KeyTable;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
+import dev.memdi.leaderless.wire.ContextCodec;
 import dev.memdi.store.Sums;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,7 +68,7 @@ public final class KeyOperations {
     this.clock = clock;
     this.room = room;
     this.siblings = siblings;
-    this.contexts = new ClientContexts(keyspace, siblings, state, retired);
+    this.contexts = new ClientContexts(new ContextCodec(keyspace), siblings, state, retired);
     this.reader =
         new KeyReader(table, clock, pageBytes, answerBytes, siblings.shown(), contexts::of);
     this.writes = new LocalWrites(state, clock, listener);
