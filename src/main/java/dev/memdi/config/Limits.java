@@ -158,8 +158,7 @@ public record Limits(
    * because memdi's servers never use it.
    */
   void checkFrames(Problems problems, Config whole) {
-    if (!whole.hasPath(MAX_FRAME)
-        || "reference.conf".equals(whole.getValue(MAX_FRAME).origin().resource())) {
+    if (!problems.isSet(MAX_FRAME)) {
       return;
     }
     long frame;

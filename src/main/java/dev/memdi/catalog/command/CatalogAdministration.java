@@ -426,21 +426,19 @@ public final class CatalogAdministration implements CommandExecutor {
     return administration
         .health(replicas)
         .thenApply(this::withFilesOfUsers)
-        .thenCombine(reshardings(), CatalogAdministration::withReshardingWarnings)
-        .thenCombine(
-            freezes().warnings(),
-            (health, warnings) -> {
-              for (String warning : warnings) {
-                health = health.withWarning(warning);
-              }
-              return health;
-            });
+        .thenCombine(reshardingWarnings(), CatalogAdministration::withWarnings)
+        .thenCombine(freezes().warnings(), CatalogAdministration::withWarnings);
   }
 
-  private static ClusterHealth withReshardingWarnings(
-      ClusterHealth health, List<ReshardingStatus> keyspaces) {
-    for (ReshardingStatus keyspace : keyspaces) {
-      health = keyspace.warning().isEmpty() ? health : health.withWarning(keyspace.warning());
+  private CompletionStage<List<String>> reshardingWarnings() {
+    return reshardings()
+        .thenApply(all ->
+            all.stream().map(ReshardingStatus::warning).filter(it -> !it.isEmpty()).toList());
+  }
+
+  private static ClusterHealth withWarnings(ClusterHealth health, List<String> warnings) {
+    for (String warning : warnings) {
+      health = health.withWarning(warning);
     }
     return health;
   }

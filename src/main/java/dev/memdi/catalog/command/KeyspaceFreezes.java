@@ -1,5 +1,8 @@
 package dev.memdi.catalog.command;
 
+import static dev.memdi.catalog.command.CatalogClient.answer;
+import static dev.memdi.catalog.command.CatalogClient.impossible;
+
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.Freeze;
@@ -77,13 +80,11 @@ record KeyspaceFreezes(Routers routers, IntSupplier level, Duration timeout) {
   private CompletionStage<Verdict> change(String name, Kind kind, String done) {
     Optional<Router> router = routers.named(name);
     if (router.isEmpty()) {
-      return CompletableFuture.completedFuture(
-          new Verdict.NotFound("there is no keyspace " + name));
+      return answer(new Verdict.NotFound("there is no keyspace " + name));
     } else if (router.get().keyspace().isLeaderless()) {
-      return CompletableFuture.completedFuture(
-          new Verdict.Impossible(
-              "keyspace %s is leaderless, so it can't be frozen: stop its clients instead"
-                  .formatted(name)));
+      return impossible(
+          "keyspace %s is leaderless, so it can't be frozen: stop its clients instead"
+              .formatted(name));
     }
     return change(List.of(router.get()), new FreezeChange(kind), "keyspace " + name + " " + done);
   }
@@ -92,8 +93,7 @@ record KeyspaceFreezes(Routers routers, IntSupplier level, Duration timeout) {
     if (!Feature.FREEZES.isIn(level.getAsInt())) {
       return KeyspaceChanges.needsUpgrade(level, Feature.FREEZES);
     }
-    CompletionStage<Verdict> verdict =
-        CompletableFuture.completedFuture(new Verdict.Accepted(done));
+    CompletionStage<Verdict> verdict = answer(new Verdict.Accepted(done));
     for (Router router : all) {
       CompletableFuture<Outcome> outcome = new CompletableFuture<>();
       router.freeze(change, timeout, outcome::complete);

@@ -64,7 +64,7 @@ public final class CatalogReplica {
   private Router direct;
   private Optional<ClusterCatalog> stored;
   private Optional<ActorRef<ShardReplica.Command>> replica = Optional.empty();
-  private Optional<ActorRef<Void>> follower = Optional.empty();
+  private Optional<ActorRef<?>> follower = Optional.empty();
   private Optional<PersistedGeneration> awaited = Optional.empty();
   private Optional<ShardReplica.ViewChanged> view = Optional.empty();
   private boolean isStopping;
@@ -211,14 +211,13 @@ public final class CatalogReplica {
         leaders);
   }
 
-  @SuppressWarnings("unchecked") // it receives no messages
-  private ActorRef<Void> spawnFollower() {
+  private ActorRef<?> spawnFollower() {
     int followed = generation;
 
     Behavior<?> behavior =
         CatalogFollower.create(
             direct, stored, catalog -> context.tell(new Received(followed, catalog)));
-    return context.actor().spawn((Behavior<Void>) behavior, "catalog-" + followed);
+    return context.actor().spawn(behavior, "catalog-" + followed);
   }
 
   /**

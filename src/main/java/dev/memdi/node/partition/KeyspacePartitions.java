@@ -204,8 +204,7 @@ public final class KeyspacePartitions {
   public Router router(LeaderlessKeyspace now) {
     shown = now.view();
     Router router =
-        new LeaderlessRouter(
-            now, router(now.view(), sessions, parts), report.sizes::sum, reads, digestReads);
+        new LeaderlessRouter(now, shardRouter(now.view()), report.sizes::sum, reads, digestReads);
     return new PacedRouter(router, memory, dataPath);
   }
 
@@ -346,10 +345,9 @@ public final class KeyspacePartitions {
     };
   }
 
-  private static Router router(
-      Keyspace keyspace, List<ActorRef<ShardSession.Command>> sessions, NodeParts parts) {
+  private Router shardRouter(Keyspace view) {
     return ShardRouter.ofShards(
-        keyspace,
+        view,
         sessions,
         sessions.stream().map(_ -> new DirectReads(parts.clock())).toList(),
         parts.settings().limits().sessionPendingBytes(),

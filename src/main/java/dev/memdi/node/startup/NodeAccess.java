@@ -4,7 +4,6 @@ import dev.memdi.CannotStartException;
 import dev.memdi.access.Access;
 import dev.memdi.access.AccessControl;
 import dev.memdi.access.OpenPorts;
-import dev.memdi.access.RuledCommand;
 import dev.memdi.api.Clock;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
@@ -41,12 +40,8 @@ public final class NodeAccess {
       ActorSystem<?> system, LiveSettings live, Clock clock, MeterRegistry meters) {
     var cluster =
         new AccessControl.Cluster(
-            live.users(), NodeAccess::commands, live.get().requests().timeout());
+            live.users(), () -> StandardCommands.table().ruled(), live.get().requests().timeout());
     return open(system, live.get(), clock, meters, cluster);
-  }
-
-  private static List<RuledCommand> commands() {
-    return StandardCommands.table().ruled();
   }
 
   private static Access open(
