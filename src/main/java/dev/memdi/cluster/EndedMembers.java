@@ -2,7 +2,6 @@ package dev.memdi.cluster;
 
 import dev.memdi.api.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -60,8 +59,7 @@ final class EndedMembers {
   private Behavior<Command> on(Command command) {
     switch (command) {
       case Changed(CurrentClusterState state) -> {
-        members = new ArrayList<>();
-        state.getMembers().forEach(members::add);
+        members = Members.in(state);
         Set<Member> unreachable = state.getUnreachable();
         ended = members.stream().filter(member -> hasEnded(member, self, unreachable)).toList();
       }

@@ -3,7 +3,6 @@ package dev.memdi.cluster;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.config.Address;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -109,8 +108,7 @@ public final class Introduction {
 
   private Behavior<Look> look() {
     CurrentClusterState state = states.get();
-    List<Member> members = new ArrayList<>();
-    state.getMembers().forEach(members::add);
+    List<Member> members = Members.in(state);
     if (members.stream().noneMatch(member -> member.uniqueAddress().equals(self))) {
       return Behaviors.same();
     }

@@ -98,8 +98,7 @@ public final class Members {
 
   private void publish(CurrentClusterState state) {
     Member self = cluster.selfMember();
-    List<Member> members = new ArrayList<>();
-    state.getMembers().forEach(members::add);
+    List<Member> members = in(state);
     List<String> conflicts =
         members.stream().flatMap(other -> KeyspacesRole.conflict(self, other).stream()).toList();
     members.removeIf(member -> KeyspacesRole.conflict(self, member).isPresent());
@@ -171,5 +170,12 @@ public final class Members {
   public static Address address(org.apache.pekko.actor.Address node) {
     String host = node.getHost().orElse("");
     return new Address(host.replaceAll("^\\[|]$", ""), node.getPort().orElse(0));
+  }
+
+  /** The members in that state, in Pekko's order, as a list of the caller's own. */
+  public static List<Member> in(CurrentClusterState state) {
+    List<Member> members = new ArrayList<>();
+    state.getMembers().forEach(members::add);
+    return members;
   }
 }

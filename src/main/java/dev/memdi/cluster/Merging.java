@@ -146,8 +146,6 @@ public final class Merging {
   }
 
   private List<Member> members() {
-    List<Member> members = new ArrayList<>();
-    cluster.state().getMembers().forEach(members::add);
-    return members;
+    return Members.in(cluster.state());
   }
 }

@@ -43,9 +43,7 @@ public final class ClusterNodes {
 
   /** A cluster is named after its oldest node; empty if there is no cluster. */
   static Optional<String> name(CurrentClusterState state) {
-    List<Member> members = new ArrayList<>();
-    state.getMembers().forEach(members::add);
-    return members.stream()
+    return Members.in(state).stream()
         .min(Comparator.comparingInt(Member::upNumber))
         .map(oldest -> Members.address(oldest).toString());
   }
