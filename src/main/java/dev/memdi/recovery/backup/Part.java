@@ -61,11 +61,6 @@ public sealed interface Part {
       settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
     }
 
-    /** A keyspace whose settings are not known. */
-    public Keyspace(String name, int shards) {
-      this(name, shards, new TreeMap<>());
-    }
-
     public boolean isLeaderless() {
       return "leaderless".equals(settings.get("mode"));
     }

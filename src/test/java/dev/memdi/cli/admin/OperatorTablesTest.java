@@ -104,7 +104,7 @@ class OperatorTablesTest {
   void backupCountsShardsAndPartitionsApart() {
     List<Part.Keyspace> keyspaces =
         List.of(
-            new Part.Keyspace("default", 8),
+            new Part.Keyspace("default", 8, new TreeMap<>()),
             new Part.Keyspace("carts", 16, new TreeMap<>(Map.of("mode", "leaderless"))));
 
     assertThat(BackupText.contents(keyspaces))

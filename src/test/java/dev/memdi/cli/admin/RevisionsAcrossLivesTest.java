@@ -22,6 +22,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -101,7 +102,8 @@ class RevisionsAcrossLivesTest {
     long ahead = Revision.floorAt(System.currentTimeMillis()).index() + 1_000_000_000_000L;
     Path file = directory.resolve("backup");
     try (BackupWriter backup =
-        BackupWriter.create(file, new Part.Header(List.of(new Part.Keyspace("locks", 2)), 0))) {
+        BackupWriter.create(
+            file, new Part.Header(List.of(new Part.Keyspace("locks", 2, new TreeMap<>())), 0))) {
       for (int shard = 0; shard < 2; shard++) {
         backup.beginShard(new Part.Shard(shard, shard == 0 ? ahead : 7, 0));
         backup.endShard();

@@ -482,7 +482,8 @@ class BackupPlacesTest {
       throws IOException {
     Path file = directory.resolve(keyspace);
     try (BackupWriter writer =
-        BackupWriter.create(file, new Part.Header(List.of(new Part.Keyspace("default", 1)), 0))) {
+        BackupWriter.create(
+            file, new Part.Header(List.of(new Part.Keyspace("default", 1, new TreeMap<>())), 0))) {
       writer.beginShard(new Part.Shard(0, 1, 0));
       writer.page(page);
       writer.endShard();

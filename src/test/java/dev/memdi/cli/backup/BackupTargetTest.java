@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class BackupTargetTest {
   private static final Part.Header HEADER =
-      new Part.Header(List.of(new Part.Keyspace("default", 1)), 1_700_000_000_000L);
+      new Part.Header(
+          List.of(new Part.Keyspace("default", 1, new TreeMap<>())), 1_700_000_000_000L);
 
   @TempDir private Path directory;
 

@@ -171,7 +171,8 @@ class RestoreRulesTest {
   @Test
   void sequencerInASalvageOfAnEarlierReleaseIsLeftOut() throws IOException {
     Path file = directory.resolve("salvaged");
-    var header = new Part.Header(List.of(new Part.Keyspace(Keyspace.REFEREE, 1)), 0);
+    var header =
+        new Part.Header(List.of(new Part.Keyspace(Keyspace.REFEREE, 1, new TreeMap<>())), 0);
     try (BackupWriter writer = BackupWriter.create(file, header)) {
       writer.beginShard(new Part.Shard(0, 1, 0));
       writer.endShard();

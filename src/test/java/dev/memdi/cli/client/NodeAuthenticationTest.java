@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -136,7 +137,7 @@ class NodeAuthenticationTest {
       assertThatThrownBy(() ->
               new RestoredKeys(
                       client,
-                      new Part.Keyspace("default", 1),
+                      new Part.Keyspace("default", 1, new TreeMap<>()),
                       true,
                       RestoredTtls.RESTARTED,
                       (_, _) -> {})

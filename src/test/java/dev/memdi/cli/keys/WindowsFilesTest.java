@@ -47,7 +47,8 @@ class WindowsFilesTest {
 
   @Test
   void backupIsFinished() throws IOException {
-    Part.Header header = new Part.Header(List.of(new Part.Keyspace("default", 1)), 7);
+    Part.Header header =
+        new Part.Header(List.of(new Part.Keyspace("default", 1, new TreeMap<>())), 7);
     try (BackupWriter writer = BackupWriter.create(onWindows("backup"), header)) {
       writer.beginShard(new Part.Shard(0, 9, 7));
       writer.endShard();

@@ -35,7 +35,9 @@ class BackupFileTest {
   private static final Path GOLDEN = FOLDER.resolve("golden-backup-2.txt");
   private static final Part.Header HEADER =
       new Part.Header(
-          List.of(new Part.Keyspace("default", 1), new Part.Keyspace("cache", 1)),
+          List.of(
+              new Part.Keyspace("default", 1, new TreeMap<>()),
+              new Part.Keyspace("cache", 1, new TreeMap<>())),
           1_700_000_000_000L);
 
   @TempDir private Path directory;
@@ -101,7 +103,8 @@ class BackupFileTest {
   void settingsOfKeyspacesAreRead() throws IOException {
     Part.Keyspace carts =
         new Part.Keyspace("carts", 1, new TreeMap<>(Map.of("mode", "leaderless", "ack", "one")));
-    Part.Header header = new Part.Header(List.of(new Part.Keyspace("default", 1), carts), 7);
+    Part.Header header =
+        new Part.Header(List.of(new Part.Keyspace("default", 1, new TreeMap<>()), carts), 7);
     Path file = directory.resolve("settings.backup");
     try (BackupWriter writer = BackupWriter.create(file, header)) {
       writeSample(writer);
@@ -127,7 +130,9 @@ class BackupFileTest {
     Path file = file(HexFormat.of().parseHex(golden));
     assertThat(keys(file)).isEqualTo(keys(sample()));
     assertThat(BackupReader.read(file, (keyspace, shard, page) -> {}).header())
-        .isEqualTo(new Part.Header(List.of(new Part.Keyspace("default", 2)), 1_700_000_000_000L));
+        .isEqualTo(
+            new Part.Header(
+                List.of(new Part.Keyspace("default", 2, new TreeMap<>())), 1_700_000_000_000L));
   }
 
   @Test
