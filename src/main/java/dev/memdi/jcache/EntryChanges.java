@@ -12,7 +12,12 @@ import org.jspecify.annotations.Nullable;
  * Changes entries by compare-and-set: it reads an entry, lets the caller decide, and writes if the
  * entry is unchanged. Otherwise it retries.
  */
-final class EntryChanges<K, V> {
+record EntryChanges<K, V>(
+    StoredEntries<K, V> entries,
+    ExpiryRules expiry,
+    WriteThrough<K, V> writer,
+    LocalListeners<K, V> listeners,
+    CacheStatistics statistics) {
   enum Action {
     NOTHING,
     /** The entry was read, which may change when it expires. */
@@ -40,25 +45,6 @@ final class EntryChanges<K, V> {
     static <V, R extends @Nullable Object> Decision<V, R> remove(R result) {
       return new Decision<>(Action.REMOVE, null, result);
     }
-  }
-
-  private final StoredEntries<K, V> entries;
-  private final ExpiryRules expiry;
-  private final WriteThrough<K, V> writer;
-  private final LocalListeners<K, V> listeners;
-  private final CacheStatistics statistics;
-
-  EntryChanges(
-      StoredEntries<K, V> entries,
-      ExpiryRules expiry,
-      WriteThrough<K, V> writer,
-      LocalListeners<K, V> listeners,
-      CacheStatistics statistics) {
-    this.entries = entries;
-    this.expiry = expiry;
-    this.writer = writer;
-    this.listeners = listeners;
-    this.statistics = statistics;
   }
 
   /**

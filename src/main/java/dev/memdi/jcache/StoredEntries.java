@@ -19,7 +19,12 @@ import java.util.stream.IntStream;
 import javax.cache.CacheException;
 
 /** The entries of one cache, as keys with a common prefix. Waits for each result. */
-final class StoredEntries<K, V> {
+record StoredEntries<K, V>(
+    KeyValues store,
+    Bytes prefix,
+    CacheSerializer serializer,
+    Class<K> keyType,
+    Class<V> valueType) {
   /** An entry as it was at {@code revision}. */
   record Stored<K, V>(K key, V value, Revision revision) {}
 
@@ -36,25 +41,6 @@ final class StoredEntries<K, V> {
   private record Place(Key key, Optional<Key> former) {}
 
   private static final int PAGE = 100;
-
-  private final KeyValues store;
-  private final Bytes prefix;
-  private final CacheSerializer serializer;
-  private final Class<K> keyType;
-  private final Class<V> valueType;
-
-  StoredEntries(
-      KeyValues store,
-      Bytes prefix,
-      CacheSerializer serializer,
-      Class<K> keyType,
-      Class<V> valueType) {
-    this.store = store;
-    this.prefix = prefix;
-    this.serializer = serializer;
-    this.keyType = keyType;
-    this.valueType = valueType;
-  }
 
   Optional<Stored<K, V>> get(K key) {
     Place place = place(key);

@@ -18,8 +18,11 @@ import java.util.function.Supplier;
  * Groups the writes that are to be sent. A burst has writes of one edge: this node, or a client
  * that numbers them itself. Writes of one edge that ask for the same ack stay in the order of their
  * arrival.
+ *
+ * @param encoder empty between calls
+ * @param numbers returns another number for each burst
  */
-final class WriteBursts {
+record WriteBursts(BurstEncoder encoder, int burstBytes, LongSupplier numbers) {
   /** Writes that are sent in one message. */
   record WriteBurst(long number, Supplier<Burst> encoding, int bytes, List<Long> ackLeader) {
     /** Returns the burst. Call it only once, since each call encodes a large write again. */
@@ -40,19 +43,6 @@ final class WriteBursts {
 
   private record Group(
       long session, boolean ackLeader, List<Map.Entry<Long, PendingOperation>> writes) {}
-
-  private final BurstEncoder encoder; // empty between calls
-  private final int burstBytes;
-  private final LongSupplier numbers;
-
-  /**
-   * @param numbers returns another number for each burst
-   */
-  WriteBursts(BurstEncoder encoder, int burstBytes, LongSupplier numbers) {
-    this.encoder = encoder;
-    this.burstBytes = burstBytes;
-    this.numbers = numbers;
-  }
 
   /** Encodes the due writes in as few bursts as the size limit allows, and marks them as sent. */
   List<WriteBurst> of(Map<Long, PendingOperation> writes, long allowance, long now) {

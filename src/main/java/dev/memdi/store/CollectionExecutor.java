@@ -30,21 +30,14 @@ import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Executes the steps that read and change collections. */
-final class CollectionExecutor {
+/**
+ * Executes the steps that read and change collections.
+ *
+ * @param deadlines the deadline of a TTL in milliseconds
+ */
+record CollectionExecutor(WriteTransaction transaction, LongUnaryOperator deadlines) {
   /** The elements that a copy reads at a time. */
   private static final int PAGE = 4096;
-
-  private final WriteTransaction transaction;
-  private final LongUnaryOperator deadlines;
-
-  /**
-   * @param deadlines the deadline of a TTL in milliseconds
-   */
-  CollectionExecutor(WriteTransaction transaction, LongUnaryOperator deadlines) {
-    this.transaction = transaction;
-    this.deadlines = deadlines;
-  }
 
   static Outcome wrongType(Key key, StoredValue holds) {
     return new Outcome.Refused(TableReader.wrongType(key, holds));

@@ -15,15 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Executes a {@link SetRun}, with the same effect as its writes would have one by one. */
-final class SetRunExecutor {
-  private final Table table;
-  private final WriteExecutor writes;
-
-  SetRunExecutor(Table table, WriteExecutor writes) {
-    this.table = table;
-    this.writes = writes;
-  }
-
+record SetRunExecutor(Table table, WriteExecutor writes) {
   Outcome execute(SetRun run, WriteBounds bounds, long firstIndex, long stamp) {
     if (bounds.room() != WriteBounds.Room.FREE
         || run.sizeInBytes() > bounds.operation()

@@ -11,17 +11,7 @@ import org.jspecify.annotations.Nullable;
  * {@code table.sort}: Sedgewick's quicksort with the median of three. Lua uses that too, so items
  * that compare as equal end in the same order.
  */
-final class TableSort {
-  private final LuaState lua;
-  private final LuaTable table;
-  private final @Nullable LuaFunction order;
-
-  private TableSort(LuaState lua, LuaTable table, @Nullable LuaFunction order) {
-    this.lua = lua;
-    this.table = table;
-    this.order = order;
-  }
-
+record TableSort(LuaState lua, LuaTable table, @Nullable LuaFunction order) {
   static Object sort(LuaState lua, LuaArgs args) {
     LuaTable table = args.table(1);
     new TableSort(lua, table, args.get(2) == null ? null : args.function(2))

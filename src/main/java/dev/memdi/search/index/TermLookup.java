@@ -20,18 +20,12 @@ import org.apache.lucene.util.IOConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the words, tags and phrases of a query in segments. A score here is a frequency. */
-final class TermLookup {
+record TermLookup(QueryBudget budget) {
   /** The buffers with which Lucene decodes one term's postings. */
   private static final int POSTINGS_BYTES = 5 << 10;
 
   /** The most terms of a segment that a fuzzy word or a pattern may match. */
   private static final int MAX_EXPANSIONS = 10_000;
-
-  private final QueryBudget budget;
-
-  TermLookup(QueryBudget budget) {
-    this.budget = budget;
-  }
 
   DocumentMatcher term(IndexSegment segment, BytesRef term) throws IOException {
     PostingsEnum postings = postings(segment, term, PostingsEnum.FREQS);
