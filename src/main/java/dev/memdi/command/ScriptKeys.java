@@ -20,20 +20,16 @@ public interface ScriptKeys {
   Outcome run(Step step);
 
   /** Runs a step that needs no free memory. */
-  default Outcome runEvenIfFull(Step step) {
-    return run(step);
-  }
+  Outcome runEvenIfFull(Step step);
 
   /** The script starts a command, which a {@link ScriptReport} may list. */
-  default void starts(int database, List<Bytes> arguments) {}
+  void starts(int database, List<Bytes> arguments);
 
   /** A script begins that is not known to only read. */
-  default void mayWrite() {}
+  void mayWrite();
 
   /** Why there is no capacity for more data. Empty once the script has written, as in Redis. */
-  default Optional<Refusal.Busy> lackOfRoom() {
-    return Optional.empty();
-  }
+  Optional<Refusal.Busy> lackOfRoom();
 
   /** The first keys with a prefix, in order, as {@link Operation.Names} finds them. */
   List<Key> names(Bytes prefix, Optional<Key> after, int limit);
@@ -54,20 +50,16 @@ public interface ScriptKeys {
   long work();
 
   /** The limits of the request, if all nodes have those on large data. */
-  default Optional<WriteBounds> bounds() {
-    return Optional.empty();
-  }
+  Optional<WriteBounds> bounds();
 
   /** The memory that commands keep until the commit; in a transaction, also its earlier ones. */
-  default long held() {
-    return 0;
-  }
+  long held();
 
   /** Adds to {@link #held}. */
-  default void hold(long bytes) {}
+  void hold(long bytes);
 
   /** The script has done another million steps or so. */
-  default void lapEnded() {}
+  void lapEnded();
 
   /** Notes the steps of Lua that a run has used. The scripts of one request share a limit. */
   void countSteps(long steps);
@@ -76,14 +68,10 @@ public interface ScriptKeys {
    * The steps that the script may use in a speculative run. If it is refused there, it runs again
    * without this limit.
    */
-  default OptionalLong stepsLeft() {
-    return OptionalLong.empty();
-  }
+  OptionalLong stepsLeft();
 
   /** Whether the script must be refused rather than do work that its steps do not bound. */
-  default boolean isOnEventLoop() {
-    return false;
-  }
+  boolean isOnEventLoop();
 
   /** Registers an action to run just before the batch is committed. The commit may still fail. */
   void beforeCommit(Runnable action);
@@ -92,7 +80,5 @@ public interface ScriptKeys {
   void afterCommit(Runnable action);
 
   /** Like {@link #afterCommit}, for an action that only counts. The answer need not wait for it. */
-  default void countAfterCommit(Runnable count) {
-    count.run();
-  }
+  void countAfterCommit(Runnable count);
 }

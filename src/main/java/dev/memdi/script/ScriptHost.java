@@ -16,14 +16,10 @@ public interface ScriptHost {
   Optional<? extends CommandInfo> command(List<Bytes> arguments);
 
   /** The reply to {@code COMMAND COUNT}. */
-  default int commandCount() {
-    return 0;
-  }
+  int commandCount();
 
   /** Whether all nodes are known to have a feature. */
-  default boolean has(Feature feature) {
-    return false;
-  }
+  boolean has(Feature feature);
 
   Cursors cursors();
 
@@ -31,42 +27,32 @@ public interface ScriptHost {
   Optional<Refusal> refuse(Step step);
 
   /** The text of {@code INFO}; empty if this node does not serve the Redis protocol. */
-  default Optional<String> info(List<Bytes> arguments, boolean detailed) {
-    return Optional.empty();
-  }
+  Optional<String> info(List<Bytes> arguments, boolean detailed);
 
   /** The reply to {@code PUBLISH}. */
   long subscribers(boolean sharded, Bytes channel);
 
   /** The number of clients that are subscribed to exactly this name. */
-  default long subscribers(Subscribed kind, Bytes name) {
-    return 0;
-  }
+  long subscribers(Subscribed kind, Bytes name);
 
   /** The names that have a subscriber, in any order. */
-  default List<Bytes> subscriptions(Subscribed kind) {
-    return List.of();
-  }
+  List<Bytes> subscriptions(Subscribed kind);
 
   /** Makes {@link #whenShared} wait for all that this node has sent, such as a cursor. */
-  default void awaitPeers() {}
+  void awaitPeers();
 
   /** Runs {@code then} when other nodes have the messages and cursors of committed scripts. */
-  default void whenShared(Runnable then) {
-    then.run();
-  }
+  void whenShared(Runnable then);
 
   /** Sends a message, after the script's writes are committed. */
   void publish(boolean sharded, Bytes channel, Bytes message);
 
   /** Whether scripts have published large messages, and too many still wait to be sent. */
-  default boolean publishesTooFast() {
-    return false;
-  }
+  boolean publishesTooFast();
 
   /** Counts a command of a committed script. Rejected calls are not among {@code calls}. */
-  default void countCalls(String command, int calls, int rejected, int failed) {}
+  void countCalls(String command, int calls, int rejected, int failed);
 
   /** Counts errors that a committed script has caught. */
-  default void countErrors(String code, int times) {}
+  void countErrors(String code, int times);
 }

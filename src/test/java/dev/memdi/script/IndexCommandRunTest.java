@@ -22,6 +22,7 @@ import dev.memdi.search.StoredIndex;
 import dev.memdi.store.BatchExecutor;
 import dev.memdi.store.StoreRules;
 import dev.memdi.store.transaction.CommitRules;
+import dev.memdi.store.transaction.LocalShards;
 import dev.memdi.store.transaction.MergedTable;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.Table;
@@ -35,7 +36,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Changes of index definitions, as a coordinator executes them on three shards. */
-class IndexCommandRunTest implements MergedTable.Shards {
+class IndexCommandRunTest implements LocalShards {
   private static final int SHARDS = 3;
 
   private final Table empty = new MemoryTable();

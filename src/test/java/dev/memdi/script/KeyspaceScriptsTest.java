@@ -14,7 +14,6 @@ import dev.memdi.api.WriteBounds;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.registry.ScriptCommand;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Where the texts of scripts and functions are kept, and for how long. */
-class KeyspaceScriptsTest implements ScriptKeys {
+class KeyspaceScriptsTest implements UnlimitedKeys {
   private static final int SHARDS = 8;
   private static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
 

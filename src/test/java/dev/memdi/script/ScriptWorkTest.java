@@ -15,6 +15,7 @@ import dev.memdi.lua.LuaLimits;
 import dev.memdi.store.BatchExecutor;
 import dev.memdi.store.StoreRules;
 import dev.memdi.store.transaction.CommitRules;
+import dev.memdi.store.transaction.LocalShards;
 import dev.memdi.store.transaction.MergedTable;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.Table;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The work of scripts is counted where a coordinator runs them. */
-class ScriptWorkTest implements MergedTable.Shards {
+class ScriptWorkTest implements LocalShards {
   private WriteBounds bounds = new WriteBounds(1 << 20, 32 << 20);
   private final Table shard = new MemoryTable();
   private final MergedTable table = new MergedTable(this);

@@ -11,7 +11,6 @@ import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.CommandInfo;
-import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.scan.Cursors;
 import dev.memdi.edge.resp.StandardCommands;
@@ -31,7 +30,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Runs scripts on one shard without a coordinator, so nothing is undone. Characters are bytes. */
-final class ScriptedShard implements ScriptKeys, ScriptHost {
+final class ScriptedShard implements UnlimitedKeys, LoneHost {
   static final int REPLY_BYTES = 4 << 20;
   private static final WriteBounds BOUNDS = new WriteBounds(1 << 20, 32 << 20);
 

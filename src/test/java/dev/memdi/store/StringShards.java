@@ -16,6 +16,7 @@ import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.CommitReply;
 import dev.memdi.store.transaction.CommitRules;
+import dev.memdi.store.transaction.LocalShards;
 import dev.memdi.store.transaction.MergedTable;
 import dev.memdi.store.transaction.ShardEffects;
 import dev.memdi.store.transaction.TransactionCodec;
@@ -91,7 +92,7 @@ final class StringShards {
         ((ReplyValue.Bulk) ((Result.Replied) done.result()).value()).bytes());
   }
 
-  private record One(Table table) implements MergedTable.Shards {
+  private record One(Table table) implements LocalShards {
     @Override
     public int count() {
       return 1;

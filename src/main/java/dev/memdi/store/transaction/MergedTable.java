@@ -57,24 +57,16 @@ public final class MergedTable implements WritableTable {
     CommitRules rules();
 
     /** The answer of the shard's leader. It is worthless if the run then {@link #lacksData}. */
-    default long ask(int shard, ShardQuestion question) {
-      throw new UnsupportedOperationException();
-    }
+    long ask(int shard, ShardQuestion question);
 
     /** Writes that take precedence over the snapshots; null unless the batch is pipelined. */
-    default @Nullable UncommittedWrites uncommitted() {
-      return null;
-    }
+    @Nullable UncommittedWrites uncommitted();
 
     /** Whether the run has missed data, and so will be repeated. */
-    default boolean lacksData() {
-      return false;
-    }
+    boolean lacksData();
 
     /** Whether all nodes can read the effects of {@code Feature.LARGE_DATA}. */
-    default boolean allowsLargeData() {
-      return false;
-    }
+    boolean allowsLargeData();
   }
 
   /**

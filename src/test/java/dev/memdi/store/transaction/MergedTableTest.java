@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class MergedTableTest implements MergedTable.Shards {
+class MergedTableTest implements LocalShards {
   private static final long NOW = 10;
 
   private final List<Table> shards = List.of(new MemoryTable(), new MemoryTable());
