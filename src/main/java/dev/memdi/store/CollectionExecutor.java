@@ -102,9 +102,9 @@ record CollectionExecutor(WriteTransaction transaction, LongUnaryOperator deadli
         yield take(target, sample, answerBytes);
       }
       case ElementEdit.Increase(Bytes name, long delta) ->
-          increase(target, name, Sums.add(key, target.value(name), delta), Causes.HINCRBY);
+          increase(target, name, Sums.add(key, target.value(name), delta), Cause.HINCRBY);
       case ElementEdit.IncreaseDecimal(Bytes name, BigDecimal delta) ->
-          increase(target, name, Sums.add(key, target.value(name), delta), Causes.HINCRBYFLOAT);
+          increase(target, name, Sums.add(key, target.value(name), delta), Cause.HINCRBYFLOAT);
       case ElementEdit.Retime(Optional<Duration> ttl) -> retime(target, ttl);
       case ElementEdit.Restore restore -> restore(target, restore);
     };
@@ -137,7 +137,7 @@ record CollectionExecutor(WriteTransaction transaction, LongUnaryOperator deadli
               element.name(), transaction.stamp() + Math.clamp(left, 0, Long.MAX_VALUE / 2));
         }
       }
-      target.changed(Causes.of(Cause.RESTORE));
+      target.changed(Cause.RESTORE);
     }
     return WriteTransaction.done(new Result.Counted(exists ? 1 : 0));
   }
@@ -160,7 +160,7 @@ record CollectionExecutor(WriteTransaction transaction, LongUnaryOperator deadli
     if (target.stored != null) {
       target.changed(
           ttl.map(left -> deadlines.applyAsLong(left.toMillis())).orElse(StoredValue.NO_DEADLINE),
-          ttl.isPresent() ? Causes.EXPIRE : Causes.PERSIST);
+          Causes.of(ttl.isPresent() ? Cause.EXPIRE : Cause.PERSIST));
     }
     return WriteTransaction.done(new Result.Counted(target.stored == null ? 0 : 1));
   }
@@ -228,7 +228,7 @@ record CollectionExecutor(WriteTransaction transaction, LongUnaryOperator deadli
       }
     }
     if (changed) {
-      target.changed(target.type == CollectionType.HASH ? Causes.HSET : Causes.SADD);
+      target.changed(target.type == CollectionType.HASH ? Cause.HSET : Cause.SADD);
     }
     return WriteTransaction.done(new Result.Counted(added));
   }
@@ -239,8 +239,7 @@ record CollectionExecutor(WriteTransaction transaction, LongUnaryOperator deadli
       removed += target.remove(name) ? 1 : 0;
     }
     if (removed > 0) {
-      boolean hash = target.type == CollectionType.HASH;
-      target.removed(hash ? Causes.HDEL : Causes.SREM, hash ? Causes.HDEL_LAST : Causes.SREM_LAST);
+      target.removed(target.type == CollectionType.HASH ? Cause.HDEL : Cause.SREM);
     }
     return WriteTransaction.done(new Result.Counted(removed));
   }
@@ -258,19 +257,19 @@ record CollectionExecutor(WriteTransaction transaction, LongUnaryOperator deadli
       for (Element element : elements) {
         target.remove(element.name());
       }
-      target.removed(Causes.SPOP, Causes.SPOP_LAST);
+      target.removed(Cause.SPOP);
     }
     return TableReader.outcome(taken);
   }
 
-  private Outcome increase(Target target, Bytes name, Sums sums, List<Cause> causes) {
+  private Outcome increase(Target target, Bytes name, Sums sums, Cause cause) {
     return switch (sums) {
       case Sums.Sum(Bytes text) -> {
         if (target.timed && target.reader.get(name) == null) {
           target.clearDeadline(name); // an expired field may still be stored
         }
         target.put(name, text);
-        target.changed(causes);
+        target.changed(cause);
         yield WriteTransaction.done(new Result.Updated(text, transaction.revision()));
       }
       case Sums.None(Refusal refusal) -> new Outcome.Refused(refusal);
@@ -338,8 +337,8 @@ record CollectionExecutor(WriteTransaction transaction, LongUnaryOperator deadli
     }
 
     /** Elements were added or replaced. */
-    void changed(List<Cause> causes) {
-      changed(stored == null ? StoredValue.NO_DEADLINE : stored.deadline(), causes);
+    void changed(Cause cause) {
+      changed(stored == null ? StoredValue.NO_DEADLINE : stored.deadline(), Causes.of(cause));
     }
 
     void changed(long deadline, List<Cause> causes) {
@@ -351,11 +350,11 @@ record CollectionExecutor(WriteTransaction transaction, LongUnaryOperator deadli
     }
 
     /** Elements were removed, perhaps the last one. */
-    void removed(List<Cause> causes, List<Cause> last) {
+    void removed(Cause cause) {
       if (timed ? new FieldExpiry(transaction, number).isEmpty() : reader.isEmpty()) {
-        transaction.remove(key, last);
+        transaction.remove(key, Causes.deleting(cause));
       } else {
-        changed(causes);
+        changed(cause);
       }
     }
   }

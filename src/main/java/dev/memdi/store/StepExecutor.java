@@ -229,7 +229,7 @@ final class StepExecutor {
       transaction.remove(key, Causes.DELETE);
       return WriteTransaction.done(new Result.Deleted(transaction.revision(), true));
     }
-    transaction.put(key, stored, deadline, ttl == null ? Causes.PERSIST : Causes.EXPIRE);
+    transaction.put(key, stored, deadline, Causes.of(ttl == null ? Cause.PERSIST : Cause.EXPIRE));
     return WriteTransaction.done(new Result.Written(transaction.revision(), false));
   }
 
@@ -267,7 +267,7 @@ final class StepExecutor {
       return tooLarge;
     }
     var patches = List.of(new StringView.Patch((int) offset, splice.bytes()));
-    List<Cause> causes = atEnd ? Causes.APPEND : Causes.OVERWRITE;
+    List<Cause> causes = Causes.of(atEnd ? Cause.APPEND : Cause.OVERWRITE);
     transaction.strings().edit(splice.key(), stored, (int) size, patches, causes);
     return WriteTransaction.done(new Result.Counted(size));
   }
@@ -278,7 +278,8 @@ final class StepExecutor {
       return CollectionExecutor.wrongType(key, stored);
     }
     return switch (Sums.add(key, transaction.stringOf(stored), delta)) {
-      case Sums.Sum(Bytes text) -> transaction.update(key, text, stored, Causes.ADD_DECIMAL);
+      case Sums.Sum(Bytes text) ->
+          transaction.update(key, text, stored, Causes.of(Cause.ADD_DECIMAL));
       case Sums.None(Refusal refusal) -> new Outcome.Refused(refusal);
     };
   }
@@ -293,24 +294,14 @@ final class StepExecutor {
       return WriteTransaction.conditionFailed(copy.to(), to);
     }
     OptionalLong shift = transaction.shiftBetween(copy.from(), copy.to());
-    if (shift.isPresent()) {
-      Outcome.@Nullable Refused tooLarge = copyToOtherShard(copy, from, shift.getAsLong());
-      if (tooLarge != null) {
-        return tooLarge;
-      }
-    } else if (!copy.from().equals(copy.to())) {
-      if (copy.move()) {
+    if (!copy.from().equals(copy.to())) {
+      if (copy.move() && shift.isEmpty()) {
         boolean renames = Database.of(copy.from()) == Database.of(copy.to());
-        transaction.remove(copy.from(), renames ? Causes.RENAME_FROM : Causes.of(Cause.MOVE_FROM));
+        transaction.remove(copy.from(), Causes.of(renames ? Cause.RENAME_FROM : Cause.MOVE_FROM));
         transaction.put(
-            copy.to(),
-            from,
-            from.deadline(),
-            renames ? Causes.RENAME_TO : Causes.of(Cause.MOVE_TO));
-      } else if (!from.isCollection()) {
-        transaction.strings().copy(copy.to(), from, from.deadline(), Causes.COPY_TO);
+            copy.to(), from, from.deadline(), Causes.of(renames ? Cause.RENAME_TO : Cause.MOVE_TO));
       } else {
-        Outcome.@Nullable Refused tooLarge = collections.copy(copy.to(), from, 0, Causes.COPY_TO);
+        Outcome.@Nullable Refused tooLarge = copyContent(copy, from, shift.orElse(0));
         if (tooLarge != null) {
           return tooLarge;
         }
@@ -319,9 +310,9 @@ final class StepExecutor {
     return WriteTransaction.done(new Result.Written(transaction.revision(), to == null));
   }
 
-  /** Elements can't change their shard, so a rename copies them too. */
-  private Outcome.@Nullable Refused copyToOtherShard(Step.Copy copy, StoredValue from, long shift) {
-    List<Cause> causes = copy.move() ? Causes.RENAME_TO : Causes.COPY_TO;
+  /** Elements can't change their shard, so a rename to another one copies them too. */
+  private Outcome.@Nullable Refused copyContent(Step.Copy copy, StoredValue from, long shift) {
+    List<Cause> causes = Causes.of(copy.move() ? Cause.RENAME_TO : Cause.COPY_TO);
     if (!from.isCollection()) {
       transaction.strings().copy(copy.to(), from, from.shiftedDeadline(shift), causes);
     } else {
@@ -331,7 +322,7 @@ final class StepExecutor {
       }
     }
     if (copy.move()) {
-      transaction.remove(copy.from(), Causes.RENAME_FROM);
+      transaction.remove(copy.from(), Causes.of(Cause.RENAME_FROM));
     }
     return null;
   }

@@ -217,7 +217,8 @@ final class WriteExecutor {
       return CollectionExecutor.wrongType(key, before);
     }
     return switch (Sums.add(key, transaction.stringOf(before), delta)) {
-      case Sums.Sum(Bytes text) -> transaction.update(key, text, before, Causes.INCREMENT);
+      case Sums.Sum(Bytes text) ->
+          transaction.update(key, text, before, Causes.of(Cause.INCREMENT));
       case Sums.None(Refusal refusal) -> new Outcome.Refused(refusal);
     };
   }
@@ -236,7 +237,7 @@ final class WriteExecutor {
         Objects.requireNonNullElse(transaction.stringOf(before), Bytes.EMPTY).concat(suffix);
     long written = transaction.memory().written();
     var patches = List.of(new StringView.Patch(end, suffix));
-    transaction.strings().edit(key, before, value.length(), patches, Causes.APPEND);
+    transaction.strings().edit(key, before, value.length(), patches, Causes.of(Cause.APPEND));
     transaction.memory().setWritten(written + value.length()); // the answer has the whole value
     return WriteTransaction.done(new Result.Updated(value, transaction.revision()));
   }
@@ -278,7 +279,7 @@ final class WriteExecutor {
 
   void removeExpired(Key key, StoredValue stored) {
     boolean byFields = stored.endOfFields() < stored.deadline();
-    transaction.remove(key, byFields ? Causes.deleting(Cause.HEXPIRED) : Causes.EXPIRED);
+    transaction.remove(key, byFields ? Causes.deleting(Cause.HEXPIRED) : Causes.of(Cause.EXPIRED));
   }
 
   private int removeFields(Key key, StoredValue hash, int limit) {
