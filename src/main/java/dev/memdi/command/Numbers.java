@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Step;
 import java.math.BigDecimal;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Parses numbers as Redis does: a plus sign, leading zeros and spaces are invalid. */
 public final class Numbers {
@@ -37,16 +38,17 @@ public final class Numbers {
     }
   }
 
-  /** Parses a decimal number for exact arithmetic. */
-  public static Optional<BigDecimal> decimal(Bytes argument) {
+  /** Parses a decimal number for exact arithmetic; null if it is none, or out of range. */
+  public static @Nullable BigDecimal decimal(Bytes argument) {
     if (argument.length() > MAX_DECIMAL) {
-      return Optional.empty();
+      return null;
     }
     try {
+      // one byte for each character, so that only ASCII digits count as digits
       BigDecimal number = new BigDecimal(Arguments.latin1(argument));
-      return Step.AddDecimal.isWithin(number) ? Optional.of(number) : Optional.empty();
+      return Step.AddDecimal.isWithin(number) ? number : null;
     } catch (NumberFormatException e) {
-      return Optional.empty();
+      return null;
     }
   }
 }

@@ -42,10 +42,6 @@ final class Decimal {
     return negative ? number : -number;
   }
 
-  static Bytes format(long number) {
-    return Bytes.wrap(Long.toString(number).getBytes(StandardCharsets.US_ASCII));
-  }
-
   private static boolean inRange(String digits) {
     try {
       return Long.toString(Long.parseLong(digits)).equals(digits);

@@ -5,15 +5,13 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Step;
+import dev.memdi.command.Numbers;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** Adds to numbers that are stored as text; a missing one counts as 0. */
 public sealed interface Sums {
-  /** Longer text can't be a number within the allowed range. */
-  int MAX_DECIMAL = 2 * Step.AddDecimal.WHOLE + 16;
 
   /** The sum as text. */
   record Sum(Bytes text) implements Sums {}
@@ -29,11 +27,11 @@ public sealed interface Sums {
     long sum = number + delta;
     return ((number ^ sum) & (delta ^ sum)) < 0
         ? new None(new Refusal.Overflow(key))
-        : new Sum(Decimal.format(sum));
+        : new Sum(Bytes.utf8(Long.toString(sum)));
   }
 
   static Sums add(Key key, @Nullable Bytes text, BigDecimal delta) {
-    BigDecimal number = text == null ? BigDecimal.ZERO : decimal(text);
+    BigDecimal number = text == null ? BigDecimal.ZERO : Numbers.decimal(text);
     if (number == null) {
       return new None(RefusalKind.NOT_A_DECIMAL.with(key.toString()));
     }
@@ -45,18 +43,5 @@ public sealed interface Sums {
     return sum.precision() - sum.scale() > Step.AddDecimal.WHOLE
         ? new None(new Refusal.Overflow(key))
         : new Sum(Bytes.utf8(sum.toPlainString()));
-  }
-
-  private static @Nullable BigDecimal decimal(Bytes text) {
-    if (text.length() > MAX_DECIMAL) {
-      return null;
-    }
-    try {
-      // one byte for each character, so that only ASCII digits count as digits
-      BigDecimal number = new BigDecimal(new String(text.array(), StandardCharsets.ISO_8859_1));
-      return Step.AddDecimal.isWithin(number) ? number : null;
-    } catch (NumberFormatException e) {
-      return null;
-    }
   }
 }

@@ -71,11 +71,13 @@ public final class NumberCommands {
 
   /** Parses a decimal increment. Redis has an error of its own for an infinite one. */
   public static BigDecimal increment(Bytes argument, String ifInfinite) {
-    return Numbers.decimal(argument)
-        .orElseThrow(() ->
-            Double.isInfinite(Doubles.parse(argument))
-                ? new CommandException(ifInfinite)
-                : notAFloat());
+    BigDecimal delta = Numbers.decimal(argument);
+    if (delta == null) {
+      throw Double.isInfinite(Doubles.parse(argument))
+          ? new CommandException(ifInfinite)
+          : notAFloat();
+    }
+    return delta;
   }
 
   /** The sum of decimal numbers, or the error of Redis if there is none. */
