@@ -66,6 +66,15 @@ public final class SearchArguments {
     return value;
   }
 
+  /** Clients ask for all matches with any large number, so the result saturates. */
+  public int count(String what) {
+    double value = number(what);
+    if (value != Math.rint(value)) {
+      throw bad(what, "expected an integer");
+    }
+    return (int) value;
+  }
+
   /** A count, and then so many words. */
   public List<Bytes> counted(String what) {
     int count = integer(what, 0, Integer.MAX_VALUE);

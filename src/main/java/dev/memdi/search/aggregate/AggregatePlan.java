@@ -86,7 +86,7 @@ public final class AggregatePlan {
         case "FILTER" -> plan.steps.add(new Filter(plan.bounded(in.next(keyword))));
         case "GROUPBY" -> plan.groupBy();
         case "SORTBY" -> plan.sortBy();
-        case "LIMIT" -> plan.steps.add(new Limit(plan.count(keyword), plan.count(keyword)));
+        case "LIMIT" -> plan.steps.add(new Limit(in.count(keyword), in.count(keyword)));
         case "REDUCE" -> throw new SearchException("REDUCE must follow a GROUPBY");
         case "WITHCURSOR" -> plan.withCursor();
         case "EXPLAINSCORE", "WITHSCHEMA" -> throw SearchException.unsupported(keyword);
@@ -191,7 +191,7 @@ public final class AggregatePlan {
     int millis = MAX_IDLE_MILLIS;
     while (in.peek(0).equals("COUNT") || in.peek(0).equals("MAXIDLE")) {
       String option = in.keyword("WITHCURSOR");
-      int value = (int) count(option);
+      int value = in.count(option);
       if (option.equals("COUNT")) {
         count = value == 0 ? DEFAULT_PAGE : value;
       } else {
@@ -287,15 +287,7 @@ public final class AggregatePlan {
     do {
       keys.add(sortKey(list, "SORTBY"));
     } while (list.hasNext());
-    steps.add(new SortBy(keys, in.accept("MAX") ? count("MAX") : 0));
-  }
-
-  private long count(String option) {
-    double number = in.number(option);
-    if (number != Math.rint(number)) {
-      throw SearchArguments.bad(option, "expected an integer");
-    }
-    return (int) number; // clients send the largest long for "all"
+    steps.add(new SortBy(keys, in.accept("MAX") ? in.count("MAX") : 0));
   }
 
   private Bytes alias(SearchArguments arguments, Bytes otherwise) {

@@ -60,8 +60,8 @@ public record SearchOptions(Search search, int offset, Duration timeout, boolean
           order = new Order.ByField(in.next(option), !in.accept("ASC") && in.accept("DESC"));
         }
         case "LIMIT" -> {
-          offset = position(in);
-          long count = position(in);
+          offset = in.count("LIMIT");
+          long count = in.count("LIMIT");
           limit = count == 0 ? 0 : (int) Math.min(offset + count, Integer.MAX_VALUE);
         }
         case "EXPANDER", "EXPLAINSCORE", "NOSTOPWORDS", "PAYLOAD", "SUMMARIZE", "WITHSORTKEYS" ->
@@ -92,15 +92,6 @@ public record SearchOptions(Search search, int offset, Duration timeout, boolean
     return in.accept("TAGS")
         ? new IndexRequest.Highlight(fields, in.next("TAGS"), in.next("TAGS"))
         : new IndexRequest.Highlight(fields, Bytes.utf8("<b>"), Bytes.utf8("</b>"));
-  }
-
-  /** Clients ask for all matches with any large number, so the result saturates. */
-  private static int position(SearchArguments in) {
-    double number = in.number("LIMIT");
-    if (number != Math.rint(number)) {
-      throw SearchArguments.bad("LIMIT", "expected an integer");
-    }
-    return (int) number;
   }
 
   private static void checkPaths(Collection<Returned> fields) {
