@@ -110,6 +110,6 @@ public interface Keys {
    */
   Outcome run(Step step);
 
-  /** The reply of a blocking command that has found nothing. */
-  ReplyValue block(ReplyValue otherwise, long timeoutMillis, List<Bytes> retry);
+  /** The reply of a blocking command that has found nothing. Its timeout gives a null array. */
+  ReplyValue block(long timeoutMillis, List<Bytes> retry);
 }

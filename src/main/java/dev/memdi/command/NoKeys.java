@@ -70,7 +70,7 @@ final class NoKeys implements Keys {
   }
 
   @Override
-  public ReplyValue block(ReplyValue otherwise, long timeoutMillis, List<Bytes> retry) {
+  public ReplyValue block(long timeoutMillis, List<Bytes> retry) {
     throw CommandException.syntax();
   }
 

@@ -400,8 +400,9 @@ final class CommandKeys implements Keys {
   }
 
   @Override
-  public ReplyValue block(ReplyValue otherwise, long timeoutMillis, List<Bytes> retry) {
-    return new ReplyValue.Blocked(otherwise, timeoutMillis, retry, new Revision(revision));
+  public ReplyValue block(long timeoutMillis, List<Bytes> retry) {
+    return new ReplyValue.Blocked(
+        ReplyValue.NULL_ARRAY, timeoutMillis, retry, new Revision(revision));
   }
 
   OrderedCells elements() {

@@ -78,7 +78,7 @@ final class ListPopCommands {
         return ReplyValue.array(ReplyValue.bulk(in.argument(at)), popOne(list, left));
       }
     }
-    return keys.block(ReplyValue.NULL_ARRAY, timeout, in.all());
+    return keys.block(timeout, in.all());
   }
 
   private static ReplyValue popAny(Arguments in, Keys keys, boolean waits) {
@@ -99,7 +99,7 @@ final class ListPopCommands {
         return ReplyValue.array(ReplyValue.bulk(in.argument(at)), popMany(list, left, count));
       }
     }
-    return waits ? keys.block(ReplyValue.NULL_ARRAY, timeout, in.all()) : ReplyValue.NULL_ARRAY;
+    return waits ? keys.block(timeout, in.all()) : ReplyValue.NULL_ARRAY;
   }
 
   private static ReplyValue move(Arguments in, Keys keys, boolean namesEnds, boolean waits) {
@@ -109,7 +109,7 @@ final class ListPopCommands {
     ListView source = new ListView(keys, in.key(1));
     Bytes value = source.pop(fromLeft);
     if (value == null) {
-      return waits ? keys.block(ReplyValue.NULL_ARRAY, timeout, in.all()) : ReplyValue.NULL;
+      return waits ? keys.block(timeout, in.all()) : ReplyValue.NULL;
     }
     ListView target = new ListView(keys, in.key(2));
     target.push(toLeft, List.of(value));

@@ -34,7 +34,7 @@ final class ScorePops {
             Doubles.reply(taken.getFirst().score()));
       }
     }
-    return keys.block(ReplyValue.NULL_ARRAY, timeout, in.all());
+    return keys.block(timeout, in.all());
   }
 
   /** {@code ZMPOP} and {@code BZMPOP}. */
@@ -60,7 +60,7 @@ final class ScorePops {
             ReplyValue.bulk(in.argument(at)), ReplyValue.array(PackedList.of(taken, Scored::pair)));
       }
     }
-    return blocks ? keys.block(ReplyValue.NULL_ARRAY, timeout, in.all()) : ReplyValue.NULL_ARRAY;
+    return blocks ? keys.block(timeout, in.all()) : ReplyValue.NULL_ARRAY;
   }
 
   private static List<Scored> take(Arguments in, Keys keys, int key, long count, boolean highest) {

@@ -324,8 +324,6 @@ final class StreamRead {
     if (!found.isEmpty()) {
       return new ReplyValue.Aggregate(ReplyValue.Shape.MAP_OF_PAIRS, found);
     }
-    return timeout == NO_BLOCK
-        ? ReplyValue.NULL_ARRAY
-        : keys.block(ReplyValue.NULL_ARRAY, timeout, retry);
+    return timeout == NO_BLOCK ? ReplyValue.NULL_ARRAY : keys.block(timeout, retry);
   }
 }
