@@ -48,36 +48,29 @@ record WriteThrough<K, V>(@Nullable CacheWriter<K, V> writer) {
     all(
         left,
         all,
-        () -> {
-          if (writer != null) {
-            writer.writeAll(left);
-          }
-        },
+        to -> to.writeAll(left),
         entry -> cache.accept(entry.getKey(), entry.getValue()));
   }
 
   /** Passes the deleted keys to {@code cache}, and then throws if some were not deleted. */
   void deleteAll(Set<? extends K> keys, Consumer<K> cache) {
     Collection<K> left = new ArrayList<>(keys);
-    all(
-        left,
-        List.copyOf(keys),
-        () -> {
-          if (writer != null) {
-            writer.deleteAll(left);
-          }
-        },
-        cache);
+    all(left, List.copyOf(keys), to -> to.deleteAll(left), cache);
   }
 
   /** A writer that fails leaves in {@code left} only the entries that it has not written. */
-  private static <T> void all(
-      Collection<? extends T> left, List<? extends T> all, Runnable writing, Consumer<T> cache) {
+  private <T> void all(
+      Collection<? extends T> left,
+      List<? extends T> all,
+      Consumer<CacheWriter<K, V>> writing,
+      Consumer<T> cache) {
     try {
-      run(writing);
-    } catch (CacheWriterException e) {
+      if (writer != null) {
+        writing.accept(writer);
+      }
+    } catch (RuntimeException e) {
       all.stream().filter(one -> !left.contains(one)).forEach(cache);
-      throw e;
+      throw failure(e);
     }
     all.forEach(cache);
   }
@@ -85,10 +78,12 @@ record WriteThrough<K, V>(@Nullable CacheWriter<K, V> writer) {
   private static void run(Runnable writing) {
     try {
       writing.run();
-    } catch (CacheWriterException e) {
-      throw e;
     } catch (RuntimeException e) {
-      throw new CacheWriterException(e);
+      throw failure(e);
     }
+  }
+
+  private static CacheWriterException failure(RuntimeException e) {
+    return e instanceof CacheWriterException own ? own : new CacheWriterException(e);
   }
 }
