@@ -2,6 +2,7 @@ package dev.memdi.pekko;
 
 import dev.memdi.api.Bytes;
 import java.util.HexFormat;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -56,12 +57,9 @@ record KeyNames(String prefix) {
   }
 
   static String unescape(String escaped) {
-    StringBuilder name = new StringBuilder();
-    int from = 0;
-    for (var found = ESCAPE.matcher(escaped); found.find(); from = found.end()) {
-      name.append(escaped, from, found.start());
-      name.append((char) HexFormat.fromHexDigits(found.group(1)));
-    }
-    return name.append(escaped, from, escaped.length()).toString();
+    return ESCAPE
+        .matcher(escaped)
+        .replaceAll(found ->
+            Matcher.quoteReplacement(Character.toString(HexFormat.fromHexDigits(found.group(1)))));
   }
 }
