@@ -22,11 +22,8 @@ import org.jspecify.annotations.Nullable;
 public record ScriptPermissions(
     Prefixes read, Prefixes write, Prefixes publish, ScriptTerms terms, boolean lacksReplicas) {
   public static final ScriptPermissions ALL =
-      new ScriptPermissions(Prefixes.ALL, Prefixes.ALL, Prefixes.ALL);
-
-  public ScriptPermissions(Prefixes read, Prefixes write, Prefixes publish) {
-    this(read, write, publish, ScriptTerms.of(Step.Script.Allowed.ALL), false);
-  }
+      new ScriptPermissions(
+          Prefixes.ALL, Prefixes.ALL, Prefixes.ALL, ScriptTerms.of(Step.Script.Allowed.ALL), false);
 
   static ScriptPermissions of(Step.Script script) {
     Step.Script.Allowed allowed = script.allowed();

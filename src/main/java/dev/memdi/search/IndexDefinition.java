@@ -82,15 +82,6 @@ public record IndexDefinition(
     return null;
   }
 
-  public boolean covers(Bytes key) {
-    for (Bytes prefix : prefixes) {
-      if (key.startsWith(prefix)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   public boolean hasDefaultStopWords() {
     return stopWords.equals(TextTokenizer.STOP_WORDS);
   }

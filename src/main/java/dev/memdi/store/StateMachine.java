@@ -31,7 +31,6 @@ import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.ParticipantState;
 import dev.memdi.store.transaction.ShardLock;
 import dev.memdi.store.waiting.WaitedKeys;
-import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import dev.memdi.table.TtlCounts;
@@ -86,12 +85,8 @@ public final class StateMachine implements WaitedKeys.Source {
 
   /**
    * Creates an empty state, before the first entry, with a history of at most {@code historyBytes}.
+   * The table must be empty.
    */
-  public StateMachine(int shard, long historyBytes, StoreRules rules) {
-    this(shard, historyBytes, rules, new MemoryTable());
-  }
-
-  /** Like the other constructor, with an empty table of any kind. */
   public StateMachine(int shard, long historyBytes, StoreRules rules, Table table) {
     this.table = table;
     this.shard = shard;
@@ -415,12 +410,10 @@ public final class StateMachine implements WaitedKeys.Source {
   /**
    * Like {@link #read(Operation.Read, long)}, but a page ends after {@code pageBytes} bytes, with
    * at least one entry, and a collection of more than {@code answerBytes} is not read as a whole.
+   * The result is a refusal if it has more than {@code allowed} bytes.
    */
-  public Result read(Operation.Read read, long shardTime, long pageBytes, long answerBytes) {
-    return read(read, shardTime, pageBytes, answerBytes, Long.MAX_VALUE);
-  }
-
-  Result read(Operation.Read read, long shardTime, long pageBytes, long answerBytes, long allowed) {
+  public Result read(
+      Operation.Read read, long shardTime, long pageBytes, long answerBytes, long allowed) {
     if (ControlCodec.decode(read) instanceof ControlRequest.QueryFreeze) {
       return freeze().answer(shardTime);
     }
@@ -473,10 +466,6 @@ public final class StateMachine implements WaitedKeys.Source {
    * The changes from revision {@code from} on of keys that start with {@code prefix}, about {@code
    * maxBytes} of them, and where to continue.
    */
-  public Changes changes(Bytes prefix, long from, long maxBytes) {
-    return changes(prefix, from, maxBytes, ChangeDetail.VALUES);
-  }
-
   public Changes changes(Bytes prefix, long from, long maxBytes, ChangeDetail detail) {
     return history.read(
         shard,

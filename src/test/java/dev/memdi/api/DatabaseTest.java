@@ -53,6 +53,7 @@ class DatabaseTest {
 
   private static String inDatabaseOne(PlainShard shard, String line) {
     return shard.run(
-        DataCommands.operation(Stream.of(line.split(" ")).map(Bytes::utf8).toList(), 1, 0, 0));
+        DataCommands.operation(
+            DataCommands.step(Stream.of(line.split(" ")).map(Bytes::utf8).toList(), 1, 0, 0)));
   }
 }

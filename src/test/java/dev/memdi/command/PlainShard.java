@@ -15,6 +15,7 @@ import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreRules;
+import dev.memdi.table.MemoryTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -31,7 +32,8 @@ public final class PlainShard {
   private static final WriteBounds BOUNDS =
       new WriteBounds(16 << 20, 32 << 20, MEMORY, WriteBounds.Room.FREE);
 
-  private final StateMachine state = new StateMachine(0, 1 << 16, StoreRules.SOUND);
+  private final StateMachine state =
+      new StateMachine(0, 1 << 16, StoreRules.SOUND, new MemoryTable());
   private WriteBounds bounds = BOUNDS;
   private long time;
   private int loggedBytes;
@@ -118,7 +120,8 @@ public final class PlainShard {
   }
 
   public static Operation operation(String line) {
-    return DataCommands.operation(Stream.of(line.split(" ")).map(Bytes::utf8).toList(), 0, 0, 7);
+    return DataCommands.operation(
+        DataCommands.step(Stream.of(line.split(" ")).map(Bytes::utf8).toList(), 0, 0, 7));
   }
 
   private static String text(Result result) {

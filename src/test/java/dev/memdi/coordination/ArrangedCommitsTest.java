@@ -163,7 +163,11 @@ class ArrangedCommitsTest {
     write(1, TransactionCodec.operation(new CommitMessage.Lock(id, List.of(other), false)));
     StoredValue value = StoredValue.of(B.bytes(), Bytes.EMPTY, 0, StoredValue.NO_DEADLINE);
     var effects =
-        new ShardEffects(0, List.of(new ShardEffects.KeyWrite(value, List.of(), false, List.of())));
+        new ShardEffects(
+            0,
+            List.of(new ShardEffects.KeyWrite(value, List.of(), false, List.of())),
+            Optional.empty(),
+            List.of());
     write(
         1,
         TransactionCodec.operation(new CommitMessage.Release(id, Optional.of(effects.toBytes()))));

@@ -13,6 +13,7 @@ import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StateMachines;
 import dev.memdi.store.StoreRules;
+import dev.memdi.table.MemoryTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -50,7 +51,7 @@ final class PerfectShard {
   }
 
   private StateMachine empty() {
-    return new StateMachine(number, HISTORY_BYTES, rules);
+    return new StateMachine(number, HISTORY_BYTES, rules, new MemoryTable());
   }
 
   long time(long now) {
@@ -111,7 +112,7 @@ final class PerfectShard {
     if (!StateMachines.isLocked(leader, read)) {
       reply.accept(
           new Outcome.Done(
-              leader.read(read, time(now), Long.MAX_VALUE, Long.MAX_VALUE),
+              leader.read(read, time(now), Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE),
               new Assurance.Linearizable()));
     }
   }

@@ -42,6 +42,7 @@ import dev.memdi.store.capacity.KeyspaceUse;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.TransactionCodec;
+import dev.memdi.table.MemoryTable;
 import dev.memdi.table.layered.Delta;
 import dev.memdi.table.layered.FlushRules;
 import dev.memdi.table.layered.LayeredTable;
@@ -112,7 +113,7 @@ class StatusBoardTest {
 
   @Test
   void replicaReplaysUntilItHasAppliedTheLongLogThatItStartedWith() {
-    StateMachine state = new StateMachine(1, 0, StoreRules.SOUND);
+    StateMachine state = new StateMachine(1, 0, StoreRules.SOUND, new MemoryTable());
     lead();
     step(new Input.Propose(List.of(new Burst(1, Bytes.wrap(new byte[2 << 20])))));
     assertThat(board.isReplaying(1)).as("with a log that has grown since the start").isFalse();
@@ -160,7 +161,7 @@ class StatusBoardTest {
 
   @Test
   void lockThatOneBatchHoldsForLongWithoutWorkIsAProblem() {
-    StateMachine state = new StateMachine(1, 0, StoreRules.SOUND);
+    StateMachine state = new StateMachine(1, 0, StoreRules.SOUND, new MemoryTable());
     lead();
     apply(state, new CommitMessage.Lock(new BatchId(0, 1, 1), List.of(), true));
     clock.nanos += Duration.ofSeconds(9).toNanos();
@@ -268,7 +269,7 @@ class StatusBoardTest {
   /** A node that was removed and started again is ready when the others have all replicas. */
   @Test
   void replicaThatWasDiscardedIsUnborn() {
-    StateMachine state = new StateMachine(1, 1 << 10, StoreRules.SOUND);
+    StateMachine state = new StateMachine(1, 1 << 10, StoreRules.SOUND, new MemoryTable());
     state.apply(1, 1_000, List.of(BurstEncoder.expire(5)), StateMachines.NOBODY);
     lead();
     board.storeListener(1).applied(1, 1, state);
@@ -424,7 +425,7 @@ class StatusBoardTest {
 
   @Test
   void showsWhatTheStoreHasApplied() {
-    StateMachine state = new StateMachine(1, 1 << 10, StoreRules.SOUND);
+    StateMachine state = new StateMachine(1, 1 << 10, StoreRules.SOUND, new MemoryTable());
     state.apply(1, 1_000, List.of(BurstEncoder.expire(5)), StateMachines.NOBODY);
 
     board.storeListener(1).applied(1, 1, state);
@@ -472,7 +473,7 @@ class StatusBoardTest {
 
   @Test
   void addsUpWhatTheDataOfAllShardsTakesBeforeTheAnswers() {
-    StateMachine state = new StateMachine(1, 1 << 10, StoreRules.SOUND);
+    StateMachine state = new StateMachine(1, 1 << 10, StoreRules.SOUND, new MemoryTable());
     BurstEncoder writes = new BurstEncoder(1);
     writes.add(1, Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[1000])));
     state.apply(1, 1_000, List.of(writes.build(1)), StateMachines.NOBODY);

@@ -13,6 +13,7 @@ import dev.memdi.store.StateMachine;
 import dev.memdi.store.StateMachines;
 import dev.memdi.store.Store;
 import dev.memdi.store.StoreRules;
+import dev.memdi.table.MemoryTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,8 @@ class SnapshotExporterTest {
 
   private final TestProbe<Store.Command> store = KIT.createTestProbe();
   private final TestProbe<SnapshotExporter.Reply> edge = KIT.createTestProbe();
-  private final StateMachine state = new StateMachine(0, 1 << 20, StoreRules.SOUND);
+  private final StateMachine state =
+      new StateMachine(0, 1 << 20, StoreRules.SOUND, new MemoryTable());
 
   @AfterAll
   static void shutDown() {

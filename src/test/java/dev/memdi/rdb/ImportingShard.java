@@ -92,7 +92,7 @@ final class ImportingShard implements RdbListener {
             .map(argument ->
                 argument instanceof Bytes bytes ? bytes : Bytes.utf8(argument.toString()))
             .toList();
-    return DataCommands.operation(all, database, NOW, 7);
+    return DataCommands.operation(DataCommands.step(all, database, NOW, 7));
   }
 
   void useOldLimits() {

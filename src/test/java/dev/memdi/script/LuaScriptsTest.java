@@ -103,7 +103,12 @@ class LuaScriptsTest {
     shard.eval(
         "redis.call('mset', 'r:1', 1, 'w:1', 1, 'both:1', 1, 'secret', 1) redis.call('rpush', 'r:l', 1)");
     shard.permissions =
-        new ScriptPermissions(prefixes("r:", "both:"), prefixes("w:", "both:"), prefixes("news"));
+        new ScriptPermissions(
+            prefixes("r:", "both:"),
+            prefixes("w:", "both:"),
+            prefixes("news"),
+            ScriptPermissions.ALL.terms(),
+            false);
     for (String denied :
         List.of(
             "'get', 'secret'",

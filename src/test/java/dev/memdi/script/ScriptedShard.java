@@ -18,6 +18,7 @@ import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.lua.LuaLimits;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreRules;
+import dev.memdi.table.MemoryTable;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -46,7 +47,8 @@ final class ScriptedShard implements UnlimitedKeys, LoneHost {
   int version = 2;
 
   private final int stackBytes;
-  private final StateMachine state = new StateMachine(0, 1 << 16, StoreRules.SOUND);
+  private final StateMachine state =
+      new StateMachine(0, 1 << 16, StoreRules.SOUND, new MemoryTable());
 
   ScriptedShard() {
     this(LuaLimits.DEFAULT.steps());

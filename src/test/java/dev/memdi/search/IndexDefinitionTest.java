@@ -36,7 +36,7 @@ class IndexDefinitionTest {
                     + " v AS v VECTOR HNSW 14 TYPE FLOAT64 DIM 3 DISTANCE_METRIC IP M 8"
                     + " EF_CONSTRUCTION 200 EF_RUNTIME 10 EPSILON 0.01"));
     assertThat(IndexDefinition.parse(definition.arguments())).isEqualTo(definition);
-    assertThat(words("a:1 b: c:1 a")).filteredOn(definition::covers).isEqualTo(words("a:1 b:"));
+    assertThat(definition.prefixes()).isEqualTo(words("a: b:"));
   }
 
   @Test

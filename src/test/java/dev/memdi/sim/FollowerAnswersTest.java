@@ -104,7 +104,8 @@ class FollowerAnswersTest {
   @Test
   void aReadSeesTheTargetOfARename() {
     isMissedOnlyWith(
-        DataCommands.operation(List.of(Bytes.utf8("RENAME"), OLD.bytes(), NEW.bytes()), 0, 0, 0),
+        DataCommands.operation(
+            DataCommands.step(List.of(Bytes.utf8("RENAME"), OLD.bytes(), NEW.bytes()), 0, 0, 0)),
         GET,
         new SafetyRules() {
           @Override

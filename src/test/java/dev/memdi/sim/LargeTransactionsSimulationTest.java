@@ -244,7 +244,7 @@ class LargeTransactionsSimulationTest {
 
     private static Operation operation(String command) {
       return DataCommands.operation(
-          Stream.of(command.split(" ")).map(Bytes::utf8).toList(), 0, 1, 1);
+          DataCommands.step(Stream.of(command.split(" ")).map(Bytes::utf8).toList(), 0, 1, 1));
     }
 
     ReplyValue call(String command) {

@@ -76,7 +76,7 @@ class LargeWritesSimulationTest {
     List<Outcome> outcomes = new ArrayList<>();
     for (String line : lines) {
       List<Bytes> arguments = Stream.of(line.split(" ")).map(Bytes::utf8).toList();
-      Operation write = DataCommands.operation(arguments, 0, 0, 1);
+      Operation write = DataCommands.operation(DataCommands.step(arguments, 0, 0, 1));
       Key key = write.keys().getFirst();
       new Submission(
               new Request(write, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5)),

@@ -31,7 +31,7 @@ record QueueClients(World world) {
   }
 
   static Operation operation(String command) {
-    return DataCommands.operation(words(command), 0, 1, 1);
+    return DataCommands.operation(DataCommands.step(words(command), 0, 1, 1));
   }
 
   void submit(Cluster.Life life, String command, Consumer<Outcome> whenDone) {

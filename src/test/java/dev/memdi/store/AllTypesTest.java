@@ -94,7 +94,9 @@ class AllTypesTest {
   void dumpCostsTheSameWorkAndHasThePiecesOfACopy(CollectionType type, long work, String lines) {
     for (String line : lines.split("; ", -1)) {
       var arguments = Stream.of(line.split(" ")).map(Bytes::utf8).toList();
-      var _ = shard.apply((Operation.Write) DataCommands.operation(arguments, 0, 0, 0));
+      var _ =
+          shard.apply(
+              (Operation.Write) DataCommands.operation(DataCommands.step(arguments, 0, 0, 0)));
     }
     PieceConverter converter = DataTypes.of(type).converter(0);
     List<Piece> pieces = new ArrayList<>();

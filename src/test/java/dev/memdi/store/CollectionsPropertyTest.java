@@ -247,7 +247,11 @@ class CollectionsPropertyTest {
 
   private static Result read(TestShard shard, String name, Held held, ElementQuery query) {
     return shard.state.read(
-        new Operation.Elements(key(name), held.type.orElseThrow(), query), 0, 50, 1 << 20);
+        new Operation.Elements(key(name), held.type.orElseThrow(), query),
+        0,
+        50,
+        1 << 20,
+        Long.MAX_VALUE);
   }
 
   private static List<Element> paged(TestShard shard, String name, Held held) {

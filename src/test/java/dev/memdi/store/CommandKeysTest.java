@@ -35,7 +35,7 @@ class CommandKeysTest {
   private Outcome outcome(WriteBounds bounds, String line) {
     List<Bytes> arguments = Stream.of(line.split(" ", -1)).map(Bytes::utf8).toList();
     return DataCommands.outcome(
-        switch (DataCommands.operation(arguments, 0, NOW, 1)) {
+        switch (DataCommands.operation(DataCommands.step(arguments, 0, NOW, 1))) {
           case Operation.Write write -> shard.apply(bounds, write);
           case Operation.Read read -> TableReader.outcome(shard.state.read(read, NOW));
         });

@@ -41,7 +41,8 @@ class CommandMemoryTest {
   }
 
   private static Operation operation(String line) {
-    return DataCommands.operation(Stream.of(line.split(" ")).map(Bytes::utf8).toList(), 0, 0, 1);
+    return DataCommands.operation(
+        DataCommands.step(Stream.of(line.split(" ")).map(Bytes::utf8).toList(), 0, 0, 1));
   }
 
   private static WriteBounds bounds(long memory) {

@@ -338,7 +338,7 @@ class FieldExpiryTest {
 
   private static Operation operation(String line, long epochMillis) {
     return DataCommands.operation(
-        Stream.of(line.split(" ")).map(Bytes::utf8).toList(), 0, epochMillis, 1);
+        DataCommands.step(Stream.of(line.split(" ")).map(Bytes::utf8).toList(), 0, epochMillis, 1));
   }
 
   private static Operation.Read query(String key, ElementQuery query) {

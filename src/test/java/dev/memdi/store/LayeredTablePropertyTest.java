@@ -151,9 +151,9 @@ class LayeredTablePropertyTest {
       StateMachine memory = twins.memory.state;
       StateMachine layered = twins.layered.state;
       long bytes = random.nextBoolean() ? Long.MAX_VALUE : 1 + random.nextInt(400);
-      assertThat(layered.read(read, twins.stamp, bytes, bytes))
+      assertThat(layered.read(read, twins.stamp, bytes, bytes, Long.MAX_VALUE))
           .as("%s", read)
-          .isEqualTo(memory.read(read, twins.stamp, bytes, bytes));
+          .isEqualTo(memory.read(read, twins.stamp, bytes, bytes, Long.MAX_VALUE));
       assertThat(layered.touchesDue(read, twins.stamp))
           .isEqualTo(memory.touchesDue(read, twins.stamp));
       readDirectly(layered, read)

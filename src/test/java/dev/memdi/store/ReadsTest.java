@@ -66,16 +66,16 @@ class ReadsTest {
   @Test
   void aPageEndsWhenItHasItsBytesButHasOneEntryAtLeast() {
     Operation.Scan scan = new Operation.Scan(bytes(""), Optional.empty(), 100);
-    Result.Page two = (Result.Page) shard.state.read(scan, 0, 100, 100);
+    Result.Page two = (Result.Page) shard.state.read(scan, 0, 100, 100, Long.MAX_VALUE);
     assertThat(two.entries())
         .extracting(entry -> entry.key().toString())
         .containsExactly("a", "ab");
     assertThat(two.more()).isTrue();
-    Result.Page one = (Result.Page) shard.state.read(scan, 0, 1, 1);
+    Result.Page one = (Result.Page) shard.state.read(scan, 0, 1, 1, Long.MAX_VALUE);
     assertThat(one.entries()).extracting(entry -> entry.key().toString()).containsExactly("a");
     assertThat(one.more()).isTrue();
     Operation.Scan last = new Operation.Scan(bytes("c"), Optional.empty(), 100);
-    assertThat(((Result.Page) shard.state.read(last, 0, 1, 1)).more()).isFalse();
+    assertThat(((Result.Page) shard.state.read(last, 0, 1, 1, Long.MAX_VALUE)).more()).isFalse();
   }
 
   @Test

@@ -68,7 +68,8 @@ class ReshardingStateTest {
 
   private ShardStatus status() {
     return ShardStatus.in(
-            WriteTransaction.done(shard.state.read(ShardStatus.QUERY, 0, 1 << 20, 1 << 20)))
+            WriteTransaction.done(
+                shard.state.read(ShardStatus.QUERY, 0, 1 << 20, 1 << 20, Long.MAX_VALUE)))
         .orElseThrow();
   }
 

@@ -15,6 +15,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.store.transaction.BatchId;
@@ -74,8 +75,8 @@ class SetRunPropertyTest {
     fast.forget(RUNS); // only the kept outcomes differ
     general.forget(RUNS);
     assertThat(StateMachines.digest(fast.state)).isEqualTo(StateMachines.digest(general.state));
-    assertThat(fast.state.changes(Bytes.EMPTY, 1, 1 << 20))
-        .isEqualTo(general.state.changes(Bytes.EMPTY, 1, 1 << 20));
+    assertThat(fast.state.changes(Bytes.EMPTY, 1, 1 << 20, ChangeDetail.VALUES))
+        .isEqualTo(general.state.changes(Bytes.EMPTY, 1, 1 << 20, ChangeDetail.VALUES));
     assertThat(fast.state.footprint()).isEqualTo(general.state.footprint());
     assertThat(fast.state.nextDeadline()).isEqualTo(general.state.nextDeadline());
   }
@@ -196,7 +197,8 @@ class SetRunPropertyTest {
         ? TestShard.set(name(random), "timed", 1 + random.nextInt(5))
         : (Operation.Write)
             DataCommands.operation(
-                Stream.of("RPUSH", name(random), "x").map(Bytes::utf8).toList(), 0, 0, 0);
+                DataCommands.step(
+                    Stream.of("RPUSH", name(random), "x").map(Bytes::utf8).toList(), 0, 0, 0));
   }
 
   private static List<Optional<Refusal>> refusals(List<Outcome> outcomes) {

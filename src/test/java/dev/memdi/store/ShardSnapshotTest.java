@@ -10,6 +10,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.command.RandomCalls;
+import dev.memdi.table.MemoryTable;
 import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.Arrays;
@@ -166,7 +167,7 @@ class ShardSnapshotTest {
 
   @Test
   void aChunkOfAnotherShardIsRejected() {
-    StateMachine other = new StateMachine(4, 0, StoreRules.SOUND);
+    StateMachine other = new StateMachine(4, 0, StoreRules.SOUND, new MemoryTable());
     rejected(other.capture(500).chunk(0), "of shard 4; shard 3 is being assembled");
     assertThatThrownBy(() -> shard.state.install(other.capture(500)))
         .isInstanceOf(IllegalArgumentException.class);

@@ -14,6 +14,7 @@ import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.ChangeDetail;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -77,6 +78,6 @@ class SkippedIndicesTest {
   }
 
   private Changes changes(long from) {
-    return shard.state.changes(Bytes.EMPTY, from, 1000);
+    return shard.state.changes(Bytes.EMPTY, from, 1000, ChangeDetail.VALUES);
   }
 }

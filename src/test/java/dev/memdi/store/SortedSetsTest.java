@@ -109,7 +109,7 @@ class SortedSetsTest {
   }
 
   private String call(String line) {
-    Operation operation = DataCommands.operation(words(line), 0, 0, 0);
+    Operation operation = DataCommands.operation(DataCommands.step(words(line), 0, 0, 0));
     Result result =
         operation instanceof Operation.Write write
             ? ((Result.Many) ((Outcome.Done) shard.apply(write)).result()).results().getFirst()

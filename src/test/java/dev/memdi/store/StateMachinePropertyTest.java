@@ -10,7 +10,9 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.BurstDecoder;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.table.MemoryTable;
 import dev.memdi.testing.FewerTries;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,7 +125,7 @@ class StateMachinePropertyTest {
     for (Logs.Entry entry : log.entries()) {
       apply(state, entry);
       while (from <= state.appliedIndex()) {
-        Changes piece = state.changes(Bytes.EMPTY, from, pieceBytes);
+        Changes piece = state.changes(Bytes.EMPTY, from, pieceBytes, ChangeDetail.VALUES);
         assertThat(piece.gap()).isFalse();
         assertThat(piece.from()).isEqualTo(from);
         assertThat(piece.next()).isGreaterThan(from);
@@ -146,7 +148,8 @@ class StateMachinePropertyTest {
   @Property
   void replicasThatAppliedTheSameAreEqual(@ForAll Logs.Log log) {
     StateMachine one = newState();
-    StateMachine other = new StateMachine(TestShard.SHARD, 100, StoreRules.SOUND);
+    StateMachine other =
+        new StateMachine(TestShard.SHARD, 100, StoreRules.SOUND, new MemoryTable());
     for (Logs.Entry entry : log.entries()) {
       long before = StateMachines.digest(one);
       apply(one, entry);
@@ -158,7 +161,7 @@ class StateMachinePropertyTest {
   }
 
   private static StateMachine newState() {
-    return new StateMachine(TestShard.SHARD, 1 << 20, StoreRules.SOUND);
+    return new StateMachine(TestShard.SHARD, 1 << 20, StoreRules.SOUND, new MemoryTable());
   }
 
   private static List<Outcome> apply(StateMachine state, Logs.Entry entry) {

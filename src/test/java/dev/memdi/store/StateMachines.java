@@ -4,6 +4,7 @@ import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.table.MemoryTable;
 import dev.memdi.table.Table;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -53,7 +54,7 @@ public final class StateMachines {
   }
 
   public static StateMachine emptyAt(long appliedIndex) {
-    StateMachine state = new StateMachine(1, 0, StoreRules.SOUND);
+    StateMachine state = new StateMachine(1, 0, StoreRules.SOUND, new MemoryTable());
     state.skipTo(appliedIndex);
     return state;
   }

@@ -12,6 +12,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.command.PopReceipt;
 import dev.memdi.command.Popped;
 import dev.memdi.command.RandomCalls;
@@ -405,7 +406,7 @@ class StoreRulesTest {
         rules -> {
           TestShard shard = new TestShard(rules);
           shard.apply(set("a", "1"));
-          return shard.copy(rules).state.changes(bytes(""), 1, 100).gap();
+          return shard.copy(rules).state.changes(bytes(""), 1, 100, ChangeDetail.VALUES).gap();
         });
   }
 
@@ -425,7 +426,7 @@ class StoreRulesTest {
         rules -> {
           TestShard shard = new TestShard(rules);
           shard.apply(new Operation.SetMany(List.of(set("a", "1"), set("b", "1"))));
-          return shard.state.changes(bytes(""), 1, 1).events().size();
+          return shard.state.changes(bytes(""), 1, 1, ChangeDetail.VALUES).events().size();
         });
   }
 

@@ -268,7 +268,7 @@ class StreamsTest {
 
   /** An error is returned as its line. */
   private ReplyValue run(List<Bytes> arguments) {
-    Operation operation = DataCommands.operation(arguments, 0, now, 0);
+    Operation operation = DataCommands.operation(DataCommands.step(arguments, 0, now, 0));
     Outcome outcome =
         DataCommands.outcome(
             operation instanceof Operation.Write write

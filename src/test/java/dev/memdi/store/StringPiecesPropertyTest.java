@@ -265,7 +265,8 @@ class StringPiecesPropertyTest {
     void checkWatch(TestShard shard) {
       long from = shard.state.changes(Bytes.EMPTY, 1, 1, ChangeDetail.KEYS).from();
       while (from <= shard.state.appliedIndex()) {
-        Changes page = shard.state.changes(Bytes.EMPTY, from, random.nextInt(1, 20_000));
+        Changes page =
+            shard.state.changes(Bytes.EMPTY, from, random.nextInt(1, 20_000), ChangeDetail.VALUES);
         assertThat(page.gap()).isFalse();
         for (Changes.Event event : page.events()) {
           byte[] value = past.get(event.revision().index()).get(event.key().bytes().utf8());

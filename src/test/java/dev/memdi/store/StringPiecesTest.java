@@ -141,12 +141,12 @@ class StringPiecesTest {
     for (int i = 0; i < 5; i++) {
       shards.run("setrange", "k", 299_999, i);
     }
-    Changes values = state.changes(Bytes.EMPTY, 1, 1 << 30);
+    Changes values = state.changes(Bytes.EMPTY, 1, 1 << 30, ChangeDetail.VALUES);
     assertThat(values.gap()).isTrue();
     assertThat(values.events())
         .extracting(event -> event.value().orElseThrow().from(299_999).utf8())
         .containsExactly("2", "3", "4");
-    assertThat(state.changes(Bytes.utf8("other"), 1, 1000).gap()).isFalse();
+    assertThat(state.changes(Bytes.utf8("other"), 1, 1000, ChangeDetail.VALUES).gap()).isFalse();
     assertThat(state.changes(Bytes.EMPTY, 1, 1000, ChangeDetail.KEYS).events()).hasSize(5);
   }
 

@@ -25,6 +25,7 @@ import dev.memdi.table.Table;
 import dev.memdi.table.layered.FlushRules;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -72,7 +73,9 @@ final class StringShards {
     var executor = new BatchExecutor(new MergedTable(new One(copy)), Scripts.NONE, () -> false);
     Outcome outcome = executor.execute(steps, LARGE, Allowance.ANY);
     Bytes effects =
-        new ShardEffects(0, executor.writes(_ -> {}).getOrDefault(0, List.of())).toBytes();
+        new ShardEffects(
+                0, executor.writes(_ -> {}).getOrDefault(0, List.of()), Optional.empty(), List.of())
+            .toBytes();
     effectBytes = effects.length();
     var begun = (CommitReply.Begun) send(new CommitMessage.Begin(0, 0));
     var commit =

@@ -11,6 +11,8 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.codec.ChangeDetail;
+import dev.memdi.table.MemoryTable;
 import dev.memdi.table.Table;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +37,7 @@ final class TestShard {
   }
 
   TestShard(StoreRules rules, long historyBytes) {
-    state = new StateMachine(SHARD, historyBytes, rules);
+    state = new StateMachine(SHARD, historyBytes, rules, new MemoryTable());
   }
 
   TestShard(Table table) {
@@ -165,12 +167,12 @@ final class TestShard {
 
   /** The changes as text: "key=value@revision" or "key gone@revision". */
   List<String> changes(String prefix, long from) {
-    return texts(state.changes(bytes(prefix), from, 1 << 20));
+    return texts(state.changes(bytes(prefix), from, 1 << 20, ChangeDetail.VALUES));
   }
 
   /** The changes of keys, from a revision on. */
   List<String> causes(long from) {
-    return state.changes(Bytes.EMPTY, from, 1 << 20).events().stream()
+    return state.changes(Bytes.EMPTY, from, 1 << 20, ChangeDetail.VALUES).events().stream()
         .map(event -> event.key() + " " + event.causes())
         .toList();
   }

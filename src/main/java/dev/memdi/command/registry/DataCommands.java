@@ -130,12 +130,7 @@ public final class DataCommands {
         : found;
   }
 
-  /** The operation that runs a command in its shard. Throws {@link CommandException}. */
-  public static Operation operation(
-      List<Bytes> arguments, int database, long epochMillis, long seed) {
-    return operation(step(arguments, database, epochMillis, seed));
-  }
-
+  /** The operation that runs a command in its shard. */
   public static Operation operation(Step.Call step) {
     return step.writes()
         ? new Operation.Steps(List.of(), List.of(step))

@@ -39,11 +39,6 @@ public final class KeyspaceUse {
   private double writesLeft = Double.MAX_VALUE; // negative after a burst that was too large
   private long filledAt;
 
-  /** Creates the account of a keyspace with that many shards, from number 0 on. */
-  public KeyspaceUse(int shards, Quota quota) {
-    this(0, shards, quota);
-  }
-
   public KeyspaceUse(int first, int shards, Quota quota) {
     this.first = first;
     this.shards = shards;
@@ -52,7 +47,7 @@ public final class KeyspaceUse {
 
   /** An account for a keyspace that never gets a quota. */
   public static KeyspaceUse unlimited() {
-    return new KeyspaceUse(1, Quota.NONE);
+    return new KeyspaceUse(0, 1, Quota.NONE);
   }
 
   public void limit(Quota changed) {

@@ -17,11 +17,7 @@ public sealed interface CommitReply {
    */
   record Begun(
       long epoch, Optional<CommitDecision> last, Freeze freeze, Optional<ShardGeneration> successor)
-      implements CommitReply {
-    public Begun(long epoch, Optional<CommitDecision> last, Freeze freeze) {
-      this(epoch, last, freeze, Optional.empty());
-    }
-  }
+      implements CommitReply {}
 
   /** The keys are locked, and have these revisions; 0 for an absent key. */
   record Locked(long index, long shardTime, WriteBounds.Room room, List<Long> revisions)

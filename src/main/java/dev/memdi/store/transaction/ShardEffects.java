@@ -100,10 +100,6 @@ public record ShardEffects(
     }
   }
 
-  public ShardEffects(long shardTime, List<KeyWrite> writes) {
-    this(shardTime, writes, Optional.empty(), List.of());
-  }
-
   public ShardEffects(
       long shardTime, List<KeyWrite> writes, Optional<SetRun> sets, List<Bytes> flushed) {
     this(shardTime, writes, sets, flushed, Optional.empty(), Optional.empty());

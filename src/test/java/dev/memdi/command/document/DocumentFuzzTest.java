@@ -190,7 +190,7 @@ class DocumentFuzzTest {
         Stream.of(command.split(" ")).map(it -> it.equals("#") ? input : Bytes.utf8(it)).toList();
     long allocated = THREADS.getCurrentThreadAllocatedBytes();
     long cpu = THREADS.getCurrentThreadCpuTime();
-    String reply = shard.run(DataCommands.operation(arguments, 0, 0, 0));
+    String reply = shard.run(DataCommands.operation(DataCommands.step(arguments, 0, 0, 0)));
     assertThat(THREADS.getCurrentThreadAllocatedBytes() - allocated)
         .as(command)
         .isLessThan(MAX_ALLOCATION);

@@ -47,7 +47,7 @@ class SortPatternsTest {
   private String run(int database, String start, Bytes last) {
     List<Bytes> arguments =
         Stream.concat(Stream.of(start.split(" ")).map(Bytes::utf8), Stream.of(last)).toList();
-    return shard.run(DataCommands.operation(arguments, database, 0, 0));
+    return shard.run(DataCommands.operation(DataCommands.step(arguments, database, 0, 0)));
   }
 
   @Test

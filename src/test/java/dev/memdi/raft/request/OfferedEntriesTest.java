@@ -27,7 +27,7 @@ class OfferedEntriesTest {
 
   private static Operation command(int database, String line) {
     return DataCommands.operation(
-        Stream.of(line.split(" ")).map(Bytes::utf8).toList(), database, 0, 0);
+        DataCommands.step(Stream.of(line.split(" ")).map(Bytes::utf8).toList(), database, 0, 0));
   }
 
   private static Burst burst(Operation write) {

@@ -22,6 +22,7 @@ import dev.memdi.recovery.archive.store.ArchiveStore;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreRules;
+import dev.memdi.table.MemoryTable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ public final class ScriptedKeyspace {
   private final List<List<Entry>> logs = List.of(new ArrayList<>(), new ArrayList<>());
   private final List<StateMachine> states =
       IntStream.range(0, SHARDS)
-          .mapToObj(shard -> new StateMachine(shard, 0, StoreRules.SOUND))
+          .mapToObj(shard -> new StateMachine(shard, 0, StoreRules.SOUND, new MemoryTable()))
           .toList();
   private long writes;
 

@@ -427,7 +427,8 @@ class CopyServiceTest {
       long time = network.now() + offset;
       if (operation instanceof Operation.Read read) {
         return new Outcome.Done(
-            state.read(read, time, Long.MAX_VALUE, Long.MAX_VALUE), new Assurance.Linearizable());
+            state.read(read, time, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE),
+            new Assurance.Linearizable());
       }
       BurstEncoder burst = new BurstEncoder(1, WriteBounds.WIDEST.with(room));
       burst.add(++sequence, (Operation.Write) operation);

@@ -10,7 +10,7 @@ class KeyspaceUseTest {
   private static final long SECOND = 1_000_000_000L;
 
   private static KeyspaceUse use(Quota quota) {
-    return new KeyspaceUse(4, quota);
+    return new KeyspaceUse(0, 4, quota);
   }
 
   @Test

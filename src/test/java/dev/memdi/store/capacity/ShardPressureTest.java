@@ -40,7 +40,7 @@ class ShardPressureTest {
         }
       };
 
-  private final KeyspaceUse use = new KeyspaceUse(1, new Quota(0, 100, 0));
+  private final KeyspaceUse use = new KeyspaceUse(0, 1, new Quota(0, 100, 0));
   private final ShardPressure pressure =
       new ShardPressure(0, new DataMemory(Long.MAX_VALUE), use, () -> {});
 
@@ -102,7 +102,7 @@ class ShardPressureTest {
   void samplesOfOtherShardsWakeASlowLeaderOnce() {
     DataMemory memory = new DataMemory(Long.MAX_VALUE);
     AtomicInteger woken = new AtomicInteger();
-    KeyspaceUse both = new KeyspaceUse(2, Quota.NONE);
+    KeyspaceUse both = new KeyspaceUse(0, 2, Quota.NONE);
     var _ = new ShardPressure(0, memory, both, woken::incrementAndGet);
     both.leads(0, true);
     KeySample sample = new KeySample(EvictionPolicy.ALLKEYS_LRU, 1, 1, List.of(0L));
@@ -113,7 +113,7 @@ class ShardPressureTest {
   @Test
   void hotShardEvictsOnlyIfTheColdOneDoesNot() {
     DataMemory memory = new DataMemory(Long.MAX_VALUE);
-    KeyspaceUse both = new KeyspaceUse(2, new Quota(0, 100, 0));
+    KeyspaceUse both = new KeyspaceUse(0, 2, new Quota(0, 100, 0));
     both.holds(0, 10, 10);
     both.holds(1, 90, 90);
     ShardPressure hot = new ShardPressure(0, memory, both, () -> {});
@@ -140,7 +140,7 @@ class ShardPressureTest {
             ClusterView.Node.LATEST);
     memory.viewChanged(new ClusterView(List.of(full)));
     var _ = memory.share(0);
-    KeyspaceUse three = new KeyspaceUse(3, Quota.NONE);
+    KeyspaceUse three = new KeyspaceUse(0, 3, Quota.NONE);
     three.holds(0, 10, 10);
     ShardPressure hot = new ShardPressure(0, memory, three, () -> {});
     KeySample own = new KeySample(EvictionPolicy.ALLKEYS_LFU, 10, 10, List.of(9L));

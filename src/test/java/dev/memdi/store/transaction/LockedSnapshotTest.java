@@ -16,6 +16,7 @@ import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StateMachines;
 import dev.memdi.store.StoreRules;
+import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +72,8 @@ class LockedSnapshotTest {
 
     assertThat(send(new CommitMessage.Begin(1, 0)))
         .isEqualTo(
-            new CommitReply.Begun(epoch + 1, Optional.of(commit.decisionAt(index)), Freeze.NONE));
+            new CommitReply.Begun(
+                epoch + 1, Optional.of(commit.decisionAt(index)), Freeze.NONE, Optional.empty()));
     assertThat(state.isSettled(9, 1)).isTrue();
   }
 
@@ -87,13 +89,16 @@ class LockedSnapshotTest {
   }
 
   private static StateMachine empty() {
-    return new StateMachine(1, 1 << 10, StoreRules.SOUND);
+    return new StateMachine(1, 1 << 10, StoreRules.SOUND, new MemoryTable());
   }
 
   private static Bytes setKey() {
     StoredValue value = StoredValue.of(KEY.bytes(), Bytes.utf8("v"), 0, StoredValue.NO_DEADLINE);
     return new ShardEffects(
-            0, List.of(new ShardEffects.KeyWrite(value, List.of(), false, List.of())))
+            0,
+            List.of(new ShardEffects.KeyWrite(value, List.of(), false, List.of())),
+            Optional.empty(),
+            List.of())
         .toBytes();
   }
 

@@ -123,7 +123,7 @@ class TransactionCodecTest {
         message(new CommitMessage.Release(ID, Optional.of(Bytes.utf8("e"))), "0400ac0207010165"),
         message(new CommitMessage.Release(ID, Optional.empty()), "0400ac020700"),
         reply(
-            new CommitReply.Begun(301, Optional.of(DECISION), Freeze.NONE),
+            new CommitReply.Begun(301, Optional.of(DECISION), Freeze.NONE, Optional.empty()),
             "01ad020100ac0207b6020102016501fffffffffffffffb1202010304010201"),
         reply(
             new CommitReply.Locked(9, -2, WriteBounds.Room.FULL, List.of(0L, 4L)),
@@ -151,7 +151,10 @@ class TransactionCodecTest {
     return Stream.of(
         new Specimen<>(
             new ShardEffects(
-                0, List.of(new KeyWrite(hash, List.of(), false, List.of(), Optional.of(A)))),
+                0,
+                List.of(new KeyWrite(hash, List.of(), false, List.of(), Optional.of(A))),
+                Optional.empty(),
+                List.of()),
             "0001016200040161090100000000000000060000",
             ShardEffects::toBytes,
             ShardEffects::read),
@@ -241,7 +244,9 @@ class TransactionCodecTest {
                 false,
                 List.of(
                     new ElementWrite.Remove(place),
-                    new ElementWrite.RemoveRange(place, Bytes.utf8("q"))))));
+                    new ElementWrite.RemoveRange(place, Bytes.utf8("q"))))),
+        Optional.empty(),
+        List.of());
   }
 
   private static ParticipantState state() {

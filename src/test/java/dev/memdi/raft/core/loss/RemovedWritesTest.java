@@ -24,6 +24,7 @@ import dev.memdi.raft.core.log.Payload;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StateMachines;
 import dev.memdi.store.StoreRules;
+import dev.memdi.table.MemoryTable;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,7 @@ class RemovedWritesTest {
   private static final long OTHER_EDGE = 78;
 
   private final Subject a = Subject.ofThree();
-  private final StateMachine state = new StateMachine(0, 0, StoreRules.SOUND);
+  private final StateMachine state = new StateMachine(0, 0, StoreRules.SOUND, new MemoryTable());
   private RemovedWrites ledger = RemovedWrites.empty(RemovedWriteRules.SOUND);
 
   private static Operation.Set set(String key) {
@@ -92,7 +93,7 @@ class RemovedWritesTest {
   }
 
   private void install(long index) {
-    StateMachine other = new StateMachine(0, 0, StoreRules.SOUND);
+    StateMachine other = new StateMachine(0, 0, StoreRules.SOUND, new MemoryTable());
     for (long i = 1; i <= index; i++) {
       other.apply(i, i, List.of(), StateMachines.NOBODY);
     }
