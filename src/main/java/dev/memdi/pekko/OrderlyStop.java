@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import dev.memdi.Memdi;
 import dev.memdi.api.Status;
 import dev.memdi.api.jdk.Failures;
+import dev.memdi.config.Durations;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,7 +39,7 @@ final class OrderlyStop {
     this.node = node;
     this.drainTimeout =
         config.getBoolean("memdi.node.holds-data")
-            ? config.getDuration("memdi.node.drain-on-stop")
+            ? Durations.read(config, "memdi.node.drain-on-stop")
             : Duration.ZERO;
   }
 

@@ -200,6 +200,7 @@ record PackageImports(String name, List<String> mayImport) {
               "pekko",
               ROOT,
               "api",
+              "config", // to read a node's setting as the node does
               "edge.http", // the root returns the routes as a type of that edge
               "routing"), // and its administration
           row("jcache", ROOT, "api"),
