@@ -163,7 +163,8 @@ public final class ClusterClient implements AutoCloseable {
       Consumer<Outcome> answered =
           outcome -> {
             Duration left = request.timeout().minusNanos(System.nanoTime() - begun);
-            if (outcome instanceof Outcome.Refused(Refusal.Unavailable _)
+            if (outcome instanceof Outcome.Refused(Refusal why)
+                && why instanceof Refusal.Unavailable
                 && nodes > 1
                 && left.isPositive()
                 && connections.leave(asked)) {
