@@ -113,7 +113,7 @@ final class JournalPacker extends AbstractActor {
     private final long number;
     private final DiskFile file;
     private final byte[] piece = new byte[PackedSource.BLOCK];
-    private final ByteBuffer block = PackedSource.blockBuffer();
+    private final byte[] out = PackedSource.blockArray();
     private long place = SegmentHeader.BYTES;
     private long written = SegmentHeader.BYTES;
 
@@ -138,7 +138,7 @@ final class JournalPacker extends AbstractActor {
     boolean step() throws IOException {
       int length = source.read(ByteBuffer.wrap(piece), place);
       if (length > 0) {
-        PackedSource.pack(piece, length, place, source.size(), block);
+        ByteBuffer block = PackedSource.pack(piece, length, place, source.size(), out);
         int size = block.remaining();
         file.write(block, written);
         place += length;

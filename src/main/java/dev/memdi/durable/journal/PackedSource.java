@@ -76,17 +76,16 @@ final class PackedSource implements Source {
     return (head.getInt(24) & 0xFFFFFFFFL) * Frames.ALIGNMENT;
   }
 
-  /** A buffer that has space for any block. */
-  static ByteBuffer blockBuffer() {
-    return ByteBuffer.allocate((int) Frames.aligned(BLOCK_HEAD + Zstd.compressBound(BLOCK)));
+  /** An array that has space for any block. */
+  static byte[] blockArray() {
+    return new byte[(int) Frames.aligned(BLOCK_HEAD + Zstd.compressBound(BLOCK))];
   }
 
   /**
-   * Compresses a piece of a segment of {@code total} bytes into a {@link #blockBuffer}. The length
-   * of the block is a multiple of 8.
+   * Compresses a piece of a segment of {@code total} bytes into a block whose length is a multiple
+   * of 8. The block is valid until {@code out}, a {@link #blockArray}, is used again.
    */
-  static void pack(byte[] piece, int length, long place, long total, ByteBuffer block) {
-    byte[] out = block.array();
+  static ByteBuffer pack(byte[] piece, int length, long place, long total, byte[] out) {
     int packed =
         (int)
             Zstd.compressByteArray(
@@ -99,11 +98,12 @@ final class PackedSource implements Source {
                 Zstd.defaultCompressionLevel());
     int whole = (int) Frames.aligned(BLOCK_HEAD + packed);
     Arrays.fill(out, BLOCK_HEAD + packed, whole, (byte) 0);
-    block.clear().putInt(MAGIC).putLong(place).putInt(length).putInt(packed);
+    ByteBuffer block = ByteBuffer.wrap(out, 0, whole);
+    block.putInt(MAGIC).putLong(place).putInt(length).putInt(packed);
     block.putInt(Frames.crc(out, BLOCK_HEAD, packed));
     block.putInt((int) (total / Frames.ALIGNMENT));
     block.putInt(Frames.crc(out, 0, CHECKED));
-    block.position(0).limit(whole);
+    return block.rewind();
   }
 
   @Override
