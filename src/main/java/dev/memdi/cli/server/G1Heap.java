@@ -81,11 +81,17 @@ final class G1Heap implements IdleHeap.Heap, MarkingPacer.Heap {
     return old.getUsage().getUsed();
   }
 
+  /** Returns after the concurrent GC cycle, which resizes the heap. */
   @Override
   public long mark(int maxFreePercent) {
     long begun = System.nanoTime();
-    int min = percent(MIN_FREE);
-    collect(min, Math.max(min, Math.min(maxFreePercent, percent(MAX_FREE))));
+    int max = percent(MAX_FREE);
+    setMaxFree(Math.clamp(maxFreePercent, percent(MIN_FREE), max));
+    try {
+      System.gc();
+    } finally {
+      setMaxFree(max);
+    }
     return System.nanoTime() - begun;
   }
 
@@ -96,32 +102,14 @@ final class G1Heap implements IdleHeap.Heap, MarkingPacer.Heap {
 
   @Override
   public void releaseMemory() {
-    collect(5, 15);
-  }
-
-  /**
-   * Returns after the concurrent GC cycle, which resizes the heap until that much of it is free.
-   */
-  private void collect(int minPercent, int maxPercent) {
-    int min = percent(MIN_FREE);
-    int max = percent(MAX_FREE);
-    setPercent(MIN_FREE, 0); // it must never exceed the maximum
-    setPercent(MAX_FREE, maxPercent);
-    setPercent(MIN_FREE, minPercent);
-    try {
-      System.gc();
-    } finally {
-      setPercent(MIN_FREE, 0);
-      setPercent(MAX_FREE, max);
-      setPercent(MIN_FREE, min);
-    }
+    var _ = mark(0);
   }
 
   private int percent(String option) {
     return Integer.parseInt(jvm.getVMOption(option).getValue());
   }
 
-  private void setPercent(String option, int percent) {
-    jvm.setVMOption(option, Integer.toString(percent));
+  private void setMaxFree(int percent) {
+    jvm.setVMOption(MAX_FREE, Integer.toString(percent));
   }
 }

@@ -44,7 +44,7 @@ final class IdleHeap {
     idleChecks = now - before <= HARDLY_ANY ? idleChecks + 1 : 0;
     if (idleChecks >= LONG_ENOUGH && now - collectionsAtRelease >= MANY) {
       heap.releaseMemory();
-      now = heap.youngCollections(); // includes the collections of giveBack
+      now = heap.youngCollections(); // includes the collections of releaseMemory
       collectionsAtRelease = now;
     }
     before = now;

@@ -12,9 +12,6 @@ final class MarkingPacer {
   /** The time between two concurrent GC cycles, as a multiple of the time of the first. */
   private static final int REST = 4;
 
-  /** With less free memory, G1 would begin the next concurrent GC cycle at once. */
-  private static final int FREE_PERCENT = 17;
-
   /** The young generation needs most of this. */
   private static final long MIN_FREE = 64 << 20;
 
@@ -29,7 +26,8 @@ final class MarkingPacer {
 
     /**
      * Finds the garbage, which the next young collections remove, and shrinks the heap to that
-     * share of free memory. Returns the nanoseconds.
+     * share of free memory, or to the least that the JVM's options ask for. Returns the
+     * nanoseconds.
      */
     long mark(int maxFreePercent);
   }
@@ -60,6 +58,6 @@ final class MarkingPacer {
   private int maxFreePercent(long usedBytes, long nowNanos) {
     double growth = (usedBytes - liveBytes) * HEADROOM_NANOS / Math.max(1, nowNanos - markedAt);
     double free = MIN_FREE + Math.min(MAX_HEADROOM, growth);
-    return (int) Math.max(FREE_PERCENT, 100 * free / (usedBytes + free));
+    return (int) (100 * free / (usedBytes + free));
   }
 }

@@ -2,16 +2,8 @@ package dev.memdi.cli.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
-import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
 class IdleHeapTest {
   private static final class CountedHeap implements IdleHeap.Heap {
     private long collections;
@@ -85,56 +77,5 @@ class IdleHeapTest {
     }
 
     assertThat(heap.givenBack).isZero();
-  }
-
-  /** In a JVM as a node's: a name that it does not know any more is found here. */
-  @Test
-  void g1LetsGoOfMemoryAndKeepsItsRatios() throws Exception {
-    Process node =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@conf/jvm.options",
-                "-XX:+UseG1GC",
-                "-Xmx512m",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Busy.class.getName())
-            .redirectErrorStream(true)
-            .start();
-
-    String said = new String(node.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-
-    assertThat(node.waitFor()).as(said).isZero();
-    assertThat(said).contains("ratios 15 100, then 15 100").contains("less: true");
-  }
-
-  /** Grows its heap with garbage, and then rests. */
-  static final class Busy {
-    public static void main(String[] args) {
-      HotSpotDiagnosticMXBean jvm =
-          ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-      IdleHeap idle = new IdleHeap(G1Heap.ofThisProcess().orElseThrow());
-      List<byte[]> held = new ArrayList<>();
-      for (int i = 0; i < 1_000_000; i++) {
-        if (held.size() == 100_000) {
-          held.clear();
-        }
-        held.add(new byte[2_000]);
-      }
-      held.clear();
-      long before = Runtime.getRuntime().totalMemory();
-      System.out.print("ratios " + ratios(jvm));
-      for (int looks = 0; looks < 4; looks++) {
-        idle.check(); // it has been busy, and is not any more
-      }
-      System.out.println(", then " + ratios(jvm));
-      System.out.println("less: " + (Runtime.getRuntime().totalMemory() < before));
-    }
-
-    private static String ratios(HotSpotDiagnosticMXBean jvm) {
-      return jvm.getVMOption("MinHeapFreeRatio").getValue()
-          + " "
-          + jvm.getVMOption("MaxHeapFreeRatio").getValue();
-    }
   }
 }

@@ -56,7 +56,7 @@ final class MarkingPacerTest {
   void smallHeapKeepsALargerShareFree() {
     use(20, 160, 2000);
 
-    assertThat(freePercents).containsExactly(50, 17);
+    assertThat(freePercents).containsExactly(50, 7);
   }
 
   @Test
