@@ -90,11 +90,12 @@ def cpu_seconds(system):
 
 
 def await_idle(systems):
-    def are_idle():
+    """Gives up after half a minute, since some work never ends, such as the expiry of many keys."""
+    for _ in range(60):
         before = sum(map(cpu_seconds, systems))
         time.sleep(0.5)
-        return sum(map(cpu_seconds, systems)) - before < 0.5 * IDLE_CORES
-    wait("idle systems", are_idle)
+        if sum(map(cpu_seconds, systems)) - before < 0.5 * IDLE_CORES:
+            return
 
 
 def summary(name, ours, theirs):
@@ -214,7 +215,7 @@ def main():
     parser.add_argument("--only", default="cluster,restarts,shards,large")
     parser.add_argument("--keys", type=int, default=1_000_000)
     parser.add_argument("--rounds", type=int, default=5)
-    parser.add_argument("--warm", type=int, default=60, help="the seconds of load after the keys are set")
+    parser.add_argument("--warm", type=int, default=90, help="the seconds of load after the keys are set")
     parser.add_argument("--node-warm-up", help="for cluster and restarts: the nodes' --warm-up, such as 10s")
     parser.add_argument("--out", help="a file for the result")
     args = parser.parse_args()

@@ -14,7 +14,7 @@ matplotlib.rcParams["svg.hashsalt"] = "memdi"  # the same result gives the same 
 matplotlib.rcParams["svg.fonttype"] = "none"
 import matplotlib.pyplot as plot
 
-TITLES = {"mix": "an application's mix", "mix with conf/redis.conf": "the mix in one shard", "get": "GET",
+TITLES = {"mix": "an application's mix", "get": "GET",
           "mget": "MGET of ten keys", "setex": "SET … EX", "limiter": "a rate limiter's script",
           "session": "a session's MULTI", "enqueue": "a queue's MULTI", "BullMQ": "BullMQ",
           "mix with eight shards": "the mix in eight shards"}

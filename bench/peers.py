@@ -4,6 +4,7 @@
 Each kind of work is measured in rounds: in every round each system runs alone (the others stand still) and is
 asked by 1, 16, 64, 256 connections for some seconds. What is kept is every figure, the median of the rounds and the median
 of the ratios within a round, for each of memdi's rows to each peer: figures move with the machine, ratios less so.
+It prints the round with the median ratio.
 
     bench/peers.py [--rounds 5] [--seconds 3] [--warm 90] [--connections 1,16,64,256] [--only WORK[,WORK...]]
                    [--out bench/results/peers-DATE.json]
@@ -26,7 +27,7 @@ Needs (Debian's names) wrk, redis-tools, redis-server, etcd-server, and Linux.
 import argparse, functools, json, os, shutil, signal, statistics, subprocess, tempfile, time
 
 from cluster import EIGHT_SHARDS, ROOT
-from loads import GrpcLoad, Loader, java, redis_benchmark, wrk
+from loads import GrpcLoad, Loader, java, median_round, redis_benchmark, wrk
 from systems import BareReplication, Etcd, Memdi, OneMemdi, Redis, alone, end, signal_all
 from write_cost import tasks
 
@@ -282,6 +283,15 @@ def measure_all(run, args, folder):
                 file.write("\n")
 
 
+def print_median_rounds(name, work):
+    for ours, peers in work["ratios"].items():
+        for peer, levels in peers.items():
+            for level in levels:
+                rounds = zip(*([row["per_second"] for row in work["all"][it][level]] for it in (ours, peer)))
+                a, b = median_round(rounds)
+                print("%s, %s: %s %.0f/s, %s %.0f/s; ratio %.2f" % (name, level, ours, a, peer, b, a / b))
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--rounds", type=int, default=5)
@@ -303,7 +313,8 @@ def main():
             measure_all(run, args, folder)
         finally:
             run.end_cluster()
-    print(json.dumps({name: {k: w[k] for k in ("medians", "ratios")} for name, w in run.result.items()}, indent=1))
+    for name, work in run.result.items():
+        print_median_rounds(name, work)
 
 
 if __name__ == "__main__":
