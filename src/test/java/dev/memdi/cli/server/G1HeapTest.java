@@ -90,7 +90,7 @@ class G1HeapTest {
         for (int i = 0; i < 2_000; i++) {
           replies[0] = DATA[i].clone();
         }
-        LockSupport.parkNanos(20_000_000); // G1 also grows a heap whose pauses take 1 % of the time
+        LockSupport.parkNanos(20_000_000); // a load that never rests would make G1 grow the heap
       }
       System.out.println(cycles() - cycles);
     }
