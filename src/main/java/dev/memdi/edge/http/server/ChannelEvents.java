@@ -176,6 +176,7 @@ final class ChannelEvents extends ChannelDuplexHandler {
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
+    idleChecks = 0; // the socket has taken a part of a large response
     if (context.channel().isWritable()) {
       writable.run();
     }

@@ -2,7 +2,11 @@ package dev.memdi.edge.http.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.edge.output.PacedOutput;
+import dev.memdi.routing.ClientMemory;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -66,6 +70,28 @@ class ChannelEventsTest {
       channel.writeOutbound(Unpooled.copiedBuffer(new byte[1]));
     }
     assertThat(channel.isOpen()).isTrue();
+  }
+
+  @Test
+  void aConnectionIsNotIdleWhileItsClientReadsALargeResponse() {
+    ChannelOutboundHandlerAdapter fullSocket =
+        new ChannelOutboundHandlerAdapter() {
+          @Override
+          public void flush(ChannelHandlerContext context) {}
+        };
+    channel
+        .pipeline()
+        .addFirst(
+            fullSocket, PacedOutput.of(channel, "HTTP", new ClientMemory(8 << 20, Runnable::run)));
+    var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[1 << 20]));
+
+    for (int i = 0; i < 5; i++) {
+      passInSteps(IDLE_SECONDS - 1);
+      assertThat(channel.isOpen()).as("after %d reads", i).isTrue();
+      channel.pipeline().firstContext().flush(); // the client reads
+    }
+
+    silenceEndsAConnection();
   }
 
   @Test
