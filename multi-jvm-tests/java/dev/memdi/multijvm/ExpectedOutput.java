@@ -23,6 +23,7 @@ final class ExpectedOutput {
               + "|(?<=ETag: \"|\"ttlMillis\":|\"term\":)\\d+"
               + "|(?<=\"incarnation\":\"|\"primary\":\")[^\"]+"
               + "|(?<=\"leader\":\\{\"node\":\")[^\"]+"
+              + "|(?<=\"copies\":\\[\\{\"node\":\")[^\"]+"
               + "|(?<=Millis: )\\d+"
               + "|(?<=id: 1024-)[\\d.]+"
               + "|(?<=\"context\":\")[^\"]+"
