@@ -1050,6 +1050,20 @@
               </oldVersion>
             </configuration>
           </execution>
+          <execution>
+            <id>API-of-0.5.0</id>
+            <phase>package</phase>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/test/compat/api-0.5.0.jar</path>
+                </file>
+              </oldVersion>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
 

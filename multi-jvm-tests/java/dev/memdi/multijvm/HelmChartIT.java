@@ -135,7 +135,7 @@ class HelmChartIT {
 
   /** The manifests since 0.3.0 have the guard, so they need no first step. */
   @ParameterizedTest
-  @ValueSource(strings = {"0.3.0", "0.4.0"})
+  @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0"})
   @Order(3)
   void guardedReleasedManifestTakesTheNewOne(String version) {
     String namespace = "from-" + version.replace('.', '-');
