@@ -46,6 +46,25 @@ class EarlierReleasesLongTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"stopped.tar.zst", "killed.tar.zst"})
+  void directoriesOfFormat5AreOpened(String sample) throws Exception {
+    try (SampleCluster cluster = new SampleCluster(folder)) {
+      RedisTypeSamples.assertOpensWhole(cluster, "0.4.0", sample);
+
+      assertThat(cluster.keyspace("default").shards()).isEqualTo(1);
+      assertThat(cluster.keyspace("default").isCreated()).as("as the upgrade notes say").isTrue();
+      assertThat(cluster.keyspace("cache").shards()).as("after its resharding").isEqualTo(3);
+    }
+  }
+
+  @Test
+  void backupOfVersion6IsRestored() throws Exception {
+    try (SampleCluster cluster = new SampleCluster(folder)) {
+      RedisTypeSamples.assertRestoresBackup(cluster, "0.4.0", "version-6.backup");
+    }
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"0.2.0", "0.3.0"})
   void backupOfVersion5IsRestoredWithAllTypesAndScripts(String release) throws Exception {
     try (SampleCluster cluster = new SampleCluster(folder)) {
@@ -53,10 +72,11 @@ class EarlierReleasesLongTest {
     }
   }
 
-  @Test
-  void firstArchiveIsRestored() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"0.3.0", "0.4.0"})
+  void archiveIsRestored(String release) throws Exception {
     try (SampleCluster cluster = new SampleCluster(folder)) {
-      RedisTypeSamples.assertRestoresArchive(cluster, "0.3.0");
+      RedisTypeSamples.assertRestoresArchive(cluster, release);
     }
   }
 

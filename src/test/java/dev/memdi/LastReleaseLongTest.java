@@ -2,7 +2,6 @@ package dev.memdi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.api.Keyspace;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 @Tag("ci")
 class LastReleaseLongTest {
-  private static final String RELEASE = "0.4.0";
+  private static final String RELEASE = "0.5.0";
 
   @TempDir private Path folder;
 
@@ -25,9 +24,9 @@ class LastReleaseLongTest {
     try (SampleCluster cluster = new SampleCluster(folder)) {
       RedisTypeSamples.assertOpensWhole(cluster, RELEASE, sample);
 
-      assertThat(keyspace(cluster, "default").shards()).isEqualTo(1);
-      assertThat(keyspace(cluster, "default").isCreated()).as("as the upgrade notes say").isTrue();
-      assertThat(keyspace(cluster, "cache").shards()).as("after its resharding").isEqualTo(3);
+      assertThat(cluster.keyspace("default").shards()).isEqualTo(1);
+      assertThat(cluster.keyspace("default").isCreated()).as("as the upgrade notes say").isTrue();
+      assertThat(cluster.keyspace("cache").shards()).as("after its resharding").isEqualTo(3);
     }
   }
 
@@ -43,9 +42,5 @@ class LastReleaseLongTest {
     try (SampleCluster cluster = new SampleCluster(folder)) {
       RedisTypeSamples.assertRestoresArchive(cluster, RELEASE);
     }
-  }
-
-  private static Keyspace keyspace(SampleCluster cluster, String name) {
-    return cluster.node(1).routers().named(name).orElseThrow().keyspace();
   }
 }

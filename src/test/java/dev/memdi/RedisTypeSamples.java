@@ -1,7 +1,9 @@
 package dev.memdi;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static dev.memdi.SampleClient.items;
+import static dev.memdi.SampleClient.notation;
+import static dev.memdi.SampleClient.truth;
+import static dev.memdi.SampleClient.tuple;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,25 +16,34 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.command.WireReply;
 import dev.memdi.edge.resp.RawRespClient;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * The contents of the samples since release 0.2.0: each of Redis' types in five sizes and two
  * databases, a script and a function. They are in the default keyspace, in one in RocksDB, and in
  * one that evicts. 0.3.0 adds strings in pieces, and a user and settings in the catalog. 0.4.0 adds
- * JSON documents, Bloom filters, search indexes and the {@link PersistenceSamples}.
+ * JSON documents, Bloom filters, the {@link SearchSamples} and the {@link PersistenceSamples}.
+ * 0.5.0 adds writes whose JSON paths have regular expressions, the default dialect and postponed
+ * growth.
  *
  * <p>{@code answers.json} has digests of that release's replies. They were taken from Python's
- * notation for the values, so this class uses it too.
+ * notation for the values, which {@link SampleClient} writes.
  */
 final class RedisTypeSamples {
   static final Config SETTINGS =
@@ -47,12 +58,13 @@ final class RedisTypeSamples {
   private static final Map<String, Question> OF_CATALOG =
       Map.of(
           "catalog: a user", new Question("default", "ACL GETUSER shop"),
+          "catalog: dialect", new Question("default", "FT.CONFIG GET DEFAULT_DIALECT"),
           "catalog: events", new Question("default", "CONFIG GET notify-keyspace-events"),
           "catalog: redeliver", new Question("cache", "CONFIG GET redeliver"));
 
-  private final RawRespClient client;
+  private final SampleClient client;
 
-  private RedisTypeSamples(RawRespClient client) {
+  private RedisTypeSamples(SampleClient client) {
     this.client = client;
   }
 
@@ -93,7 +105,7 @@ final class RedisTypeSamples {
   /** Checks a restored cluster. Backups and archives do not have the catalog. */
   static void assertKeyspacesAreIn(Memdi node, String release) throws Exception {
     Map<String, String> expected = answersOf(release);
-    expected.keySet().removeAll(OF_CATALOG.keySet());
+    expected.keySet().removeIf(name -> name.startsWith("catalog: "));
     assertAnswers(node, "default", expected);
   }
 
@@ -108,26 +120,21 @@ final class RedisTypeSamples {
       throws Exception {
     Map<String, String> found = new TreeMap<>();
     int port = node.serveResp().orElseThrow().getPort();
-    try (RawRespClient client = new RawRespClient(port)) {
-      assertThat(client.call("AUTH", user, PASSWORD)).isEqualTo("+OK");
-      RedisTypeSamples samples = new RedisTypeSamples(client);
-      for (String keyspace : List.of("default", "archive", "cache")) {
-        samples.answers(keyspace).forEach((name, answer) -> found.put(keyspace + name, answer));
-        if (expected.containsKey(keyspace + ": search")) {
-          found.put(keyspace + ": search", samples.searches());
-        }
+    try (RawRespClient connection = new RawRespClient(port)) {
+      // The first sign-in hashes the password, which on a busy machine can outlast the timeout
+      // with which the plugins connect.
+      assertThat(connection.call("AUTH", user, PASSWORD)).isEqualTo("+OK");
+      // Before the keys are read: a projection that has lost its offset changes the hash "sold".
+      if (expected.containsKey("journal")) {
+        String url =
+            "memdi://%s:%s@127.0.0.1:%d".formatted(user, PASSWORD.replace(" ", "%20"), port);
+        List<String> stored = PersistenceSamples.read(url, expected.containsKey("default 0 sold"));
+        found.put("journal", stored.stream().map("'found %s'"::formatted).toList().toString());
       }
-      OF_CATALOG.forEach((name, question) -> {
-        if (expected.containsKey(name)) {
-          samples.call("CLIENT KEYSPACE " + question.keyspace());
-          found.put(name, samples.read(question.command()));
-        }
-      });
-    }
-    if (expected.containsKey("journal")) {
-      String url = "memdi://%s:%s@127.0.0.1:%d".formatted(user, PASSWORD.replace(" ", "%20"), port);
-      List<String> stored = PersistenceSamples.read(url);
-      found.put("journal", stored.stream().map("'found %s'"::formatted).toList().toString());
+      if (expected.containsKey("catalog: growth")) {
+        found.put("catalog: growth", growth(node, user));
+      }
+      found.putAll(new RedisTypeSamples(new SampleClient(connection)).answers(expected.keySet()));
     }
     for (var answer : found.entrySet()) {
       answer.setValue(sha1(answer.getValue()).substring(0, 10));
@@ -135,137 +142,115 @@ final class RedisTypeSamples {
     assertThat(found).containsExactlyInAnyOrderEntriesOf(expected);
   }
 
-  private Map<String, String> answers(String keyspace) throws NoSuchAlgorithmException {
+  /** Returns each keyspace's shards, and whether its growth is automatic and is postponed. */
+  private static String growth(Memdi node, String user) throws IOException, InterruptedException {
+    int port = node.serveHttp().orElseThrow().getPort();
+    String credentials =
+        Base64.getEncoder().encodeToString((user + ":" + PASSWORD).getBytes(UTF_8));
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/cluster/reshardings"))
+            .header("Authorization", "Basic " + credentials)
+            .build();
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
+      assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+      return new ObjectMapper()
+          .readTree(response.body())
+          .path("keyspaces")
+          .valueStream()
+          .map(keyspace ->
+              tuple(
+                  "'" + keyspace.path("keyspace").asText() + "'",
+                  keyspace.path("shards").asText(),
+                  truth(keyspace.path("auto").asBoolean()),
+                  truth(keyspace.toString().contains("postponed"))))
+          .sorted()
+          .toList()
+          .toString();
+    }
+  }
+
+  /** Reads all keys, and asks those further questions that the release has answered. */
+  private Map<String, String> answers(Set<String> answered) throws NoSuchAlgorithmException {
+    Map<String, String> found = new TreeMap<>();
+    BiConsumer<String, Supplier<String>> ask =
+        (name, question) -> {
+          if (answered.contains(name)) {
+            found.put(name, question.get());
+          }
+        };
+    SearchSamples search = new SearchSamples(client);
+    for (String keyspace : List.of("default", "archive", "cache")) {
+      contents(keyspace).forEach((name, answer) -> found.put(keyspace + name, answer));
+      client.call("SELECT 0");
+      search.questions().forEach((name, question) -> ask.accept(keyspace + ": " + name, question));
+    }
+    client.call("CLIENT KEYSPACE default");
+    ask.accept("languages", search::languages);
+    ask.accept("catalog: rights", search::rights);
+    OF_CATALOG.forEach((name, question) -> {
+      client.call("CLIENT KEYSPACE " + question.keyspace());
+      ask.accept(name, () -> client.read(question.command()));
+    });
+    return found;
+  }
+
+  private Map<String, String> contents(String keyspace) throws NoSuchAlgorithmException {
     Map<String, String> answers = new TreeMap<>();
-    call("CLIENT KEYSPACE " + keyspace);
+    client.call("CLIENT KEYSPACE " + keyspace);
     for (int database : List.of(0, 3)) {
-      call("SELECT " + database);
-      for (WireReply key : call("KEYS *").items()) {
+      client.call("SELECT " + database);
+      for (WireReply key : client.call("KEYS *").items()) {
         if (!key.text().startsWith("pekko:")) {
           answers.put(
               " %d %s".formatted(database, key.text()),
-              tuple(value(key.text()), isOverADay(call(List.of("TTL", key.text())))));
+              tuple(value(key.text()), isOverADay(client.call(List.of("TTL", key.text())))));
         }
       }
       answers.put(
           " %d: a field's TTL".formatted(database),
-          isOverADay(call("HTTL hash10 FIELDS 1 m0").items().getFirst()));
+          isOverADay(client.call("HTTL hash10 FIELDS 1 m0").items().getFirst()));
     }
     answers.put(
-        ": scripts", tuple(read("EVALSHA " + sha1(SCRIPT) + " 1 n"), read("FCALL answer 0")));
-    answers.put(": eviction", read("CONFIG GET maxmemory-policy"));
+        ": scripts",
+        tuple(client.read("EVALSHA " + sha1(SCRIPT) + " 1 n"), client.read("FCALL answer 0")));
+    answers.put(": eviction", client.read("CONFIG GET maxmemory-policy"));
     return answers;
   }
 
-  /** Asks for text and numbers, for vectors, and through an alias for tags and places. */
-  private String searches() {
-    call("SELECT 0");
-    ByteBuffer taste = ByteBuffer.allocate(8).order(LITTLE_ENDIAN).putFloat(4.2f).putFloat(1);
-    String vector = new String(taste.array(), ISO_8859_1);
-    WireReply roasted = search("teas", "roast @price:[0 9]", "SORTBY", "price");
-    WireReply similar =
-        search(
-            "teas",
-            "*=>[KNN 2 @taste $v AS d]",
-            "PARAMS",
-            "2",
-            "v",
-            vector,
-            "SORTBY",
-            "d",
-            "DIALECT",
-            "2");
-    WireReply near = search("stores", "@city:{c1} @place:[8 50 60 km]");
-    return tuple(
-        notation(roasted), notation(similar), items(near).skip(1).sorted().toList().toString());
-  }
-
-  private WireReply search(String index, String query, String... options) {
-    Stream<String> command = Stream.of("FT.SEARCH", index, query, "NOCONTENT");
-    return call(Stream.concat(command, Stream.of(options)).toList());
-  }
-
   private String value(String key) {
-    return switch (call(List.of("TYPE", key)).text()) {
-      case "list" -> read("LRANGE " + key + " 0 -1");
-      case "set" -> items(call("SMEMBERS " + key)).sorted().toList().toString();
+    return switch (client.call(List.of("TYPE", key)).text()) {
+      case "list" -> client.read("LRANGE " + key + " 0 -1");
+      case "set" -> items(client.call("SMEMBERS " + key)).sorted().toList().toString();
       case "hash" ->
-          items(call("HGETALL " + key))
+          items(client.call("HGETALL " + key))
               .gather(Gatherers.windowFixed(2))
               .map(field -> tuple(field.getFirst(), field.getLast()))
               .sorted()
               .toList()
               .toString();
-      case "zset" -> read("ZRANGE " + key + " 0 -1 WITHSCORES");
+      case "zset" -> client.read("ZRANGE " + key + " 0 -1 WITHSCORES");
       case "stream" ->
           tuple(
-              read("XRANGE " + key + " - +"),
-              read("XPENDING " + key + " g"),
-              read("XINFO GROUPS " + key));
+              client.read("XRANGE " + key + " - +"),
+              client.read("XPENDING " + key + " g"),
+              client.read("XINFO GROUPS " + key));
       case "MBbloom--" ->
           tuple(
-              read(
+              client.read(
                   IntStream.range(0, 1000)
                       .mapToObj(Integer::toString)
                       .collect(joining(" ", "BF.MEXISTS " + key + " ", ""))),
-              read("BF.CARD " + key));
+              client.read("BF.CARD " + key));
       // Only the names of these two types have spaces.
-      case "ReJSON-RL" -> notation(call(List.of("JSON.GET", key)));
-      default -> notation(call(List.of("GET", key)));
+      case "ReJSON-RL" -> notation(client.call(List.of("JSON.GET", key)));
+      default -> notation(client.call(List.of("GET", key)));
     };
-  }
-
-  private WireReply call(String line) {
-    return call(List.of(line.split(" ")));
-  }
-
-  private WireReply call(List<String> arguments) {
-    WireReply reply = client.exactly(arguments);
-    assertThat(reply.kind()).as(() -> arguments + ": " + reply).isNotEqualTo('-');
-    return reply;
-  }
-
-  private String read(String line) {
-    return notation(call(line));
-  }
-
-  private static Stream<String> items(WireReply array) {
-    return array.items().stream().map(RedisTypeSamples::notation);
-  }
-
-  private static String notation(WireReply reply) {
-    return switch (reply.kind()) {
-      case '*' -> items(reply).toList().toString();
-      case ':' -> reply.text();
-      case '$' -> "None";
-      default -> quoted(reply.text());
-    };
-  }
-
-  private static String quoted(String bytes) {
-    char quote = bytes.contains("'") && !bytes.contains("\"") ? '"' : '\'';
-    String special = "\t\n\r\\" + quote;
-    StringBuilder text = new StringBuilder("b").append(quote);
-    for (int i = 0; i < bytes.length(); i++) {
-      char next = bytes.charAt(i);
-      if (special.indexOf(next) >= 0) {
-        text.append('\\').append(("tnr\\" + quote).charAt(special.indexOf(next)));
-      } else if (next < ' ' || next > '~') {
-        text.append("\\x").append(HexFormat.of().toHexDigits((byte) next));
-      } else {
-        text.append(next);
-      }
-    }
-    return text.append(quote).toString();
-  }
-
-  private static String tuple(String... parts) {
-    return "(" + String.join(", ", parts) + ")";
   }
 
   /** The TTLs were ten years when the samples were made. */
   private static String isOverADay(WireReply seconds) {
-    return Long.parseLong(seconds.text()) > 86_400 ? "True" : "False";
+    return truth(Long.parseLong(seconds.text()) > 86_400);
   }
 
   private static String sha1(String text) throws NoSuchAlgorithmException {

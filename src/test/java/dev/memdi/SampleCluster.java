@@ -7,6 +7,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.api.Keyspace;
 import dev.memdi.api.Result;
 import dev.memdi.cli.backup.RestoreCommand;
 import java.io.IOException;
@@ -74,6 +75,11 @@ final class SampleCluster implements AutoCloseable {
 
   Memdi node(int number) {
     return nodes.get(number);
+  }
+
+  /** Returns the keyspace as the second node has it. */
+  Keyspace keyspace(String name) {
+    return node(1).routers().named(name).orElseThrow().keyspace();
   }
 
   Path file(String name) {
