@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.apache.pekko.projection.Projection;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -32,7 +33,8 @@ public record Release(String version, String commit) {
   static final Release V0_2_0 = new Release("0.2.0", "8f6286a475aea635361f8e9450bdd149b7fec4e4");
   static final Release V0_3_0 = new Release("0.3.0", "b766bc89dc7de45061a79e612dc04181cfdb3884");
   static final Release V0_4_0 = new Release("0.4.0", "56ac00d8757088b6863ef50ab09985e0421d693a");
-  static final List<Release> ALL = List.of(V0_4_0, V0_3_0, V0_2_0, V0_1_0);
+  static final Release V0_5_0 = new Release("0.5.0", "1620b9291bc7c83ed1437b742a8ad58b4ff8b51c");
+  static final List<Release> ALL = List.of(V0_5_0, V0_4_0, V0_3_0, V0_2_0, V0_1_0);
 
   private static final List<String> SHORT_LIVED =
       List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
@@ -168,7 +170,8 @@ public record Release(String version, String commit) {
 
   /**
    * Leaves out the JCache provider and the test kit, whose APIs are not among the libraries of a
-   * node. A class of 0.4.0 has an unused import from JUnit.
+   * node. A class of 0.4.0 has an unused import from JUnit. Since 0.5.0, the adapters need Pekko
+   * Projections, which a node lacks too.
    */
   private void compile() throws IOException, InterruptedException, URISyntaxException {
     Path sources = work().resolve("src/main/java/dev/memdi");
@@ -181,9 +184,13 @@ public record Release(String version, String commit) {
               .map(file -> work().relativize(file).toString())
               .toList());
     }
-    Path junit = Path.of(Test.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    Files.copy(junit, work().resolve("junit.jar"));
-    tool("javac", "-g -parameters -proc:none -nowarn -cp ../lib/*:junit.jar -d classes @sources");
+    Files.copy(jarOf(Test.class), work().resolve("junit.jar"));
+    Files.copy(jarOf(Projection.class), work().resolve("projection.jar"));
+    tool("javac", "-g -parameters -proc:none -nowarn -cp ../lib/*:* -d classes @sources");
+  }
+
+  private static Path jarOf(Class<?> type) throws URISyntaxException {
+    return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
   }
 
   private void tool(String name, String arguments) throws IOException, InterruptedException {

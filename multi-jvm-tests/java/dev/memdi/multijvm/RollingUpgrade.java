@@ -43,6 +43,9 @@ abstract class RollingUpgrade {
   /** Whether the release has search, documents and resharding. */
   private final boolean hasSearch;
 
+  /** Whether the release has the options of indexes, and several values in the filters of paths. */
+  private final boolean hasSearchOptions;
+
   /** The keys that the search index must have. */
   private final List<String> shops = new ArrayList<>();
 
@@ -51,6 +54,7 @@ abstract class RollingUpgrade {
     this.cluster = clusterOf(release);
     this.hasAllTypes = !release.equals(Release.V0_1_0);
     this.hasSearch = !List.of(Release.V0_1_0, Release.V0_2_0, Release.V0_3_0).contains(release);
+    this.hasSearchOptions = hasSearch && !release.equals(Release.V0_4_0);
   }
 
   private static RealCluster clusterOf(Release release) {
@@ -133,8 +137,10 @@ abstract class RollingUpgrade {
     create(isFirst ? upgraded : last, created, "shards=1");
     application.ask("features %1$s %1$s/".formatted(created));
     useSeveralShards(upgraded, hasAllTypes || upgraded == last);
-    if (hasSearch) {
-      useNewOptions(upgraded, upgraded == last);
+    if (hasSearchOptions || (hasSearch && upgraded == last)) {
+      useSearchOptions(upgraded);
+    } else if (hasSearch) {
+      searchOptionsTooEarly(upgraded);
     }
     useDocuments(upgraded, hasSearch || upgraded == last);
     if (hasSearch || upgraded == last) {
@@ -204,21 +210,40 @@ abstract class RollingUpgrade {
     }
   }
 
-  /**
-   * The filters of paths keep their results until the last node, and the new options wait for it.
-   */
-  private static void useNewOptions(Node upgraded, boolean isLast) {
-    assertThat(call(upgraded, "JSON.SET lists $ [[1,2],[1]]")).isEqualTo("+OK");
-    String filter = "JSON.GET lists $[?@[*]==1]";
-    String create = "FT.CREATE german PREFIX 1 de: LANGUAGE german SCHEMA t TEXT";
-    if (isLast) {
-      Await.value("the new options", () -> call(upgraded, create), "+OK"::equals);
-      assertThat(call(upgraded, filter)).isEqualTo("[[1,2],[1]]");
-    } else {
-      assertThat(call(upgraded, filter)).isEqualTo("[[1]]");
-      assertThat(List.of(create, "FT.SEARCH shops * INKEYS 1 k", "FT.CONFIG SET DEFAULT_DIALECT 2"))
-          .allSatisfy(command -> assertThat(call(upgraded, command)).contains("upgrade all nodes"));
+  /** Beside 0.4.0, the filters of paths keep their results, and the later options are refused. */
+  private static void searchOptionsTooEarly(Node upgraded) {
+    assertThat(filterLists(upgraded)).isEqualTo("[[1]]");
+    assertThat(
+            List.of(
+                createGermanIndex(upgraded),
+                "FT.SEARCH shops * INKEYS 1 k",
+                "FT.CONFIG SET DEFAULT_DIALECT 2"))
+        .allSatisfy(command -> assertThat(call(upgraded, command)).contains("upgrade all nodes"));
+  }
+
+  /** Nodes of both versions must use the language of an index that the upgraded node creates. */
+  private void useSearchOptions(Node upgraded) {
+    Await.value(
+        "the level of the options",
+        () -> call(upgraded, createGermanIndex(upgraded)),
+        "+OK"::equals);
+    List<String> books = List.of("de:{a}", "de:{b}");
+    books.forEach(
+        book -> assertThat(call(upgraded, "HSET " + book + " t Kindern")).startsWith(":"));
+    for (Node node : cluster.nodes()) {
+      assertThat(filterLists(node)).as("at %s", node).isEqualTo("[[1,2],[1]]");
+      assertFinds(node, "german-" + upgraded, "Kinder LANGUAGE german", books);
+      assertFinds(node, "german-" + upgraded, "* INKEYS 1 de:{b}", List.of("de:{b}"));
     }
+  }
+
+  private static String createGermanIndex(Node node) {
+    return "FT.CREATE german-" + node + " PREFIX 1 de: LANGUAGE german SCHEMA t TEXT";
+  }
+
+  private static String filterLists(Node node) {
+    assertThat(call(node, "JSON.SET lists $ [[1,2],[1]]")).isEqualTo("+OK");
+    return call(node, "JSON.GET lists $[?@[*]==1]");
   }
 
   /** {@link #useSearch} could not create its index if one of these commands had left a trace. */
@@ -243,14 +268,16 @@ abstract class RollingUpgrade {
   }
 
   private void assertShopsAreFound() {
-    for (Node node : cluster.nodes()) {
-      try (RawRespClient client = new RawRespClient(node.respPort())) {
-        WireReply found =
-            client.exactly(List.of("FT.SEARCH", "shops", "@city:{Bonn}", "NOCONTENT"));
-        assertThat(found.items().stream().skip(1).map(WireReply::text))
-            .as("%s at %s", found, node)
-            .containsExactlyInAnyOrderElementsOf(shops);
-      }
+    cluster.nodes().forEach(node -> assertFinds(node, "shops", "@city:{Bonn}", shops));
+  }
+
+  private static void assertFinds(Node node, String index, String query, List<String> keys) {
+    String command = "FT.SEARCH %s %s NOCONTENT".formatted(index, query);
+    try (RawRespClient client = new RawRespClient(node.respPort())) {
+      WireReply found = client.exactly(List.of(command.split(" ")));
+      assertThat(found.items().stream().skip(1).map(WireReply::text))
+          .as("%s at %s", found, node)
+          .containsExactlyInAnyOrderElementsOf(keys);
     }
   }
 

@@ -6,6 +6,6 @@ import org.junit.jupiter.api.Tag;
 @Tag("ci")
 class RollingUpgradeIT extends RollingUpgrade {
   RollingUpgradeIT() {
-    super(Release.V0_4_0);
+    super(Release.V0_5_0);
   }
 }
