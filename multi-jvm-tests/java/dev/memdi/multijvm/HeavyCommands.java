@@ -32,7 +32,7 @@ final class HeavyCommands {
   private static final long MAX_KEY = 64 << 10;
 
   /** What {@code OperationSize} counts for a short argument. */
-  private static final int ARGUMENT_BYTES = 57;
+  static final int ARGUMENT_BYTES = 57;
 
   private static final Pattern EXCESS =
       Pattern.compile("(\\d+) bytes is over the limit of (\\d+)\\D");
@@ -71,7 +71,7 @@ final class HeavyCommands {
 
   /**
    * Returns the trials for a cluster, where each costs several times as much: a forwarded read that
-   * has ended a node, and a script. {@link HeavyClusterIT} has tests of its own for such writes.
+   * has ended a node, and a script. {@link CrowdsIT} has the largest writes.
    *
    * @param stride the soak adds one of that many commands of the table, and the next seed the next
    */
