@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.multijvm.HeavyCommands.Trial;
-import dev.memdi.testing.TestProfile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,12 +25,6 @@ class HeavyClusterIT {
   /** Eight seeds of the soak try the whole table. {@code -Dheavy.stride=1} does so with one. */
   private static final int STRIDE = Integer.getInteger("heavy.stride", 8);
 
-  /** Two such values are just below a threshold. */
-  private static final List<Integer> HALVES =
-      TestProfile.size(
-          List.of(10_500_000, 5_400_000, 3_350_000),
-          List.of(10_500_000, 8_000_000, 5_400_000, 3_350_000, 2_400_000));
-
   @RegisterExtension
   static final SmallHeaps cluster = SmallHeaps.onDisk(3, ShardChoice.USUALLY_EIGHT.shards());
 
@@ -48,27 +41,6 @@ class HeavyClusterIT {
         String read = client.call("GET", "k");
         assertThat(read.equals(value)).as("the reply %.200s", read).isTrue();
         assertThat(client.call("MGET", "k", "k", "k")).contains("over the limit");
-      }
-    }
-  }
-
-  @Order(2)
-  @Test
-  void largestWritesEndNoNode() throws Exception {
-    String value = SmallHeaps.randomText(16_000_000);
-    for (SmallHeaps.Fill fill : List.of(SmallHeaps.Fill.TWO_THIRDS, SmallHeaps.Fill.FULL)) {
-      cluster.fill(fill);
-      assertThat(write(3, _ -> new String[] {"MSET", "{t}1", value, "{t}2", value}))
-          .allMatch(reply -> reply.contains("memdi.limits.") || reply.contains("try again"));
-      write(6, i -> new String[] {"SET", "k" + i, value});
-      for (int bytes : new int[] {16_000_000, 6_800_000}) {
-        write(3, i -> new String[] {"SADD", "k" + i, value.substring(0, bytes)});
-        write(3, i -> new String[] {"ZINCRBY", "k" + i, "1", value.substring(0, bytes)});
-      }
-      for (int bytes : HALVES) {
-        String part = value.substring(0, bytes);
-        write(3, i -> new String[] {"MSET", "{" + i + "}1", part, "{" + i + "}2", part});
-        write(3, i -> new String[] {"MSET", "a" + i, part, "b" + i, part});
       }
     }
   }

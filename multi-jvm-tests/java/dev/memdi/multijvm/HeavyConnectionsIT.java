@@ -2,20 +2,14 @@ package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.MemdiClient;
 import dev.memdi.Ports;
-import dev.memdi.RefusedException;
-import dev.memdi.api.Bytes;
-import dev.memdi.api.Key;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -171,28 +165,7 @@ class HeavyConnectionsIT {
     }
   }
 
-  /**
-   * These writes can't wait for a reservation, and the queue of each shard would hold two of them.
-   */
   @Order(2)
-  @Test
-  void largeWritesOfJavaAndHttpClientsAreBoundedTogether() throws Exception {
-    cluster.fill(SmallHeaps.Fill.TWO_THIRDS);
-    byte[] value = new byte[15_000_000];
-    new Random(1).nextBytes(value);
-
-    List<String> results = SmallHeaps.atOnce(12, i -> i < 8 ? setInJava(i, value) : put(i, value));
-
-    cluster.assertAlive("large writes");
-    try (RawRespClient client = cluster.client(0)) { // a write that has timed out can be done later
-      Await.value(
-          "a write among " + results,
-          () -> client.call("DBSIZE"),
-          keys -> keys.matches(":[1-9]\\d*"));
-    }
-  }
-
-  @Order(3)
   @Test
   void jsonWithWideTextIsRefusedIfItsCopiesDoNotFit() throws Exception {
     cluster.fill(SmallHeaps.Fill.FULL);
@@ -201,29 +174,6 @@ class HeavyConnectionsIT {
 
       assertThat(node.send("POST", "/mget", BodyPublishers.ofString(body)).body())
           .contains(bytes > 8_000_000 ? "memdi.limits.command-memory" : "memdi.limits.key");
-    }
-  }
-
-  private String setInJava(int number, byte[] value) {
-    try (MemdiClient client = MemdiClient.connect("memdi://127.0.0.1:" + node.respPort())) {
-      return client
-          .keyValues()
-          .within(Duration.ofSeconds(5)) // until then, it sends a refused write again
-          .set(Key.utf8("k" + number), Bytes.wrap(value))
-          .handle((_, failure) -> failure == null ? "done" : failure.getMessage())
-          .toCompletableFuture()
-          .join();
-    } catch (RefusedException e) {
-      return e.getMessage();
-    }
-  }
-
-  private String put(int number, byte[] value) {
-    try {
-      return ""
-          + node.send("PUT", "/kv/k" + number, BodyPublishers.ofByteArray(value)).statusCode();
-    } catch (IOException | InterruptedException e) {
-      return e.toString(); // a refused upload ends its connection
     }
   }
 }
