@@ -1,6 +1,7 @@
 package dev.memdi.resharding.core;
 
 import dev.memdi.api.ByteSize;
+import dev.memdi.api.FillPolicy;
 import dev.memdi.api.Seats;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.placement.core.Space;
@@ -36,9 +37,6 @@ public record CapacityPlan(List<Seats> assignments, List<Demand> demands) {
   /** A copy may be this much larger than its source, since more shards cost more. */
   private static final double COPY_MARGIN = 0.05;
 
-  /** A full node is a little above its limit. From here on, new shards refuse their rows. */
-  private static final double MAX_MEMORY = 1.1;
-
   /** Each new replica counts as this much more fill, so that empty shards spread evenly too. */
   private static final double REPLICA_WEIGHT = 0.001;
 
@@ -67,12 +65,12 @@ public record CapacityPlan(List<Seats> assignments, List<Demand> demands) {
         disk = disk < 0.5 ? disk : 1;
       }
       return new Limit(
-          Math.clamp(memory + COPY_MARGIN, START_LIMIT, MAX_MEMORY - 0.02),
+          Math.clamp(memory + COPY_MARGIN, START_LIMIT, FillPolicy.MAX_BY_RESHARDING - 0.02),
           Math.clamp(disk + COPY_MARGIN, START_LIMIT, 1));
     }
 
     Limit raised(double by) {
-      return new Limit(Math.min(memory + by, MAX_MEMORY), Math.min(disk + by, 1));
+      return new Limit(Math.min(memory + by, FillPolicy.MAX_BY_RESHARDING), Math.min(disk + by, 1));
     }
   }
 

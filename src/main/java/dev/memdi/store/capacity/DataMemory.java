@@ -1,6 +1,8 @@
 package dev.memdi.store.capacity;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.FillPolicy;
+import dev.memdi.api.FillPolicy.Neighbour;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Shortage;
 import dev.memdi.api.WriteBounds.Room;
@@ -20,7 +22,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
-import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,31 +36,12 @@ import org.jspecify.annotations.Nullable;
  * limits it. The heap does so only through large indexes, and then before any other shard. Each
  * node has its own engines, so its reports say which limit applies to a shard.
  *
- * <p>A keyspace with large indexes is full a little earlier, so that the node's other keyspaces
- * neither evict nor are refused because of it.
+ * <p>A keyspace with large indexes is full a little earlier: see {@link FillPolicy}.
  *
  * <p>Nodes of earlier versions publish no limit, and can't read a log in which writes were refused
  * for lack of memory. While there is such a node, there is no limit.
  */
 public final class DataMemory implements IndexMemory.NodeHeap {
-  /** From this part of its limit on, a node that can evict reports its shards to their leaders. */
-  private static final double NEARLY_FULL = 0.85;
-
-  /** Below this part of its limit, a node withdraws its report without waiting for it to expire. */
-  private static final double RELIEVED = 0.8;
-
-  /** Eviction keeps a node at this part of its limit. */
-  private static final double EVICTS_FROM = 0.9;
-
-  /** The space that a keyspace with large indexes leaves for the writes of the others. */
-  private static final double MARGIN = 0.05;
-
-  /** The copy of a full node's data must fit into an empty one, also if it is a little larger. */
-  private static final double MAX_FILL_BY_COPY = 1.1;
-
-  /** Indexes may take this part of the limit even from a cache, which may always be full. */
-  private static final double SMALL_INDEXES = 0.05;
-
   /** The data of one shard on this node, and the nodes that have a replica of the shard. */
   public final class Share implements IndexMemory.ShardHeap {
     private final AtomicLong bytes = new AtomicLong();
@@ -77,7 +59,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
       bytes.addAndGet(byBytes);
       long now = used.addAndGet(byBytes);
       if ((now >= limit && now - byBytes < limit)
-          || (now < RELIEVED * limit && now - byBytes >= RELIEVED * limit)
+          || (now < FillPolicy.RELIEVED * limit && now - byBytes >= FillPolicy.RELIEVED * limit)
           || (isNearlyFull(now) && !isNearlyFull(now - byBytes) && actsEarly())) {
         listener.run();
       }
@@ -110,19 +92,11 @@ public final class DataMemory implements IndexMemory.NodeHeap {
 
     /** The part of a node's limit from which it takes no more data; infinite if there is none. */
     private double maxFill(boolean inEngine) {
-      if (inEngine && (indexBytes() == 0 || !enginesHaveLargeIndexes())) {
-        return Double.POSITIVE_INFINITY;
-      }
-      if (isStandby) {
-        return MAX_FILL_BY_COPY;
-      }
-      if (inEngine) {
-        return NEARLY_FULL;
-      }
       ShardGeneration own = keyspace;
-      return own != null && !evicts.getAsBoolean() && hasLargeIndexes(own)
-          ? Math.min(1, fillThatHarmsOthers(own, true) - MARGIN)
-          : 1;
+      boolean yields = !inEngine && own != null && !evicts.getAsBoolean() && hasLargeIndexes(own);
+      boolean isLarge = yields || (inEngine && indexBytes() != 0 && enginesHaveLargeIndexes());
+      Neighbour spared = yields && own != null ? neighbour(own) : Neighbour.NONE;
+      return FillPolicy.shardIsFullAt(inEngine, isStandby, isLarge, spared);
     }
 
     /** Names the test whether the shard's keyspace can free memory by eviction. */
@@ -261,7 +235,9 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     return !report.diskIsFull()
         && limits.stream()
             .anyMatch(it ->
-                it.node().equals(node) && held >= NEARLY_FULL * it.bytes() && held < it.bytes());
+                it.node().equals(node)
+                    && held >= FillPolicy.NEARLY_FULL * it.bytes()
+                    && held < it.bytes());
   }
 
   /** Whether some shard evicts or is refused before the node is full. */
@@ -271,11 +247,11 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   }
 
   private boolean enginesHaveLargeIndexes() {
-    return indexesOfEngines.get() > SMALL_INDEXES * limit;
+    return indexesOfEngines.get() > FillPolicy.SMALL_INDEXES * limit;
   }
 
   private boolean hasLargeIndexes() {
-    return indexes.get() > SMALL_INDEXES * limit;
+    return indexes.get() > FillPolicy.SMALL_INDEXES * limit;
   }
 
   private boolean hasLargeIndexes(ShardGeneration keyspace) {
@@ -284,39 +260,37 @@ public final class DataMemory implements IndexMemory.NodeHeap {
       Share share = shares.get(shard);
       bytes += share == null ? 0 : share.indexBytes();
     }
-    return bytes > SMALL_INDEXES * limit;
+    return bytes > FillPolicy.SMALL_INDEXES * limit;
   }
 
   @Override
-  public double fillThatHarmsOthers(ShardGeneration own, boolean orEvicts) {
-    boolean sparesCaches = orEvicts && hasLargeIndexes(own);
-    return leastOfOthers(
-        own,
-        share -> {
-          if (share.isInEngine()) {
-            return Double.POSITIVE_INFINITY;
-          }
-          return sparesCaches && share.evicts.getAsBoolean() ? EVICTS_FROM : 1;
-        });
+  public Neighbour neighbour(ShardGeneration own) {
+    Neighbour found = Neighbour.NONE;
+    for (Share share : sharesOfOthers(own)) {
+      if (!share.isInEngine() && found != Neighbour.CACHE) {
+        found = share.evicts.getAsBoolean() ? Neighbour.CACHE : Neighbour.KEYSPACE;
+      }
+    }
+    return found == Neighbour.CACHE && !hasLargeIndexes(own) ? Neighbour.KEYSPACE : found;
   }
 
   @Override
-  public double fillOfEarliestOther(ShardGeneration own) {
-    return leastOfOthers(own, share -> share.maxFill(share.isInEngine()));
+  public double firstRefusalOfOthers(ShardGeneration own) {
+    return sharesOfOthers(own).stream()
+        .mapToDouble(share -> share.maxFill(share.isInEngine()))
+        .reduce(Double.POSITIVE_INFINITY, Math::min);
   }
 
-  private double leastOfOthers(ShardGeneration own, ToDoubleFunction<Share> fillOf) {
-    double fill = Double.POSITIVE_INFINITY;
-    for (Map.Entry<Integer, Share> entry : shares.entrySet()) {
-      int shard = entry.getKey();
-      Share share = entry.getValue();
+  private List<Share> sharesOfOthers(ShardGeneration own) {
+    List<Share> others = new ArrayList<>();
+    shares.forEach((shard, share) -> {
       boolean isOwn = shard >= own.first() && shard < own.end();
       boolean isCatalog = shard >= Keyspaces.SYSTEM_SHARD && shard < Keyspaces.FIRST_LEADERLESS;
       if (!isOwn && !isCatalog && share.here && !share.isStandby) {
-        fill = Math.min(fill, fillOf.applyAsDouble(share));
+        others.add(share);
       }
-    }
-    return fill;
+    });
+    return others;
   }
 
   @Override
@@ -325,7 +299,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   }
 
   private boolean isNearlyFull(long bytes) {
-    return bytes >= NEARLY_FULL * limit;
+    return bytes >= FillPolicy.NEARLY_FULL * limit;
   }
 
   /** The highest use of what the shard may fill, among the nodes that have it; 0 if it is low. */
@@ -333,7 +307,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     Share share = shares.get(shard);
     if (share == null
         || smallest < 0
-        || (reported.isEmpty() && used.get() < NEARLY_FULL * smallest)) {
+        || (reported.isEmpty() && used.get() < FillPolicy.NEARLY_FULL * smallest)) {
       return 0;
     }
     double fill = share.here ? (double) used.get() / limit / share.maxFill(share.isInEngine()) : 0;
@@ -365,7 +339,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   public boolean mayBeFull() {
     long min = smallest;
     boolean limitsIndexed =
-        hasLargeIndexes() && (used.get() >= NEARLY_FULL * min || !reported.isEmpty());
+        hasLargeIndexes() && (used.get() >= FillPolicy.NEARLY_FULL * min || !reported.isEmpty());
     return (min >= 0 && (used.get() + reserved.get() >= min || limitsIndexed))
         || diskFullHere
         || othersAreFull;

@@ -1,6 +1,7 @@
 package dev.memdi.store.capacity;
 
 import dev.memdi.api.EvictionPolicy;
+import dev.memdi.api.FillPolicy;
 import dev.memdi.api.Quota;
 import dev.memdi.store.eviction.Evictor;
 import dev.memdi.store.eviction.KeySample;
@@ -16,9 +17,6 @@ import java.util.Set;
  * thread-safe.
  */
 public final class ShardPressure implements Evictor.Demand {
-  /** Writes wait at this part of a node's limit. The rest is for keyspaces that can't evict. */
-  private static final double OF_MEMORY = 0.95;
-
   /** While a large excess is evicted, as after a smaller quota, writes pass after this time. */
   private static final long TURN_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -101,7 +99,7 @@ public final class ShardPressure implements Evictor.Demand {
   }
 
   private double fill(int of) {
-    return Math.max(use.fill(), memory.fill(of) / OF_MEMORY);
+    return Math.max(use.fill(), memory.fill(of) / FillPolicy.CACHE_WAITS_AT);
   }
 
   @Override
@@ -144,7 +142,7 @@ public final class ShardPressure implements Evictor.Demand {
    */
   private Set<Integer> rivals(double fill) {
     double min = Math.min(fill, 1) * 0.99;
-    Set<Integer> rivals = memory.onFullNodesWith(shard, min * OF_MEMORY);
+    Set<Integer> rivals = memory.onFullNodesWith(shard, min * FillPolicy.CACHE_WAITS_AT);
     rivals.removeIf(other -> !use.has(other) || use.replicas().contains(other));
     for (int other : use.replicas()) {
       if (fill(other) >= min) {

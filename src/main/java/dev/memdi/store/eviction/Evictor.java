@@ -3,6 +3,7 @@ package dev.memdi.store.eviction;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Clock;
 import dev.memdi.api.EvictionPolicy;
+import dev.memdi.api.FillPolicy;
 import dev.memdi.api.Key;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.table.Table;
@@ -23,7 +24,7 @@ public final class Evictor {
   public static final Duration INTERVAL = Duration.ofMillis(5);
 
   /** Keys are evicted above this {@link Demand#fill}. */
-  public static final double TARGET = 0.95;
+  public static final double TARGET = FillPolicy.CACHE_TARGET;
 
   /** The part of the excess that one entry removes. Leaders see each other's evictions late. */
   private static final double GAIN = 0.25;

@@ -1,6 +1,9 @@
 package dev.memdi.store.search;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.FillPolicy;
+import dev.memdi.api.FillPolicy.Growth;
+import dev.memdi.api.FillPolicy.Neighbour;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.search.StoredIndex;
 import java.util.ArrayList;
@@ -12,27 +15,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts a node's search indexes as a part of its data, and finds those that don't fit.
- * Thread-safe: one lock guards all accounts.
+ * Counts a node's search indexes as a part of its data, and fails those that don't fit by the
+ * {@link FillPolicy}. Thread-safe: one lock guards all accounts.
  */
 public final class IndexMemory {
-  /** A node that was full before its restart must still be able to rebuild its indexes. */
-  private static final double MAX_FILL = 1.1;
-
-  /** Refusals come too late if the indexer is far behind, and new documents are unlike the old. */
-  private static final double MAX_FILL_BY_WRITES = 1.4;
-
-  private static final double MAX_FILL_BY_COPIES = 0.85;
-
-  /** A failed index frees its memory in its indexer's turn. Others may grow so much until then. */
-  private static final double MAX_OVERSHOOT = 0.1;
-
-  /** If all indexes together are below this part of the limit, they are not why it is exceeded. */
-  private static final double NEGLIGIBLE = 0.01;
-
-  /** An oversized index is built again when other data or its keys have shrunk to this part. */
-  private static final double RETRY_AT = 0.9;
-
   /** With fewer documents, fixed costs distort the size of one. */
   private static final int MIN_SAMPLE = 1000;
 
@@ -51,15 +37,10 @@ public final class IndexMemory {
     /** Counts memory that builds will soon need, so that no write takes it. Nothing is evicted. */
     void reserve(long byBytes);
 
-    /**
-     * The part of the limit from which another keyspace is refused; infinite if there is none.
-     *
-     * @param orEvicts whether eviction counts too, provided that the own indexes are large
-     */
-    double fillThatHarmsOthers(ShardGeneration own, boolean orEvicts);
+    Neighbour neighbour(ShardGeneration own);
 
-    /** The earliest such part, also of keyspaces that are full early for their own indexes. */
-    double fillOfEarliestOther(ShardGeneration own);
+    /** The lowest fill at which another keyspace is refused; infinite if there is none. */
+    double firstRefusalOfOthers(ShardGeneration own);
 
     ShardHeap share(int shard);
   }
@@ -131,7 +112,7 @@ public final class IndexMemory {
 
     /** {@code others} is the node's memory that remains in use without it. */
     void fail(long others) {
-      retryBelow = (long) (RETRY_AT * others);
+      retryBelow = (long) (FillPolicy.RETRY_AT * others);
       accounts.stream()
           .max(Comparator.comparingLong(account -> account.keys))
           .ifPresent(Account::retryAfterDeletes);
@@ -190,12 +171,13 @@ public final class IndexMemory {
     }
     candidates.sort(LARGEST_FIRST);
     boolean isUrgent =
-        memory.used() > allowed + MAX_OVERSHOOT * memory.limit()
-            && ofIndexes > NEGLIGIBLE * memory.limit();
+        memory.used() > allowed + FillPolicy.MAX_OVERSHOOT * memory.limit()
+            && ofIndexes > FillPolicy.NEGLIGIBLE * memory.limit();
     List<Group> failing = new ArrayList<>();
     for (Group group : candidates) {
       long own = group.documentBytes();
-      boolean helps = own > 0 && remaining > allowed && ofIndexes > NEGLIGIBLE * memory.limit();
+      boolean helps =
+          own > 0 && remaining > allowed && ofIndexes > FillPolicy.NEGLIGIBLE * memory.limit();
       if (helps || (isUrgent && group.equals(grown))) {
         failing.add(group);
         remaining -= own;
@@ -214,7 +196,7 @@ public final class IndexMemory {
     long ofIndexes = groups.values().stream().mapToLong(Group::documentBytes).sum();
     long freed = 0;
     for (Group group : groups.values().stream().sorted(LARGEST_FIRST).toList()) {
-      if (freed < bytes && ofIndexes - freed > NEGLIGIBLE * memory.limit()) {
+      if (freed < bytes && ofIndexes - freed > FillPolicy.NEGLIGIBLE * memory.limit()) {
         freed += group.documentBytes();
         group.accounts.forEach(Account::shed);
       }
@@ -235,21 +217,6 @@ public final class IndexMemory {
    */
   record Turnover(long created, long removed, long replayed) {
     static final Turnover NONE = new Turnover(0, 0, 0);
-  }
-
-  /** Why an index grows. */
-  private enum Growth {
-    /** It has not been seen to fit. */
-    TRIAL,
-    /** A trial that replaces an index with fewer fields. */
-    ALTERATION,
-    /** It regains a size for which the other keyspaces have already made room. */
-    REBUILD,
-    WRITES;
-
-    boolean isTrial() {
-      return this == TRIAL || this == ALTERATION;
-    }
   }
 
   /**
@@ -353,7 +320,7 @@ public final class IndexMemory {
     private void countExcess(long byBytes) {
       if (!isNearlyFull()) {
         excess.clear();
-      } else if (memory.used() <= fillThatSparesOthers() * memory.limit()) {
+      } else if (memory.used() <= FillPolicy.sparesUpTo(growth, neighbour()) * memory.limit()) {
         excess.remove(group.id.generation);
       } else {
         excess.merge(
@@ -361,10 +328,8 @@ public final class IndexMemory {
       }
     }
 
-    /** A cache beside an altered index has made room for it before. */
-    private double fillThatSparesOthers() {
-      return memory.fillThatHarmsOthers(group.id.generation, growth != Growth.ALTERATION)
-          - NEGLIGIBLE;
+    private Neighbour neighbour() {
+      return memory.neighbour(group.id.generation);
     }
 
     /** The index has all documents that the replica had when it started, and has not failed. */
@@ -393,21 +358,17 @@ public final class IndexMemory {
       }
     }
 
-    /**
-     * Reserves what the index lacks of that size. A size that can't fit is ignored: either the
-     * estimate is wrong, or the index will fail. So it stops no writes.
-     */
+    /** Reserves what the index lacks of that size, or nothing if that does not fit. */
     void reserve(long finalBytes) {
       synchronized (IndexMemory.this) {
         long before = wanted;
         wanted = Math.max(0, finalBytes - ofDocuments);
         group.wanted += wanted - before;
-        boolean yields =
-            growth.isTrial()
-                || (growth == Growth.WRITES && group.wanted > 0 && fillThatSparesOthers() < 1);
-        double maxFill = yields ? 1 : MAX_FILL_BY_WRITES;
         long needed = memory.used() + reserved - group.reserved + group.wanted;
-        long change = (needed > maxFill * memory.limit() ? 0 : group.wanted) - group.reserved;
+        boolean reserves =
+            group.wanted > 0
+                && needed <= FillPolicy.reservesUpTo(growth, neighbour()) * memory.limit();
+        long change = (reserves ? group.wanted : 0) - group.reserved;
         group.reserved += change;
         reserved += change;
         memory.reserve(change);
@@ -441,27 +402,21 @@ public final class IndexMemory {
     }
 
     private void retryAfterDeletes() {
-      retryAtKeys = latest.created - latest.removed - (long) ((1 - RETRY_AT) * keys);
+      retryAtKeys = latest.created - latest.removed - (long) ((1 - FillPolicy.RETRY_AT) * keys);
     }
 
-    /**
-     * The index has grown. Refusals and eviction bound its growth by writes, but nothing else
-     * bounds a build. It fails before it harms another keyspace, except by a negligible excess: the
-     * other one may have filled the node.
-     */
+    /** The index has grown, and may have to fail. */
     void grew(boolean byBuild) {
       if (!isNearlyFull()) {
         return;
       }
       synchronized (IndexMemory.this) {
-        double maxFill = byBuild || share.isInEngine() ? MAX_FILL : MAX_FILL_BY_WRITES;
-        long beyond = growth == Growth.WRITES ? excess.getOrDefault(group.id.generation, 0L) : 0;
-        if (growth.isTrial() || beyond > NEGLIGIBLE * memory.limit()) {
-          maxFill = Math.min(maxFill, fillThatSparesOthers());
-        }
-        if (growth == Growth.TRIAL) {
-          maxFill = Math.min(maxFill, memory.fillOfEarliestOther(group.id.generation) - NEGLIGIBLE);
-        }
+        ShardGeneration own = group.id.generation;
+        boolean isUnbounded = byBuild || share.isInEngine();
+        double beyond = (double) excess.getOrDefault(own, 0L) / memory.limit();
+        double maxFill =
+            FillPolicy.indexFailsAbove(
+                growth, neighbour(), isUnbounded, beyond, () -> memory.firstRefusalOfOthers(own));
         if (memory.used() > maxFill * memory.limit()) {
           makeRoom(group, byBuild || growth.isTrial(), maxFill * memory.limit());
         }
@@ -471,12 +426,14 @@ public final class IndexMemory {
     /** As after a restart with less memory. One document must not decide this estimate. */
     private boolean exceedsLimit() {
       long built = group.documentBytes();
-      return isBuilding && built + group.wanted > memory.limit() && built > memory.limit() / 20;
+      return isBuilding
+          && built + group.wanted > memory.limit()
+          && built > FillPolicy.SMALL_INDEXES * memory.limit();
     }
 
     /** Whether the node lacks room for a second copy of an index, which would cause evictions. */
     boolean isNearlyFull() {
-      return memory.used() > MAX_FILL_BY_COPIES * memory.limit();
+      return memory.used() > FillPolicy.NEARLY_FULL * memory.limit();
     }
 
     boolean isOversized() {
