@@ -19,6 +19,7 @@ public final class FillPolicy {
   public static final double NEGLIGIBLE = 0.01; // indexes or growth that explain no shortage
   public static final double SMALL_INDEXES = 0.05; // even a cache, always full, yields this much
   private static final double MARGIN = 0.05;
+  public static final double NEARLY_EMPTY = 0.05; // the indexes of these keys won't fill a node
   public static final double RELIEVED = 0.8; // a node withdraws its report of a shortage
   public static final double NEARLY_FULL = 0.85; // it reports, and keeps no index twice
   public static final double CACHE_WAITS_AT = 0.95; // the rest is for keyspaces that can't evict
@@ -96,6 +97,11 @@ public final class FillPolicy {
       max = Math.min(max, sparesUpTo(growth, neighbour));
     }
     return growth == Growth.TRIAL ? Math.min(max, firstRefusal.getAsDouble() - NEGLIGIBLE) : max;
+  }
+
+  /** A rebuild reserves a margin, or a low estimate would let a full node accept writes. */
+  public static long reservation(Growth growth, long estimate) {
+    return growth == Growth.REBUILD ? (long) ((1 + MARGIN) * estimate) : estimate;
   }
 
   /** Above this fill, an estimate is wrong or its index will fail, so it must stop no writes. */

@@ -361,7 +361,7 @@ final class CoreDriver {
   }
 
   /** The size of what a snapshot rewrites. With an engine, that does not grow with the data. */
-  private long tableBytes() {
+  long tableBytes() {
     if (environment.stores().isPresent()) {
       return 0;
     }

@@ -52,6 +52,7 @@ final class WriteAdmission {
   private long movedAt; // when a rejection first saw that index
   private long largeMovedAt; // when large entries were last in transit, or absent
   private boolean readmitting;
+  private boolean isRecovering; // until the first write: the node may be fuller than it has counted
   private boolean evicted; // whether the policy did so at the last heartbeat
 
   WriteAdmission(
@@ -65,6 +66,7 @@ final class WriteAdmission {
     this.context = context;
     this.environment = environment;
     this.shard = shard;
+    this.isRecovering = shard < Keyspaces.SYSTEM_SHARD;
     this.store = actors.store();
     this.table = actors.publishedTable();
     this.driver = driver;
@@ -83,8 +85,16 @@ final class WriteAdmission {
 
   /** A coordinator's messages never wait, since its locks may keep keys from being evicted. */
   void write(Replicator.Write write) {
-    long awaited = driver.core().isLeader() && isCapacityLimited() ? lastPossiblyCommitted() : 0;
-    if (delayed.isEmpty() && !eviction.policy().evicts() && table.appliedIndex() >= awaited) {
+    RaftCore core = driver.core();
+    isRecovering =
+        isRecovering
+            && environment.memory().mayFillByRecovery(driver.tableBytes() + core.log().bytes());
+    long awaited =
+        core.isLeader() && (isRecovering || isCapacityLimited()) ? lastPossiblyCommitted() : 0;
+    if (delayed.isEmpty()
+        && !isRecovering
+        && !eviction.policy().evicts()
+        && table.appliedIndex() >= awaited) {
       admit(markIfNearlyFull(markIfFull(write)));
       return;
     }
@@ -135,9 +145,13 @@ final class WriteAdmission {
       eviction.awaitLongRun(now);
     }
     Admission admission = eviction.admission(now - delayed.element().since, now);
+    if (isRecovering && admission == Admission.CHECK_ROOM && isUncounted(delayed.element())) {
+      admission = Admission.WAIT;
+    }
     while (!delayed.isEmpty() && !mustWait(delayed.element(), admission)) {
       Replicator.Write write = delayed.remove().write;
       delayedBytes -= write.burst().bytes().length();
+      isRecovering &= !batcher.takesWrites();
       admit(marked(write, admission));
     }
     if (!delayed.isEmpty() && !readmitting) {
@@ -149,6 +163,13 @@ final class WriteAdmission {
         var _ = context.scheduleOnce(READMIT_AFTER, self, new Replicator.Readmit());
       }
     }
+  }
+
+  /** The store makes an index unsized before its replay ends, so the indexes are asked last. */
+  private boolean isUncounted(Delayed write) {
+    return table.appliedIndex() < write.awaited
+        || table.isReplayingFrom(write.awaited)
+        || environment.memory().hasUnsizedIndexes();
   }
 
   private boolean mustWait(Delayed write, Admission admission) {

@@ -489,15 +489,15 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   private void applied(long before) {
     paused = nextEntry < entries.size();
-    publishedTable.replays(paused ? state.appliedIndex() + 1 : PublishedTable.NO_REPLAY);
     if (paused) {
       held.addFirst(new Apply(entries.subList(nextEntry, entries.size())));
       askForFlush();
     }
     entries = List.of();
     if (state.appliedIndex() > before) {
-      changed();
+      changed(); // opens the replayed indexes, before the leader admits writes
     }
+    publishedTable.replays(paused ? state.appliedIndex() + 1 : PublishedTable.NO_REPLAY);
   }
 
   private void install(ShardSnapshot snapshot) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.memdi.api.FillPolicy.Growth;
 import dev.memdi.api.FillPolicy.Neighbour;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -79,6 +80,12 @@ class FillPolicyTest {
   void shardWithLargeIndexesIsFullBeforeItsNeighbourSuffers(
       boolean inEngine, boolean isStandby, boolean isLarge, Neighbour neighbour, double full) {
     assertPercent(FillPolicy.shardIsFullAt(inEngine, isStandby, isLarge, neighbour), full);
+  }
+
+  @Test
+  void onlyARebuildReservesMoreThanItsEstimate() {
+    assertThat(FillPolicy.reservation(Growth.REBUILD, 1000)).isEqualTo(1050);
+    assertThat(FillPolicy.reservation(Growth.WRITES, 1000)).isEqualTo(1000);
   }
 
   private static void assertPercent(double fill, double percent) {

@@ -46,6 +46,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replicator alone, in memory. */
 class ReplicatorTest {
@@ -269,6 +271,41 @@ class ReplicatorTest {
         .flatExtracting(CommittedEntry::bursts)
         .containsExactly(BurstEncoder.without(WriteBounds.Room.FULL, burst))
         .doesNotContain(burst);
+  }
+
+  @Test
+  void firstWriteIsJudgedOnlyAfterTheReplayAndTheEstimatesOfIndexes() {
+    LoneReplicator replicator = replicator(ALONE);
+    replicator.memory.share(0).heldBy(true, _ -> false);
+    replicator.memory.share(0).changed(replicator.memory.limit() / 4);
+    replicator.lead();
+    Replicator.Write write = replicator.write(1, 100);
+    assertThat(only(Store.Apply.class, replicator.tell(write))).isEmpty();
+
+    replicator.memory.unsizedIndexesChanged(1);
+    StateMachines.publishApplied(replicator.table, 1);
+    assertThat(only(Store.Apply.class, replicator.tell(new Replicator.Readmit()))).isEmpty();
+
+    replicator.memory.share(0).changed(replicator.memory.limit() / 4 * 3 + 3);
+    replicator.memory.unsizedIndexesChanged(-1);
+    assertThat(only(Store.Apply.class, replicator.tell(new Replicator.Readmit())))
+        .flatExtracting(Store.Apply::entries)
+        .flatExtracting(CommittedEntry::bursts)
+        .containsExactly(BurstEncoder.without(WriteBounds.Room.FULL, write.burst()));
+  }
+
+  @ParameterizedTest(name = "nearly empty: {0}")
+  @ValueSource(booleans = {false, true})
+  void unsizedIndexDelaysNoWriteOfANearlyEmptyOrServingReplica(boolean isNearlyEmpty) {
+    LoneReplicator replicator = replicator(ALONE);
+    replicator.lead();
+    if (!isNearlyEmpty) {
+      replicator.memory.share(0).changed(replicator.memory.limit() / 4);
+      StateMachines.publishApplied(replicator.table, 1);
+      assertThat(only(Store.Apply.class, replicator.tell(replicator.write(1, 100)))).hasSize(1);
+    }
+    replicator.memory.unsizedIndexesChanged(1);
+    assertThat(only(Store.Apply.class, replicator.tell(replicator.write(2, 100)))).hasSize(1);
   }
 
   @Test

@@ -584,6 +584,62 @@ class IndexFeedTest {
     assertThat(memory.room(1)).isEqualTo(WriteBounds.Room.FREE);
   }
 
+  @ParameterizedTest(name = "catches up before the replay: {0}")
+  @ValueSource(booleans = {false, true})
+  void rebuildIsUnsizedUntilItHasReservedItsMemory(boolean catchesUpFirst) {
+    DataMemory.Share other = otherKeyspace(false, 0);
+    startedAt = 1_000;
+    store = store(Optional.empty());
+    if (catchesUpFirst) {
+      create("i", "d:");
+      settle();
+      assertThat(memory.hasUnsizedIndexes()).isFalse();
+    }
+    fill(10_000);
+    create("i", "d:");
+    other.changed(LIMIT / 2); // the index takes more than the rest
+    store.pass(IndexFeed.INTERVAL.toMillis());
+    for (int slice = 0; slice < 20; slice++) {
+      assertThat(memory.hasUnsizedIndexes() || memory.room(1) == WriteBounds.Room.FULL)
+          .as("writes wait or are refused after %d slices", slice)
+          .isTrue();
+      store.index(1);
+    }
+    assertThat(memory.hasUnsizedIndexes()).isFalse();
+  }
+
+  @Test
+  void rebuildCountsItsDocumentsBeforeItIndexesMoreThanASample() {
+    startedAt = 1_000;
+    store = store(Optional.empty());
+    fill(20_000);
+    create("i", "d:");
+    store.pass(IndexFeed.INTERVAL.toMillis());
+    while (memory.hasUnsizedIndexes()) {
+      store.index(1);
+    }
+    assertThat(status.get().getFirst().documents()).isBetween(1L, 20L);
+  }
+
+  @ParameterizedTest(name = "dropped: {0}")
+  @ValueSource(booleans = {false, true})
+  void slowOrDroppedRebuildDelaysNoWrites(boolean isDropped) {
+    startedAt = 1_000;
+    store = store(Optional.empty());
+    fill(10_000);
+    create("i", "d:");
+    store.pass(IndexFeed.INTERVAL.toMillis());
+    store.index(1);
+    assertThat(memory.hasUnsizedIndexes()).isTrue();
+    if (isDropped) {
+      write(new Operation.Delete(definitionKey("i"), Condition.ALWAYS));
+    } else {
+      store.pass(1_001);
+      store.index(1);
+    }
+    assertThat(memory.hasUnsizedIndexes()).isFalse();
+  }
+
   @ParameterizedTest(name = "a cache: {0}")
   @ValueSource(booleans = {false, true})
   void newIndexFailsBeforeAnotherKeyspaceEvictsOrIsRefused(boolean isCache) {

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
@@ -136,6 +137,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   private final long limit;
   private final AtomicLong used = new AtomicLong();
   private final AtomicLong reserved = new AtomicLong();
+  private final AtomicInteger unsizedIndexes = new AtomicInteger();
   private final AtomicLong indexes = new AtomicLong();
   private final AtomicLong indexesOfEngines = new AtomicLong();
   private final Map<Integer, Share> shares = new ConcurrentHashMap<>();
@@ -296,6 +298,21 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   @Override
   public void reserve(long byBytes) {
     reserved.addAndGet(byBytes);
+  }
+
+  @Override
+  public void unsizedIndexesChanged(int by) {
+    unsizedIndexes.addAndGet(by);
+  }
+
+  /** Whether an index is being rebuilt that has not yet reserved what it will need. */
+  public boolean hasUnsizedIndexes() {
+    return unsizedIndexes.get() > 0;
+  }
+
+  /** Whether a replay of that many bytes and the rebuild of indexes could fill this node. */
+  public boolean mayFillByRecovery(long bytes) {
+    return used.get() + bytes > FillPolicy.NEARLY_EMPTY * limit;
   }
 
   private boolean isNearlyFull(long bytes) {

@@ -157,6 +157,11 @@ final class DerivedIndex {
     return index.keys().size();
   }
 
+  /** Whether {@link #bytesWith} has a sample of the documents, and their number. */
+  boolean hasEstimate() {
+    return keys() > 0 && (reconciliation == null || reconciliation.hasCounted());
+  }
+
   /** Estimates its size when it has caught up with at least that many documents. */
   long bytesWith(long documents) {
     long all = Math.max(documents, reconciliation == null ? 0 : reconciliation.documents());

@@ -37,6 +37,9 @@ public final class IndexMemory {
     /** Counts memory that builds will soon need, so that no write takes it. Nothing is evicted. */
     void reserve(long byBytes);
 
+    /** Counts the rebuilds that don't know yet how much to reserve. */
+    void unsizedIndexesChanged(int by);
+
     Neighbour neighbour(ShardGeneration own);
 
     /** The lowest fill at which another keyspace is refused; infinite if there is none. */
@@ -145,6 +148,7 @@ public final class IndexMemory {
     Account account = new Account(group, memory.share(host.shard()), wake);
     account.share.belongsTo(host.generation());
     account.origin = origin;
+    account.setUnsized(origin == Origin.EXISTING);
     group.accounts.add(account);
     group.countDefinition();
     return account;
@@ -237,6 +241,7 @@ public final class IndexMemory {
     private Origin origin = Origin.EXISTING; // also after its first build
     private boolean hasCaughtUp; // perhaps with a view from the middle of a replay
     private boolean hasFitted;
+    private boolean isUnsized;
     private Growth growth = Growth.REBUILD;
     private long wanted;
     private long retryAtKeys = Long.MIN_VALUE; // deletes in an engine free no heap
@@ -272,6 +277,7 @@ public final class IndexMemory {
 
     void expect(Turnover ofStore) {
       synchronized (IndexMemory.this) {
+        setUnsized(isUnsized || ofStore.replayed != latest.replayed);
         latest = ofStore;
         if (latest.created - latest.removed < retryAtKeys) {
           retryAtKeys = Long.MIN_VALUE;
@@ -305,6 +311,7 @@ public final class IndexMemory {
         hasFitted = false;
         measured(0, 0, false, null);
         reserve(0);
+        setUnsized(false);
       }
     }
 
@@ -368,10 +375,25 @@ public final class IndexMemory {
         boolean reserves =
             group.wanted > 0
                 && needed <= FillPolicy.reservesUpTo(growth, neighbour()) * memory.limit();
-        long change = (reserves ? group.wanted : 0) - group.reserved;
+        long change =
+            (reserves ? FillPolicy.reservation(growth, group.wanted) : 0) - group.reserved;
         group.reserved += change;
         reserved += change;
         memory.reserve(change);
+      }
+    }
+
+    /** The reservation covers a view with that turnover. Null if writes must wait no longer. */
+    void sized(@Nullable Turnover covered) {
+      synchronized (IndexMemory.this) {
+        setUnsized(isUnsized && covered != null && covered.replayed != latest.replayed);
+      }
+    }
+
+    private void setUnsized(boolean now) {
+      if (isUnsized != now) {
+        isUnsized = now;
+        memory.unsizedIndexesChanged(now ? 1 : -1);
       }
     }
 

@@ -32,6 +32,9 @@ final class Indexer {
   /** A build reserves memory after its first slice, and a restart may begin a thousand builds. */
   private static final int FIRST_SLICE_KEYS = 16;
 
+  /** After a restart, writes wait at most this long for a build to count its documents. */
+  private static final long MAX_SIZING_NANOS = Duration.ofSeconds(1).toNanos();
+
   /** When the index has been behind for this long, {@code FT.INFO} reports that without waiting. */
   private static final long INFO_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -108,6 +111,9 @@ final class Indexer {
     setUnready(status.state() != IndexStatus.State.READY);
     if (wasCurrent && status.progress() < 1) {
       fellBehind.run();
+    }
+    if (status.state() == IndexStatus.State.FAILED) {
+      account.sized(null);
     }
     if (derived == null) {
       refuseAll();
@@ -222,6 +228,11 @@ final class Indexer {
         open.isReconciling(),
         update == null || progress < 1 ? null : update.view().turnover());
     account.reserve(progress < 1 ? open.bytesWith(account.expectedKeys()) : 0);
+    if (clock.nanos() - behindSince > MAX_SIZING_NANOS) {
+      account.sized(null);
+    } else if (update != null && (progress == 1 || open.hasEstimate())) {
+      account.sized(update.view().turnover());
+    }
     IndexStatus.State state =
         open.isReconciling() ? IndexStatus.State.BUILDING : IndexStatus.State.READY;
     status =

@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
 final class Reconciliation {
   private static final int COUNTED_PER_STEP = 512;
 
+  /**
+   * A build indexes no more documents until it has counted all, since writes wait for the count.
+   */
+  private static final int SAMPLE = 16;
+
   private final ShardIndex index;
   private final int pageKeys;
   private final long total;
@@ -39,6 +44,9 @@ final class Reconciliation {
   @Nullable Key next(DocumentView view) {
     if (!hasCounted) {
       countAhead(view);
+      if (index.keys().size() >= SAMPLE) {
+        return null;
+      }
     }
     if (!inTable) {
       NavigableSet<Key> keys = index.keys();
@@ -79,6 +87,10 @@ final class Reconciliation {
   /** The documents that a first build has counted. The count runs far ahead of the build. */
   long documents() {
     return documents;
+  }
+
+  boolean hasCounted() {
+    return hasCounted;
   }
 
   boolean isDone() {
