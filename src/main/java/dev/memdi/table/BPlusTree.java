@@ -1,5 +1,7 @@
 package dev.memdi.table;
 
+import dev.memdi.api.codec.HeapSize;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 public final class BPlusTree implements RankedCells {
   /** The maximum that an entry adds to a snapshot besides its key and value. */
   static final int OVERHEAD = 32;
+
+  /** A lighter entry has no {@link #padding}: it is below half of G1's smallest region. */
+  private static final int MIN_PADDED = 500 << 10;
 
   /** No tree owns it. Each batch of a coordinator creates several trees that stay empty. */
   private static final TreeNode EMPTY_LEAF = new LeafNode(new Object());
@@ -22,9 +27,15 @@ public final class BPlusTree implements RankedCells {
   /** The tree at the time when the view was created. Immutable and thread-safe. */
   public static final class View implements RankedCells {
     private final TreeNode root;
+    private final long padding;
 
-    private View(TreeNode root) {
+    private View(TreeNode root, long padding) {
       this.root = root;
+      this.padding = padding;
+    }
+
+    long padding() {
+      return padding;
     }
 
     @Override
@@ -87,17 +98,20 @@ public final class BPlusTree implements RankedCells {
   }
 
   private final boolean packed;
+  private final LongUnaryOperator heapOfArray;
   private Object owner = new Object();
   private TreeNode root;
+  private long padding;
 
   private @Nullable PrefixCache recent; // only in a packed tree
   private byte @Nullable [] lastCell; // the cell with the highest key; null if it is not known
 
   public BPlusTree() {
-    this(false);
+    this(false, LongUnaryOperator.identity());
   }
 
-  private BPlusTree(boolean packed) {
+  private BPlusTree(boolean packed, LongUnaryOperator heapOfArray) {
+    this.heapOfArray = heapOfArray;
     this.packed = packed;
     this.root = emptyLeaf();
   }
@@ -107,7 +121,11 @@ public final class BPlusTree implements RankedCells {
    * returns has the revision 0 and no deadline.
    */
   static BPlusTree packed() {
-    return new BPlusTree(true);
+    return packed(HeapSize::ofArray);
+  }
+
+  static BPlusTree packed(LongUnaryOperator heapOfArray) {
+    return new BPlusTree(true, heapOfArray);
   }
 
   private TreeNode emptyLeaf() {
@@ -163,6 +181,37 @@ public final class BPlusTree implements RankedCells {
     return root.weight();
   }
 
+  /**
+   * What the large entries of a packed tree lack of two thirds of their real heap. The heap has
+   * space for the last third, so counting it would refuse data that fits. It differs between JVMs.
+   */
+  long padding() {
+    return padding;
+  }
+
+  private long paddingOf(@Nullable StoredValue stored) {
+    long weight = stored == null || !packed ? 0 : weight(stored.cell());
+    return weight < MIN_PADDED
+        ? 0
+        : Math.max(0, Math.ceilDiv(2 * heapOfArray.applyAsLong(weight), 3) - weight);
+  }
+
+  /** Skips light entries by their weight, so that the removal of millions stays fast. */
+  private void subtractPadding(long first, long end) {
+    for (long rank = first; rank < end && padding > 0; ) {
+      long behindLight = root.countWithin(root.weightOf(rank) + MIN_PADDED - 1);
+      if (behindLight == rank) {
+        root.scan(
+            rank,
+            stored -> {
+              padding -= paddingOf(stored);
+              return false;
+            });
+      }
+      rank = Math.max(behindLight, rank + 1);
+    }
+  }
+
   /** The bytes of the keys and values of {@code count} entries with that weight. */
   public static long bytes(long weight, long count) {
     return weight - OVERHEAD * count;
@@ -194,6 +243,7 @@ public final class BPlusTree implements RankedCells {
     } else {
       before = rootWithSpaceFor(stored).put(key, stored.cell());
     }
+    padding += paddingOf(stored) - paddingOf(before);
     if (order <= 0) {
       lastCell = stored.cell();
     }
@@ -208,6 +258,7 @@ public final class BPlusTree implements RankedCells {
     recent = null;
     rootWithSpaceFor(stored).putLast(stored.cell(), lastCell);
     lastCell = packed ? stored.cell() : null;
+    padding += paddingOf(stored);
   }
 
   /** Null if the last leaf is empty. A higher key may then belong into an earlier leaf. */
@@ -242,6 +293,7 @@ public final class BPlusTree implements RankedCells {
     }
     root = root.ownedBy(owner);
     StoredValue before = root.remove(key);
+    padding -= paddingOf(before);
     if (lastCell != null && Cell.compare(lastCell, key) == 0) {
       lastCell = null;
     }
@@ -259,9 +311,12 @@ public final class BPlusTree implements RankedCells {
    * little more than removing two, because nodes between them are dropped as a whole.
    */
   public void removeRange(byte[] from, byte[] to) {
-    if (root.rank(from) >= root.rank(to)) {
+    long first = root.rank(from);
+    long end = root.rank(to);
+    if (first >= end) {
       return; // before anything is copied needlessly
     }
+    subtractPadding(first, end);
     root = root.ownedBy(owner);
     root.removeRange(from, to);
     recent = null;
@@ -321,13 +376,14 @@ public final class BPlusTree implements RankedCells {
 
   public View view() {
     owner = new Object(); // all existing nodes are shared from here on
-    return new View(root);
+    return new View(root, padding);
   }
 
   /** Replaces the contents by those of a view. */
   public void restore(View view) {
     owner = new Object();
     root = view.root;
+    padding = view.padding;
     recent = null;
     lastCell = null;
   }
@@ -335,6 +391,7 @@ public final class BPlusTree implements RankedCells {
   public void clear() {
     owner = new Object();
     root = emptyLeaf();
+    padding = 0;
     recent = null;
     lastCell = null;
   }

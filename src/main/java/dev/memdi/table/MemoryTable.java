@@ -1,7 +1,9 @@
 package dev.memdi.table;
 
+import dev.memdi.api.codec.HeapSize;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A table that is wholly in the heap. */
@@ -48,7 +50,8 @@ public final class MemoryTable extends Table {
     @Override
     public long footprint() {
       return summary().footprint
-          + Elements.footprint(elements.weightOf(elements.count()), elements.count());
+          + Elements.footprint(elements.weightOf(elements.count()), elements.count())
+          + elements.padding();
     }
 
     @Override
@@ -63,17 +66,23 @@ public final class MemoryTable extends Table {
   }
 
   private final BPlusTree tree = new BPlusTree();
-  private final BPlusTree elementTree = BPlusTree.packed();
+  private final BPlusTree elementTree;
   private final Elements elements = new ElementsInTree();
   private final BPlusTree deadlineTree;
   private long footprint;
 
   public MemoryTable() {
-    this(new BPlusTree());
+    this(HeapSize::ofArray);
   }
 
-  private MemoryTable(BPlusTree deadlineTree) {
+  /** {@code heapOfArray} gives the heap that a large element of that length takes. */
+  public MemoryTable(LongUnaryOperator heapOfArray) {
+    this(new BPlusTree(), heapOfArray);
+  }
+
+  private MemoryTable(BPlusTree deadlineTree, LongUnaryOperator heapOfArray) {
     super(new Deadlines(deadlineTree));
+    this.elementTree = BPlusTree.packed(heapOfArray);
     this.deadlineTree = deadlineTree;
   }
 
@@ -121,7 +130,9 @@ public final class MemoryTable extends Table {
 
   @Override
   public long footprint() {
-    return footprint + Elements.footprint(elementTree.weight(), elementTree.count());
+    return footprint
+        + Elements.footprint(elementTree.weight(), elementTree.count())
+        + elementTree.padding();
   }
 
   @Override

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,8 +48,11 @@ final class MergedElements extends Elements implements OrderedCells {
     }
   }
 
-  /** The elements of new collections, and the names of the changed elements of the others. */
-  private final Table changed = new MemoryTable();
+  /**
+   * The elements of new collections, and the names of the changed elements of the others. Their
+   * size limits a batch, so it must not depend on the JVM's collector.
+   */
+  private final Table changed = new MemoryTable(LongUnaryOperator.identity());
 
   private final Elements created = changed.elements();
   private final List<Origin> ofShards = new ArrayList<>();
