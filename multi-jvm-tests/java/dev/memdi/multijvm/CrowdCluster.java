@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 final class CrowdCluster {
   /** The children of a node's memory account that hold nothing when no client is connected. */
   private static final List<String> TRANSIENT_CHILDREN =
-      List.of("requests", "replies", "connections", "searches", "tracking");
+      List.of(
+          "requests", "replies", "replication", "snapshots", "searches", "tracking", "anonymous");
 
   static final int LOOPS = EventLoopChoice.of("CrowdsIT");
 
@@ -159,10 +160,10 @@ final class CrowdCluster {
         node -> {
           String metrics = CrowdSocket.probe(node, "/metrics");
           for (String child : TRANSIENT_CHILDREN) {
-            String series = "memdi_memory_used_bytes\\{.*child=\"" + child + "\".*";
+            String series = "memdi_account_used_bytes\\{.*child=\"" + child + "\".*";
+            assertThat(metrics).containsPattern(series);
             assertThat(sum(metrics, series)).as("bytes of %s", child).isZero();
           }
-          assertThat(sum(metrics, "memdi_client_memory_used_bytes")).isZero();
         });
   }
 
@@ -204,11 +205,11 @@ final class CrowdCluster {
   }
 
   static long limitBytes(Node node) throws IOException {
-    return metric(node, "memdi_memory_limit_bytes(\\{.*child=\"data\".*)?");
+    return metric(node, "memdi_memory_limit_bytes");
   }
 
   static long dataBytes(Node node) throws IOException {
-    return metric(node, "memdi_memory_used_bytes(\\{.*child=\"data\".*)?");
+    return metric(node, "memdi_memory_used_bytes");
   }
 
   /** Returns the sum of the series whose names and labels match the pattern. */

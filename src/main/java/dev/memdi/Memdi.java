@@ -142,6 +142,7 @@ public final class Memdi implements Extension {
     NodeStatistics.of(system).countKeysBy(board);
     NodeMeters.register(NodeStatistics.of(system), meters);
     ClientMemory clientMemory = ClientMemory.of(system, settings);
+    clientMemory.account().countData(memory::used);
     NodeMeters.register(clientMemory, meters);
     IndexMeters.register(board, meters);
     HeapWatch.start(system, clientMemory.guard(), new SystemClock());

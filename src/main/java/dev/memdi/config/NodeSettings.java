@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
  * @param name unique in the cluster, and the same when the node restarts
  * @param zone the node's failure domain, such as a rack; empty if that is not known
  * @param holdsData false if the node serves requests, but never has a replica
- * @param clientMemory the bytes for the replies, messages and open transactions of all clients
+ * @param clientMemory caps the replies of all clients, and their state; the largest long for {@code
+ *     auto}
  * @param warmUp the length of the training run before a server starts
  * @param enabled whether an application's extension starts the node
  * @param drainOnStop how long that node may move its replicas away when the application stops
@@ -245,9 +246,11 @@ public record NodeSettings(
             reader.integer("memdi.node.grpc.port", SettingRange.PORT),
             reader.integer("memdi.node.grpc.max-clients", SettingRange.COUNT),
             reader.integer("memdi.node.grpc.max-calls", SettingRange.COUNT)),
-        reader
-            .bytesOrShare("memdi.node.client-memory", "the heap")
-            .of(Runtime.getRuntime().maxMemory()),
+        reader.isAuto("memdi.node.client-memory")
+            ? Long.MAX_VALUE
+            : reader
+                .bytesOrShare("memdi.node.client-memory", "the heap")
+                .of(Runtime.getRuntime().maxMemory()),
         reader
             .durationOrAuto(
                 "memdi.node.warm-up",

@@ -1,8 +1,9 @@
 package dev.memdi.metrics;
 
+import dev.memdi.memory.ChildAccount;
+import dev.memdi.memory.HeapGuard;
+import dev.memdi.memory.Use;
 import dev.memdi.routing.ClientMemory;
-import dev.memdi.routing.memory.HeapGuard;
-import dev.memdi.routing.memory.StateBudget;
 import dev.memdi.statistics.NodeStatistics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -45,11 +46,12 @@ public final class NodeMeters {
   }
 
   public static void register(ClientMemory memory, PrometheusMeterRegistry meters) {
+    memory.account().children().forEach(child -> register(child, meters));
     Gauge.builder("memdi.client.memory.used.bytes", memory, ClientMemory::used)
-        .description("Unsent replies and messages, and open transactions, of all clients")
+        .description("Unsent replies and messages of all clients")
         .register(meters);
     Gauge.builder("memdi.client.memory.limit.bytes", memory, ClientMemory::limit)
-        .description("The setting memdi.node.client-memory")
+        .description("What they may take at the moment")
         .register(meters);
     Gauge.builder("memdi.client.memory.waiting.reads", memory, ClientMemory::waitingReads)
         .description("Reads that wait for memory for their answers")
@@ -57,7 +59,10 @@ public final class NodeMeters {
     FunctionCounter.builder("memdi.client.memory.disconnects", memory, ClientMemory::closedClients)
         .description("Slow clients that were disconnected to free memory")
         .register(meters);
-    Gauge.builder("memdi.client.memory.state.bytes", memory.state(), StateBudget::held)
+    Gauge.builder(
+            "memdi.client.memory.state.bytes",
+            memory.account().child(Use.STATE),
+            ChildAccount::used)
         .description("What connections retain: names, subscriptions, watched keys and prefixes")
         .register(meters);
     FunctionCounter.builder("memdi.heap.guard.refusals", memory.guard(), HeapGuard::refusals)
@@ -65,6 +70,26 @@ public final class NodeMeters {
         .register(meters);
     FunctionCounter.builder("memdi.heap.guard.disconnects", memory.guard(), HeapGuard::disconnects)
         .description("Connections that were closed because the heap was nearly full")
+        .register(meters);
+  }
+
+  private static void register(ChildAccount child, PrometheusMeterRegistry meters) {
+    String name = child.use().label();
+    Gauge.builder("memdi.account.used.bytes", child, ChildAccount::used)
+        .description("The heap that a child of the node's memory account holds")
+        .tag("child", name)
+        .register(meters);
+    Gauge.builder("memdi.account.limit.bytes", child, ChildAccount::limit)
+        .description("What it may hold at the moment")
+        .tag("child", name)
+        .register(meters);
+    FunctionCounter.builder("memdi.account.waits", child, ChildAccount::waits)
+        .description("How often work has waited for its memory")
+        .tag("child", name)
+        .register(meters);
+    FunctionCounter.builder("memdi.account.refusals", child, ChildAccount::refusals)
+        .description("How often work was refused, dropped or disconnected for lack of its memory")
+        .tag("child", name)
         .register(meters);
   }
 

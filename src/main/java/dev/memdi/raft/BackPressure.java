@@ -60,6 +60,8 @@ final class BackPressure {
 
   final Backlog entries = new Backlog(this::maxEntries);
   final Backlog reads = new Backlog(this::maxReads);
+  final ReplicaMemory memory;
+
   private final ReplicaEnvironment environment;
   private final ReplicaActors actors;
   private final Executor thread;
@@ -74,6 +76,7 @@ final class BackPressure {
   BackPressure(ReplicaEnvironment environment, ReplicaActors actors, Executor thread) {
     this.environment = environment;
     this.actors = actors;
+    this.memory = new ReplicaMemory(environment.caches().account());
     this.thread = thread;
     this.hasEngine = environment.stores().isPresent();
     if (hasEngine) {
@@ -94,8 +97,10 @@ final class BackPressure {
    * Returns what a follower takes of a message. It still takes all up to the first entry of a term,
    * since a new leader serves no reads before that is committed. It rejects nothing that follows an
    * ignored entry, or the leader would send it again at once.
+   *
+   * @param unwritten the bytes that wait for its disk
    */
-  Input.Received admit(Input.Received received, RaftCore core) {
+  Input.Received admit(Input.Received received, RaftCore core, long unwritten) {
     if (!(received.message() instanceof Message.Append append) || append.term() < core.term()) {
       return received;
     }
@@ -105,7 +110,10 @@ final class BackPressure {
     if (reminder != null || isBehind(core)) {
       leaderCommit = append.commit();
     }
-    if (reminder == null && !entries.isFull() && !isDeltaFull()) {
+    if (reminder == null
+        && !entries.isFull()
+        && !isDeltaFull()
+        && (append.entries().isEmpty() || !lacksMemory(unwritten))) {
       return received;
     }
     Log log = core.log();
@@ -130,13 +138,21 @@ final class BackPressure {
    * Once there is free memory again, returns a heartbeat that the core rejects. That makes the
    * leader send the ignored entries at once.
    */
-  Optional<Input.Received> takeReminder() {
-    if (reminder == null || entries.bytes() > maxEntries() / 2 || isDeltaFull()) {
+  Optional<Input.Received> takeReminder(long unwritten) {
+    if (reminder == null
+        || entries.bytes() > maxEntries() / 2
+        || isDeltaFull()
+        || lacksMemory(unwritten)) {
       return Optional.empty();
     }
     Optional<Input.Received> due = Optional.of(reminder);
     reminder = null;
     return due;
+  }
+
+  /** Only what its own store and disk will free is worth the wait: a commit needs its answer. */
+  private boolean lacksMemory(long unwritten) {
+    return entries.bytes() + unwritten > 0 && memory.delays(0);
   }
 
   /** Whether a follower lacks committed entries because it has ignored some. */

@@ -22,6 +22,7 @@ import dev.memdi.raft.environment.CacheBudget;
 import dev.memdi.raft.environment.ReplicaBudget;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.maintenance.EntryRetention;
+import dev.memdi.raft.maintenance.TableReplacement;
 import dev.memdi.raft.request.OfferedEntries;
 import dev.memdi.raft.storage.LogWriter;
 import dev.memdi.raft.storage.WriteAhead;
@@ -62,6 +63,7 @@ final class CoreDriver {
   private final BackPressure pressure;
   private final EntryRetention retention;
   private final Compaction compaction = new Compaction();
+  private final TableReplacement replacement = new TableReplacement();
   private final LogReaders readers;
   private final ActorRef<ShardSnapshot> capturedTo;
   private final Logger logger;
@@ -160,6 +162,8 @@ final class CoreDriver {
   /** Called when the replica has ended: its log and its history take no memory any more. */
   void ended() {
     environment.caches().stopped(shard);
+    pressure.memory.close();
+    snapshots.close();
     environment.revisions().ifPresent(clock -> clock.replicaEnded(core.log().lastIndex()));
   }
 
@@ -167,19 +171,40 @@ final class CoreDriver {
 
   /** Passes a peer's message to the core. A chunk of a snapshot is written before that. */
   void receive(Input.Received received) {
+    if (received.message() instanceof Message.FromLeader message && !mayReceive(message)) {
+      return;
+    }
     if (received.message() instanceof Message.SnapshotChunk chunk) {
       snapshots.receive(
           new SnapshotTransfer.Arrival(chunk, () -> wouldKeep(received), () -> step(received)));
     } else {
       retention.received(received);
-      step(pressure.admit(received, core));
-      pressure.takeReminder().ifPresent(this::step);
+      step(pressure.admit(received, core, unwritten()));
+      pressure.takeReminder(unwritten()).ifPresent(this::step);
     }
+  }
+
+  private boolean mayReceive(Message.FromLeader message) {
+    long arriving = snapshots.arrivingBytes();
+    boolean lacksMemory =
+        arriving > 0
+            && message.term() == core.term()
+            && tableBytes() > arriving / 2
+            && environment.caches().account().lacksMemoryForSnapshots();
+    var action = replacement.on(message, lacksMemory, core.parameters().quorumNanos());
+    if (action == TableReplacement.Action.DELETE_REPLICA) {
+      logger.warn(
+          "{}: the heap can't hold a snapshot beside the outdated table, so this replica starts"
+              + " again empty. A larger heap (-Xmx) avoids that",
+          Keyspaces.nameOf(shard));
+      actors.discard().run();
+    }
+    return action == TableReplacement.Action.RECEIVE;
   }
 
   /** The store or a worker has done some work, so what waited for that may proceed. */
   void resume() {
-    pressure.takeReminder().ifPresent(this::step);
+    pressure.takeReminder(unwritten()).ifPresent(this::step);
     if (retention.spills()) {
       reviewLog(environment.clock().nanos(), false);
     } else if (pressure.isDeltaFull()) {
@@ -338,7 +363,11 @@ final class CoreDriver {
   /** Compacts the log in memory and on disk when it is large, and the history too. */
   private void compact() {
     snapshots.releaseUnless(core);
-    CacheBudget.Share share = budget.share(tableBytes());
+    countMemory();
+    CacheBudget.Share usual = budget.share(tableBytes());
+    CacheBudget.Share share =
+        pressure.memory.cachesTooMuch() ? usual.yielding(environment.raft().windowBytes()) : usual;
+
     if (share.historyBytes() != historyBytes) {
       historyBytes = share.historyBytes();
       actors.store().tell(new Store.LimitHistory(historyBytes));
@@ -358,6 +387,18 @@ final class CoreDriver {
           .due(core.log(), unneeded, Compaction.limits(core.log(), core.role(), share.log()))
           .ifPresent(due -> step(new Input.Compact(due.index(), retention.spills())));
     }
+  }
+
+  void countMemory() {
+    pressure.memory.count(
+        core.log(),
+        core.log().bytesAfter(core.commit()),
+        writes.bytes() + Math.max(pressure.entries.bytes(), unwritten()),
+        actors.publishedTable().historyBytes());
+  }
+
+  private long unwritten() {
+    return log.isPresent() ? log.get().waitingBytes() : 0;
   }
 
   /** The size of what a snapshot rewrites. With an engine, that does not grow with the data. */
@@ -424,6 +465,7 @@ final class CoreDriver {
         ShardSnapshot snapshot = snapshots.assembled();
         install(snapshot);
         installed = Optional.of(snapshot);
+        replacement.installed();
       }
       case Effect.Reconfigured changed -> {
         changed.configuration().members().forEach(member -> addresses.introduce(member.peer()));
@@ -447,6 +489,7 @@ final class CoreDriver {
     if (!committed.isEmpty()) {
       actors.store().tell(new Store.Apply(committed));
       pressure.entries.sent(bytes);
+      pressure.memory.applied(bytes);
     }
   }
 

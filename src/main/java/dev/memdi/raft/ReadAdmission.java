@@ -34,6 +34,7 @@ final class ReadAdmission {
   private final RequestBatcher batcher;
   private final RequestCounter requests;
   private final BackPressure pressure;
+  private boolean exportsFromHeap;
 
   ReadAdmission(
       ActorContext<Replicator.Command> context,
@@ -88,6 +89,10 @@ final class ReadAdmission {
       request.rejectTo().tell(new RejectedBurst(shard, request.number(), new Reason.Busy()));
       return;
     }
+    if (!exportsFromHeap && environment.stores().isEmpty()) {
+      exportsFromHeap = true;
+      pressure.memory.exportBegins(table.footprint());
+    }
     context.spawnAnonymous(
         SnapshotExporter.create(
             environment.sender(),
@@ -101,6 +106,21 @@ final class ReadAdmission {
         environment.stores().isPresent()
             ? DispatcherSelector.fromConfig(Settings.ENGINE_TRANSFERS)
             : Props.empty());
+  }
+
+  /** Ends the exports before the values that they keep alive fill the heap. */
+  void reviewExports() {
+    if (!exportsFromHeap) {
+      return;
+    }
+    if (context.getChildren().isEmpty()) {
+      exportsFromHeap = false;
+      pressure.memory.exportsEnded();
+    } else if (!pressure.memory.countExports(table.footprint())) {
+      var over =
+          new SnapshotExporter.Over("the heap can't hold the values that have changed since");
+      context.getChildren().forEach(export -> export.unsafeUpcast().tell(over));
+    }
   }
 
   /**

@@ -376,6 +376,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       }
     }
     writeAdmission.rejectIfDeposed();
+    readAdmission.reviewExports();
     batcher.resume();
     return this;
   }

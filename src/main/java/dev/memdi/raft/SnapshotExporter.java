@@ -77,7 +77,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
 
   private record Captured(ShardSnapshot snapshot) implements Command {}
 
-  private record Over(String why) implements Command {}
+  record Over(String why) implements Command {}
 
   /** Messages to the edge. */
   public sealed interface Reply extends RemoteMessage permits Opened, Page, Chunk {}

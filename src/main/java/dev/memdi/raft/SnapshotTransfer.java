@@ -2,6 +2,8 @@ package dev.memdi.raft;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
@@ -47,6 +49,7 @@ final class SnapshotTransfer {
   private final Executor replicator;
   private final Set<Reading> reading = new HashSet<>();
   private final Queue<Arrival> waiting = new ArrayDeque<>();
+  private final Reservation paid; // for the table that arrives
   private @Nullable Offered offered;
   private @Nullable SnapshotAssembler arriving; // only the worker calls it
   private @Nullable ShardSnapshot assembled;
@@ -60,6 +63,7 @@ final class SnapshotTransfer {
       int shard, ReplicaEnvironment environment, Executor worker, Executor replicator) {
     this.shard = shard;
     this.environment = environment;
+    this.paid = environment.caches().account().reserve(Use.SNAPSHOTS);
     this.worker = worker;
     this.replicator = replicator;
   }
@@ -106,6 +110,16 @@ final class SnapshotTransfer {
     }
   }
 
+  /** The heap of the table that arrives. */
+  long arrivingBytes() {
+    return paid.bytes();
+  }
+
+  /** The replica has ended. */
+  void close() {
+    paid.close();
+  }
+
   void receive(Arrival arrival) {
     if (waiting.size() < MAX_WAITING) {
       waiting.add(arrival);
@@ -118,6 +132,7 @@ final class SnapshotTransfer {
     ShardSnapshot snapshot = Objects.requireNonNull(assembled);
     assembled = null;
     arriving = null;
+    paid.close();
     return snapshot;
   }
 
@@ -143,7 +158,9 @@ final class SnapshotTransfer {
       assembler.add(arrival.chunk().bytes());
       Optional<ShardSnapshot> whole =
           assembler.isComplete() ? Optional.of(assembler.snapshot()) : Optional.empty();
+      long bytes = assembler.footprint();
       replicator.execute(() -> {
+        paid.set(bytes);
         assembled = whole.orElse(null);
         writing = false;
         arrival.deliver().run();
@@ -155,6 +172,7 @@ final class SnapshotTransfer {
   private void discardArriving() {
     if (arriving != null) {
       worker.execute(arriving::discard);
+      paid.close();
       arriving = null;
       assembled = null;
     }

@@ -104,6 +104,10 @@ final class WriteQueue {
     waitingWrites += burst.count();
   }
 
+  long bytes() {
+    return waitingBytes;
+  }
+
   int count() {
     return waitingWrites;
   }

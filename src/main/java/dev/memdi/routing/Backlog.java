@@ -1,11 +1,13 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.Clock;
-import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -16,10 +18,12 @@ import java.util.function.Consumer;
  * session's window or the leader's queue is full. Requests are admitted in order. They time out
  * only if the shard has made no progress for their whole timeout.
  *
- * <p>Each connection has one batch of commands in flight. But a client may reconnect and resend the
- * batch, so {@link ClientMemory} bounds all backlogs of a node.
+ * <p>Their edges have paid for the operations. But a client may reconnect and resend small ones,
+ * which are free there. So each waiting request counts here with its overhead.
  */
 final class Backlog {
+  static final Refusal FULL = new Refusal.Busy("this node's memory for waiting requests");
+
   /** The backlog admits nothing for this time after a leader has reported a full queue. */
   private static final long PAUSE_NANOS = 50_000_000;
 
@@ -40,10 +44,6 @@ final class Backlog {
     Entry(Submission submission) {
       this.request = submission.request();
       this.submission = submission;
-    }
-
-    long bytes() {
-      return OVERHEAD_BYTES + (long) OperationSize.of(request.operation());
     }
 
     boolean passesPausedWrites() {
@@ -89,14 +89,16 @@ final class Backlog {
   }
 
   private final SessionCore core;
-  private final ClientMemory memory;
+
+  private final Reservation paid;
   private final Clock clock;
   private final Deque<Entry> waiting = new ArrayDeque<>();
   private long pausedUntil;
 
-  Backlog(SessionCore core, ClientMemory memory, Clock clock) {
+  Backlog(SessionCore core, MemoryAccount account, Clock clock) {
     this.core = core;
-    this.memory = memory;
+
+    this.paid = account.reserve(Use.REQUESTS);
     this.clock = clock;
     this.pausedUntil = clock.nanos();
   }
@@ -121,16 +123,18 @@ final class Backlog {
   }
 
   private void enqueue(Entry entry) {
-    if (memory.addToBacklog(entry.bytes())) {
+    if (paid.bytes() < paid.child().limit()) {
+      paid.add(OVERHEAD_BYTES);
       waiting.add(entry);
     } else if (entry.send().isPresent()) {
-      entry.submission.refuse(ClientMemory.FULL);
+      paid.child().refused();
+      entry.submission.refuse(FULL);
     }
   }
 
   private Entry dequeue() {
     Entry first = waiting.removeFirst();
-    memory.removeFromBacklog(first.bytes());
+    paid.add(-OVERHEAD_BYTES);
     return first;
   }
 
@@ -159,7 +163,7 @@ final class Backlog {
         waiting.add(entry);
         continue;
       }
-      memory.removeFromBacklog(entry.bytes());
+      paid.add(-OVERHEAD_BYTES);
     }
   }
 

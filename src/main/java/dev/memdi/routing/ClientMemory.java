@@ -1,12 +1,12 @@
 package dev.memdi.routing;
 
-import dev.memdi.api.Refusal;
 import dev.memdi.config.Settings;
-import dev.memdi.routing.memory.HeapGuard;
-import dev.memdi.routing.memory.InputBudget;
-import dev.memdi.routing.memory.SearchBudget;
-import dev.memdi.routing.memory.StateBudget;
-import dev.memdi.routing.memory.WriteBudget;
+import dev.memdi.memory.ChildAccount;
+import dev.memdi.memory.HeapGuard;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.MemoryRules;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -19,7 +19,6 @@ import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -28,17 +27,14 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
- * A node's budget for the replies, messages and open transactions of all its clients, like Redis'
- * {@code maxmemory-clients}. Above it, large answers wait and the largest slow clients are closed.
- * Thread-safe. Small requests never take its lock. Callbacks run under the lock, so they may only
- * schedule their work. It also holds the node's budgets for requests.
+ * Spends the child of a node's account that pays for the replies and messages of all its clients,
+ * like Redis' {@code maxmemory-clients}. Above its limit, large answers wait and the largest slow
+ * clients are closed. Thread-safe. Small requests never take its lock. Callbacks run under the
+ * lock, so they may only schedule their work.
  */
 public final class ClientMemory implements Extension {
   /** A client that holds less is not counted, and a smaller answer never waits. */
   public static final int SMALL = 16 << 10;
-
-  public static final Refusal FULL =
-      new Refusal.Busy("the memory for all clients (memdi.node.client-memory)");
 
   /** A client is slow if it moves less than {@link #PROGRESS} bytes in this many checks. */
   static final int SLOW_CHECKS = 8;
@@ -52,27 +48,22 @@ public final class ClientMemory implements Extension {
       new ExtensionId<>() {
         @Override
         public ClientMemory createExtension(ActorSystem<?> system) {
-          return new ClientMemory(0, task -> afterHandover(system, task));
+          return new ClientMemory(MemoryAccount.of(system), task -> afterHandover(system, task));
         }
       };
 
   private final Set<Account> holders = new LinkedHashSet<>();
-  private final SequencedSet<Reservation> waiting = new LinkedHashSet<>();
+  private final SequencedSet<AnswerSpace> waiting = new LinkedHashSet<>();
 
   @SuppressWarnings("ArrayAsKeyOfSetOrMap") // by identity
   private final Map<byte[], Integer> references = new HashMap<>();
 
-  private final WriteBudget writes = new WriteBudget(this::memoryForRequests);
-  private final InputBudget input =
-      new InputBudget(Runtime.getRuntime().maxMemory() / 4, SMALL, writes);
-  private final InputBudget anonymousInput =
-      new InputBudget(Runtime.getRuntime().maxMemory() / 64, 1 << 10, writes);
-  private final StateBudget state = new StateBudget(this::limit);
-  private final SearchBudget searches = new SearchBudget(() -> limit() / 4, SMALL);
-  private final AtomicLong aggregations = new AtomicLong();
-  private final HeapGuard guard = new HeapGuard();
+  private final MemoryAccount account;
+  private final ChildAccount child;
+  private final Reservation paid; // for used and reserved
+
   private final Executor later;
-  private volatile long limit;
+
   private volatile LongSupplier freeForData = () -> 0;
   private volatile boolean tight;
   private volatile long commandMemory = Runtime.getRuntime().maxMemory();
@@ -80,19 +71,19 @@ public final class ClientMemory implements Extension {
   private long used;
   private long reserved;
   private long queued; // the part of used that clients can't free by reading
-  private long backlog; // bytes of queued requests, which have a separate limit of the same size
-  private long closedClients;
 
   /** {@code later} runs a task after {@link #HANDOVER}. */
-  public ClientMemory(long limit, Executor later) {
+  public ClientMemory(MemoryAccount account, Executor later) {
     this.later = later;
-    this.limit = limit;
+    this.account = account;
+    this.child = account.child(Use.REPLIES);
+    this.paid = account.reserve(Use.REPLIES);
   }
 
-  /** The budget of the node that runs in this actor system. */
+  /** That of the node that runs in this actor system. */
   public static ClientMemory of(ActorSystem<?> system, Settings settings) {
     ClientMemory memory = ID.apply(system);
-    memory.limit = settings.node().clientMemory();
+    var _ = MemoryAccount.of(system, settings);
     memory.commandMemory = settings.limits().commandMemory();
     return memory;
   }
@@ -116,68 +107,37 @@ public final class ClientMemory implements Extension {
     return Math.max(commandMemory, Runtime.getRuntime().maxMemory() / 4) + freeForData();
   }
 
-  /** The budget for the requests of all clients, on all ports. */
-  public InputBudget input() {
-    return input;
-  }
-
-  /** The budget for the incomplete requests of unauthenticated clients. */
-  public InputBudget anonymousInput() {
-    return anonymousInput;
-  }
-
-  /** Counts a request that is arriving, and returns whether it may grow to that size. */
-  public boolean admits(InputBudget.Part request, long bytes) {
-    request.holds(bytes);
-    return !request.isTooMuch() && !guard.refuses(bytes);
-  }
-
-  WriteBudget writes() {
-    return writes;
-  }
-
-  public SearchBudget searches() {
-    return searches;
-  }
-
-  /** The bytes that all running aggregations hold. */
-  public AtomicLong aggregations() {
-    return aggregations;
-  }
-
-  public StateBudget state() {
-    return state;
+  public MemoryAccount account() {
+    return account;
   }
 
   public HeapGuard guard() {
-    return guard;
+    return account.guard();
   }
 
   public long limit() {
-    return limit;
+    return child.limit();
   }
 
-  public synchronized long used() {
-    return used + reserved;
+  /**
+   * The limit from which reservations and allowances derive. It does not grow with the free memory,
+   * since they also pace the writes that add much data, whose memory does not come back.
+   */
+  private long pace() {
+    MemoryRules rules = account.rules();
+    return rules.clientMemory() == MemoryRules.NO_CAP ? rules.heap() / 10 : rules.clientMemory();
   }
 
-  /** Counts a request that waits in a {@link Backlog}. Returns false if the backlogs are full. */
-  synchronized boolean addToBacklog(long bytes) {
-    boolean fits = backlog < limit;
-    backlog += fits ? bytes : 0;
-    return fits;
-  }
-
-  synchronized void removeFromBacklog(long bytes) {
-    backlog -= bytes;
+  public long used() {
+    return child.used();
   }
 
   public synchronized int waitingReads() {
     return waiting.size();
   }
 
-  public synchronized long closedClients() {
-    return closedClients;
+  public long closedClients() {
+    return child.refusals();
   }
 
   /** Whether a large answer would have to wait. */
@@ -187,42 +147,47 @@ public final class ClientMemory implements Extension {
 
   /** The largest answer without a reservation, if this many reads or writes are pending. */
   public long allowance(int requests) {
-    return Math.max(SMALL, (tight ? 4 * SMALL : limit / 32) / Math.max(1, requests));
+    return Math.max(SMALL, (tight ? 4 * SMALL : pace() / 32) / Math.max(1, requests));
   }
 
   /** Requests a reservation for an answer or a large write. Grants are in FIFO order. */
-  public synchronized Reservation reserve(long bytes, Consumer<Reservation> whenGranted) {
-    Reservation reservation = new Reservation(bytes, whenGranted);
+  public synchronized AnswerSpace reserve(long bytes, Consumer<AnswerSpace> whenGranted) {
+    AnswerSpace reservation = new AnswerSpace(bytes, whenGranted);
     waiting.add(reservation);
     grant();
+    if (!reservation.granted && used >= limit()) {
+      child.waited();
+    }
     return reservation;
   }
 
   /**
    * Reservations get a quarter of the budget, since leaders and the transport copy answers in
    * flight. A sole reservation may exceed that, or the largest answers would starve. It is also
-   * granted if open transactions fill the budget, since they may be waiting for its answer.
+   * granted if answers behind earlier commands fill the budget, since they may be waiting for it.
    */
   private void grant() {
+    long limit = limit();
     while (!waiting.isEmpty()
         && (reserved == 0
             ? used < limit || used - queued < limit / 4
-            : used + reserved < limit && reserved + waiting.getFirst().bytes <= limit / 4)) {
-      Reservation next = waiting.removeFirst();
+            : used + reserved < limit && reserved + waiting.getFirst().bytes <= pace() / 4)) {
+      AnswerSpace next = waiting.removeFirst();
       reserved += next.bytes;
       next.granted = true;
       next.whenGranted.accept(next);
     }
     tight = !waiting.isEmpty() || used >= limit;
+    paid.set(used + reserved);
   }
 
   /** Memory that is set aside for one answer or large write, until the outcome arrives. */
-  public final class Reservation {
+  public final class AnswerSpace {
     private final long bytes;
-    private final Consumer<Reservation> whenGranted;
+    private final Consumer<AnswerSpace> whenGranted;
     private boolean granted;
 
-    private Reservation(long bytes, Consumer<Reservation> whenGranted) {
+    private AnswerSpace(long bytes, Consumer<AnswerSpace> whenGranted) {
       this.bytes = bytes;
       this.whenGranted = whenGranted;
     }
@@ -238,7 +203,7 @@ public final class ClientMemory implements Extension {
      */
     public void release() {
       synchronized (ClientMemory.this) {
-        if (granted && bytes > limit / 4 && used + bytes >= limit) {
+        if (granted && bytes > pace() / 4 && used + bytes >= limit()) {
           later.execute(this::free);
         } else {
           free();
@@ -263,6 +228,7 @@ public final class ClientMemory implements Extension {
 
   /** Closes the largest slow clients, unless they hold too little of the budget to matter. */
   private void closeSlowClients() {
+    long limit = limit();
     while (used >= limit) {
       List<Account> slow =
           holders.stream().filter(account -> account.checks >= SLOW_CHECKS).toList();
@@ -279,7 +245,7 @@ public final class ClientMemory implements Extension {
    * The largest client does not count, so that a sole client is always served.
    */
   private void enforceHardLimit() {
-    long max = limit + limit / 2;
+    long max = Math.max(limit(), pace()) / 2 * 3;
     while (used - queued > max
         && used - queued - holders.stream().mapToLong(Account::output).max().orElse(0) > max) {
       Collections.max(
@@ -331,7 +297,7 @@ public final class ClientMemory implements Extension {
      * Sets the bytes that it holds, apart from the retained arrays.
      *
      * @param output what the client can free by reading
-     * @param waiting its open transaction, and answers that wait for those of earlier commands
+     * @param waiting answers that wait for those of earlier commands
      */
     public void hold(long output, long waiting) {
       synchronized (ClientMemory.this) {
@@ -384,23 +350,10 @@ public final class ClientMemory implements Extension {
     }
 
     /**
-     * Whether the connection may queue more commands in its transaction. Transactions may exceed
-     * the budget by a quarter, since replies would otherwise starve them.
-     */
-    public boolean mayGrow() {
-      synchronized (ClientMemory.this) {
-        if (used - size() >= limit) {
-          closeSlowClients();
-        }
-        return used - size() < limit + limit / 4;
-      }
-    }
-
-    /**
      * Checks whether the client is slow. The connection calls this periodically while it holds
      * memory. It counts checks instead of time, or every client would look slow after a GC pause.
      *
-     * @param moved the bytes that the client has read or queued since it connected
+     * @param moved the bytes that the client has read since it connected
      */
     public void check(long moved) {
       synchronized (ClientMemory.this) {
@@ -410,11 +363,12 @@ public final class ClientMemory implements Extension {
         } else if (++checks >= SLOW_CHECKS && (holders.size() > 1 || !waiting.isEmpty())) {
           closeSlowClients();
         }
+        grant(); // the limit may have risen
       }
     }
 
     private void evict() {
-      closedClients++;
+      child.refused();
       disconnect.accept(size());
       close();
     }

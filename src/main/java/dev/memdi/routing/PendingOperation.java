@@ -7,6 +7,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.command.Popped;
+import dev.memdi.memory.Reservation;
 import dev.memdi.search.shard.IndexCodec;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -49,12 +50,12 @@ final class PendingOperation {
   private long sequence;
   private long deadline;
   private int bytes;
-  private int budgeted; // its part of the node's WriteBudget
+  private @Nullable Reservation paid; // if no edge has paid for it
   private int attempts;
   private int unresolved;
   private long burst;
   private long sentAt;
-  private ClientMemory.@Nullable Reservation reservation;
+  private ClientMemory.@Nullable AnswerSpace reservation;
   private @Nullable Refusal withdrawal;
 
   PendingOperation(Submission submission, int bytes, SessionWindow.Size size, long now) {
@@ -200,14 +201,14 @@ final class PendingOperation {
     deadline = from + request().timeout().toNanos();
   }
 
-  /** Sets its part of the node's budget for large writes, and returns the previous part. */
-  int exchangeBudget(int part) {
-    int previous = budgeted;
-    budgeted = part;
+  /** Sets what pays for this write, and returns the previous one, which the caller must close. */
+  @Nullable Reservation exchangePayment(@Nullable Reservation next) {
+    Reservation previous = paid;
+    paid = next;
     return previous;
   }
 
-  void reserved(ClientMemory.Reservation next) {
+  void reserved(ClientMemory.AnswerSpace next) {
     reservation = next;
   }
 

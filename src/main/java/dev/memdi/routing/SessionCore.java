@@ -19,7 +19,6 @@ import dev.memdi.config.Limits;
 import dev.memdi.routing.PendingOperation.Encoding;
 import dev.memdi.routing.SessionWindow.Size;
 import dev.memdi.routing.ShardProgress.Progress;
-import dev.memdi.routing.memory.WriteBudget;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,7 +46,7 @@ final class SessionCore {
   private final ScriptedKeys scripted = new ScriptedKeys();
   private final MemoryHolds reservations;
   private final PauseHolds pauses;
-  private final TimedOutWrites timedOut;
+  private final TimedOutWrites timedOut = new TimedOutWrites();
   private Consumer<Popped> whenTicketed = _ -> {};
   private Consumer<List<Popped>> whenLate = _ -> {};
 
@@ -68,7 +67,6 @@ final class SessionCore {
     this.requests = new PendingRequests(encoder, burstBytes, this::ended);
     this.reservations = new MemoryHolds(requests, window, memory, whenGranted);
     this.pauses = new PauseHolds(requests, reservations, progress);
-    this.timedOut = new TimedOutWrites(memory.writes());
   }
 
   /**
@@ -119,7 +117,7 @@ final class SessionCore {
     if (original != null) {
       return join(original, pending);
     } else if (!window.tryAdd(pending)) {
-      return Optional.of(WriteBudget.FULL);
+      return Optional.of(SessionWindow.NO_MEMORY);
     }
     requests.add(pending);
     if (pending.size() != Size.COORDINATION) {
@@ -288,7 +286,7 @@ final class SessionCore {
       if (!pending.isWrite()) {
         cancelRead(pending, now);
       } else if (pending.unresolved() > 0) {
-        timedOut.add(pending.sequence(), pending.exchangeBudget(0), now);
+        timedOut.add(pending.sequence(), pending.exchangePayment(null), now);
       }
       String why =
           "shard %d did not answer within %d ms"
@@ -343,7 +341,7 @@ final class SessionCore {
     }
   }
 
-  /** Returns all memory to the node's budgets. */
+  /** Returns all memory to the node's account. */
   void stopped() {
     requests.all().forEach(PendingOperation::releaseReservation);
     requests.all().forEach(window::remove);

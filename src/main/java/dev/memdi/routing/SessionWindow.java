@@ -8,8 +8,10 @@ import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.command.control.ControlCodec;
 import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Limits;
-import dev.memdi.routing.memory.HeapGuard;
-import dev.memdi.routing.memory.WriteBudget;
+import dev.memdi.memory.HeapGuard;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import dev.memdi.search.shard.IndexCodec;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +36,8 @@ final class SessionWindow {
       return this == LARGE || this == OVERSIZED;
     }
   }
+
+  static final Refusal NO_MEMORY = new Refusal.Busy("this node's memory for large writes");
 
   /** No smaller operation counts as large, however small the heap is. */
   private static final int MIN_LARGE_BYTES = 4 << 20;
@@ -182,7 +186,7 @@ final class SessionWindow {
     return MessageCopies.refusal(bounds(), pending.bytes(), memory.freeForData(), copies);
   }
 
-  /** The writes of Redis clients count in the node's input budget instead. */
+  /** A patient write waits in its backlog, and its edge has paid for it. */
   private static boolean isBudgeted(PendingOperation pending) {
     return pending.bytes() > HeapGuard.SMALL
         && pending.isWrite()
@@ -190,14 +194,18 @@ final class SessionWindow {
         && pending.size() != Size.COORDINATION;
   }
 
-  /** Counts a new operation, unless it needs the node's {@link WriteBudget} and that is full. */
+  /** Counts a new operation, unless it is a large write for which the node has no memory. */
   boolean tryAdd(PendingOperation pending) {
     if (isBudgeted(pending)) {
-      if (!memory.writes().tryAcquire(pending.bytes())) {
+      Reservation paid = memory.account().reserve(Use.REPLICATION);
+      if (paid.isCrowdedOut()) {
+        paid.child().refused();
         return false;
       }
-      pending.exchangeBudget(pending.bytes());
+      paid.set(MemoryAccount.sizeOf(pending.bytes()));
+      pending.exchangePayment(paid);
     }
+
     count(pending, pending.bytes());
     return true;
   }
@@ -206,16 +214,16 @@ final class SessionWindow {
   void count(PendingOperation pending, long delta) {
     bytes += delta;
     outsideBytes += isOutside(pending) ? delta : 0;
-    // A search may wait minutes for a build, so it counts in the node's SearchBudget instead.
+    // A search may wait minutes for a build, and its command has paid for it.
     boolean isSearch = IndexCodec.isRequest(pending.operation());
     exemptBytes += pending.size() == Size.COORDINATION || isSearch ? delta : 0;
   }
 
   void remove(PendingOperation pending) {
     count(pending, -pending.bytes());
-    int budgeted = pending.exchangeBudget(0);
-    if (budgeted > 0) {
-      memory.writes().release(budgeted);
+    Reservation paid = pending.exchangePayment(null);
+    if (paid != null) {
+      paid.close();
     }
   }
 }

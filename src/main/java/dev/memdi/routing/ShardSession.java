@@ -204,7 +204,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
             latencies,
             memory,
             sequence -> session.tell(new Granted(sequence)));
-    this.backlog = new Backlog(core, memory, clock);
+    this.backlog = new Backlog(core, memory.account(), clock);
     this.answersTo = context.messageAdapter(Answers.class, Answered::new);
     this.rejectionsTo = context.messageAdapter(RejectedBurst.class, Rejected::new);
     this.blocked = new BlockedClients(this, core, search, timers, clock, waiting);

@@ -1,32 +1,28 @@
 package dev.memdi.routing;
 
-import dev.memdi.routing.memory.WriteBudget;
+import dev.memdi.memory.Reservation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps large writes in the {@link WriteBudget} after their timeout, until their shard answers. The
- * log and the store still hold them, so short timeouts would otherwise bypass the budget.
+ * Keeps the reservations of large writes after their timeout, until their shard answers. The log
+ * and the store still hold them, so short timeouts would otherwise bypass the account.
  */
 final class TimedOutWrites {
   /** After this time without an answer, a write counts as lost. */
   static final Duration LOST_AFTER = Duration.ofSeconds(10);
 
-  private record Write(long sequence, long bytes, long timedOutAt) {}
+  private record Write(long sequence, Reservation paid, long timedOutAt) {}
 
-  private final WriteBudget budget;
   private final List<Write> writes = new ArrayList<>();
 
-  TimedOutWrites(WriteBudget budget) {
-    this.budget = budget;
-  }
-
-  /** Takes over the bytes that a write holds in the budget. */
-  void add(long sequence, long bytes, long now) {
-    if (bytes > 0) {
-      writes.add(new Write(sequence, bytes, now));
+  /** Takes over the reservation of a write, if it has one. */
+  void add(long sequence, @Nullable Reservation paid, long now) {
+    if (paid != null) {
+      writes.add(new Write(sequence, paid, now));
     }
   }
 
@@ -49,7 +45,7 @@ final class TimedOutWrites {
   }
 
   private void release(Predicate<Write> which) {
-    budget.release(writes.stream().filter(which).mapToLong(Write::bytes).sum());
+    writes.stream().filter(which).forEach(write -> write.paid.close());
     writes.removeIf(which);
   }
 }

@@ -111,6 +111,10 @@ final class History {
     }
   }
 
+  long bytes() {
+    return bytes + strings.bytes();
+  }
+
   /** Changes the capacity. */
   void limit(long newCapacity) {
     capacity = newCapacity;

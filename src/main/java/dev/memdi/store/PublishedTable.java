@@ -57,6 +57,7 @@ public final class PublishedTable {
   private volatile ShardLifecycle lifecycle = ShardLifecycle.INITIAL;
   private volatile boolean mayLackLoads;
   private volatile long footprint;
+  private volatile long historyBytes;
   private volatile long appliedIndex;
   private volatile long lastChange;
   private volatile long answeredByFollower;
@@ -309,6 +310,11 @@ public final class PublishedTable {
     return answeredByFollower == index;
   }
 
+  /** The heap of the changes that the store keeps for watches. */
+  public long historyBytes() {
+    return historyBytes;
+  }
+
   /** The approximate heap size of the table, which is that of its delta if it has an engine. */
   public long footprint() {
     return footprint;
@@ -413,6 +419,7 @@ public final class PublishedTable {
   /** The state has changed, and no answer was sent yet. */
   void changed(StateMachine state, StoreBounds bounds) {
     footprint = state.footprint();
+    historyBytes = state.historyBytes();
     lockedBy = state.transactions().lock().map(ShardLock::id).orElse(null); // before the index
     boolean isOpen = state.freeze().at(state.stamp()) == Freeze.State.OPEN;
     lifecycle = state.lifecycle();

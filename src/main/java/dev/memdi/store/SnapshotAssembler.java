@@ -56,6 +56,11 @@ public final class SnapshotAssembler {
     return next;
   }
 
+  /** The heap that the rows take so far. */
+  public long footprint() {
+    return table.footprint();
+  }
+
   /** Whether all chunks have arrived. */
   public boolean isComplete() {
     return first != null && next == first.of;

@@ -116,6 +116,10 @@ public final class StateMachine implements WaitedKeys.Source {
     history.limit(bytes);
   }
 
+  long historyBytes() {
+    return history.bytes();
+  }
+
   /**
    * Applies the entry that starts at {@code firstIndex}, as a whole. Skips an entry that the state
    * already includes. Returns whether it was applied.

@@ -1,6 +1,5 @@
 package dev.memdi.table;
 
-import dev.memdi.api.codec.HeapSize;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -121,7 +120,7 @@ public final class BPlusTree implements RankedCells {
    * returns has the revision 0 and no deadline.
    */
   static BPlusTree packed() {
-    return packed(HeapSize::ofArray);
+    return packed(HeapUse::ofArray);
   }
 
   static BPlusTree packed(LongUnaryOperator heapOfArray) {

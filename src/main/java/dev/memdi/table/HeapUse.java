@@ -2,11 +2,12 @@ package dev.memdi.table;
 
 import dev.memdi.api.Footprint;
 
-/** Estimates the heap that a key takes, including its places in the trees. */
+/** Estimates the heap that a key takes with its places in the trees, and that of a large array. */
 public final class HeapUse {
   /** A reference and four bytes of the key, in a leaf that is about two thirds full. */
   private static final int PLACE = 12;
 
+  private static final int ARRAY_HEADER = 16;
   private static final long REGION = region();
 
   private HeapUse() {}
@@ -16,6 +17,22 @@ public final class HeapUse {
     boolean hasDeadline = stored.nextDeadline() != StoredValue.NO_DEADLINE;
     long places = hasDeadline ? 2 * PLACE : PLACE;
     return places + inRegions(Footprint.of(key, stored.length(), hasDeadline), REGION);
+  }
+
+  /**
+   * The heap for a byte array of that length. With G1, a value of 1 MiB takes 2 MiB in a small
+   * heap, and only two of 350 KiB fit into a region.
+   */
+  public static long ofArray(long length) {
+    return ofArray(length, REGION);
+  }
+
+  static long ofArray(long length, long region) {
+    if (region == 1 || length < region / 8) {
+      return length;
+    }
+    long size = length + ARRAY_HEADER;
+    return size < region / 2 ? region / (region / size) : inRegions(size, region);
   }
 
   /** G1 gives an array of half a region or more whole regions of its own. */

@@ -1,6 +1,5 @@
 package dev.memdi.table;
 
-import dev.memdi.api.codec.HeapSize;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
@@ -72,7 +71,7 @@ public final class MemoryTable extends Table {
   private long footprint;
 
   public MemoryTable() {
-    this(HeapSize::ofArray);
+    this(HeapUse::ofArray);
   }
 
   /** {@code heapOfArray} gives the heap that a large element of that length takes. */
@@ -109,6 +108,11 @@ public final class MemoryTable extends Table {
         keys.forEach(allKeys::putLast);
         keys.forEach(summary::add);
         elements.forEach(allElements::putLast);
+      }
+
+      @Override
+      public long footprint() {
+        return summary.footprint + Elements.footprint(allElements.weight(), allElements.count());
       }
 
       @Override

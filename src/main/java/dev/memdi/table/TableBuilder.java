@@ -10,6 +10,11 @@ public interface TableBuilder {
   /** The contents, for {@link Table#restore}. They are the state at that log index. */
   Table.View build(long index);
 
+  /** The heap that the rows take so far; 0 if they go to a storage engine. */
+  default long footprint() {
+    return 0;
+  }
+
   /** Frees what was added or built. No table may have restored it. */
   default void discard() {}
 }

@@ -30,11 +30,13 @@ record PackageImports(String name, List<String> mayImport) {
           row("admin.json", "api"),
           row("config", "api"),
           row("access", "api", "command", "config"),
+          row("memory", "config", "table"),
           row("cluster", "api", "config"),
           row("tls", "api", "config"),
           row("link", "api", "config", "cluster", "tls"),
           row(
               "edge.http",
+              "memory",
               "recovery.archive.feed",
               "edge.listen",
               "edge.output",
@@ -51,6 +53,7 @@ record PackageImports(String name, List<String> mayImport) {
               "search"),
           row(
               "edge.resp",
+              "memory",
               "search",
               "edge.listen",
               "edge.output",
@@ -65,11 +68,12 @@ record PackageImports(String name, List<String> mayImport) {
               "cluster",
               "routing",
               "tls"),
-          row("edge.listen", "config"),
-          row("edge.output", "routing"),
+          row("edge.listen", "config", "memory"),
+          row("edge.output", "memory", "routing"),
           row("grpc.v1"), // generated from src/main/proto
           row(
               "edge.grpc",
+              "memory",
               "edge.listen",
               "edge.output",
               "api",
@@ -81,6 +85,7 @@ record PackageImports(String name, List<String> mayImport) {
               "tls"),
           row(
               "routing",
+              "memory",
               "api",
               "command",
               "access",
@@ -96,6 +101,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("pubsub", "api", "cluster", "command"),
           row(
               "raft",
+              "memory",
               "raft.core",
               "command",
               "durable",
@@ -208,6 +214,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("placement", "api", "catalog", "cluster", "placement.core", "routing"),
           row(
               "metrics",
+              "memory",
               "statistics",
               "admin",
               "api",
@@ -221,6 +228,7 @@ record PackageImports(String name, List<String> mayImport) {
               "table"),
           row(
               "node",
+              "memory",
               ROOT, // for CannotStartException, which is released
               "command",
               "search",

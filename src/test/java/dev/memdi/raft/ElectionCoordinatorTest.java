@@ -9,6 +9,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.memory.Accounts;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.SafetyRules;
@@ -196,7 +197,7 @@ class ElectionCoordinatorTest {
         },
         new DataMemory(Long.MAX_VALUE),
         KeyspaceUse.unlimited(),
-        new CacheBudget(settings.limits(), settings.raft(), 0),
+        new CacheBudget(settings.limits(), settings.raft(), 0, Accounts.ample()),
         new MovePace(clock, () -> Long.MAX_VALUE),
         Stage.noGroups(),
         /* revisions= */ Optional.empty(),

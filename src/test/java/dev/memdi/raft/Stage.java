@@ -8,6 +8,7 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.config.RaftSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.DurableLog;
+import dev.memdi.memory.Accounts;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
@@ -131,7 +132,7 @@ public final class Stage {
         listener,
         new DataMemory(Long.MAX_VALUE),
         KeyspaceUse.unlimited(),
-        new CacheBudget(SETTINGS.limits(), raft, SETTINGS.store().historyBytes()),
+        new CacheBudget(SETTINGS.limits(), raft, SETTINGS.store().historyBytes(), Accounts.ample()),
         new MovePace(clock, () -> Long.MAX_VALUE),
         groups,
         /* revisions= */ Optional.empty(),

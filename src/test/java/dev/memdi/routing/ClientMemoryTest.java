@@ -2,14 +2,15 @@ package dev.memdi.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.routing.memory.InputBudget;
+import dev.memdi.memory.Accounts;
+import dev.memdi.memory.MemoryAccount;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClientMemoryTest {
   private final List<Runnable> timers = new ArrayList<>();
-  private final ClientMemory memory = new ClientMemory(1000, timers::add);
+  private final ClientMemory memory = Accounts.replies(1000, timers::add);
   private final List<String> events = new ArrayList<>();
 
   private ClientMemory.Account holding(String name, long bytes) {
@@ -42,18 +43,18 @@ class ClientMemoryTest {
   @Test
   void loneClientMayExceedTheBudgetUntilAnotherNeedsIt() {
     ClientMemory.Account lone = holding("lone", 9000);
-    assertThat(lone.mayGrow()).isTrue();
-    assertThat(holding("second", 0).mayGrow()).isFalse();
     check(lone, 0);
     assertThat(events).isEmpty();
 
-    assertThat(holding("second", 0).mayGrow()).isTrue();
-    assertThat(events).containsExactly("lone");
+    memory.reserve(1, _ -> events.add("read"));
+    lone.check(0);
+
+    assertThat(events).containsExactly("lone", "read");
   }
 
   @Test
   void answerThatFillsTheBudgetIsCountedBeforeTheNextStarts() {
-    ClientMemory.Reservation first = memory.reserve(2000, _ -> {});
+    ClientMemory.AnswerSpace first = memory.reserve(2000, _ -> {});
     memory.reserve(2000, _ -> events.add("second"));
     first.release();
     ClientMemory.Account reader = holding("first", 2000);
@@ -66,7 +67,7 @@ class ClientMemoryTest {
   @Test
   void answersGoOneAtATimeWhileTransactionsFillTheBudget() {
     holding("transaction", 0).hold(0, 1200);
-    ClientMemory.Reservation first = memory.reserve(10, _ -> events.add("first"));
+    ClientMemory.AnswerSpace first = memory.reserve(10, _ -> events.add("first"));
     memory.reserve(10, _ -> events.add("second"));
     assertThat(events).containsExactly("first");
 
@@ -121,7 +122,7 @@ class ClientMemoryTest {
 
   @Test
   void reservationsAreGrantedInOrderWithinAQuarter() {
-    ClientMemory.Reservation first = memory.reserve(200, _ -> events.add("first"));
+    ClientMemory.AnswerSpace first = memory.reserve(200, _ -> events.add("first"));
     memory.reserve(200, _ -> events.add("given up")).release();
     memory.reserve(200, _ -> events.add("second"));
     memory.reserve(1, _ -> events.add("third"));
@@ -133,20 +134,16 @@ class ClientMemoryTest {
   }
 
   @Test
-  void requestIsNotAdmittedWhileOthersFillTheInputBudget() {
-    InputBudget.Part other = memory.input().part();
-    other.holds(Runtime.getRuntime().maxMemory(), 1);
-    assertThat(memory.admits(memory.input().part(), 1 << 20)).isFalse();
+  void repliesUseTheMemoryThatTheDataLeavesFree() {
+    MemoryAccount account = Accounts.ample();
+    ClientMemory uncapped = new ClientMemory(account, Runnable::run);
+    ClientMemory.Account reader = uncapped.open(_ -> {});
+    reader.hold(uncapped.limit() - 1, 0);
+    assertThat(uncapped.isTight()).isFalse();
 
-    other.holds(0);
-    assertThat(memory.admits(memory.input().part(), 1 << 20)).isTrue();
-  }
+    account.countData(account.rules()::data);
+    reader.check(0);
 
-  @Test
-  void largeRequestIsNotAdmittedWhileTheHeapIsNearlyFull() {
-    memory.guard().collected(95, 100, true);
-
-    assertThat(memory.admits(memory.input().part(), 1 << 20)).isFalse();
-    assertThat(memory.admits(memory.input().part(), 1 << 10)).isTrue();
+    assertThat(uncapped.isTight()).isTrue();
   }
 }

@@ -13,6 +13,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.config.Settings;
+import dev.memdi.memory.Accounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -32,7 +33,7 @@ class HoldTest {
           Settings.from(ConfigFactory.empty())::limits,
           1 << 20,
           new Latencies(),
-          new ClientMemory(1 << 20, Runnable::run),
+          Accounts.replies(1 << 20, Runnable::run),
           _ -> {});
   private final PendingRequests requests = core.requests();
 

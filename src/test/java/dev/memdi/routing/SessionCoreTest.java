@@ -32,8 +32,11 @@ import dev.memdi.command.RandomCalls;
 import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.http.data.ManualClock;
-import dev.memdi.routing.memory.HeapGuard;
-import dev.memdi.routing.memory.WriteBudget;
+import dev.memdi.memory.Accounts;
+import dev.memdi.memory.HeapGuard;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.MemoryRules;
+import dev.memdi.memory.Use;
 import dev.memdi.search.shard.IndexCodec;
 import dev.memdi.search.shard.IndexRequest;
 import java.time.Duration;
@@ -52,7 +55,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SessionCoreTest {
   private static final long MILLI = 1_000_000;
 
-  private final ClientMemory memory = new ClientMemory(1 << 20, Runnable::run);
+  private final ClientMemory memory = Accounts.replies(1 << 20, Runnable::run);
   private final List<Long> granted = new ArrayList<>();
   private final SessionCore core =
       new SessionCore(
@@ -68,7 +71,7 @@ class SessionCoreTest {
   void searchesThatWaitForABuildLeaveTheWindowToOtherCommands() {
     var _ =
         core.viewChanged(new ClusterView(List.of(ClusterLimitsTest.node(Feature.SEARCH.level()))));
-    Backlog backlog = new Backlog(core, memory, new ManualClock());
+    Backlog backlog = new Backlog(core, memory.account(), new ManualClock());
     Duration timeout = Duration.ofMinutes(1);
     var tags = new IndexRequest.TagValues(Bytes.wrap(new byte[6000]));
     Operation search = IndexCodec.toOperation(new IndexRequest(Bytes.EMPTY, timeout, 1, tags));
@@ -180,8 +183,6 @@ class SessionCoreTest {
   @CsvSource({"true", "false"})
   void largeWriteCountsAfterItsTimeoutUntilItIsAnsweredOrLost(boolean isAnswered) {
     seeCluster(ClusterView.Node.LATEST);
-    long room = memory.memoryForRequests();
-    assertThat(memory.writes().tryAcquire(room / 16)).isTrue(); // so that no further one is alone
     Operation.Set set = Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[1 << 20]));
     Request request = new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMillis(1));
     List<Outcome> outcomes = new ArrayList<>();
@@ -190,7 +191,7 @@ class SessionCoreTest {
 
     core.expire(MILLI);
     assertThat(outcomes).singleElement().isInstanceOf(Outcome.Unknown.class);
-    assertThat(memory.writes().tryAcquire(room)).isFalse();
+    assertThat(memory.account().child(Use.REPLICATION).used()).isGreaterThan(1 << 20);
     assertThat(core.isEmpty()).as("the session may stop its timer").isFalse();
 
     if (isAnswered) {
@@ -199,7 +200,7 @@ class SessionCoreTest {
       core.expire(MILLI + TimedOutWrites.LOST_AFTER.toNanos());
     }
     assertThat(core.isEmpty()).isTrue();
-    assertThat(memory.writes().tryAcquire(room)).isTrue();
+    assertThat(memory.account().child(Use.REPLICATION).used()).isZero();
   }
 
   /** The transport gives a message to a dead node up after five seconds. */
@@ -461,8 +462,8 @@ class SessionCoreTest {
 
   @Test
   void largePatientWritesGoAFewAtATimeAndAreRetriedLate() {
-    ClientMemory ample = new ClientMemory(1 << 30, Runnable::run);
-    Backlog backlog = new Backlog(core, ample, new ManualClock());
+    ClientMemory ample = Accounts.replies(1 << 30, Runnable::run);
+    Backlog backlog = new Backlog(core, ample.account(), new ManualClock());
     Request large = pop().of(Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[1 << 20])));
     for (int i = 0; i < 10; i++) {
       backlog.add(new Submission(large.patiently(), _ -> {}));
@@ -584,7 +585,8 @@ class SessionCoreTest {
     memory.open(_ -> {}).hold(memory.limit(), 0);
     SessionCore session = withLargeWrite();
 
-    new Backlog(session, memory, new ManualClock()).add(new Submission(setOf(10), _ -> {}));
+    new Backlog(session, memory.account(), new ManualClock())
+        .add(new Submission(setOf(10), _ -> {}));
 
     assertThat(session.takeWrites(0)).singleElement().matches(burst -> burst.bytes() < 100);
   }
@@ -638,8 +640,7 @@ class SessionCoreTest {
 
   @Test
   void readsPassTheWindowThatPausedWritesFill() {
-    Backlog backlog =
-        new Backlog(core, new ClientMemory(1 << 30, Runnable::run), new ManualClock());
+    Backlog backlog = new Backlog(core, Accounts.ample(), new ManualClock());
     Request get = setOf(0).of(new Operation.Get(Key.utf8("k")));
     backlog.add(new Submission(setOf(2 << 20), _ -> {}));
     backlog.add(new Submission(setOf(1), _ -> {}));
@@ -686,8 +687,7 @@ class SessionCoreTest {
 
   @Test
   void pausedWritesOfClientsThatHaveLeftAreDropped() {
-    Backlog backlog =
-        new Backlog(core, new ClientMemory(1 << 30, Runnable::run), new ManualClock());
+    Backlog backlog = new Backlog(core, Accounts.ample(), new ManualClock());
     List<Outcome> outcomes = new ArrayList<>();
     backlog.add(
         new Submission(setOf(2 << 20), outcomes::add).abandonedIf(() -> true).with(Pacing.WAIT));
@@ -837,21 +837,25 @@ class SessionCoreTest {
 
   @Test
   void largeWriteIsRefusedWhileOtherShardsHoldTheMemoryForWrites() {
-    assertThat(memory.writes().tryAcquire(memory.memoryForRequests())).isTrue();
+    Accounts.fill(memory.account(), Use.REPLICATION);
 
-    assertThat(core.add(new Submission(writeOf(100_000), _ -> {}), 0)).contains(WriteBudget.FULL);
+    assertThat(core.add(new Submission(writeOf(100_000), _ -> {}), 0))
+        .contains(SessionWindow.NO_MEMORY);
     assertThat(core.add(new Submission(writeOf(100), _ -> {}), 0)).isEmpty();
   }
 
   @Test
   void backlogBehindAFullWindowIsBounded() {
-    Backlog backlog = new Backlog(core, memory, new ManualClock());
+    var small = new MemoryAccount(new MemoryRules(33 << 20, 1, MemoryRules.NO_CAP), (_, _) -> {});
+    Backlog backlog = new Backlog(core, small, new ManualClock());
     List<Outcome> outcomes = new ArrayList<>();
     Request write = writeOf(50_000).patiently();
-    for (int i = 0; i < 800; i++) { // more than the window and the backlog hold together
+    for (int i = 0; i < 1000; i++) { // more than the window and the backlog hold together
       backlog.add(new Submission(write, outcomes::add));
     }
 
-    assertThat(outcomes).containsOnly(new Outcome.Refused(ClientMemory.FULL));
+    assertThat(outcomes).containsOnly(new Outcome.Refused(Backlog.FULL));
+    backlog.refuseAll(Backlog.FULL);
+    assertThat(small.child(Use.REQUESTS).used()).isZero();
   }
 }

@@ -12,7 +12,8 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
-import dev.memdi.routing.ClientMemory;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Use;
 import dev.memdi.sim.engine.RunTrace;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
@@ -93,16 +94,18 @@ class OverloadSimulationTest {
   }
 
   @Test
-  void theMemoryForClientsBoundsWhatWaits() {
+  void waitingWritesCountUntilTheyAreSent() {
     delay("store", Duration.ofMillis(100));
+    List<MemoryAccount> accounts =
+        cluster.lives().stream().map(life -> MemoryAccount.of(life.machine().system())).toList();
     Request write = request(Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[2000])));
 
     IntStream.range(0, 400).forEach(_ -> submit(0, write.patiently()));
     world.run(Duration.ofMillis(10));
+    assertThat(accounts).anyMatch(account -> account.child(Use.REQUESTS).used() > 300_000);
 
-    assertThat(outcomes)
-        .hasSizeBetween(30, 60)
-        .containsOnly(new Outcome.Refused(ClientMemory.FULL));
+    assertAllDone();
+    assertThat(accounts).allMatch(account -> account.child(Use.REQUESTS).used() == 0);
   }
 
   @Test

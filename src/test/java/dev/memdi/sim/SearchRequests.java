@@ -5,9 +5,10 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
 import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.command.registry.IndexCommand;
-import dev.memdi.routing.ClientMemory;
+import dev.memdi.memory.Accounts;
 import dev.memdi.routing.search.GatherRules;
 import dev.memdi.routing.search.IndexReads;
+import dev.memdi.routing.search.SearchClaim;
 import dev.memdi.search.shard.IndexAnswer;
 import dev.memdi.search.shard.SearchOptions;
 import java.nio.ByteBuffer;
@@ -89,7 +90,8 @@ final class SearchRequests {
         TIMEOUT,
         1 << 20,
         16 << 20,
-        new ClientMemory(16 << 20, Runnable::run),
+        Accounts.replies(16 << 20, Runnable::run),
+        new SearchClaim(Accounts.ample()),
         () -> false,
         new SimClock(life.machine()),
         task -> life.machine().schedule(Duration.ZERO, task),

@@ -155,8 +155,8 @@ public final class HttpEdge {
           EdgeFindings.of(system)
               .watchClients(
                   server::isFull,
-                  "new HTTP clients are not accepted; raise pekko.http.server.max-connections or"
-                      + " ulimit -n");
+                  "new HTTP clients are not accepted; raise pekko.http.server.max-connections,"
+                      + " ulimit -n or the heap");
           return server.localAddress();
         });
   }
@@ -192,7 +192,8 @@ public final class HttpEdge {
     Config config = config(system.settings().config(), settings.limits());
     ServerSettings server = ServerSettings.create(config);
     return HttpServer.listen(
-        Sockets.of(threads, server, config.getConfig("pekko.http.server")),
+        Sockets.of(
+            threads, server, config.getConfig("pekko.http.server"), backend.memory().account()),
         new InetSocketAddress(http.host(), http.port()),
         Tls.of(system).clients(),
         new ConnectionStreams(

@@ -17,6 +17,9 @@ public final class Listeners {
   @SuppressWarnings("deprecation") // Netty 4.1 has only this name
   public static final ChannelOption<RecvByteBufAllocator> ACCEPTS = ChannelOption.RCVBUF_ALLOCATOR;
 
+  /** The same option of a connection, for {@link PacedReads}. */
+  public static final ChannelOption<RecvByteBufAllocator> READS = ACCEPTS;
+
   private static final int ACCEPTS_PER_TURN = 64;
 
   private Listeners() {}
@@ -27,17 +30,8 @@ public final class Listeners {
 
   /** The value for {@link #ACCEPTS}. */
   public static RecvByteBufAllocator manyPerTurn() {
-    return perTurn(ACCEPTS_PER_TURN);
-  }
-
-  /** The same for a port whose handler may stop it after any connection. NIO then accepts one. */
-  public static RecvByteBufAllocator stoppable() {
-    return perTurn(Epoll.isAvailable() ? ACCEPTS_PER_TURN : 1);
-  }
-
-  private static RecvByteBufAllocator perTurn(int connections) {
     return new ServerChannelRecvByteBufAllocator()
         .respectMaybeMoreData(false)
-        .maxMessagesPerRead(connections);
+        .maxMessagesPerRead(ACCEPTS_PER_TURN);
   }
 }

@@ -1,7 +1,9 @@
 package dev.memdi.edge.output;
 
+import dev.memdi.memory.HeapGuard;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import dev.memdi.routing.ClientMemory;
-import dev.memdi.routing.memory.HeapGuard;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -88,8 +90,15 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
     this.account = memory.open(this::disconnectSoon);
   }
 
-  /** Creates the handler of a channel. It belongs between TLS and the handlers of the protocol. */
-  public static PacedOutput of(Channel channel, String protocol, ClientMemory memory) {
+  /**
+   * Creates the handler of a channel. It belongs between TLS and the handlers of the protocol.
+   *
+   * @param idleBytes the heap of an idle connection of that protocol, which it pays until the close
+   */
+  public static PacedOutput of(
+      Channel channel, String protocol, int idleBytes, ClientMemory memory) {
+    Reservation idle = memory.account().reserve(Use.CONNECTIONS);
+    idle.set(idleBytes);
     PacedOutput output = new PacedOutput(channel, protocol, memory);
     memory.guard().add(output);
     channel
@@ -97,6 +106,7 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
         .addListener(_ -> {
           memory.guard().remove(output);
           output.discard();
+          idle.close();
         });
     return output;
   }
@@ -111,7 +121,7 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
     return buffer == null ? 0 : buffer.totalPendingWriteBytes(); // null once it is closed
   }
 
-  /** The bytes that the client has read or queued so far. */
+  /** The bytes that the client has read so far. */
   public long moved() {
     return moved;
   }
@@ -142,6 +152,15 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
     onThread(this::closeNow);
   }
 
+  /** Closes a client that holds the memory for requests and does not continue. Thread-safe. */
+  public void closeStalled() {
+    LOG.warn(
+        "disconnected the slow {} client at {}: its requests have stalled while others wait for their memory",
+        protocol,
+        channel.remoteAddress());
+    closeSoon();
+  }
+
   /** See {@link ClientMemory.Account#getsMessages}. */
   public void getsMessages() {
     account.getsMessages();
@@ -154,12 +173,6 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
       this.queued = queued;
       count();
     }
-  }
-
-  /** Whether the connection's transaction may take {@code more} bytes. They count as progress. */
-  public boolean mayGrow(long more) {
-    moved += more;
-    return account.mayGrow();
   }
 
   /**
@@ -344,8 +357,8 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
 
   private void disconnect(long held) {
     LOG.warn(
-        "disconnected the slow {} client at {}: it held {} bytes, and the memory for all clients"
-            + " is full (memdi.node.client-memory)",
+        "disconnected the slow {} client at {}: it held {} bytes, and the memory for replies"
+            + " is full",
         protocol,
         channel.remoteAddress(),
         held);

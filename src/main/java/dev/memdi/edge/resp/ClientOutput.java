@@ -2,7 +2,6 @@ package dev.memdi.edge.resp;
 
 import dev.memdi.edge.output.PacedOutput;
 import dev.memdi.edge.resp.client.Client;
-import dev.memdi.edge.resp.client.Transaction;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
@@ -93,11 +92,10 @@ final class ClientOutput {
     context.flush();
   }
 
-  /** Reports the memory of the answers, outcomes and commands that wait outside the output. */
+  /** Reports the memory of the answers, outcomes and requests that wait outside the output. */
   void countMemory() {
-    Transaction open = client.transaction().orElse(null);
-    output.holdElsewhere(
-        client.answers().unsent(), replies.heldBytes() + (open == null ? 0 : open.weight()));
+    inbox.startedBytes(client.answers().requestBytes());
+    output.holdElsewhere(client.answers().unsent(), replies.heldBytes());
   }
 
   /** The output is full. The client must read some of it in each {@code slow-reader} period. */

@@ -305,7 +305,7 @@ final class CommandPipeline {
     BatchRecord own = replies.record();
     call.whenWaiting(() -> {
       own.waits();
-      onThread(context, () -> context.channel().config().setAutoRead(true));
+      onThread(context, () -> whenBlocked(call));
     });
     own.monitor(_ -> client.database());
     replies.await(1, out);
@@ -315,6 +315,14 @@ final class CommandPipeline {
     if (client.stats().connection().isInputClosed()) {
       call.cancel();
     }
+  }
+
+  /** A client may wait for ever, so its request counts as the state of its connection. */
+  private void whenBlocked(BlockingCall call) {
+    if (client.stats().waiting().filter(call::equals).isPresent()) {
+      inbox.executed(0);
+    }
+    context.channel().config().setAutoRead(true);
   }
 
   private void unblock(Plan.Keyed keyed, Outcome outcome, ReplyWriter out) {

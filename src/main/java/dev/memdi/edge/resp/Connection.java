@@ -17,6 +17,7 @@ import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.protocol.ConnectionActivity;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.RequestQueue;
+import dev.memdi.memory.Intake;
 import dev.memdi.routing.guard.SetRuns;
 import dev.memdi.tls.ClientTls;
 import io.netty.buffer.ByteBuf;
@@ -70,14 +71,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private static final Duration OUTAGE_GRACE = Duration.ofSeconds(2);
 
   /** The heap of an idle connection. */
-  private static final int IDLE_BYTES = 4 << 10;
+  private static final int IDLE_BYTES = 6 << 10;
 
   private final RespBackend backend;
   private final Function<Channel, GuardedNode> node;
   private final String keyspace;
   private final int database;
   private final long openedAt;
+  private final Intake intake;
   private final RequestQueue inbox;
+  private volatile @Nullable ChannelHandlerContext active;
   private long idleSeconds;
   private boolean suspended; // until a timer or the arrival of the users calls advance
   private @Nullable HeldOutput held;
@@ -105,21 +108,50 @@ final class Connection extends ChannelInboundHandlerAdapter {
     this.openedAt = backend.clock().nanos();
     this.backend = backend;
     this.node = node;
+    this.intake =
+        new Intake(backend.memory().account(), task -> onThread(opened(active), task), new Input());
     this.inbox =
         new RequestQueue(
             backend.settings(),
             backend.live()::limits,
-            backend.clients().unparsed(),
-            backend.memory().input(),
-            backend.memory().anonymousInput(),
-            backend.memory().guard(),
+            backend.memory().account(),
+            intake,
             this::isUnauthenticated);
+  }
+
+  /** What the {@link Intake} asks and tells. */
+  private final class Input implements Intake.Source {
+    private long readBefore;
+
+    @Override
+    public void resume() {
+      updateReading(opened(active));
+    }
+
+    @Override
+    public void drop() {
+      client().stats().connection().output().closeStalled();
+    }
+
+    @Override
+    public boolean awaitsSender() {
+      return client().stats().waiting().isPresent() || !(replies().isBusy() || inbox.hasWork());
+    }
+
+    @Override
+    public boolean awaitsReader() {
+      long read = client().stats().connection().output().moved();
+      intake.moved(read - readBefore);
+      readBefore = read;
+      return !opened(active).channel().isWritable();
+    }
   }
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
+    active = context;
     GuardedNode access = node.apply(context.channel());
-    PacedOutput paced = PacedOutput.of(context.channel(), "Redis", backend.memory());
+    PacedOutput paced = PacedOutput.of(context.channel(), "Redis", IDLE_BYTES, backend.memory());
     context.pipeline().addBefore(context.name(), null, paced);
     Client opened =
         new Client(
@@ -137,9 +169,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
             push -> onThread(context, () -> output().push(push)),
             new PushedAnswers(
                 backend.settings().limits().sessionPendingBytes(),
-                () -> onThread(context, () -> output().pushAnswers())),
+                () -> onThread(context, () -> pushAnswers(context))),
             () -> close(context),
-            new ConnectionMemory(backend.memory().state(), this::stateBytes, this::isAnonymous));
+            new ConnectionMemory(backend.memory().account(), this::stateBytes, this::isAnonymous));
     opened.selectDatabase(database);
     client = opened;
     held = new HeldOutput(context, backend.clients().peers(), () -> advance(context));
@@ -259,17 +291,39 @@ final class Connection extends ChannelInboundHandlerAdapter {
       if (gracefulClose().dropsInput()) {
         return;
       }
+      boolean wasPaused = !context.channel().config().isAutoRead();
       inbox.append(more);
+      // Netty reads all that a closed socket has left, whether the connection is paused or not.
+      if (wasPaused && intake.isOverdrawn() && client().stats().connection().hasPeerClosed()) {
+        inbox.dropForLackOfMemory();
+      }
     } finally {
       more.release();
     }
-    if (shouldRead(context)) {
-      return;
-    }
-    if (client().stats().waiting().isPresent()) {
+    if (!shouldRead(context) && client().stats().waiting().isPresent()) {
       output().disconnect("has sent too many requests behind a blocking command");
-    } else {
+    } else if (!shouldRead(context) || !hasMemoryToRead(context)) {
       context.channel().config().setAutoRead(false);
+    }
+  }
+
+  private boolean hasMemoryToRead(ChannelHandlerContext context) {
+    return inbox.hasMemoryToRead(context.channel().isWritable(), replies().isBusy());
+  }
+
+  private void updateReading(ChannelHandlerContext context) {
+    context
+        .channel()
+        .config()
+        .setAutoRead(
+            gracefulClose().dropsInput() || (shouldRead(context) && hasMemoryToRead(context)));
+  }
+
+  /** The answered requests of a Java client have freed their memory. */
+  private void pushAnswers(ChannelHandlerContext context) {
+    output().pushAnswers();
+    if (!context.channel().config().isAutoRead()) {
+      updateReading(context);
     }
   }
 
@@ -307,7 +361,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) throws Exception {
     boolean writable = context.channel().isWritable();
-    context.channel().config().setAutoRead(gracefulClose().dropsInput() || shouldRead(context));
+    updateReading(context);
     if (writable) {
       output().endStall();
       // in a task, since this event may come between two pieces of a reply
@@ -315,7 +369,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
           context,
           () -> {
             replies().resumeBatch();
-            output().pushAnswers();
+            pushAnswers(context);
             advance(context);
           });
     } else {
@@ -496,7 +550,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
     inbox.resume();
     if (inbox.shouldResumeReading()) {
-      context.channel().config().setAutoRead(true);
+      updateReading(context);
     }
     if (pipeline().nextEndsTransaction()) {
       advance(context); // in a task, its write would miss the burst of this iteration

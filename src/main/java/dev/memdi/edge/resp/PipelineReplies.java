@@ -7,6 +7,7 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.Popped;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.Transaction;
 import dev.memdi.edge.resp.dispatch.BatchRecord;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.plan.Errors;
@@ -262,7 +263,10 @@ final class PipelineReplies {
 
   private void executed() {
     arrivals.executed(inbox.isClosed() ? Long.MAX_VALUE : inbox.removed());
-    inbox.executed();
+    inbox.startedBytes(client.answers().requestBytes());
+    Transaction open = inbox.isClosed() ? null : client.transaction().orElse(null);
+    inbox.executed(open == null ? 0 : open.weight());
+    client.endSearches();
   }
 
   /** Answers the current batch with an unknown outcome, and ignores the real outcome later. */

@@ -33,6 +33,8 @@ import dev.memdi.edge.resp.dispatch.RespServices;
 import dev.memdi.edge.resp.dispatch.SlowCommands;
 import dev.memdi.edge.resp.pubsub.KeyspaceEvents;
 import dev.memdi.edge.resp.pubsub.Subscriptions;
+import dev.memdi.memory.ChildAccount;
+import dev.memdi.memory.Use;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClientMemory;
@@ -40,7 +42,6 @@ import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.command.NodeCursors;
-import dev.memdi.routing.memory.InputBudget;
 import dev.memdi.routing.search.AggregateCursors;
 import dev.memdi.routing.watch.LegacyWatches;
 import dev.memdi.statistics.NodeStatistics;
@@ -114,11 +115,11 @@ public final class RespAssembly {
             clock,
             memory,
             new KeyspaceEvents(home, subscriptions),
-            new Tracking(routers, threads.next()),
+            new Tracking(routers, threads.next(), memory.account()),
             new LegacyPolls(LegacyWatches.serve(channels.peers(), clock), threads.next()),
             new NodeParameters(),
             NodeCursors.of(system),
-            AggregateCursors.of(channels.peers(), clock, memory.aggregations()),
+            AggregateCursors.of(channels.peers(), clock, memory.account().reserve(Use.STATE)),
             new SessionNumbers(
                 new SecureRandom(), AdmissionStatus.of(system).seals(), clock.nanos()),
             new ConcurrentHashMap<>(),
@@ -152,7 +153,10 @@ public final class RespAssembly {
     Gauge.builder("memdi.resp.connections", edge, RespEdge::connectionCount)
         .description("Open connections of Redis and Java clients")
         .register(meters);
-    Gauge.builder("memdi.resp.input.bytes", backend.memory().input(), InputBudget::held)
+    Gauge.builder(
+            "memdi.resp.input.bytes",
+            backend.memory().account().child(Use.REQUESTS),
+            ChildAccount::used)
         .description("Memory of the queued requests of clients, and of uploads")
         .register(meters);
     backend.statistics().node().countScriptsIn(backend.statistics());

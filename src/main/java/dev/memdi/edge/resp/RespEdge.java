@@ -5,6 +5,7 @@ import dev.memdi.cluster.PortRole;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.OpenFiles;
 import dev.memdi.edge.listen.Listeners;
+import dev.memdi.edge.listen.PacedReads;
 import dev.memdi.edge.listen.ProtocolCheck;
 import dev.memdi.edge.resp.client.UnguardedNode;
 import dev.memdi.edge.resp.cluster.Sentinels;
@@ -192,6 +193,7 @@ public final class RespEdge {
             .option(Listeners.ACCEPTS, Listeners.manyPerTurn())
             .option(ChannelOption.SO_BACKLOG, 1024)
             .option(ChannelOption.SO_REUSEADDR, true)
+            .childOption(Listeners.READS, new PacedReads(backend.memory().account()))
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT)

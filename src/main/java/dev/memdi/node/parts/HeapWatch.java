@@ -4,7 +4,7 @@ import com.sun.management.GarbageCollectionNotificationInfo;
 import dev.memdi.api.Clock;
 import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.cluster.transport.Transfers;
-import dev.memdi.routing.memory.HeapGuard;
+import dev.memdi.memory.HeapGuard;
 import dev.memdi.table.JvmOptions;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;

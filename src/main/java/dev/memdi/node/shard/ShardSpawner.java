@@ -12,6 +12,7 @@ import dev.memdi.config.Settings;
 import dev.memdi.coordination.CoordinatorActor;
 import dev.memdi.coordination.CoordinatorLimits;
 import dev.memdi.durable.DurableLog;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.raft.DirectReads;
@@ -89,7 +90,8 @@ public final class ShardSpawner {
         new CacheBudget(
             parts.settings().limits(),
             parts.settings().raft(),
-            parts.settings().store().historyBytes());
+            parts.settings().store().historyBytes(),
+            MemoryAccount.of(context.getSystem(), parts.settings()));
     this.lua =
         new LuaScripts(
             CoordinatorThreads.limits(context.getSystem().settings().config())
@@ -112,10 +114,7 @@ public final class ShardSpawner {
     SharedKeySamples.share(parts.memory().samples(), peers, parts.clock());
     this.indexes =
         new NodeIndexes(
-            parts,
-            peers,
-            ClientMemory.of(context.getSystem(), parts.settings()).guard(),
-            context.getSystem().settings().config());
+            parts, peers, caches.account().guard(), context.getSystem().settings().config());
     this.revisions = new RevisionClock(parts.clock());
     this.pace =
         new MovePace(

@@ -2,6 +2,8 @@ package dev.memdi.raft.environment;
 
 import dev.memdi.config.Limits;
 import dev.memdi.config.RaftSettings;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Use;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -27,7 +29,16 @@ public final class CacheBudget {
       RaftSettings.Snapshot engineLog,
       long historyBytes,
       long readerBytes,
-      int extraLogs) {}
+      int extraLogs) {
+    /** The share while the node is short of memory. A log keeps at least {@code minLogBytes}. */
+    public Share yielding(long minLogBytes) {
+      long inMemory =
+          Math.min(log.memoryLogBytes(), Math.max(minLogBytes, log.memoryLogBytes() / 2));
+      var shorter =
+          new RaftSettings.Snapshot(log.logBytes(), inMemory, log.logEntries(), log.chunkBytes());
+      return new Share(shorter, engineLog, historyBytes / 4, readerBytes / 2, extraLogs);
+    }
+  }
 
   /** Smaller deltas would cost more in snapshots than they save. */
   private static final long MIN_DELTA = 256 << 10;
@@ -37,6 +48,7 @@ public final class CacheBudget {
 
   private static final int NO_SHARD = -1;
 
+  private final MemoryAccount account;
   private final Limits limits;
   private final RaftSettings raft;
   private final long historyBytes;
@@ -49,11 +61,16 @@ public final class CacheBudget {
    * @param raft the settings of a log that has all memory to itself
    * @param historyBytes the size of a history that has all memory to itself
    */
-  public CacheBudget(Limits limits, RaftSettings raft, long historyBytes) {
+  public CacheBudget(Limits limits, RaftSettings raft, long historyBytes, MemoryAccount account) {
+    this.account = account;
     this.limits = limits;
     this.raft = raft;
     this.historyBytes = historyBytes;
     this.share = share(1, 1);
+  }
+
+  public MemoryAccount account() {
+    return account;
   }
 
   /** The size of a history that has all memory to itself. */
@@ -92,7 +109,8 @@ public final class CacheBudget {
 
   /** What each such leader may keep. */
   public long retainedBytes() {
-    return limits.beside(Long.MAX_VALUE, Math.max(1, retaining.size()), 4);
+    int leaders = Math.max(1, retaining.size());
+    return limits.beside(account.child(Use.LOGS).limit() / leaders, leaders, 4);
   }
 
   /** Whether that shard is now the one whose snapshot goes first. */

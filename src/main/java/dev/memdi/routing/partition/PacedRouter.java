@@ -1,7 +1,6 @@
 package dev.memdi.routing.partition;
 
 import dev.memdi.api.Operation;
-import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.SizeEstimate;
@@ -12,7 +11,6 @@ import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Makes the requests of a leaderless keyspace that read large values wait for {@link ClientMemory}.
@@ -24,7 +22,6 @@ public final class PacedRouter extends PinnedRouter {
   /** An estimate of the number of reads in flight, which this router does not count. */
   private static final int USUAL_READS = 8;
 
-  private final AtomicLong waitingBytes = new AtomicLong();
   private final Router router;
   private final ClientMemory memory;
   private final Executor executor;
@@ -63,14 +60,7 @@ public final class PacedRouter extends PinnedRouter {
     }
   }
 
-  /** A waiting write retains its values, so large requests are refused once too many bytes wait. */
   private void reserveAndRetry(Submission submission, long size) {
-    long own = OperationSize.of(submission.operation());
-    if (waitingBytes.getAndAdd(own) > memory.limit() && own > ClientMemory.SMALL) {
-      waitingBytes.addAndGet(-own);
-      submission.refuse(ClientMemory.FULL);
-      return;
-    }
     var _ =
         memory.reserve(
             size,
@@ -79,7 +69,6 @@ public final class PacedRouter extends PinnedRouter {
                   submission
                       .with(Pacing.ORDERED)
                       .onOutcome(outcome -> {
-                        waitingBytes.addAndGet(-own);
                         reservation.release();
                         submission.complete(outcome);
                       });

@@ -8,6 +8,7 @@ import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
+import dev.memdi.memory.Reservation;
 import dev.memdi.routing.search.AggregateCursor.Stored;
 import dev.memdi.search.SearchException;
 import java.util.ArrayDeque;
@@ -22,7 +23,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The open cursors of a node's aggregations. One node at a time has a cursor. Another node asks it
@@ -44,7 +44,7 @@ public final class AggregateCursors implements Peers.Service {
 
   private final Peers peers;
   private final Clock clock;
-  private final AtomicLong ofAggregations;
+  private final Reservation paid;
   private final Map<Long, Open> byId = new HashMap<>();
   private final NavigableSet<Open> byDeadline =
       new TreeSet<>(Comparator.comparingLong(Open::deadline).thenComparingLong(Open::id));
@@ -54,18 +54,17 @@ public final class AggregateCursors implements Peers.Service {
   /**
    * The cursors of the node with these peers.
    *
-   * @param ofAggregations counts the memory of all its aggregations
+   * @param paid pays for them
    */
-  public static AggregateCursors of(Peers peers, Clock clock, AtomicLong ofAggregations) {
+  public static AggregateCursors of(Peers peers, Clock clock, Reservation paid) {
     return (AggregateCursors)
-        peers.serve(
-            PeerNote.Topic.AGGREGATE_CURSORS, new AggregateCursors(peers, clock, ofAggregations));
+        peers.serve(PeerNote.Topic.AGGREGATE_CURSORS, new AggregateCursors(peers, clock, paid));
   }
 
-  private AggregateCursors(Peers peers, Clock clock, AtomicLong ofAggregations) {
+  private AggregateCursors(Peers peers, Clock clock, Reservation paid) {
     this.peers = peers;
     this.clock = clock;
-    this.ofAggregations = ofAggregations;
+    this.paid = paid;
     this.startNanos = clock.nanos();
   }
 
@@ -111,7 +110,7 @@ public final class AggregateCursors implements Peers.Service {
 
   private void count(long more) {
     bytes += more;
-    ofAggregations.addAndGet(more);
+    paid.add(more);
   }
 
   private long now() {

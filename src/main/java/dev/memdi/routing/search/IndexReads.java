@@ -54,6 +54,7 @@ public final class IndexReads {
       long message,
       long commandMemory,
       ClientMemory memory,
+      SearchClaim claim,
       BooleanSupplier givesUp,
       Clock clock,
       Executor worker,
@@ -95,6 +96,10 @@ public final class IndexReads {
   public static boolean isUnknownIndex(Throwable failure) {
     return Failures.causeOf(failure) instanceof CommandException error
         && error.line().endsWith(NO_SUCH_INDEX);
+  }
+
+  public SearchClaim claim() {
+    return options.claim();
   }
 
   public boolean isLate() {
@@ -268,7 +273,8 @@ public final class IndexReads {
                   1,
                   rounds ->
                       hits(rounds, page, _ -> page.content(), share(rounds))
-                          .thenCompose(this::deliverOnWorker))
+                          .thenCompose(this::deliverOnWorker)
+                          .thenRun(rounds::release))
               .exceptionally(failure -> {
                 done.completeExceptionally(Failures.causeOf(failure));
                 return null;
@@ -323,9 +329,9 @@ public final class IndexReads {
         new ShardRounds(NodeRouter.of(router).pinned(), index, prefixCheck, options, deadline);
     CompletableFuture<?> checked =
         checksFirst ? checkPrefixes(rounds) : CompletableFuture.completedFuture(null);
-    CompletableFuture<T> result =
-        checked.thenCompose(_ -> work.apply(rounds)).whenComplete((_, _) -> rounds.release());
+    CompletableFuture<T> result = checked.thenCompose(_ -> work.apply(rounds));
     return result.exceptionallyCompose(failure -> {
+      rounds.release();
       if (!(Failures.causeOf(failure) instanceof ShardRounds.OutdatedException)) {
         return CompletableFuture.failedFuture(failure);
       }

@@ -17,7 +17,6 @@ import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
-import dev.memdi.routing.memory.SearchBudget;
 import dev.memdi.routing.search.GatherRules.Rule;
 import dev.memdi.search.SearchException;
 import dev.memdi.search.shard.IndexAnswer;
@@ -63,7 +62,8 @@ final class ShardRounds {
   private final Consumer<Bytes> prefixCheck;
   private final IndexReads.Options options;
   private final long deadline;
-  private final SearchBudget.Claim claim;
+  private final SearchClaim claim;
+  private long held; // of the claim; under this object's lock
   private volatile @Nullable Header header;
   private volatile List<Bytes> disputed = List.of();
 
@@ -78,12 +78,19 @@ final class ShardRounds {
     this.prefixCheck = prefixCheck;
     this.options = options;
     this.deadline = deadline;
-    this.claim = options.memory().searches().new Claim();
+    this.claim = options.claim();
   }
 
-  /** Must be called once, when the answers of the last round have been used. */
-  void release() {
-    claim.release(options.worker());
+  /** Frees the memory of the answers. Without this call, they count until their command ends. */
+  synchronized void release() {
+    var _ = claim.add(-held);
+    held = 0;
+  }
+
+  private synchronized boolean tryHold(long bytes) {
+    boolean fits = claim.tryAdd(bytes - held);
+    held = fits ? bytes : held;
+    return fits;
   }
 
   int shards() {
@@ -129,23 +136,26 @@ final class ShardRounds {
     CompletableFuture<List<IndexAnswer.Body>> answers =
         round.complete.thenCompose(results ->
             results.isEmpty()
-                ? awaitTurn().thenCompose(_ -> ask(shards, bodies, maxBytesEach))
+                ? awaitMemory(round.expectedBytes())
+                    .thenCompose(_ -> ask(shards, bodies, maxBytesEach))
                 : CompletableFuture.completedFuture(decode(results)));
     round.start();
     return answers;
   }
 
-  /** The search that has the turn may have a far longer timeout than this one. */
-  private CompletableFuture<Void> awaitTurn() {
-    SearchBudget.Claim waiting = claim; // the timer must not retain the connection
+  /** The searches that hold the memory may have far longer timeouts than this one. */
+  private CompletableFuture<Void> awaitMemory(long bytes) {
+    release();
+    SearchClaim waiting = claim; // the timer must not retain the connection
+    CompletableFuture<Void> granted = waiting.await(bytes, options.worker());
     Runnable expire =
         () -> {
-          if (waiting.stopWaiting()) {
-            waiting.turn().completeExceptionally(timedOut());
+          if (!granted.isDone() && waiting.stopWaiting()) {
+            granted.completeExceptionally(timedOut());
           }
         };
     options.timer().accept(timeLeft(), expire);
-    return waiting.turn();
+    return granted;
   }
 
   private Duration timeLeft() {
@@ -185,7 +195,7 @@ final class ShardRounds {
    * reservation would keep other clients' large reads waiting for the whole query.
    */
   private final class Round {
-    /** Has no results if the round must be repeated in the search's turn. */
+    /** Has no results if the round must be repeated when there is memory for it. */
     final CompletableFuture<List<Result>> complete = new CompletableFuture<>();
 
     private final List<Operation.Fetch> operations;
@@ -193,6 +203,7 @@ final class ShardRounds {
     private final Map<Integer, Long> announced = new TreeMap<>();
     private final Map<Integer, Result> results = new TreeMap<>();
     private int missing;
+    private int answered;
     private long bytes;
 
     Round(List<Operation.Fetch> operations) {
@@ -201,8 +212,14 @@ final class ShardRounds {
       missing = operations.size();
     }
 
+    /** Assumes that the other shards answer like those that have. */
+    synchronized long expectedBytes() {
+      return requestBytes
+          + bytes / Math.clamp(answered, 1, operations.size()) * (operations.size() + 1);
+    }
+
     void start() {
-      if (claim.tryHold(requestBytes)) {
+      if (tryHold(requestBytes)) {
         IntStream.range(0, operations.size())
             .forEach(shard -> send(shard, operations.get(shard), Pacing.SPLIT));
       } else {
@@ -233,6 +250,7 @@ final class ShardRounds {
       if (missing == 0) {
         return () -> {};
       }
+      answered++;
       Refusal.TooLarge excess = Allowance.excess(outcome);
       RuntimeException failure =
           excess != null
@@ -247,7 +265,7 @@ final class ShardRounds {
                 case Outcome.Unknown(String why) ->
                     new CommandException(new Refusal.Unavailable(why));
               };
-      if (failure != null || !claim.tryHold(requestBytes + bytes)) {
+      if (failure != null || !tryHold(requestBytes + bytes)) {
         missing = 0;
         results.clear();
         return failure == null
@@ -271,7 +289,7 @@ final class ShardRounds {
       complete.complete(List.copyOf(results.values()));
     }
 
-    private void finishOnWorker(ClientMemory.Reservation forReply) {
+    private void finishOnWorker(ClientMemory.AnswerSpace forReply) {
       options
           .worker()
           .execute(() -> {

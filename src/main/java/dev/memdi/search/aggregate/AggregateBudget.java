@@ -2,26 +2,23 @@ package dev.memdi.search.aggregate;
 
 import dev.memdi.search.SearchException;
 import dev.memdi.search.shard.IndexAnswer;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 
 /** Bounds the memory and the time of one aggregation. */
 public final class AggregateBudget {
   private static final int STEPS_PER_CLOCK_READ = 64;
 
-  /** An aggregation may always use this much, whatever others do. */
-  private static final int GUARANTEED_BYTES = 16 << 10;
-
   private final long maxBytes;
-  private final AtomicLong nodeBytes;
+  private final LongPredicate account;
   private final BooleanSupplier isLate;
   private long bytes;
   private long rowBytes;
   private int steps;
 
-  /** {@code maxBytes} also bounds {@code nodeBytes}, the memory of all running aggregations. */
-  public AggregateBudget(long maxBytes, AtomicLong nodeBytes, BooleanSupplier isLate) {
-    this.nodeBytes = nodeBytes;
+  /** {@code account} counts a change of its bytes, and returns whether the node can afford it. */
+  public AggregateBudget(long maxBytes, LongPredicate account, BooleanSupplier isLate) {
+    this.account = account;
     this.maxBytes = maxBytes;
     this.isLate = isLate;
   }
@@ -34,16 +31,20 @@ public final class AggregateBudget {
     return sum;
   }
 
+  long bytes() {
+    return bytes;
+  }
+
   void claim(long more) {
     bytes += more;
-    long ofAll = nodeBytes.addAndGet(more);
+    boolean isPaid = account.test(more);
     if (bytes > maxBytes) {
       throw new SearchException(
           "The aggregation needs more than "
               + maxBytes
               + " bytes: narrow its query, add a LIMIT, or raise memdi.limits.command-memory");
     }
-    if (ofAll > maxBytes && bytes > GUARANTEED_BYTES) {
+    if (!isPaid) {
       throw new SearchException("BUSY other aggregations use this node's memory: retry later");
     }
   }
@@ -69,7 +70,7 @@ public final class AggregateBudget {
 
   void release(long fewer) {
     bytes -= fewer;
-    nodeBytes.addAndGet(-fewer);
+    var _ = account.test(-fewer);
   }
 
   /** Must follow each aggregation, also a failed one. */

@@ -11,7 +11,6 @@ import dev.memdi.search.SourceDocument;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /** The {@code FILTER} of {@code FT.CREATE}, for one thread at a time. */
@@ -22,8 +21,7 @@ public final class DocumentFilter {
   /** Bounds the texts that it reads for one document, and also those that it computes. */
   private static final int MAX_BYTES = 24 << 20;
 
-  private final AtomicLong computed = new AtomicLong();
-  private final AggregateBudget budget = new AggregateBudget(MAX_BYTES, computed, () -> false);
+  private final AggregateBudget budget = new AggregateBudget(MAX_BYTES, _ -> true, () -> false);
   private final List<Bytes> properties = new ArrayList<>();
   private final IndexDefinition definition;
   private final DocumentReader reader;
@@ -73,7 +71,7 @@ public final class DocumentFilter {
     } catch (SearchException notComputable) {
       return false;
     } finally {
-      bytesUsed += computed.get();
+      bytesUsed += budget.bytes();
       budget.endRow();
     }
   }

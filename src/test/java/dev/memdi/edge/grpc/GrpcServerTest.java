@@ -21,9 +21,12 @@ import dev.memdi.grpc.v1.KeyValueGrpc;
 import dev.memdi.grpc.v1.SetRequest;
 import dev.memdi.grpc.v1.SetResponse;
 import dev.memdi.grpc.v1.WatchResponse;
+import dev.memdi.memory.Accounts;
+import dev.memdi.memory.ChildAccount;
+import dev.memdi.memory.HeapGuard;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import dev.memdi.routing.ClientMemory;
-import dev.memdi.routing.memory.HeapGuard;
-import dev.memdi.routing.memory.InputBudget;
 import dev.memdi.testing.Await;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -65,7 +68,7 @@ class GrpcServerTest extends GrpcEdgeFixture {
   private final List<Write> writes = new CopyOnWriteArrayList<>();
   private final AtomicInteger pieces = new AtomicInteger();
   private final AtomicInteger closedStreams = new AtomicInteger();
-  private ClientMemory memory = new ClientMemory(0, Runnable::run);
+  private ClientMemory memory = Accounts.replies(0, Runnable::run);
   private GrpcServer server;
   private ManagedChannel client;
 
@@ -89,16 +92,14 @@ class GrpcServerTest extends GrpcEdgeFixture {
     return memory;
   }
 
-  /** Fills the budget for input. A request then fits only while no other one is counted. */
-  private void leaveMemoryForOneRequest() {
-    long limit = Runtime.getRuntime().maxMemory() / 4;
-    memory.input().part().holds(limit - limit % ClientMemory.SMALL, 0);
+  private ChildAccount requests() {
+    return memory.account().child(Use.REQUESTS);
   }
 
   @BeforeEach
   void startServer() {
-    memory = new ClientMemory(SETTINGS.get().node().clientMemory(), Runnable::run);
-    leaveMemoryForOneRequest();
+    memory = Accounts.replies(SETTINGS.get().node().clientMemory(), Runnable::run);
+
     writes.clear();
     pieces.set(0);
     closedStreams.set(0);
@@ -200,7 +201,8 @@ class GrpcServerTest extends GrpcEdgeFixture {
         .endsWith(Code.UNIMPLEMENTED, null, "gzip");
     new RawCall(client, HEALTH, valueOf(2000)).isRefused(Code.RESOURCE_EXHAUSTED, "1024 bytes");
     assertThat(writes).isEmpty();
-    write(CallOptions.DEFAULT, valueOf(139_000)); // they all have released their memory
+    Await.that("they all have released their memory", () -> requests().used() == 0);
+    write(CallOptions.DEFAULT, valueOf(139_000));
   }
 
   @Test
@@ -221,28 +223,43 @@ class GrpcServerTest extends GrpcEdgeFixture {
   }
 
   @Test
-  void requestsShareTheirMemoryUntilTheirHandlersAreDone() {
+  void requestCountsUntilItsHandlerIsDone() {
     write(CallOptions.DEFAULT, valueOf(100_000)).call.cancel("gone", null);
-    new RawCall(client, SET, valueOf(100_000))
-        .isRefused(Code.RESOURCE_EXHAUSTED, "the memory for requests");
-    writes.getFirst().answer.complete(SetResponse.getDefaultInstance());
     roundTrip();
-    write(CallOptions.DEFAULT, valueOf(100_000));
+    assertThat(requests().used()).isGreaterThan(100_000);
+
+    writes.getFirst().answer.complete(SetResponse.getDefaultInstance());
+
+    Await.that("its memory is free", () -> requests().used() == 0);
   }
 
   @Test
-  void smallRequestsOfAConnectionCountTogether() {
-    long full = memory.input().held();
-    InputBudget.Part other = memory.input().part();
-    other.holds(100_000);
-    write(CallOptions.DEFAULT, valueOf(10_000));
+  void requestWaitsForMemory() {
+    Reservation others = Accounts.fill(memory.account(), Use.REQUESTS);
+    RawCall call = new RawCall(client, SET, valueOf(100_000));
+    Await.that("the call waits", () -> requests().waits() == 1);
+    assertThat(writes).isEmpty();
+
+    others.close();
+
+    Await.that("the call runs", () -> writes.size() == 1);
+    writes.getFirst().answer.complete(SetResponse.getDefaultInstance());
+    assertThat(call.status().getCode()).isEqualTo(Code.OK);
+  }
+
+  @Test
+  void furtherCallsOfAConnectionAreRefusedFarAboveTheLimit() {
+    write(CallOptions.DEFAULT, valueOf(100));
+    Reservation others = memory.account().reserve(Use.REQUESTS);
+    others.set(3 * requests().limit());
+
     new RawCall(client, SET, valueOf(10_000))
         .isRefused(Code.RESOURCE_EXHAUSTED, "the memory for requests");
-    other.holds(0);
+
+    others.close();
     write(CallOptions.DEFAULT, valueOf(10_000));
-    assertThat(memory.input().held()).isGreaterThan(full);
     writes.forEach(write -> write.answer.complete(SetResponse.getDefaultInstance()));
-    Await.that("their memory is free", () -> memory.input().held() == full);
+    Await.that("their memory is free", () -> requests().used() == 0);
   }
 
   @Test
@@ -265,7 +282,7 @@ class GrpcServerTest extends GrpcEdgeFixture {
             .build()
             .toByteArray();
     assertThat(new RawCall(client, WATCH, padded).firstCode()).isEqualTo(Code.OK);
-    write(CallOptions.DEFAULT, valueOf(100_000));
+    assertThat(requests().used()).isZero();
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.memdi.edge.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.memory.Accounts;
 import dev.memdi.routing.ClientMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -11,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class PacedOutputTest {
-  private final ClientMemory memory = new ClientMemory(1 << 20, Runnable::run);
+  private final ClientMemory memory = Accounts.replies(1 << 20, Runnable::run);
   private final EmbeddedChannel channel = new EmbeddedChannel();
-  private final PacedOutput output = PacedOutput.of(channel, "test", memory);
+  private final PacedOutput output = PacedOutput.of(channel, "test", 0, memory);
 
   PacedOutputTest() {
     channel.pipeline().addLast(output);

@@ -6,6 +6,7 @@ import dev.memdi.client.protocol.ClusterMap;
 import dev.memdi.edge.resp.ExampleRequests.Example;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.dispatch.RespBackend;
+import dev.memdi.memory.Use;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.GuardedRouter;
@@ -30,7 +31,7 @@ class ConnectionMemoryTest {
   /** The objects that a connection shares with the others. */
   private static final Set<String> SHARED =
       Set.of(
-          ("RespBackend UnguardedNode LiveSettings ClientMemory StateBudget InputBudget HeapGuard"
+          ("RespBackend UnguardedNode LiveSettings ClientMemory MemoryAccount ChildAccount HeapGuard"
                   + " Command CommandTable SetRuns TrackingTable Redirects Peers NodeStatistics"
                   + " AuditTrail DenialLog ErrorCounts CatalogAdministration ClusterChannels Clients"
                   + " Routers Settings Keyspace")
@@ -140,7 +141,9 @@ class ConnectionMemoryTest {
       assertThat(heavy.call("PING")).contains("pong");
       assertThat(other.call("PSUBSCRIBE", large)).endsWith(":1]");
     }
-    Await.until("the release", () -> Await.unless(memory.state().held() == 0, "some is held"));
+    Await.until(
+        "the release",
+        () -> Await.unless(memory.account().child(Use.STATE).used() == 0, "some is held"));
   }
 
   /** Otherwise the client would wait for ever, if it took the error for the reply to a PING. */

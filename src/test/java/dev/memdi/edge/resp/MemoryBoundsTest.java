@@ -4,8 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Refusal;
 import dev.memdi.config.Settings;
+import dev.memdi.memory.Accounts;
+import dev.memdi.memory.ChildAccount;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.ShardCopy;
+import dev.memdi.testing.Await;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -178,20 +184,32 @@ class MemoryBoundsTest {
   }
 
   @Test
-  void queuedTransactionsOfAllClientsShareTheirMemory() {
-    List<RawRespClient> all = IntStream.range(0, 8).mapToObj(_ -> node.raw(0)).toList();
-    try {
-      all.forEach(each -> each.call("MULTI"));
-      assertThat(
-              all.stream()
-                  .flatMap(each -> Collections.nCopies(4, each).stream())
-                  .map(each -> each.call("SET", "k", LARGE)))
-          .anyMatch(reply -> reply.startsWith("-BUSY the memory for all clients"));
+  void largeRequestsAndTransactionsWaitForMemoryWhileSmallOnesPass() {
+    MemoryAccount account = MemoryAccount.of(node.cluster().node(0).system());
+    ChildAccount requests = account.child(Use.REQUESTS);
+    long waits = requests.waits();
+    Reservation others = Accounts.fill(account, Use.REQUESTS);
+    try (RawRespClient writer = node.raw(0);
+        RawRespClient transaction = node.raw(0)) {
+      writer.send("SET", "a", LARGE);
+      assertThat(transaction.call("MULTI")).isEqualTo("+OK");
+      transaction.send("SET", "b", LARGE);
+      transaction.send("EXEC");
+      Await.that("both wait", () -> requests.waits() == waits + 2);
+      assertThat(call("EXISTS a b")).isEqualTo(":0");
+      assertThat(requests.used() - others.bytes())
+          .as("the rest is in the sockets")
+          .isLessThan(20_000);
+
+      others.close();
+
+      assertThat(writer.read()).isEqualTo("+OK");
+      assertThat(List.of(transaction.read(), transaction.read()))
+          .containsExactly("+QUEUED", "[+OK]");
     } finally {
-      all.forEach(each -> each.write("DISCARD\r\n"));
-      all.forEach(RawRespClient::read);
-      all.forEach(RawRespClient::close);
+      others.close();
     }
+    Await.that("their memory is free", () -> requests.used() == 0);
   }
 
   @Test
@@ -207,7 +225,7 @@ class MemoryBoundsTest {
   @Test
   void stateOfAConnectionIsBounded() {
     assertThat(call("CLIENT SETNAME LARGE")).contains("choose a shorter one");
-    assertThat(call("BLPOP" + numbered(300, " {k}#") + " 0.01")).contains("state of the conn");
+    assertThat(call("BLPOP" + numbered(1000, " {k}#") + " 0.01")).contains("state of the conn");
     assertThat(repeat(5, "SUBSCRIBE #LARGE")).contains("state of the connection");
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.config.Settings;
+import dev.memdi.memory.Accounts;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.environment.CacheBudget;
 import dev.memdi.raft.maintenance.LogRetention;
@@ -16,7 +17,8 @@ class LogRetentionTest {
 
   private final Settings settings =
       Settings.from(ConfigFactory.parseString("memdi.limits.memory = 8MiB"));
-  private final CacheBudget caches = new CacheBudget(settings.limits(), settings.raft(), 0);
+  private final CacheBudget caches =
+      new CacheBudget(settings.limits(), settings.raft(), 0, Accounts.ample());
   private final LogRetention retention = new LogRetention(0, caches);
   private final Subject leader = Subject.leader("b", "c");
   private Log.Base base = beginSnapshot();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.config.Settings;
+import dev.memdi.memory.Accounts;
 import dev.memdi.raft.storage.Flusher;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +16,8 @@ class CacheBudgetTest {
 
   private static CacheBudget budget(String memory) {
     Settings settings = Settings.from(ConfigFactory.parseString("memdi.limits.memory = " + memory));
-    return new CacheBudget(settings.limits(), settings.raft(), settings.store().historyBytes());
+    return new CacheBudget(
+        settings.limits(), settings.raft(), settings.store().historyBytes(), Accounts.ample());
   }
 
   private static void assertShare(CacheBudget budget, long disk, long memory, long history) {

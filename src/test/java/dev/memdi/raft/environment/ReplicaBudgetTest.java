@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.config.RaftSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.memory.Accounts;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +15,8 @@ class ReplicaBudgetTest {
 
   private static CacheBudget caches(String memory) {
     Settings settings = Settings.from(ConfigFactory.parseString("memdi.limits.memory = " + memory));
-    return new CacheBudget(settings.limits(), settings.raft(), settings.store().historyBytes());
+    return new CacheBudget(
+        settings.limits(), settings.raft(), settings.store().historyBytes(), Accounts.ample());
   }
 
   @Test

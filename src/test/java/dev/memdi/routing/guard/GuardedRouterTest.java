@@ -41,14 +41,15 @@ import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.config.FixedLimits;
 import dev.memdi.config.Limits;
 import dev.memdi.edge.http.data.ManualClock;
+import dev.memdi.memory.Accounts;
 import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.routing.BlockingCall;
-import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.PlainRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.search.GatherRules;
 import dev.memdi.routing.search.IndexReads;
+import dev.memdi.routing.search.SearchClaim;
 import dev.memdi.search.shard.IndexCodec;
 import dev.memdi.search.shard.IndexRequest;
 import java.math.BigDecimal;
@@ -387,7 +388,8 @@ class GuardedRouterTest {
             Duration.ofSeconds(1),
             1 << 20,
             1 << 20,
-            new ClientMemory(1 << 20, Runnable::run),
+            Accounts.replies(1 << 20, Runnable::run),
+            new SearchClaim(Accounts.ample()),
             () -> false,
             new ManualClock(),
             Runnable::run,

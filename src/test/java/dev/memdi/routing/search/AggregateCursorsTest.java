@@ -8,13 +8,15 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.cluster.peer.Peers;
+import dev.memdi.memory.Accounts;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import dev.memdi.routing.search.AggregateCursor.Stored;
 import dev.memdi.search.aggregate.AggregatePlan;
 import dev.memdi.search.aggregate.Aggregation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +24,7 @@ class AggregateCursorsTest {
   private static final Duration IDLE = Duration.ofSeconds(10);
   private static final long MAX_BYTES = 4_000;
 
-  private final AtomicLong memory = new AtomicLong();
+  private final Reservation memory = Accounts.ample().reserve(Use.STATE);
   private long now = Long.MAX_VALUE - 1;
   private final AggregateCursors cursors =
       AggregateCursors.of(
@@ -59,14 +61,14 @@ class AggregateCursorsTest {
   @Test
   void pagesHaveEachRowOnceAndFreeTheirMemory() {
     cursors.open(1, of(rows(0, 6, true)), MAX_BYTES);
-    long atFirst = memory.get();
+    long atFirst = memory.bytes();
 
     assertThat(take(1, 0)).contains(rows(0, 2, false));
-    assertThat(memory.get()).isBetween(1L, atFirst - 1);
+    assertThat(memory.bytes()).isBetween(1L, atFirst - 1);
     assertThat(take(1, 3)).contains(rows(2, 5, false));
     assertThat(take(1, 0)).contains(rows(5, 6, true));
     assertThat(take(1, 0)).isEmpty();
-    assertThat(memory).hasValue(0);
+    assertThat(memory.bytes()).isZero();
   }
 
   @Test
@@ -81,7 +83,7 @@ class AggregateCursorsTest {
     assertThat(take(1, 1)).isPresent();
     now += IDLE.toNanos();
     cursors.expire();
-    assertThat(memory).hasValue(0);
+    assertThat(memory.bytes()).isZero();
   }
 
   @Test

@@ -81,7 +81,7 @@ class AggregationFootprintTest {
             INDEX,
             ALL.parse(INDEX),
             ALL,
-            new AggregateBudget(Long.MAX_VALUE, counted, () -> false),
+            new AggregateBudget(Long.MAX_VALUE, more -> counted.addAndGet(more) >= 0, () -> false),
             new SplittableRandom(1));
     for (int n = 0; n < DOCUMENTS; n++) {
       List<Bytes> fields = new ArrayList<>();

@@ -21,6 +21,8 @@ import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.CommandException;
+import dev.memdi.memory.Accounts;
+import dev.memdi.memory.Use;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Pacing;
@@ -59,7 +61,7 @@ class IndexReadsTest {
   private static final Bytes INDEX = Bytes.utf8("numbers");
   private static final int DOCUMENTS = 1000;
 
-  private final ClientMemory clients = new ClientMemory(40_000, Runnable::run);
+  private final ClientMemory clients = Accounts.replies(40_000, Runnable::run);
   private final Queue<Runnable> delayed = new ArrayDeque<>();
   private final Queue<Map.Entry<Duration, Runnable>> timers = new ArrayDeque<>();
   private Predicate<Submission> isSlow = _ -> false;
@@ -204,9 +206,24 @@ class IndexReadsTest {
   private List<CompletableFuture<Hits>> startThreeLargeSearches() {
     allowance = 1000;
     isSlow = submission -> submission.pacing() == Pacing.EXEMPT;
-    return Stream.generate(() -> reads().search(INDEX, parse("* LIMIT 0 1000").search(), 0))
-        .limit(3)
-        .toList();
+    return Stream.generate(() -> command(parse("* LIMIT 0 1000").search(), 0)).limit(3).toList();
+  }
+
+  @Test
+  void resultsCountUntilTheirCommandEnds() {
+    Search large = parse("* LIMIT 0 1000").search();
+    SearchClaim transaction = new SearchClaim(clients.account());
+    assertThat(reads(transaction).search(INDEX, large, 0)).isCompleted();
+    long one = clients.account().child(Use.SEARCHES).used();
+    assertThat(reads(transaction).search(INDEX, large, 0)).isCompleted();
+    assertThat(clients.account().child(Use.SEARCHES).used()).isGreaterThan(one * 3 / 2);
+    CompletableFuture<Hits> other = command(large, 0);
+    assertThat(other).isNotDone();
+
+    transaction.close();
+
+    assertThat(other).isCompleted();
+    assertThat(clients.account().child(Use.SEARCHES).used()).isZero();
   }
 
   @Test
@@ -246,7 +263,7 @@ class IndexReadsTest {
 
   private List<Hit> hits(String arguments) {
     SearchOptions options = parse(arguments);
-    CompletableFuture<Hits> found = reads().search(INDEX, options.search(), options.offset());
+    CompletableFuture<Hits> found = command(options.search(), options.offset());
     assertThat(found).isDone();
     return found.join().hits();
   }
@@ -259,7 +276,17 @@ class IndexReadsTest {
     return hits.stream().map(hit -> Integer.valueOf(hit.fields().getLast().utf8())).toList();
   }
 
+  /** A command ends with its search. */
+  private CompletableFuture<Hits> command(Search search, int offset) {
+    SearchClaim claim = new SearchClaim(clients.account());
+    return reads(claim).search(INDEX, search, offset).whenComplete((_, _) -> claim.close());
+  }
+
   private IndexReads reads() {
+    return reads(new SearchClaim(Accounts.ample()));
+  }
+
+  private IndexReads reads(SearchClaim claim) {
     NumberShards shards = new NumberShards();
     return new IndexReads(
         shards,
@@ -270,6 +297,7 @@ class IndexReadsTest {
             memory,
             memory,
             clients,
+            claim,
             () -> false,
             shards,
             Runnable::run,

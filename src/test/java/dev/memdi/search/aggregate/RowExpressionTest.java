@@ -8,7 +8,6 @@ import dev.memdi.search.SearchException;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +35,7 @@ class RowExpressionTest {
                     Bytes.utf8("long"),
                     Bytes.utf8("x".repeat(10_000))),
                 name -> Math.max(0, names.indexOf(name.utf8())),
-                new AggregateBudget(1 << 20, new AtomicLong(), () -> false))
+                new AggregateBudget(1 << 20, _ -> true, () -> false))
             .apply(row);
     return AggregationTest.show(result.reply());
   }

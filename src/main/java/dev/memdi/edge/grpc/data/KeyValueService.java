@@ -169,6 +169,6 @@ public final class KeyValueService {
             OperationMessages.ack(ack, defaults.ack()),
             OperationMessages.consistency(read, defaults.read()),
             call.timeout())
-        .with(Request.Patience.unless(call.hasDeadline()));
+        .with(call.hasDeadline() ? Request.Patience.NONE : Request.Patience.QUEUES);
   }
 }

@@ -4,7 +4,7 @@ import dev.memdi.access.HeaderAuthentication;
 import dev.memdi.access.Origin;
 import dev.memdi.edge.grpc.call.CallFailure;
 import dev.memdi.edge.output.PacedOutput;
-import dev.memdi.routing.memory.InputBudget;
+import dev.memdi.memory.Intake;
 import dev.memdi.tls.ClientTls;
 import io.grpc.Attributes;
 import io.grpc.Status;
@@ -17,25 +17,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** A client's connection with its open calls. It is used only on its event loop. */
-final class GrpcConnection {
+final class GrpcConnection implements Intake.Source {
   static final Attributes.Key<GrpcConnection> KEY = Attributes.Key.create("memdi-connection");
 
+  /** The heap of an idle connection. */
+  private static final int IDLE_BYTES = 14 << 10;
+
+  private final Channel channel;
   private final EventLoop loop;
   private final PacedOutput output;
-  private final InputBudget.Part input;
+  private final Intake intake;
   private final HeaderAuthentication<GrpcBackend.Guarded> callers;
   private final BooleanSupplier draining;
   private final Set<ServedCall<?, ?>> calls = new HashSet<>();
-  private long smallRequests; // bytes
+  private long requests; // the cost of those of all calls
+  private int executing; // calls
   private long unsent; // bytes of responses
   private boolean checkScheduled;
   private boolean ended;
 
   GrpcConnection(Channel channel, GrpcBackend backend, BooleanSupplier draining) {
+    this.channel = channel;
     this.loop = channel.eventLoop();
     this.draining = draining;
-    this.output = PacedOutput.of(channel, "gRPC", backend.memory());
-    this.input = backend.memory().input().part();
+    this.output = PacedOutput.of(channel, "gRPC", IDLE_BYTES, backend.memory());
+    this.intake = new Intake(backend.memory().account(), loop, this);
+    channel.closeFuture().addListener(_ -> intake.close());
     channel.pipeline().addLast(output);
     this.callers =
         new HeaderAuthentication<>(
@@ -84,13 +91,47 @@ final class GrpcConnection {
   }
 
   /**
-   * Counts requests that are too small to count alone, since thousands of them could fill the heap.
-   * Returns whether they fit.
+   * Counts a change of a call's request, and pauses the whole connection if memory is short.
+   *
+   * @param ofCall the cost of that request afterwards
+   * @return false if the call must be refused. Calls of one connection arrive side by side, so it
+   *     can't wait for the others.
    */
-  boolean addSmallRequests(long bytes) {
-    smallRequests += bytes;
-    input.holds(smallRequests, 0);
-    return !input.isTooMuch();
+  boolean addRequest(long more, long ofCall) {
+    requests += more;
+    intake.holds(requests);
+    if (more > 0) {
+      intake.moved(more / 2);
+    } else if (ofCall == 0) {
+      intake.ended();
+    }
+    updateReading();
+    return more <= 0 || requests <= Math.max(ofCall, Intake.FREE) || !intake.isFarOverLimit();
+  }
+
+  /** A call has begun or ended its execution, which frees memory without further input. */
+  void addExecuting(int calls) {
+    executing += calls;
+    updateReading();
+  }
+
+  private void updateReading() {
+    channel.config().setAutoRead(executing > 0 ? intake.mayReadAhead() : intake.mayRead(0));
+  }
+
+  @Override
+  public void resume() {
+    updateReading();
+  }
+
+  @Override
+  public void drop() {
+    output.closeStalled();
+  }
+
+  @Override
+  public boolean awaitsSender() {
+    return executing == 0;
   }
 
   /** The number of calls, with cancelled ones whose handlers still run. */

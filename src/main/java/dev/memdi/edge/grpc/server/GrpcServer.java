@@ -3,6 +3,7 @@ package dev.memdi.edge.grpc.server;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.edge.grpc.call.Rpc;
 import dev.memdi.edge.listen.Listeners;
+import dev.memdi.edge.listen.PacedReads;
 import dev.memdi.tls.ClientTls;
 import io.grpc.Codec;
 import io.grpc.DecompressorRegistry;
@@ -57,6 +58,7 @@ public final class GrpcServer {
             .withOption(Listeners.ACCEPTS, Listeners.manyPerTurn())
             .withOption(ChannelOption.SO_BACKLOG, 1024)
             .withOption(ChannelOption.SO_REUSEADDR, true)
+            .withChildOption(Listeners.READS, new PacedReads(backend.memory().account()))
             .directExecutor()
             // a fixed window: to tune it, gRPC would send a ping with nearly every call
             .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)

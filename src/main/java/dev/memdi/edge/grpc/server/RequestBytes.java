@@ -2,8 +2,7 @@ package dev.memdi.edge.grpc.server;
 
 import dev.memdi.api.Refusal;
 import dev.memdi.edge.grpc.call.CallFailure;
-import dev.memdi.routing.ClientMemory;
-import dev.memdi.routing.memory.InputBudget;
+import dev.memdi.memory.Intake;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the bytes of a call's requests while they arrive. It limits them for the call, and charges
- * them to the node's {@link InputBudget}.
+ * them to their connection.
  */
 final class RequestBytes extends ServerStreamTracer {
   static final Context.Key<RequestBytes> KEY = Context.key("memdi-request-bytes");
@@ -30,11 +29,11 @@ final class RequestBytes extends ServerStreamTracer {
 
   private final GrpcBackend backend;
   private final AtomicLong ofEndedCalls;
-  private final InputBudget.Part input;
+
   private Consumer<CallFailure> refuse = _ -> {};
   private @Nullable GrpcConnection connection;
   private long bytes;
-  private long smallBytes; // what the connection counts for this call
+  private long cost; // what the connection counts for this call
   private long lateBytes;
   private boolean ended;
   private boolean released;
@@ -42,7 +41,7 @@ final class RequestBytes extends ServerStreamTracer {
 
   private RequestBytes(GrpcBackend backend, AtomicLong ofEndedCalls) {
     this.backend = backend;
-    this.input = backend.memory().input().part();
+
     this.ofEndedCalls = ofEndedCalls;
   }
 
@@ -106,16 +105,15 @@ final class RequestBytes extends ServerStreamTracer {
           "the request is over the limit of %d bytes (memdi.limits.message)"
               .formatted(backend.largestMessage()));
     }
-    return holdsSmall(bytes > ClientMemory.SMALL ? 0 : bytes)
-            && backend.memory().admits(input, bytes)
+    return holds(Intake.costOf(bytes)) && !backend.memory().guard().refuses(bytes)
         ? null
         : CallFailure.of(new Refusal.Busy("the memory for requests"));
   }
 
-  private boolean holdsSmall(long now) {
-    long more = now - smallBytes;
-    smallBytes = now;
-    return connection == null || connection.addSmallRequests(more);
+  private boolean holds(long now) {
+    long more = now - cost;
+    cost = now;
+    return connection == null || more == 0 || connection.addRequest(more, now);
   }
 
   void callEnded() {
@@ -125,8 +123,7 @@ final class RequestBytes extends ServerStreamTracer {
   void release() {
     if (!released) {
       released = true;
-      input.holds(0);
-      var _ = holdsSmall(0);
+      var _ = holds(0);
       if (lateBytes > 0) {
         ofEndedCalls.addAndGet(-lateBytes);
       }

@@ -177,6 +177,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
   private void execute(Rpc.Unary<Q, R> unary, GrpcCall context, Q request) {
     CompletionStage<R> answer = unary.answer().apply(context, request);
     executing = true;
+    connection.addExecuting(1);
     if (answer instanceof Rpc.Waiting mayWait) {
       waiting = mayWait;
     }
@@ -192,6 +193,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
       return;
     }
     executing = false;
+    connection.addExecuting(-1);
     releaseIfOver();
     settle(response, failure, this::respond);
     end(Status.OK, new Metadata());

@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Collects a body in small blocks. One array that doubles would take up to twice the memory that
- * the budget for input counts.
+ * its connection has paid for.
  */
 final class BodyBuffer {
   private static final int BLOCK = 16 << 10;

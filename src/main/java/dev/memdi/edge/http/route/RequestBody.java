@@ -5,7 +5,9 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.DecodeBudget;
 import dev.memdi.api.jdk.Failures;
 import dev.memdi.config.RequestDefaults;
-import dev.memdi.routing.memory.InputBudget;
+import dev.memdi.memory.Intake;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +21,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.RequestEntity;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the body of one request, within limits. A body that is too long is rejected by its {@code
@@ -38,14 +41,19 @@ public final class RequestBody {
   private final RequestEntity entity;
   private final HttpBackend backend;
   private final AtomicLong held = new AtomicLong();
-  private final InputBudget.Part input;
+
+  /** Pays for the body as it arrives, and pauses it. Null in an application's own server. */
+  private final @Nullable ConnectionInput input;
+
+  private final Reservation paid; // for what can't wait
   private boolean consumed;
 
   public RequestBody(HttpRequest request, HttpBackend backend) {
     this.request = request;
     this.entity = request.entity();
     this.backend = backend;
-    this.input = backend.memory().input().part();
+    this.input = request.getAttribute(ConnectionInput.KEY).orElse(null);
+    this.paid = backend.memory().account().reserve(Use.REQUESTS);
   }
 
   /**
@@ -63,7 +71,7 @@ public final class RequestBody {
   }
 
   private Bytes unpacked(Bytes packed, String what, long limit) {
-    giveBack(); // frees memory for the decompressed body: the budget may hold only one
+    giveBack(); // the decompressed body replaces it
     return Gzip.unpack(packed, what, limit, this::take);
   }
 
@@ -82,13 +90,41 @@ public final class RequestBody {
   }
 
   private boolean take(long bytes) {
-    return backend.memory().admits(input, held.addAndGet(bytes));
+    long size = held.addAndGet(bytes);
+    paid.add(Intake.costOf(bytes));
+    if (paid.isCrowdedOut() && paid.child().isOverdrawn()) {
+      paid.child().refused();
+      return false;
+    }
+    return !backend.memory().guard().refuses(size);
+  }
+
+  private boolean takeArrived(int bytes) {
+    return input == null ? take(bytes) : !backend.memory().guard().refuses(held.addAndGet(bytes));
+  }
+
+  private void expect(long length) {
+    if (input != null) {
+      input.expect(length);
+    }
+  }
+
+  private void arrived() {
+    if (input != null) {
+      input.bodyEnded();
+    }
+  }
+
+  private void drop(long bytes) {
+    if (input != null) {
+      input.dropped(bytes);
+    }
   }
 
   /** Releases the memory of the body and its items. */
   public void giveBack() {
     if (held.getAndSet(0) > 0) {
-      input.holds(0);
+      paid.close();
     }
   }
 
@@ -102,6 +138,7 @@ public final class RequestBody {
       return CompletableFuture.completedFuture(Bytes.wrap(strict.getData().toArrayUnsafe()));
     }
     Gathered gathered = new Gathered(what, limit, more);
+    expect(length());
     CompletableFuture<Bytes> whole =
         entity
             .withoutSizeLimit()
@@ -110,6 +147,7 @@ public final class RequestBody {
             .runWith(Sink.fold(gathered, Gathered::add), backend.system())
             .handleAsync(
                 (all, failure) -> {
+                  arrived();
                   if (failure != null) {
                     throw new CompletionException(problem(failure));
                   }
@@ -156,13 +194,19 @@ public final class RequestBody {
       return CompletableFuture.completedFuture(Done.done());
     }
     consumed = true;
+    expect(0);
     CompletableFuture<Done> dropped =
         entity
             .withSizeLimit(DROPPED)
             .getDataBytes()
             .completionTimeout(DROPPING)
-            .runWith(Sink.ignore(), backend.system())
-            .handleAsync((_, _) -> Done.done(), Thread::startVirtualThread)
+            .runWith(Sink.foreach(chunk -> drop(chunk.size())), backend.system())
+            .handleAsync(
+                (_, _) -> {
+                  arrived();
+                  return Done.done();
+                },
+                Thread::startVirtualThread)
             .toCompletableFuture();
     return untilTheEnd(dropped, () -> dropped.complete(Done.done()));
   }
@@ -190,14 +234,17 @@ public final class RequestBody {
       if (problem.isEmpty()) {
         problem = whyNot(chunk);
         if (problem.isPresent()) { // other uploads need the memory while the rest is dropped
+          drop(bytes.size());
           bytes = new BodyBuffer();
           giveBack();
+          expect(0);
         }
       }
       if (problem.isEmpty()) {
         bytes.write(chunk.toArrayUnsafe(), chunk.size());
       } else {
         dropped += chunk.size();
+        drop(chunk.size());
         if (dropped > DROPPED) {
           throw new Rejection(problem.get());
         }
@@ -209,7 +256,7 @@ public final class RequestBody {
       if (bytes.size() + (long) chunk.size() > limit + more) {
         return Optional.of(Problem.tooLong(what, limit));
       }
-      return take(chunk.size()) ? Optional.empty() : Optional.of(Problem.noCapacity());
+      return takeArrived(chunk.size()) ? Optional.empty() : Optional.of(Problem.noCapacity());
     }
 
     Bytes bytes() {

@@ -359,7 +359,12 @@ public record RequestContext(
 
     public Request request(Operation operation) {
       return new Request(
-          operation, ack, read, timeout, Optional.empty(), Request.Patience.unless(hasOwnTimeout));
+          operation,
+          ack,
+          read,
+          timeout,
+          Optional.empty(),
+          hasOwnTimeout ? Request.Patience.NONE : Request.Patience.QUEUES);
     }
 
     /** Passes an outcome to {@code done}, as a {@link Rejection} unless it was done. */

@@ -6,8 +6,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Final responses while the HTTP server shuts down, so that clients know which requests were
- * executed.
+ * Final responses while the HTTP server shuts down or is full, so that clients know which requests
+ * were executed.
  */
 public final class ShutdownReplies {
   private static final int REQUEST_TIMEOUT = 408;
@@ -33,7 +33,20 @@ public final class ShutdownReplies {
    * connection any more.
    */
   public static ByteString unasked() {
-    HttpResponse response = refused().response();
+    return asLast(refused());
+  }
+
+  /** The only response of a connection that the node has no capacity for. */
+  public static ByteString tooManyClients() {
+    return asLast(
+        Problem.of(
+            ProblemType.UNAVAILABLE,
+            "the node has too many HTTP connections: ask another node, or raise"
+                + " pekko.http.server.max-connections, ulimit -n or the heap"));
+  }
+
+  private static ByteString asLast(Problem problem) {
+    HttpResponse response = problem.response();
     ByteString body = ((HttpEntity.Strict) response.entity()).getData();
     String head =
         """

@@ -1,5 +1,6 @@
 package dev.memdi.edge.http.server;
 
+import dev.memdi.edge.http.route.ConnectionInput;
 import dev.memdi.tls.ConnectionEnd;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.util.ByteString;
@@ -34,7 +36,12 @@ final class ChannelEvents extends ChannelDuplexHandler {
    */
   private static final int CHECKS = 4;
 
+  /** With TLS, the rest of a record may follow after reading has paused. */
+  private static final int MAX_UNASKED = 32 << 10;
+
   private final AtomicInteger waiting = new AtomicInteger();
+  private final AtomicLong waitingBytes = new AtomicLong();
+  private final ConnectionInput input;
   private final Consumer<ByteString> read;
   private final Runnable writable;
   private final Runnable inputClosed;
@@ -46,6 +53,7 @@ final class ChannelEvents extends ChannelDuplexHandler {
   private boolean outputClosed;
   private boolean isInputClosed;
   private int idleChecks;
+  private long unasked; // bytes since reading has paused
 
   /**
    * Creates the handler of one channel.
@@ -60,7 +68,9 @@ final class ChannelEvents extends ChannelDuplexHandler {
       Runnable inputClosed,
       Runnable closed,
       BooleanSupplier working,
+      ConnectionInput input,
       ChannelFlow.Times times) {
+    this.input = input;
     this.read = read;
     this.writable = writable;
     this.inputClosed = inputClosed;
@@ -72,6 +82,7 @@ final class ChannelEvents extends ChannelDuplexHandler {
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     channel = context.channel();
+    input.onResume(this::updateReading);
     if (!channel.isActive()) {
       closed.run();
       return;
@@ -120,13 +131,24 @@ final class ChannelEvents extends ChannelDuplexHandler {
   }
 
   /** Called by the stream, on any thread, for each piece that it has taken. */
-  void taken() {
-    readOn(waiting.decrementAndGet());
+  void taken(ByteString piece) {
+    waitingBytes.addAndGet(-piece.size());
+    waiting.decrementAndGet();
+    Channel reading = Objects.requireNonNull(channel);
+    if (!reading.config().isAutoRead()) {
+      reading.eventLoop().execute(this::updateReading);
+    }
   }
 
-  private void readOn(int left) {
-    if (left < MAX_WAITING) {
-      Objects.requireNonNull(channel).config().setAutoRead(true);
+  private void updateReading() {
+    Channel reading = Objects.requireNonNull(channel);
+    if (reading.isActive() && !outputClosed) {
+      boolean hasMemory = input.mayRead();
+      boolean reads = hasMemory && waiting.get() < MAX_WAITING;
+      reading.config().setAutoRead(reads);
+      if (!reads && hasMemory && waiting.get() < MAX_WAITING) {
+        reading.config().setAutoRead(true); // the stream has taken a piece in the meantime
+      }
     }
   }
 
@@ -144,11 +166,14 @@ final class ChannelEvents extends ChannelDuplexHandler {
       if (!outputClosed) {
         byte[] copy = new byte[bytes.readableBytes()];
         bytes.readBytes(copy);
-        int now = waiting.incrementAndGet();
+        waiting.incrementAndGet();
+        waitingBytes.addAndGet(copy.length);
+        input.received(copy.length);
+        unasked = context.channel().config().isAutoRead() ? 0 : unasked + copy.length;
         read.accept(ByteString.fromArrayUnsafe(copy));
-        if (now >= MAX_WAITING) {
-          context.channel().config().setAutoRead(false);
-          readOn(waiting.get()); // the stream may have taken some in the meantime
+        updateReading();
+        if (unasked > MAX_UNASKED && input.isOverdrawn()) {
+          close(); // Netty reads all that a closed socket has left
         }
       }
     } finally {
@@ -172,6 +197,10 @@ final class ChannelEvents extends ChannelDuplexHandler {
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
     idleChecks = 0;
     var _ = context.write(message, promise);
+    input.responded(waitingBytes.get());
+    if (!context.channel().config().isAutoRead()) {
+      updateReading();
+    }
   }
 
   @Override

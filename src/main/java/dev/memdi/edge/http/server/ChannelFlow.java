@@ -1,5 +1,6 @@
 package dev.memdi.edge.http.server;
 
+import dev.memdi.edge.http.route.ConnectionInput;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.time.Duration;
@@ -33,6 +34,7 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
   private final Channel channel;
   private final Times times;
   private final BooleanSupplier working;
+  private final ConnectionInput input;
   private final Supplier<ByteString> finalBytes;
 
   /**
@@ -50,7 +52,12 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
    * @param finalBytes supplies the bytes to write after the stream has completed
    */
   ChannelFlow(
-      Channel channel, Times times, BooleanSupplier working, Supplier<ByteString> finalBytes) {
+      Channel channel,
+      Times times,
+      BooleanSupplier working,
+      ConnectionInput input,
+      Supplier<ByteString> finalBytes) {
+    this.input = input;
     this.channel = channel;
     this.times = times;
     this.working = working;
@@ -86,6 +93,7 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
             () -> turn.invoke(this::onInputClosed),
             () -> turn.invoke(this::onClosed),
             working,
+            input,
             times);
     private boolean ended;
     private boolean inputClosed;
@@ -125,8 +133,8 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
             @Override
             public void onDownstreamFinish(Throwable cause) {
               // drop further input, but stay alive: a response may still have to be written
-              while (waiting.poll() != null) {
-                events.taken();
+              while (!waiting.isEmpty()) {
+                events.taken(waiting.remove());
               }
               endIfInputIsRead();
             }
@@ -154,7 +162,7 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
 
     private void read(ByteString bytes) {
       if (isClosed(out)) {
-        events.taken();
+        events.taken(bytes);
         return;
       }
       waiting.add(bytes);
@@ -167,7 +175,7 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
       ByteString next = waiting.poll();
       if (next != null) {
         push(out, next);
-        events.taken();
+        events.taken(next);
         endIfInputIsRead();
       }
     }

@@ -2,6 +2,7 @@ package dev.memdi.edge.http.server;
 
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.edge.http.route.ConnectionInput;
 import dev.memdi.edge.listen.ProtocolCheck;
 import dev.memdi.edge.output.PacedOutput;
 import dev.memdi.routing.ClientMemory;
@@ -38,6 +39,9 @@ import org.apache.pekko.util.ByteString;
 public final class ConnectionStreams {
   /** Longer than a node runs; Pekko's timers take no more than 248 days. */
   private static final Duration FOR_EVER = Duration.ofDays(200);
+
+  /** The heap of an idle connection, which is mostly its stream. */
+  static final int IDLE_BYTES = 18 << 10;
 
   private final Materializer materializer;
   private final BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> http;
@@ -87,9 +91,20 @@ public final class ConnectionStreams {
 
   public RequestPipeline serve(Channel channel) {
     protocolCheck.addTo(channel);
-    channel.pipeline().addLast(PacedOutput.of(channel, "HTTP", memory));
-    RequestPipeline pipeline = new RequestPipeline(answers.apply(channel), closing, pipelining);
-    Flow.fromGraph(new ChannelFlow(channel, times, pipeline::isWorking, pipeline::finalBytes))
+    PacedOutput output = PacedOutput.of(channel, "HTTP", IDLE_BYTES, memory);
+    output.describe(() -> IDLE_BYTES, () -> false);
+    channel.pipeline().addLast(output);
+    RequestPipeline pipeline =
+        new RequestPipeline(
+            answers.apply(channel),
+            () -> closing.getAsBoolean() || ConnectionLimit.isSurplus(channel),
+            pipelining);
+    var input =
+        new ConnectionInput(memory.account(), channel, pipeline::isWorking, output::closeStalled);
+    pipeline.paidBy(input);
+    channel.closeFuture().addListener(_ -> pipeline.afterWork(input::close));
+    Flow.fromGraph(
+            new ChannelFlow(channel, times, pipeline::isWorking, input, pipeline::finalBytes))
         .statefulMap(
             () -> new RequestLine(pipeline::isIdle, longestTarget),
             (line, bytes) -> Pair.create(line, line.next(bytes)),

@@ -59,7 +59,17 @@ public final class HttpServer {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    tls.begin(channel, NEEDS_TLS, it -> opened(it, serving.apply(it)));
+                    tls.begin(
+                        channel,
+                        NEEDS_TLS,
+                        it -> {
+                          Runnable serve = () -> opened(it, serving.apply(it));
+                          if (ConnectionLimit.isSurplus(it)) {
+                            SurplusConnection.addTo(it, serve);
+                          } else {
+                            serve.run();
+                          }
+                        });
                   }
                 })
             .bind(address);
@@ -107,7 +117,7 @@ public final class HttpServer {
     }
   }
 
-  /** Whether a new client would wait or be rejected. */
+  /** Whether a new client would be rejected. */
   public boolean isFull() {
     ConnectionLimit limit = listening.channel().pipeline().get(ConnectionLimit.class);
     return limit != null && limit.isReached();

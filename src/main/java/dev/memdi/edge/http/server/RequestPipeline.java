@@ -1,5 +1,6 @@
 package dev.memdi.edge.http.server;
 
+import dev.memdi.edge.http.route.ConnectionInput;
 import dev.memdi.edge.http.route.ShutdownReplies;
 import dev.memdi.edge.http.route.ShutdownSignal;
 import java.util.ArrayDeque;
@@ -44,6 +45,7 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
   private final Function<HttpRequest, CompletionStage<HttpResponse>> answers;
   private final BooleanSupplier closing;
   private final int max;
+  private @Nullable ConnectionInput input;
   private @Nullable Logic logic;
   private volatile @Nullable CompletableFuture<HttpResponse> nextAnswer;
 
@@ -74,6 +76,11 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
     return logic;
   }
 
+  /** Call it before the stream runs. */
+  void paidBy(ConnectionInput connection) {
+    input = connection;
+  }
+
   /** Accepts no more requests; the connection ends after the responses to the accepted ones. */
   void end() {
     Objects.requireNonNull(logic).end.invoke(Done.getInstance());
@@ -93,6 +100,16 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
   boolean isWorking() {
     CompletableFuture<HttpResponse> answer = nextAnswer;
     return answer != null && !answer.isDone();
+  }
+
+  /** Runs {@code then} when the request that is open has ended, or at once. Any thread may call. */
+  void afterWork(Runnable then) {
+    CompletableFuture<HttpResponse> answer = nextAnswer;
+    if (answer == null) {
+      then.run();
+    } else {
+      var _ = answer.whenComplete((_, _) -> then.run());
+    }
   }
 
   /** The bytes to send after the last response; empty if that one had {@code Connection: close}. */
@@ -166,11 +183,19 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
               ? !hasConnectionToken(request, "close")
               : hasConnectionToken(request, "keep-alive");
       CompletableFuture<HttpResponse> answer =
-          answers.apply(request.addAttribute(ShutdownSignal.CLIENT, gone)).toCompletableFuture();
+          answers
+              .apply(withInput(request).addAttribute(ShutdownSignal.CLIENT, gone))
+              .toCompletableFuture();
       open.add(answer);
       if (!answer.isDone()) {
         var _ = answer.whenComplete((response, failure) -> answered.invoke(Done.getInstance()));
       }
+    }
+
+    private HttpRequest withInput(HttpRequest request) {
+      return input == null || request.entity().isStrict()
+          ? request
+          : request.addAttribute(ConnectionInput.KEY, input);
     }
 
     private void proceed() {

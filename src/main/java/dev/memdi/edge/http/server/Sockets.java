@@ -2,6 +2,9 @@ package dev.memdi.edge.http.server;
 
 import com.typesafe.config.Config;
 import dev.memdi.edge.listen.Listeners;
+import dev.memdi.edge.listen.PacedReads;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Use;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -24,15 +27,18 @@ public final class Sockets {
   private Sockets() {}
 
   /** {@code config} is the section that {@code server} was read from. */
-  public static ServerBootstrap of(EventLoopGroup threads, ServerSettings server, Config config) {
+  public static ServerBootstrap of(
+      EventLoopGroup threads, ServerSettings server, Config config, MemoryAccount account) {
     ServerBootstrap sockets =
         new ServerBootstrap()
             .group(threads)
             .channel(Listeners.channel())
             .option(ChannelOption.SO_BACKLOG, server.getBacklog())
             .option(ChannelOption.SO_REUSEADDR, true)
-            .option(Listeners.ACCEPTS, Listeners.stoppable())
-            .handler(new ConnectionLimit(server.getMaxConnections()))
+            .option(Listeners.ACCEPTS, Listeners.manyPerTurn())
+            .handler(
+                new ConnectionLimit(server.getMaxConnections(), account.child(Use.CONNECTIONS)))
+            .childOption(Listeners.READS, new PacedReads(account))
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true) // a client may only read on
             .childOption(ChannelOption.AUTO_READ, false); // until the stream is running

@@ -9,9 +9,12 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.edge.resp.client.ClientStats.ClientFlag;
 import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.command.CommandBatch;
 import dev.memdi.routing.guard.GuardedRouter;
+import dev.memdi.routing.search.SearchClaim;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -47,6 +50,7 @@ public final class Client {
   private volatile Runnable holdOutput = () -> {};
   private boolean silent;
   private int skipped; // how many of the next replies are left out
+  private volatile @Nullable SearchClaim searches;
   private volatile Optional<Transaction> transaction = Optional.empty();
 
   /**
@@ -283,12 +287,28 @@ public final class Client {
     return !silent && !skip;
   }
 
+  /** What pays for the searches of the current batch. */
+  public SearchClaim searches(MemoryAccount account) {
+    SearchClaim claim = Objects.requireNonNullElseGet(searches, () -> new SearchClaim(account));
+    searches = claim;
+    return claim;
+  }
+
+  /** The batch has its replies. */
+  public void endSearches() {
+    SearchClaim claim = searches;
+    if (claim != null) {
+      searches = null;
+      claim.close();
+    }
+  }
+
   public Optional<Transaction> transaction() {
     return transaction;
   }
 
   public void beginTransaction() {
-    transaction = Optional.of(new Transaction(stats.connection().output()));
+    transaction = Optional.of(new Transaction());
   }
 
   public void endTransaction() {

@@ -24,7 +24,6 @@ public final class Clients {
   private final ErrorCounts errors = new ErrorCounts();
   private final LongAdder cutOff = new LongAdder();
   private final AtomicLong errorLoggedAt = new AtomicLong(); // time of the last log line about one
-  private final AtomicLong unparsed = new AtomicLong();
   private final PublishPause publishPause = new PublishPause();
   private final PendingWrites pendingWrites = new PendingWrites();
   private volatile long limit;
@@ -91,11 +90,6 @@ public final class Clients {
 
   public ErrorCounts errors() {
     return errors;
-  }
-
-  /** The received bytes of all clients that are not parsed yet. */
-  public AtomicLong unparsed() {
-    return unparsed;
   }
 
   public long nextId(long epochMillis) {

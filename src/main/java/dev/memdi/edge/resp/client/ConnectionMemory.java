@@ -1,17 +1,33 @@
 package dev.memdi.edge.resp.client;
 
+import dev.memdi.api.Refusal;
 import dev.memdi.command.CommandException;
-import dev.memdi.routing.memory.StateBudget;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The one account for the state that a connection retains. A request is charged before its command
- * runs, so no command checks a budget itself. After the command, the state is measured. Runs on the
+ * Pays for the state that a connection retains. A request is charged before its command runs, so no
+ * command checks the account itself. After the command, the state is measured. Runs on the
  * connection's thread.
  */
 public final class ConnectionMemory {
-  private final StateBudget.Part budget;
+  private static final Refusal FULL =
+      new Refusal.Busy("the memory for the state of all connections");
+
+  /** The granularity of counting; smaller state is not counted. */
+  private static final int STEP = 2 << 10;
+
+  /** A user's connection may always retain this much, whatever others do. */
+  private static final int GUARANTEED = 16 << 10;
+
+  private static final int MAX_ANONYMOUS = 32 << 10;
+
+  private final Reservation ofUser;
+  private final Reservation ofAnonymous; // apart, so that strangers can't take the memory of users
   private final LongSupplier measure;
   private final BooleanSupplier isAnonymous;
   private long measured;
@@ -20,8 +36,10 @@ public final class ConnectionMemory {
   private volatile long total;
 
   /** {@code measure} returns the size of the state, apart from that of {@link #charge}. */
-  public ConnectionMemory(StateBudget budget, LongSupplier measure, BooleanSupplier isAnonymous) {
-    this.budget = budget.part();
+  public ConnectionMemory(
+      MemoryAccount account, LongSupplier measure, BooleanSupplier isAnonymous) {
+    this.ofUser = account.reserve(Use.STATE);
+    this.ofAnonymous = account.reserve(Use.ANONYMOUS);
     this.measure = measure;
     this.isAnonymous = isAnonymous;
   }
@@ -34,10 +52,26 @@ public final class ConnectionMemory {
    * @param limit the most state of one connection
    */
   public void charge(long bytes, boolean isMeasured, long limit) {
-    CommandException.throwIf(budget.refuse(total + bytes, isAnonymous(), limit));
+    CommandException.throwIf(refuse(total + bytes, limit));
     expected += isMeasured ? bytes : 0;
     unmeasured += isMeasured ? 0 : bytes;
     count();
+  }
+
+  private Optional<Refusal> refuse(long bytes, long limit) {
+    boolean anonymous = isAnonymous();
+    Reservation paid = anonymous ? ofAnonymous : ofUser;
+    if (bytes < (anonymous ? STEP : GUARANTEED)) {
+      return Optional.empty();
+    } else if (anonymous && bytes > MAX_ANONYMOUS) {
+      return Optional.of(new Refusal.TooLarge("an anonymous client", bytes, MAX_ANONYMOUS));
+    } else if (bytes > limit) {
+      return Optional.of(new Refusal.TooLarge("the state of the connection", bytes, limit));
+    } else if (paid.isCrowdedOut()) {
+      paid.child().refused();
+      return Optional.of(FULL);
+    }
+    return Optional.empty();
   }
 
   /** Measures the state. Call it when all charged commands have ended. */
@@ -58,7 +92,10 @@ public final class ConnectionMemory {
 
   private void count() {
     total = measured + expected + unmeasured;
-    budget.holds(total, isAnonymous());
+    long counted = total / STEP * STEP;
+    boolean anonymous = counted > 0 && isAnonymous();
+    ofUser.set(anonymous ? 0 : counted);
+    ofAnonymous.set(anonymous ? counted : 0);
   }
 
   /** Whether the client has not authenticated, or uses a port that anybody may use. */

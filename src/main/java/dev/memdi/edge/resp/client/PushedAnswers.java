@@ -35,6 +35,7 @@ public final class PushedAnswers {
   private final AtomicInteger owed = new AtomicInteger();
   private final AtomicLong held = new AtomicLong();
   private final AtomicLong unsent = new AtomicLong();
+  private final AtomicLong requestBytes = new AtomicLong();
   private final AtomicBoolean announced = new AtomicBoolean();
   private volatile long expected = FIRST_GUESS;
   private volatile boolean used;
@@ -62,6 +63,15 @@ public final class PushedAnswers {
   /** The bytes of the answers that are ready, without small ones. */
   public long unsent() {
     return unsent.get();
+  }
+
+  /** The bytes of the requests that wait or run, without polls. */
+  public long requestBytes() {
+    return requestBytes.get();
+  }
+
+  public void countRequest(long more) {
+    requestBytes.addAndGet(more);
   }
 
   private void countUnsent(Bytes answer, long sign) {

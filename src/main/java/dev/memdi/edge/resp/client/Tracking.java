@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.client;
 
 import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
@@ -14,6 +15,7 @@ import java.util.function.ToIntFunction;
  * while a client tracks it. Thread-safe.
  */
 public final class Tracking {
+  final MemoryAccount account;
   private final Routers routers;
   private final ScheduledExecutorService thread;
 
@@ -22,7 +24,8 @@ public final class Tracking {
 
   private volatile long maxKeys;
 
-  public Tracking(Routers routers, ScheduledExecutorService thread) {
+  public Tracking(Routers routers, ScheduledExecutorService thread, MemoryAccount account) {
+    this.account = account;
     this.routers = routers;
     this.thread = thread;
   }

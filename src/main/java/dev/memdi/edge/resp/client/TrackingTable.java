@@ -5,6 +5,8 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Database;
 import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import java.util.ArrayDeque;
@@ -30,9 +32,10 @@ final class TrackingTable {
   static final long TICK_MILLIS = 500;
 
   /** The heap for one key of one client, besides the name. */
-  private static final int ITEM_BYTES = 400;
+  private static final int ITEM_BYTES = 130;
 
-  private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
+  /** The heap for a key, whatever the number of its clients. */
+  private static final int KEY_BYTES = 150;
 
   final CompletableFuture<Void> begun = new CompletableFuture<>();
   final Set<Tracker> trackers = new HashSet<>();
@@ -53,13 +56,14 @@ final class TrackingTable {
   private long[] reported; // by shard: its feed has reported all changes up to this revision
   private boolean switching; // the feeds of a new generation have not begun
   private long allChangedAt;
-  private long bytes;
+  private final Reservation paid;
   private long ticks;
   private volatile long clock; // counts the reported changes
   private volatile boolean closed;
 
   TrackingTable(Tracking node, Router router, ScheduledExecutorService thread) {
     this.node = node;
+    this.paid = node.account.reserve(Use.TRACKING);
     this.router = NodeRouter.of(router);
     this.view = this.router.pinned();
     this.reported = new long[view.shards()];
@@ -140,6 +144,7 @@ final class TrackingTable {
 
   void close() {
     closed = true;
+    paid.close();
     begun.complete(null);
   }
 
@@ -149,6 +154,7 @@ final class TrackingTable {
     feeds.forEach(TrackingFeed::tick);
     ticks++;
     releaseWaiters();
+    trim(); // other children may have grown
     trackers.forEach(Tracker::tick);
   }
 
@@ -232,25 +238,41 @@ final class TrackingTable {
 
   void add(Bytes name, Tracker tracker, long seen) {
     if (tracker.keys.putIfAbsent(name, seen) == null) {
-      readers.computeIfAbsent(name, _ -> HashSet.newHashSet(1)).add(tracker);
-      bytes += ITEM_BYTES + name.length();
+      Set<Tracker> all = readers.computeIfAbsent(name, _ -> HashSet.newHashSet(1));
+      all.add(tracker);
+      paid.add(bytesOf(name, all.size() == 1));
       trim();
     }
   }
 
   void remove(Bytes name, Tracker tracker) {
     if (tracker.keys.remove(name) != null) {
-      readers.computeIfPresent(name, (_, all) -> all.remove(tracker) && all.isEmpty() ? null : all);
-      bytes -= ITEM_BYTES + name.length();
+      Set<Tracker> rest =
+          readers.computeIfPresent(
+              name, (_, all) -> all.remove(tracker) && all.isEmpty() ? null : all);
+      paid.add(-bytesOf(name, rest == null));
     }
+  }
+
+  private static long bytesOf(Bytes name, boolean isOnlyReader) {
+    return (long) ITEM_BYTES + name.length() + (isOnlyReader ? KEY_BYTES : 0);
   }
 
   /** Invalidates the oldest keys until the others fit. */
   synchronized void trim() {
     long max = node.maxKeys();
-    while ((max > 0 && readers.size() > max) || bytes > MAX_BYTES / node.keyspaces()) {
+    while (!readers.isEmpty() && ((max > 0 && readers.size() > max) || lacksMemory())) {
       var oldest = readers.firstEntry();
       List.copyOf(oldest.getValue()).forEach(reader -> reader.drop(oldest.getKey()));
     }
+  }
+
+  /** A small table does not yield to the large table of another keyspace. */
+  private boolean lacksMemory() {
+    boolean lacks = !paid.child().fits(0) && paid.bytes() > paid.child().limit() / node.keyspaces();
+    if (lacks) {
+      paid.child().refused();
+    }
+    return lacks;
   }
 }

@@ -3,9 +3,7 @@ package dev.memdi.edge.resp.client;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
 import dev.memdi.command.CommandException;
-import dev.memdi.edge.output.PacedOutput;
 import dev.memdi.edge.resp.protocol.WireRequest;
-import dev.memdi.routing.ClientMemory;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +21,7 @@ public final class Transaction {
       String name, List<Bytes> words, boolean writes, boolean readsAllKeys, boolean searches) {}
 
   private final List<Queued> commands = new ArrayList<>();
-  private final PacedOutput output;
+
   private boolean aborted;
   private boolean dropped;
   private boolean writes;
@@ -32,25 +30,16 @@ public final class Transaction {
   private volatile int size;
   private volatile long weight;
 
-  Transaction(PacedOutput output) {
-    this.output = output;
-  }
+  Transaction() {}
 
-  /**
-   * Adds a command. Throws {@link CommandException} if all would exceed {@code limit} bytes, or if
-   * the node has no memory for them.
-   */
+  /** Adds a command. Throws {@link CommandException} if all would exceed {@code limit} bytes. */
   public void queue(Queued command, long limit) {
     if (dropped) {
       return;
     }
-    long more = new WireRequest(command.words()).weight();
-    long heavier = weight + more;
+    long heavier = weight + new WireRequest(command.words()).weight();
     if (heavier > limit) {
       throw drop(new Refusal.TooLarge("the transaction", heavier, limit));
-    }
-    if (heavier > ClientMemory.SMALL && !output.mayGrow(more)) {
-      throw drop(ClientMemory.FULL);
     }
     weight = heavier;
     keepWritesTogether(command);

@@ -5,6 +5,7 @@ import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.ClientChannels;
 import dev.memdi.edge.resp.client.ConnectionMemory;
 import dev.memdi.edge.resp.protocol.WireRequest;
+import dev.memdi.memory.Intake;
 import java.util.Set;
 
 /**
@@ -38,7 +39,7 @@ final class Retention {
   private static final int KEY_BYTES = 256;
 
   /** A blocking command also has a queue for each key, and a poll at the key's leader. */
-  private static final int BLOCKED_KEY_BYTES = 1024;
+  private static final int BLOCKED_KEY_BYTES = 320;
 
   /** The arguments of operators' commands and of authentication are copied into texts and logs. */
   private static final int MAX_ADMIN_BYTES = 4 << 20;
@@ -50,7 +51,8 @@ final class Retention {
    */
   static void charge(Call call, WireRequest request) {
     Command command = call.command();
-    if (call.size() > FEW_ARGUMENTS) {
+    if (call.size() > FEW_ARGUMENTS
+        || (request.weight() > Intake.FREE && command.has(Command.Flag.BLOCKING))) {
       chargeKeys(call);
     }
     if (request.weight() > MAX_ADMIN_BYTES
@@ -90,7 +92,8 @@ final class Retention {
   private static void chargeKeys(Call call) {
     long freeMemory = call.backend().memory().memoryForRequests();
     if (call.command().has(Command.Flag.BLOCKING)) {
-      long bytes = (long) BLOCKED_KEY_BYTES * call.keys().size();
+      long bytes =
+          call.keys().stream().mapToLong(key -> BLOCKED_KEY_BYTES + 2L * key.length()).sum();
       call.client().memory().charge(bytes, true, call.backend().live().limits().message());
     } else if ((long) KEY_BYTES * call.size() > freeMemory) {
       long bytes = (long) KEY_BYTES * call.keys().size();

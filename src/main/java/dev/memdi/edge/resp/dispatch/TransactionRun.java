@@ -178,6 +178,9 @@ public final class TransactionRun {
     if (refusal.isPresent()) {
       return Reply.error(CommandException.line(refusal.get()));
     }
+    if (!call.command().readsIndex()) { // a search has paid for its result
+      var _ = client.searches(backend.memory().account()).add(bytes - listed);
+    }
     listed = bytes;
     return reply;
   }

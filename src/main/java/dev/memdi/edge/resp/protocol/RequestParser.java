@@ -24,7 +24,7 @@ final class RequestParser {
   private static final int MAX_LINE = 64 * 1024;
 
   /** A longer argument is gathered in an array of its own, which saves copies of it. */
-  private static final int LARGE_ARGUMENT = 1 << 20;
+  private static final int LARGE_ARGUMENT = 128 << 10;
 
   /** The memory of an argument beside its bytes, as the size of an operation counts it. */
   private static final int ARGUMENT_BYTES = 48;

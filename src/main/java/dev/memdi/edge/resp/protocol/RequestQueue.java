@@ -3,9 +3,12 @@ package dev.memdi.edge.resp.protocol;
 import dev.memdi.command.CommandException;
 import dev.memdi.config.Limits;
 import dev.memdi.config.Settings;
+import dev.memdi.memory.HeapGuard;
+import dev.memdi.memory.Intake;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import dev.memdi.routing.guard.PlainSets;
-import dev.memdi.routing.memory.HeapGuard;
-import dev.memdi.routing.memory.InputBudget;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -20,8 +23,13 @@ import org.jspecify.annotations.Nullable;
  * connection's thread may use it, except for the methods that return sizes.
  */
 public final class RequestQueue {
-  /** The unparsed input of all connections may take a quarter of the data memory. */
-  private static final int PART_OF_MEMORY = 4;
+  /** Plain sets are in the heap as input, as a run and as a message. */
+  private static final long SET_COPIES = 3;
+
+  /**
+   * The parser runs this far ahead while memory is short: tiny requests take ten times their size.
+   */
+  private static final int MIN_WAITING = 1 << 10;
 
   /** The requests of a handshake, up to the one that authenticates. */
   private static final int OPENING_REQUESTS = 8;
@@ -45,17 +53,16 @@ public final class RequestQueue {
   private final RequestParser parser;
   private final long maxWaiting;
   private final long maxUnparsed;
-  private final AtomicLong unparsedOfAll;
-  private final long maxUnparsedOfAll;
-  private final InputBudget.Part budget;
-
-  /** A request that waits for its shard keeps its arguments, so it counts until it is answered. */
-  private final InputBudget.Part budgetOfTaken;
-
-  private final InputBudget.Part budgetOfAnonymous;
+  private final MemoryAccount account;
+  private final Intake intake;
+  private final Reservation ofAnonymous;
   private final HeapGuard guard;
 
-  private long taken; // the size of the requests that are being executed
+  /** The cost of the requests that are being executed, or that an open transaction has queued. */
+  private long taken;
+
+  private long started; // the cost of a Java client's requests, which outlast their batch
+
   private Deque<WireRequest> queue = new ArrayDeque<>();
   private final InputBuffer unread = new InputBuffer();
 
@@ -72,6 +79,7 @@ public final class RequestQueue {
   private boolean behind; // the unparsed bytes may contain complete requests
   private @Nullable String protocolError;
   private boolean closed;
+  private boolean isShort; // of memory, at the last parsing
   private boolean oneByOne; // the client had not authenticated at the last parsing
   private long anonymousRequests;
   private Listener listener = new Listener() {};
@@ -81,25 +89,21 @@ public final class RequestQueue {
   private @Nullable PlainSets scanned; // all announced sets, if one scan has found them
 
   /**
-   * @param unparsedOfAll the unparsed bytes of all connections of the node
    * @param isUnauthenticated whether the client still has to authenticate. It then gets little
    *     memory: its requests are short, and each is executed before the next is parsed.
    */
   public RequestQueue(
       Settings settings,
       Supplier<Limits> inForce,
-      AtomicLong unparsedOfAll,
-      InputBudget budget,
-      InputBudget ofAnonymous,
-      HeapGuard guard,
+      MemoryAccount account,
+      Intake intake,
       BooleanSupplier isUnauthenticated) {
-    this.budgetOfAnonymous = ofAnonymous.part();
-    this.guard = guard;
+    this.account = account;
+    this.intake = intake;
+    this.ofAnonymous = account.reserve(Use.ANONYMOUS);
+    this.guard = account.guard();
     this.isUnauthenticated = isUnauthenticated;
-    this.budget = budget.part();
-    this.budgetOfTaken = budget.part();
-    this.unparsedOfAll = unparsedOfAll;
-    this.maxUnparsedOfAll = settings.limits().memory() / PART_OF_MEMORY;
+
     this.parser =
         new RequestParser(
             () -> Math.max(inForce.get().value(), inForce.get().key()),
@@ -124,26 +128,35 @@ public final class RequestQueue {
     if (protocolError != null || closed) {
       return;
     }
+    int arrived = more.readableBytes();
     unread.append(more);
     if (behind) {
       countUnparsed();
     } else {
       deferOrParse();
     }
-    if (budget.isTooMuch() && !behind && parser.isInArray()) {
-      parser.skip(TOO_MUCH); // to close would reset a client that still sends
-      parse();
-    }
+    intake.moved(arrived);
+
     if (!behind && parser.isInArray() && guard.refuses(parser.announced())) {
       parser.skip(CommandException.line(HeapGuard.FULL));
       parse();
     }
-    if (budget.isTooMuch() || budgetOfAnonymous.isTooMuch()) {
+    dropIfAnonymousAndTooMuch();
+  }
+
+  /** Strangers get no place in the queue of users, so their input can't wait. */
+  private void dropIfAnonymousAndTooMuch() {
+    if (ofAnonymous.bytes() > 0 && ofAnonymous.isCrowdedOut()) {
+      ofAnonymous.child().refused();
       dropForLackOfMemory();
     }
   }
 
-  private void dropForLackOfMemory() {
+  /** Drops the input that is not parsed yet, and ends the connection after the earlier replies. */
+  public void dropForLackOfMemory() {
+    if (parser.isInArray()) {
+      parser.skip(TOO_MUCH);
+    }
     protocolError = TOO_MUCH;
     unread.clear();
     behind = false;
@@ -201,6 +214,7 @@ public final class RequestQueue {
     removed += sets.count();
     announcedSets -= sets.count();
     announcedBytes -= endOf(sets) - unread.from;
+    taken += SET_COPIES * (endOf(sets) - unread.from);
     unread.lend(endOf(sets));
     deferOrParse();
   }
@@ -218,6 +232,7 @@ public final class RequestQueue {
 
   /** Parses requests until too many of them wait. */
   private void parse() {
+    isShort = unread.length() > MIN_WAITING / 8 && Intake.isShort(account);
     deferred = false;
     scanned = null;
     announcedSets = 0;
@@ -248,25 +263,47 @@ public final class RequestQueue {
   }
 
   private void countUnparsed() {
-    // Deferred input counts as parsed, which spares the counter that all threads share.
-    int bytes = deferred ? 0 : unread.length();
-    begun.setOpaque(deferred ? unread.length() : parser.parsed());
-    long more = bytes - unparsed.getPlain();
-    if (more != 0) {
-      unparsedOfAll.addAndGet(more);
-      unparsed.setOpaque(bytes);
-    }
+    begun.setOpaque(
+        deferred ? unread.length() : parser.parsed()); // deferred input counts as parsed
+    unparsed.setOpaque(deferred ? 0 : unread.length());
+
     ofListener.setOpaque(listener.bytes());
     countAll();
   }
 
   private void countAll() {
-    long parsed = waiting.getPlain() + begun.getPlain();
-    long all = closed ? 0 : parsed + unparsed.getPlain() + ofListener.getPlain();
+    long input = closed ? 0 : costOfInput(begun.getPlain());
     // Input behind one of the first requests is not anonymous yet, since that may be AUTH.
     boolean anonymous = oneByOne && (!pausing || anonymousRequests > OPENING_REQUESTS);
-    budget.holds(anonymous ? 0 : all, parsed);
-    budgetOfAnonymous.holds(anonymous ? all : 0, 0);
+    intake.holds(taken + started + (anonymous ? 0 : input));
+    ofAnonymous.set(anonymous && input > Intake.FREE ? input : 0);
+  }
+
+  private long costOfInput(long incomplete) {
+    return Intake.costOf(waiting.getPlain())
+        + Intake.costOf(incomplete)
+        + (deferred ? 0 : MemoryAccount.sizeOf(unread.array.length))
+        + ofListener.getPlain();
+  }
+
+  /**
+   * Whether the memory allows to read more. If the connection can't continue without, it waits for
+   * that memory, and its {@link Intake} resumes it.
+   *
+   * @param clientReadsReplies if not, it may read them only after it has sent all requests
+   * @param isBusy whether a batch is being executed
+   */
+  public boolean hasMemoryToRead(boolean clientReadsReplies, boolean isBusy) {
+    if (clientReadsReplies && (isBusy || hasWork())) {
+      return intake.mayReadAhead();
+    }
+    long missing = deferred ? 0 : parser.announced() - parser.parsed() - unread.length();
+    return intake.mayRead(missing > 0 ? taken + costOfInput(parser.announced()) : 0);
+  }
+
+  /** Whether requests will end without further input. */
+  public boolean hasWork() {
+    return waiting.getOpaque() > 0 || announcedSets > 0 || started > 0;
   }
 
   private void addWaiting(long bytes) {
@@ -301,31 +338,45 @@ public final class RequestQueue {
     removed++;
     long weight = queue.remove().weight();
     addWaiting(-weight);
-    setTaken(taken + weight);
+    taken += Intake.costOf(weight);
     countAll();
     if (behind && hasCapacity()) {
       parse();
     }
   }
 
-  private void setTaken(long bytes) {
-    taken = bytes;
-    budgetOfTaken.holds(bytes);
-  }
-
   private boolean isFull() {
-    return pausing || waiting.getPlain() > maxWaiting;
+    long parsed = waiting.getPlain();
+    return pausing || parsed > maxWaiting || (parsed > MIN_WAITING && isShort);
   }
 
   private boolean hasCapacity() {
-    return !pausing && waiting.getPlain() <= maxWaiting / 2;
+    return !pausing && waiting.getPlain() <= (isShort ? MIN_WAITING : maxWaiting) / 2;
   }
 
-  /** The requests that were taken from the queue have ended, and no longer count. */
-  public void executed() {
-    setTaken(0);
-    if (ofListener.getPlain() > 0) {
-      countUnparsed();
+  /**
+   * The requests that were taken from the queue have ended, or wait for other clients.
+   *
+   * @param queued the weight of those that an open transaction still holds
+   */
+  public void executed(long queued) {
+    taken = Math.min(taken, 2 * Intake.costOf(queued));
+    ofListener.setOpaque(listener.bytes());
+    started(started);
+  }
+
+  /** Sets the size of the requests that a Java client has in flight. */
+  public void startedBytes(long bytes) {
+    if (Intake.costOf(bytes) != started) {
+      started(Intake.costOf(bytes));
+    }
+  }
+
+  private void started(long cost) {
+    started = cost;
+    countAll();
+    if (taken == 0 && !hasWork() && !behind) {
+      intake.ended();
     }
   }
 
@@ -334,9 +385,7 @@ public final class RequestQueue {
     pausing = false;
     if (behind && hasCapacity()) {
       parse();
-      if (budgetOfAnonymous.isTooMuch()) {
-        dropForLackOfMemory();
-      }
+      dropIfAnonymousAndTooMuch();
     }
   }
 
@@ -345,9 +394,7 @@ public final class RequestQueue {
    * Their input is kept as bytes, up to a limit; otherwise both sides would wait forever.
    */
   public boolean shouldRead(boolean clientReadsReplies) {
-    return (clientReadsReplies || pausing)
-        ? !behind && !isFull()
-        : unread.length() < maxUnparsed && unparsedOfAll.get() < maxUnparsedOfAll;
+    return (clientReadsReplies || pausing) ? !behind && !isFull() : unread.length() < maxUnparsed;
   }
 
   /** Whether few enough requests wait to resume reading. */
@@ -369,6 +416,7 @@ public final class RequestQueue {
     unread.clear();
     behind = false; // later input is read and dropped
     countUnparsed();
+    intake.close();
   }
 
   public boolean isClosed() {

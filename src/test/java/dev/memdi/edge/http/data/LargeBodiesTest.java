@@ -11,9 +11,13 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.codec.CopyStream;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.http.HttpEdgeFixture;
+import dev.memdi.memory.Accounts;
+import dev.memdi.memory.ChildAccount;
+import dev.memdi.memory.HeapGuard;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import dev.memdi.routing.ClientMemory;
-import dev.memdi.routing.memory.HeapGuard;
-import dev.memdi.routing.memory.InputBudget;
 import dev.memdi.testing.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -22,6 +26,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** The bounds that only a body above the fixture's usual limits reaches. */
@@ -53,16 +58,8 @@ class LargeBodiesTest extends HttpEdgeFixture {
     put("/kv/k", value).is(201);
   }
 
-  /** Fills the budget for input. A body then fits only while no other one is counted. */
-  private InputBudget.Part leaveMemoryForOneBody() {
-    long limit = Runtime.getRuntime().maxMemory() / 4;
-    InputBudget.Part others = input().part();
-    others.holds(limit - limit % ClientMemory.SMALL, 0);
-    return others;
-  }
-
-  private InputBudget input() {
-    return ClientMemory.of(system(), settings().get()).input();
+  private ChildAccount requests() {
+    return MemoryAccount.of(system()).child(Use.REQUESTS);
   }
 
   private Answer putInPieces() {
@@ -74,28 +71,40 @@ class LargeBodiesTest extends HttpEdgeFixture {
   @Test
   void memoryOfABodyIsFreeAfterItsResponse() {
     putInPieces().is(201);
-    Await.that("the memory is free", () -> input().held() == 0);
+    Await.that("the memory is free", () -> requests().used() == 0);
   }
 
-  /** Otherwise two uploads that do not fit together would both be refused. */
   @Test
   void refusedBodyFreesItsMemoryWhileItsClientStillSends() throws IOException {
     String head = "PUT /kv/b HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n";
     String chunk = "%x\r\n%s\r\n".formatted(150_000, "x".repeat(150_000));
-    InputBudget.Part others = leaveMemoryForOneBody();
-    long full = input().held();
     try (Socket upload = connect()) {
       upload.getOutputStream().write((head + chunk).getBytes(US_ASCII));
-      Await.that("the chunk has arrived", () -> input().held() >= full + 150_000);
-      putInPieces().isProblem(429, "busy", "refused", "the memory for request bodies");
+      Await.that("the chunk has arrived", () -> requests().used() >= 300_000);
 
-      upload.getOutputStream().write(chunk.getBytes(US_ASCII)); // over the limit of a value
+      upload.getOutputStream().write(chunk.repeat(20).getBytes(US_ASCII)); // over the limit
 
-      Await.value("room for a body", () -> putInPieces().status(), status -> status < 300);
+      Await.that("the memory is free", () -> requests().used() < 200_000);
       assertThat(upload.getInputStream().available()).as("bytes of an answer").isZero();
-    } finally {
-      others.holds(0);
     }
+  }
+
+  @Test
+  void bodyWaitsInItsSocketWhileSmallRequestsPass() throws Exception {
+    Await.that("earlier requests have ended", () -> requests().used() == 0);
+    long waits = requests().waits();
+    Reservation others = Accounts.fill(MemoryAccount.of(system()), Use.REQUESTS);
+    CompletableFuture<Answer> upload;
+    try {
+      upload = CompletableFuture.supplyAsync(this::putInPieces, Thread::startVirtualThread);
+      Await.that("the upload waits", () -> requests().waits() > waits);
+
+      get("/kv/a").is(404);
+      assertThat(requests().used() - others.bytes()).isLessThan(20_000);
+    } finally {
+      others.close();
+    }
+    upload.get().is(201);
   }
 
   @Test

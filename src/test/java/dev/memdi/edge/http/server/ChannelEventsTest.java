@@ -2,8 +2,9 @@ package dev.memdi.edge.http.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.edge.http.route.ConnectionInput;
 import dev.memdi.edge.output.PacedOutput;
-import dev.memdi.routing.ClientMemory;
+import dev.memdi.memory.Accounts;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -33,6 +34,7 @@ class ChannelEventsTest {
                 () -> {},
                 () -> {},
                 () -> working,
+                new ConnectionInput(Accounts.ample(), channel, () -> working, () -> {}),
                 new ChannelFlow.Times(
                     Duration.ofSeconds(IDLE_SECONDS), Duration.ofSeconds(IDLE_SECONDS))));
   }
@@ -82,7 +84,8 @@ class ChannelEventsTest {
     channel
         .pipeline()
         .addFirst(
-            fullSocket, PacedOutput.of(channel, "HTTP", new ClientMemory(8 << 20, Runnable::run)));
+            fullSocket,
+            PacedOutput.of(channel, "HTTP", 0, Accounts.replies(8 << 20, Runnable::run)));
     var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[1 << 20]));
 
     for (int i = 0; i < 5; i++) {

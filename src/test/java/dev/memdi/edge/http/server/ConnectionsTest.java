@@ -10,6 +10,8 @@ import dev.memdi.edge.http.HttpEdgeFixture;
 import dev.memdi.edge.http.RawHttpClient;
 import dev.memdi.edge.http.route.ShutdownSignal;
 import dev.memdi.link.LoopExecutor;
+import dev.memdi.memory.Accounts;
+import dev.memdi.testing.Await;
 import dev.memdi.tls.Tls;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -217,7 +219,8 @@ public class ConnectionsTest extends HttpEdgeFixture {
                 Sockets.of(
                     LoopExecutor.threadsOf(system()).toCompletableFuture().join(),
                     ServerSettings.create(config),
-                    config.getConfig("pekko.http.server")),
+                    config.getConfig("pekko.http.server"),
+                    Accounts.ample()),
                 InetSocketAddress.createUnresolved("nowhere.invalid", 0),
                 Tls.of(system()).clients(),
                 channel -> {
@@ -257,27 +260,39 @@ public class ConnectionsTest extends HttpEdgeFixture {
     }
   }
 
-  /** Many more than may be open at a time: each waits its turn, and closes. */
   @Test
-  @Tag("long")
-  void moreConnectionsThanThereMayBeWaitAndNoneIsLost() throws Exception {
-    List<CompletableFuture<String>> all = new ArrayList<>();
-    for (int i = 0; i < 20 * MAX; i++) {
-      CompletableFuture<String> one = new CompletableFuture<>();
-      all.add(one);
-      Thread.ofVirtual()
-          .start(() -> {
-            try (RawHttpClient client = client()) {
-              client.send(RawHttpClient.GET);
-              one.complete(client.answer().status());
-            } catch (IOException e) {
-              one.completeExceptionally(e);
-            }
-          });
+  void connectionsBeyondTheLimitGetOnlyHealthChecksAndMetrics() throws Exception {
+    List<RawHttpClient> uploads = new ArrayList<>();
+    try {
+      while (uploads.size() < MAX) { // those of an earlier test may still count
+        RawHttpClient client = client();
+        client.send(
+            "PUT /kv/a HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\n");
+        if (client.line().equals("HTTP/1.1 100 Continue")) {
+          uploads.add(client);
+        } else {
+          client.close();
+        }
+      }
+
+      get("/kv/a").isProblem(503, "unavailable", "refused", "too many HTTP connections");
+      get("/metrics").is(200);
+      try (RawHttpClient probe = client()) {
+        probe.send("GET /health/live HTTP/1.1\r\nHost: a\r\n\r\n");
+        var answer = probe.answer();
+        assertThat(answer.status()).isEqualTo("HTTP/1.1 200 OK");
+        assertThat(answer.isLast()).isTrue();
+      }
+    } finally {
+      for (RawHttpClient client : uploads) {
+        client.close();
+      }
     }
-    for (CompletableFuture<String> one : all) {
-      assertThat(one.get()).isEqualTo("HTTP/1.1 404 Not Found");
-    }
+    awaitPlace();
+  }
+
+  private void awaitPlace() {
+    Await.value("a place for a connection", () -> get("/kv/a").status(), status -> status == 404);
   }
 
   @Test
@@ -288,6 +303,6 @@ public class ConnectionsTest extends HttpEdgeFixture {
         client.socket.setSoLinger(true, 0); // a reset
       }
     }
-    get("/kv/a").is(404); // there is a place for it
+    awaitPlace();
   }
 }

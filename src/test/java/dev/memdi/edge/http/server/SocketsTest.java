@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.memory.Accounts;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
@@ -54,12 +55,16 @@ final class SocketsTest {
         ConfigFactory.parseString("pekko.http.server.max-connections = " + limit)
             .withFallback(ConfigFactory.load());
     Channel listening =
-        Sockets.of(loop, ServerSettings.create(config), config.getConfig("pekko.http.server"))
+        Sockets.of(
+                loop,
+                ServerSettings.create(config),
+                config.getConfig("pekko.http.server"),
+                Accounts.ample())
             .childHandler(
                 new ChannelInitializer<>() {
                   @Override
                   protected void initChannel(Channel client) {
-                    accepted.incrementAndGet();
+                    accepted.addAndGet(ConnectionLimit.isSurplus(client) ? 0 : 1);
                     loop.execute(() -> inFirstTurn.complete(accepted.get()));
                   }
                 })

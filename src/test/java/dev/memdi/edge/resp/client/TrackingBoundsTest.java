@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Bytes;
 import dev.memdi.edge.resp.InspectedServer;
 import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.memory.Use;
 import dev.memdi.testing.SharesClusters;
 import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;
@@ -27,10 +28,11 @@ class TrackingBoundsTest {
 
   /** Each tracker is charged for a name, so one long name fills the table at little cost. */
   @Test
-  void tableInvalidatesItsOldestKeyAboveASixteenthOfTheHeap() {
+  void tableInvalidatesItsOldestKeyAboveItsShareOfTheHeap() {
     Tracker tracker = track("CLIENT", "TRACKING", "ON");
     TrackingTable table = tracker.table;
-    Bytes name = Bytes.wrap(new byte[(int) (Runtime.getRuntime().maxMemory() / 16 / 64)]);
+    long limit = server.backend().memory().account().child(Use.TRACKING).limit();
+    Bytes name = Bytes.wrap(new byte[(int) (limit / 63.5)]);
     try (RawRespClient other = server.connect()) {
       Client client = server.stateOf(other);
       Redirects redirects = server.backend().clients().redirects();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ReplyValue;
 import dev.memdi.edge.output.PacedOutput;
+import dev.memdi.memory.Accounts;
 import dev.memdi.routing.ClientMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -85,9 +86,9 @@ class ReplyWriterTest {
     ReplyValue inner = ReplyValue.array(ReplyValue.integer(7), ReplyValue.text("l".repeat(20_000)));
     List<ReplyValue> halves = new ArrayList<>(Collections.nCopies(999, small));
     halves.add(inner);
-    ClientMemory memory = new ClientMemory(1 << 30, Runnable::run);
+    ClientMemory memory = Accounts.replies(1 << 30, Runnable::run);
     EmbeddedChannel channel = new EmbeddedChannel();
-    PacedOutput output = PacedOutput.of(channel, "test", memory);
+    PacedOutput output = PacedOutput.of(channel, "test", 0, memory);
     channel.pipeline().addLast(output, new ChannelInboundHandlerAdapter());
 
     ReplyWriter.write(

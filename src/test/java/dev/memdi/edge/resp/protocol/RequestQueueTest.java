@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.config.Settings;
-import dev.memdi.routing.memory.HeapGuard;
-import dev.memdi.routing.memory.InputBudget;
-import dev.memdi.routing.memory.WriteBudget;
+import dev.memdi.memory.Accounts;
+import dev.memdi.memory.HeapGuard;
+import dev.memdi.memory.Intake;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -20,19 +24,42 @@ class RequestQueueTest {
                   "memdi { node.resp.in-flight-bytes = 1KiB, limits.memory = 40KiB }")
               .withFallback(ConfigFactory.load()));
 
-  private final AtomicLong ofAll = new AtomicLong();
-  private final InputBudget budget =
-      new InputBudget(50_000, 16 << 10, new WriteBudget(() -> 1L << 30));
-  private final HeapGuard guard = new HeapGuard();
-  private final RequestQueue inbox = connection();
+  private final MemoryAccount account = Accounts.cappedAt(20_000);
+  private final HeapGuard guard = account.guard();
+  private final Resumes resumes = new Resumes();
+  private final RequestQueue inbox = connection(SETTINGS, false);
 
-  private RequestQueue connection() {
-    return new RequestQueue(SETTINGS, SETTINGS::limits, ofAll, budget, budget, guard, () -> false);
+  static final class Resumes implements Intake.Source {
+    int count;
+
+    @Override
+    public void resume() {
+      count++;
+    }
+
+    @Override
+    public void drop() {
+      throw new AssertionError("no check runs");
+    }
+
+    @Override
+    public boolean awaitsSender() {
+      return true;
+    }
+  }
+
+  private RequestQueue connection(Settings settings, boolean anonymous) {
+    Intake intake = new Intake(account, Runnable::run, resumes);
+    return new RequestQueue(settings, settings::limits, account, intake, () -> anonymous);
+  }
+
+  private long held(Use use) {
+    return account.child(use).used();
   }
 
   /** A connection in the middle of a request with a large value. */
   private RequestQueue uploading() {
-    RequestQueue connection = connection();
+    RequestQueue connection = connection(SETTINGS, false);
     String begun = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$100000\r\n" + "v".repeat(60_000);
     connection.append(Unpooled.copiedBuffer(begun, US_ASCII));
     return connection;
@@ -53,37 +80,33 @@ class RequestQueueTest {
 
   @Test
   void incompleteRequestsOfAnonymousClientsHaveASmallBudget() {
-    InputBudget small = new InputBudget(5000, 1024, new WriteBudget(() -> 1L << 30));
     RequestQueue[] strangers = new RequestQueue[2];
     for (int i = 0; i < strangers.length; i++) {
-      strangers[i] =
-          new RequestQueue(SETTINGS, SETTINGS::limits, ofAll, budget, small, guard, () -> true);
+      strangers[i] = connection(SETTINGS, true);
       strangers[i].append(Unpooled.copiedBuffer("AUTH " + "x".repeat(6000), US_ASCII));
     }
 
     assertThat(strangers[0].protocolError()).isEmpty();
     assertThat(strangers[1].protocolError()).isPresent();
-    assertThat(budget.held()).isZero();
+    assertThat(held(Use.REQUESTS)).isZero();
     strangers[0].close();
-    assertThat(small.held()).isZero();
+    assertThat(held(Use.ANONYMOUS)).isZero();
   }
 
   @Test
   void longPipelineOfAnAnonymousClientTakesNoMemoryOfUsers() {
-    InputBudget small = new InputBudget(5000, 1024, new WriteBudget(() -> 1L << 30));
-    small.part().holds(6000);
-    RequestQueue stranger =
-        new RequestQueue(SETTINGS, SETTINGS::limits, ofAll, budget, small, guard, () -> true);
+    Accounts.fill(account, Use.ANONYMOUS);
+    RequestQueue stranger = connection(SETTINGS, true);
     stranger.append(pings(5000));
     for (int i = 0; i < 8; i++) {
       assertThat(stranger.protocolError()).as("it may still authenticate").isEmpty();
       stranger.removeFirst();
-      stranger.executed();
+      stranger.executed(0);
       stranger.resume();
     }
 
     assertThat(stranger.protocolError()).isPresent();
-    assertThat(budget.held()).isZero();
+    assertThat(held(Use.REQUESTS)).isZero();
   }
 
   @Test
@@ -98,45 +121,67 @@ class RequestQueueTest {
         });
     inbox.append(pings(1));
     inbox.removeFirst();
-    assertThat(budget.held()).isGreaterThan(40_000);
+    assertThat(held(Use.REQUESTS)).isGreaterThan(40_000);
 
     kept.set(0);
-    inbox.executed();
-    assertThat(budget.held()).isZero();
+    inbox.executed(0);
+    assertThat(held(Use.REQUESTS)).isZero();
   }
 
   @Test
   void emptyArgumentsCountWhileTheyArrive() {
     inbox.append(Unpooled.copiedBuffer("*2000\r\n" + "$0\r\n\r\n".repeat(1000), US_ASCII));
 
-    assertThat(budget.held()).isGreaterThan(40_000);
+    assertThat(held(Use.REQUESTS)).isGreaterThan(40_000);
   }
 
   @Test
-  void largeRequestIsRejectedWhileOthersHoldTheMemoryOfAll() {
-    RequestQueue first = uploading();
-    assertThat(first.protocolError()).isEmpty();
-
-    RequestQueue refused = uploading();
-    assertThat(refused.parsed() + refused.unparsed()).isZero();
-    refused.append(Unpooled.copiedBuffer("v".repeat(40_000) + "\r\nPING\r\n", US_ASCII));
-    assertThat(refused.first().error()).contains("too much memory");
-    refused.removeFirst();
-    assertThat(refused.first().name()).as("the connection goes on").isEqualTo("ping");
+  void largeRequestWaitsWhileOthersHoldTheMemoryOfAll() {
+    Reservation others = Accounts.fill(account, Use.REQUESTS);
+    RequestQueue large = uploading();
+    assertThat(large.hasMemoryToRead(true, false)).isFalse();
     inbox.append(pings(3));
-    assertThat(inbox.protocolError()).as("small requests go on").isEmpty();
+    assertThat(inbox.hasMemoryToRead(true, false)).as("small requests go on").isTrue();
 
-    first.append(Unpooled.copiedBuffer("v".repeat(40_000) + "\r\n", US_ASCII));
-    first.removeFirst();
-    assertThat(uploading().unparsed()).as("while the first is being executed").isZero();
-    first.close();
-    assertThat(uploading().unparsed()).as("also if its client has gone").isZero();
-    first.executed();
-    RequestQueue later = uploading();
-    assertThat(later.unparsed()).isEqualTo(60_000);
+    others.close();
+    assertThat(resumes.count).isEqualTo(1);
+    assertThat(large.hasMemoryToRead(true, false)).isTrue();
+    large.append(Unpooled.copiedBuffer("v".repeat(40_000) + "\r\n", US_ASCII));
+    assertThat(large.first().error()).isNull();
+    large.removeFirst();
+    large.close();
+    assertThat(held(Use.REQUESTS))
+        .as("until it ends, also if its client has gone")
+        .isBetween(200_000L, 210_000L);
+    large.executed(0);
+    assertThat(held(Use.REQUESTS)).isZero();
+  }
 
-    later.close();
-    assertThat(uploading().unparsed()).isEqualTo(60_000);
+  @Test
+  void plainSetsCountUntilTheyHaveEnded() {
+    String set = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$50000\r\n" + "v".repeat(50_000) + "\r\n";
+    RequestQueue usual = connection(Settings.from(ConfigFactory.load()), false);
+    usual.append(Unpooled.copiedBuffer(set, US_ASCII));
+
+    usual.remove(Objects.requireNonNull(usual.plainSets(1)));
+    assertThat(held(Use.REQUESTS)).isGreaterThan(100_000);
+
+    usual.executed(0);
+    assertThat(held(Use.REQUESTS)).isZero();
+  }
+
+  @Test
+  void queuedCommandsCountUntilTheirTransactionHasEnded() {
+    RequestQueue large = uploading();
+    large.append(Unpooled.copiedBuffer("v".repeat(40_000) + "\r\n", US_ASCII));
+    long weight = large.first().weight();
+    large.removeFirst();
+
+    large.executed(weight);
+    assertThat(held(Use.REQUESTS)).isEqualTo(2 * weight);
+
+    large.executed(0);
+    assertThat(held(Use.REQUESTS)).isZero();
   }
 
   private static ByteBuf pings(int count) {
@@ -144,17 +189,15 @@ class RequestQueueTest {
   }
 
   @Test
-  void slowReadersShareTheLimitForUnparsedInput() {
-    RequestQueue other = connection();
+  void slowReadersShareTheMemoryForUnparsedInput() {
+    Reservation others = Accounts.fill(account, Use.REQUESTS);
     inbox.append(pings(1000));
-    assertThat(other.shouldRead(false)).isTrue();
+    assertThat(inbox.hasMemoryToRead(false, false)).isFalse();
 
-    other.append(pings(1000));
+    others.close();
 
-    assertThat(inbox.shouldRead(false)).isFalse();
-    assertThat(other.shouldRead(false)).isFalse();
-    other.close();
-    assertThat(inbox.shouldRead(false)).isTrue();
+    assertThat(resumes.count).isEqualTo(1);
+    assertThat(inbox.hasMemoryToRead(false, false)).isTrue();
   }
 
   @Test
@@ -166,7 +209,7 @@ class RequestQueueTest {
     inbox.append(pings(1000));
 
     assertThat(inbox.shouldRead(true)).isTrue();
-    assertThat(ofAll).hasValue(0);
+    assertThat(held(Use.REQUESTS)).isZero();
   }
 
   @Test
@@ -179,8 +222,7 @@ class RequestQueueTest {
                     memdi.limits { value = 1KiB, session-pending-bytes = 8KiB }
                     """)
                 .withFallback(ConfigFactory.load()));
-    RequestQueue slow =
-        new RequestQueue(small, small::limits, ofAll, budget, budget, guard, () -> false);
+    RequestQueue slow = connection(small, false);
 
     slow.append(pings(1000));
     assertThat(slow.shouldRead(false)).isTrue();
@@ -189,11 +231,19 @@ class RequestQueueTest {
   }
 
   @Test
-  void longPipelineIsDroppedWhileOthersHoldTheMemoryOfAll() {
-    var _ = uploading();
+  void longPipelineIsParsedAndReadOnlyAsItRunsWhileMemoryIsShort() {
+    Accounts.fill(account, Use.REQUESTS);
+    RequestQueue usual = connection(Settings.from(ConfigFactory.load()), false);
 
-    inbox.append(pings(5000));
+    usual.append(pings(5000));
 
-    assertThat(inbox.protocolError()).isPresent();
+    assertThat(usual.parsed()).isLessThan(2000);
+    assertThat(usual.hasMemoryToRead(true, false)).isFalse();
+    for (int i = 0; i < 5000; i++) {
+      usual.removeFirst();
+      usual.executed(0);
+    }
+    assertThat(usual.hasMemoryToRead(true, false)).isTrue();
+    assertThat(account.child(Use.REQUESTS).waits()).isZero();
   }
 }

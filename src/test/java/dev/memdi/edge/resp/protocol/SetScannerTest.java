@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.config.Settings;
-import dev.memdi.routing.ClientMemory;
+import dev.memdi.memory.Accounts;
+import dev.memdi.memory.Intake;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.routing.guard.PlainSets;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import net.jqwik.api.Example;
@@ -131,14 +132,8 @@ class SetScannerTest {
   }
 
   private static RequestQueue queue() {
-    ClientMemory memory = new ClientMemory(1 << 20, Runnable::run);
-    return new RequestQueue(
-        SETTINGS,
-        SETTINGS::limits,
-        new AtomicLong(),
-        memory.input(),
-        memory.anonymousInput(),
-        memory.guard(),
-        () -> false);
+    MemoryAccount account = Accounts.ample();
+    Intake intake = new Intake(account, Runnable::run, new RequestQueueTest.Resumes());
+    return new RequestQueue(SETTINGS, SETTINGS::limits, account, intake, () -> false);
   }
 }

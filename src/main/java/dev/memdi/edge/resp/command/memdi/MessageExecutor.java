@@ -107,6 +107,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
                 ? new Request(operation, asked.ack(), asked.consistency(), asked.timeout())
                     .with(asked.patience())
                 : asked.of(operation));
+    answers().countRequest(OVERHEAD + messageBytes);
     answers()
         .requests()
         .add(() -> {
@@ -114,6 +115,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
           router.submit(
               request,
               outcome -> {
+                answers().countRequest(-(OVERHEAD + messageBytes));
                 tally.answered(operation, outcome);
                 NodeAnswer answer =
                     new ClientAnswer(message.sequence(), isMoved(message, router), outcome);

@@ -76,8 +76,7 @@ final class AggregateCommand {
 
   static AggregateBudget budget(Call call, IndexReads reads) {
     call.backend().shared().aggregateCursors().expire();
-    return new AggregateBudget(
-        maxBytes(call), call.backend().memory().aggregations(), reads::isLate);
+    return new AggregateBudget(maxBytes(call), reads.claim()::add, reads::isLate);
   }
 
   static long maxBytes(Call call) {

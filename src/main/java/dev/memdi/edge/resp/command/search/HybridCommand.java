@@ -66,15 +66,21 @@ final class HybridCommand {
     IndexRequest.Content content = aggregation.content();
     return search(
             plan.textQuery(), new IndexRequest.Content(true, content.whole(), content.fields()))
-        .thenCombineAsync(
-            search(plan.vectorQuery(), content),
-            (byText, byVector) -> {
-              List<Hit> fused =
-                  plan.fusion().fuse(byText.hits(), byVector.hits(), knn.field().vector().metric());
-              aggregation.add(fused);
-              return reply(aggregation.finish(fused.size()));
-            },
-            call.backend().worker())
+        .thenCompose(
+            byText -> // not at once, since both have one place in the queue for memory
+            search(plan.vectorQuery(), content)
+                    .thenApplyAsync(
+                        byVector -> {
+                          List<Hit> fused =
+                              plan.fusion()
+                                  .fuse(
+                                      byText.hits(),
+                                      byVector.hits(),
+                                      knn.field().vector().metric());
+                          aggregation.add(fused);
+                          return reply(aggregation.finish(fused.size()));
+                        },
+                        call.backend().worker()))
         .whenComplete((_, _) -> budget.releaseAll());
   }
 

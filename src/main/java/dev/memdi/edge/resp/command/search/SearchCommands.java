@@ -164,6 +164,7 @@ public final class SearchCommands {
             backend.live().limits().message(),
             backend.live().limits().commandMemory(),
             backend.memory(),
+            call.client().searches(backend.memory().account()),
             call.client()::closeIfGone,
             backend.clock(),
             backend.worker(),

@@ -345,7 +345,7 @@ public final class AclCommands {
             _ -> {},
             new PushedAnswers(0, () -> {}),
             () -> {},
-            new ConnectionMemory(asked.backend().memory().state(), () -> 0, () -> false));
+            new ConnectionMemory(asked.backend().memory().account(), () -> 0, () -> false));
     Call call = new Call(command, arguments, tried, asked.backend());
     try {
       call.checkPermissions();

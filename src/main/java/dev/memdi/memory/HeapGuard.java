@@ -1,4 +1,4 @@
-package dev.memdi.routing.memory;
+package dev.memdi.memory;
 
 import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.MessageCopies;
@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A circuit breaker on the real heap, for memory that the budgets underestimate. While the heap is
- * nearly full after a collection, the node refuses large requests. If it stays full, the node
- * closes its heaviest connections, and then gives up its largest search indexes. Thread-safe.
+ * A circuit breaker on the real heap, for memory that the account underestimates. While the heap is
+ * certainly nearly full, the node refuses large requests. If it stays full, the node closes its
+ * heaviest connections, and then gives up its largest search indexes. Thread-safe.
  */
 public final class HeapGuard {
   private static final Logger LOG = LoggerFactory.getLogger(HeapGuard.class);
@@ -31,12 +31,6 @@ public final class HeapGuard {
 
   /** A concurrent GC cycle leaves garbage, so two must exceed this share to close connections. */
   private static final double CRITICAL = 0.95;
-
-  /**
-   * A concurrent collection keeps all that was allocated while it ran. This many young collections
-   * get a chance to free that before a request is refused.
-   */
-  private static final int CONFIRMATIONS = 3;
 
   /** Connections are closed until their memory would bring the heap down to this level. */
   private static final double TARGET = 0.8;
@@ -74,7 +68,7 @@ public final class HeapGuard {
   private volatile Runnable collect = () -> {};
   private volatile LongConsumer failIndexes = _ -> {};
   private volatile @Nullable Reading nearlyFull;
-  private volatile int missingConfirmations; // written only under the lock
+  private volatile boolean isCertain; // that reading is not one of garbage
   private long loggedAt;
   private long closedAt;
 
@@ -107,12 +101,13 @@ public final class HeapGuard {
   public synchronized void collected(long used, long max, boolean complete) {
     Reading before = nearlyFull;
     Reading now = new Reading(used, max, nanos.getAsLong());
-    missingConfirmations = complete || before != null ? 0 : CONFIRMATIONS;
+
     nearlyFull = now.exceeds(NEARLY_FULL) ? now : null;
     if (nearlyFull == null) {
       return;
     }
     boolean staysCritical = now.exceeds(CRITICAL) && before != null && before.exceeds(CRITICAL);
+    isCertain = complete || staysCritical; // a concurrent cycle keeps what is allocated meanwhile
     // The memory of closed connections shows only after a while, or after a complete collection.
     if (complete || (staysCritical && now.at - closedAt >= FRESH_NANOS)) {
       long left = now.used - closeHeaviest(now);
@@ -125,13 +120,12 @@ public final class HeapGuard {
 
   /**
    * Records an upper bound of the heap usage, which may be mostly garbage. A low value clears the
-   * nearly-full state. A high value requests a collection, and confirms that state if it is set.
+   * nearly-full state. A high value requests a collection.
    */
   public synchronized void bounded(long used, long max) {
     if (used > NEARLY_FULL * max) {
       collect.run();
-      int missing = missingConfirmations;
-      missingConfirmations = Math.max(0, missing - 1);
+
       nearlyFull = nearlyFull == null ? null : new Reading(used, max, nanos.getAsLong());
     } else {
       nearlyFull = null;
@@ -144,6 +138,31 @@ public final class HeapGuard {
 
   /** Returns the bytes that the closed connections held. */
   private long closeHeaviest(Reading heap) {
+    List<Weighed> closed =
+        close(heap.used - (long) (TARGET * heap.max), (long) (NEGLIGIBLE * heap.max));
+    long freed = closed.stream().mapToLong(Weighed::bytes).sum();
+    if (!closed.isEmpty()) {
+      closedAt = heap.at;
+      disconnects.add(closed.size());
+      LOG.warn(
+          "the heap is nearly full ({} of {} MiB after a collection): closed the {} heaviest"
+              + " connections, which held {} MiB. Raise the heap (-Xmx), or lower"
+              + " memdi.limits.memory",
+          heap.used >> 20,
+          heap.max >> 20,
+          closed.size(),
+          freed >> 20);
+    }
+    return freed;
+  }
+
+  /** Frees memory that the account recalls. Returns the number of closed connections. */
+  int closeLargest(long bytes) {
+    return close(bytes, 0).size();
+  }
+
+  /** Closes anonymous and large connections first, until the rest hold only {@code spared}. */
+  private List<Weighed> close(long wanted, long spared) {
     List<Weighed> all =
         connections.stream()
             .map(each -> new Weighed(each, each.isAnonymous(), each.heapBytes()))
@@ -153,34 +172,21 @@ public final class HeapGuard {
                     .thenComparingLong(Weighed::bytes)
                     .reversed())
             .toList();
-    long held = all.stream().mapToLong(Weighed::bytes).sum();
-    long freed = 0;
+    long left = Math.min(wanted, all.stream().mapToLong(Weighed::bytes).sum() - spared);
     int closed = 0;
-    while (heap.used - freed > TARGET * heap.max && held - freed > NEGLIGIBLE * heap.max) {
+    while (left > 0) {
       Weighed next = all.get(closed++);
       connections.remove(next.connection);
       next.connection.closeSoon();
-      freed += next.bytes;
+      left -= next.bytes;
     }
-    if (closed > 0) {
-      closedAt = heap.at;
-      disconnects.add(closed);
-      LOG.warn(
-          "the heap is nearly full ({} of {} MiB after a collection): closed the {} heaviest"
-              + " connections, which held {} MiB. Raise the heap (-Xmx), or lower"
-              + " memdi.limits.memory",
-          heap.used >> 20,
-          heap.max >> 20,
-          closed,
-          freed >> 20);
-    }
-    return freed;
+    return all.subList(0, closed);
   }
 
   /** Whether a request of that size must be refused. If so, it is counted and logged. */
   public boolean refuses(long bytes) {
     Reading heap = bytes > SMALL ? nearlyFull : null;
-    if (heap == null || missingConfirmations > 0) {
+    if (heap == null || !isCertain) {
       return false;
     }
     if (nanos.getAsLong() - heap.at > FRESH_NANOS) {

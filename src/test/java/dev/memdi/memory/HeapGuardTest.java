@@ -1,4 +1,4 @@
-package dev.memdi.routing.memory;
+package dev.memdi.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -56,23 +56,24 @@ class HeapGuardTest {
     assertThat(collections).as("only a collection tells garbage from data").isEqualTo(1);
 
     guard.collected(920 * MIB, HEAP, false);
-    for (int young = 0; young < 3; young++) {
-      assertThat(guard.refuses(MIB)).as("it may be the garbage of the last second").isFalse();
-      guard.bounded(910 * MIB, HEAP);
-    }
+    guard.bounded(910 * MIB, HEAP);
+    assertThat(guard.refuses(MIB)).as("it may be the garbage of the last second").isFalse();
+    guard.collected(920 * MIB, HEAP, true);
+    guard.bounded(910 * MIB, HEAP);
     assertThat(guard.refuses(MIB)).isTrue();
+
     guard.bounded(800 * MIB, HEAP);
     assertThat(guard.refuses(MIB)).isFalse();
   }
 
   @Test
-  void secondConcurrentCollectionConfirmsTheFirstUnlessTheHeapHadMemoryBetween() {
-    guard.collected(920 * MIB, HEAP, false);
+  void secondConcurrentCollectionConfirmsACriticalOneUnlessTheHeapHadMemoryBetween() {
+    guard.collected(960 * MIB, HEAP, false);
     guard.bounded(700 * MIB, HEAP);
-    guard.collected(920 * MIB, HEAP, false);
+    guard.collected(960 * MIB, HEAP, false);
     assertThat(guard.refuses(MIB)).isFalse();
 
-    guard.collected(920 * MIB, HEAP, false);
+    guard.collected(960 * MIB, HEAP, false);
     assertThat(guard.refuses(MIB)).isTrue();
   }
 

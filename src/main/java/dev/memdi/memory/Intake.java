@@ -1,0 +1,201 @@
+package dev.memdi.memory;
+
+import dev.memdi.table.HeapUse;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Pays for the requests of one connection, in any protocol, and decides whether it may read more.
+ * Input that can't be paid for stays in its socket. A client that stalls while others wait first
+ * loses what it has paid in advance, and then its connection. Thread-safe.
+ */
+public final class Intake {
+  /** Less is a part of the connection's own memory. So small requests never wait or count. */
+  public static final int FREE = 2 << 10;
+
+  /** The least that a connection pays in advance. It covers one read while memory is short. */
+  static final int STEP = 64 << 10;
+
+  /**
+   * An announced length costs a client nothing, so only this much of it is paid before it comes.
+   */
+  private static final int MAX_ADVANCE = 4 << 20;
+
+  /** A client is slow if it moves less than {@link #PROGRESS} bytes in this many checks. */
+  static final int SLOW_CHECKS = 16;
+
+  static final int PROGRESS = 256 << 10;
+
+  /** The connection. Its methods run on its event loop. */
+  public interface Source {
+    /** It may read again. */
+    void resume();
+
+    /** It has stalled, and must be closed. */
+    void drop();
+
+    /** Whether its requests can't end before the client sends more. */
+    boolean awaitsSender();
+
+    /** Whether its requests can't end before the client reads its replies. */
+    default boolean awaitsReader() {
+      return false;
+    }
+  }
+
+  private final MemoryAccount account;
+  private final Reservation reservation;
+  private final Source source;
+  private final Executor loop;
+  private final Runnable resume;
+
+  private final AtomicLong moved = new AtomicLong();
+  private volatile long held;
+  private volatile long advance; // the size to which the reservation has grown ahead of the input
+  private boolean isWatched;
+  private volatile boolean closed;
+  private volatile boolean isCheckDue;
+  // only the checks use these
+  private long movedAtCheck;
+  private long movedAtProgress;
+  private int checks;
+
+  /** {@code loop} runs tasks on the connection's event loop. */
+  public Intake(MemoryAccount account, Executor loop, Source source) {
+    this.account = account;
+    this.reservation = account.reserve(Use.REQUESTS);
+    this.source = source;
+    this.loop = loop;
+    this.resume = () -> loop.execute(source::resume);
+  }
+
+  /** The heap for a request of that size: its arguments, and the message to its shard. */
+  public static long costOf(long bytes) {
+    return 2 * HeapUse.ofArray(bytes);
+  }
+
+  /** Whether connections must read in small pieces, since each read is counted only afterwards. */
+  public static boolean isShort(MemoryAccount account) {
+    ChildAccount requests = account.child(Use.REQUESTS);
+    return requests.used() > 0 && !requests.fits(4 * STEP);
+  }
+
+  /** Sets the heap that the connection's requests take. */
+  public void holds(long bytes) {
+    long counted = bytes > FREE ? bytes : 0;
+    if (counted != held) {
+      count(counted);
+    }
+  }
+
+  private synchronized void count(long bytes) {
+    held = bytes;
+    checks = bytes == 0 ? 0 : checks;
+    reservation.set(Math.max(bytes, advance));
+    if (!isWatched && !closed) {
+      isWatched = true;
+      account.intakes.add(this);
+    }
+  }
+
+  /** The client has sent or read that many bytes. */
+  public void moved(long bytes) {
+    if (held > 0) {
+      moved.addAndGet(bytes);
+    }
+  }
+
+  /** Whether it may read while it has requests to execute. It never waits for that. */
+  public boolean mayReadAhead() {
+    return held == 0 || !isShort(account);
+  }
+
+  /**
+   * Whether it may read input without which it can't continue. If not, it resumes later.
+   *
+   * @param expected what it will hold when the announced bytes have arrived
+   */
+  public boolean mayRead(long expected) {
+    return held == 0 || payAhead(expected);
+  }
+
+  private synchronized boolean payAhead(long expected) {
+    boolean isAnnounced = expected > held;
+    if (closed || advance >= Math.min(isAnnounced ? expected : Long.MAX_VALUE, held + STEP)) {
+      return true;
+    }
+    long wanted = isAnnounced ? Math.min(expected, 2 * held + MAX_ADVANCE) : held + 2 * STEP;
+    boolean paid = reservation.growOrWait(wanted, resume);
+    advance = paid ? wanted : advance;
+    return paid;
+  }
+
+  /** Whether all requests together are so far above their limit that what can't wait is refused. */
+  public boolean isFarOverLimit() {
+    return reservation.child().isOverdrawn();
+  }
+
+  /** Whether the input that it has not paid for must be refused. */
+  public boolean isOverdrawn() {
+    return held > advance && !reservation.hasTurn() && isFarOverLimit();
+  }
+
+  /** All complete requests have ended, so the next one queues behind those of other clients. */
+  public void ended() {
+    if (advance > 0 || reservation.ticket != 0) {
+      giveBack();
+    }
+  }
+
+  private synchronized void giveBack() {
+    advance = 0;
+    reservation.shrinkAndLeave(held);
+  }
+
+  /** It reads no more. Requests in flight count until {@link #holds} says that they have ended. */
+  public synchronized void close() {
+    closed = true;
+    account.intakes.remove(this);
+    giveBack();
+  }
+
+  void checkSoon() {
+    if (!isCheckDue && reservation.bytes() > 0) {
+      isCheckDue = true;
+      loop.execute(this::check);
+    }
+  }
+
+  /** Counts turns of its loop instead of time, or a busy node would take its clients for slow. */
+  private synchronized void check() {
+    isCheckDue = false;
+    long now = moved.get();
+    boolean isSilent = now == movedAtCheck;
+    movedAtCheck = now;
+    boolean awaitsClient =
+        source.awaitsReader() || (source.awaitsSender() && !reservation.isWaiting());
+    if (reservation.bytes() == 0 || now - movedAtProgress >= PROGRESS || !awaitsClient) {
+      movedAtProgress = now;
+      checks = 0;
+      return;
+    }
+    boolean isOverdrawn = reservation.child().isOverdrawn();
+    if (++checks >= SLOW_CHECKS && held > 0 && (isOverdrawn || now == movedAtProgress)) {
+      checks = 0;
+      reservation.child().refused();
+      source.drop();
+    } else if (checks >= SLOW_CHECKS) {
+      movedAtProgress = now;
+      checks = 0;
+      giveWay();
+    } else if (isSilent && checks > 1 && !isOverdrawn) {
+      giveWay();
+    }
+  }
+
+  private void giveWay() {
+    if (!reservation.isWaiting()) {
+      ended();
+    }
+  }
+}

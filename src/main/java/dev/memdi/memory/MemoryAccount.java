@@ -1,0 +1,144 @@
+package dev.memdi.memory;
+
+import dev.memdi.config.Settings;
+import dev.memdi.table.HeapUse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+
+/** The account for a node's heap: its data, and a child for each other use. Thread-safe. */
+public final class MemoryAccount implements Extension {
+  /** The interval of the checks while requests wait, or while the data recalls memory. */
+  static final Duration CHECK = Duration.ofMillis(250);
+
+  private static final ExtensionId<MemoryAccount> ID =
+      new ExtensionId<>() {
+        @Override
+        public MemoryAccount createExtension(ActorSystem<?> system) {
+          long heap = Runtime.getRuntime().maxMemory();
+          return new MemoryAccount(
+              new MemoryRules(heap, heap / 2, MemoryRules.NO_CAP),
+              (delay, task) -> schedule(system, delay, task));
+        }
+      };
+
+  final BiConsumer<Duration, Runnable> timer;
+  final Set<Intake> intakes = ConcurrentHashMap.newKeySet();
+
+  private final List<ChildAccount> children =
+      Stream.of(Use.values()).map(use -> new ChildAccount(this, use)).toList();
+  private final ToLongFunction<Use> held = use -> child(use).used();
+  private final HeapGuard guard = new HeapGuard();
+  private final AtomicBoolean checking = new AtomicBoolean();
+  private volatile MemoryRules rules;
+  private volatile LongSupplier data = () -> 0;
+
+  /** {@code timer} runs a task after a delay. */
+  public MemoryAccount(MemoryRules rules, BiConsumer<Duration, Runnable> timer) {
+    this.rules = rules;
+    this.timer = timer;
+  }
+
+  /** The account of the node that runs in this actor system. */
+  public static MemoryAccount of(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /** Like {@link #of(ActorSystem)}, and applies the node's settings. */
+  public static MemoryAccount of(ActorSystem<?> system, Settings settings) {
+    MemoryAccount account = of(system);
+    account.rules =
+        new MemoryRules(
+            account.rules.heap(), settings.limits().memory(), settings.node().clientMemory());
+    return account;
+  }
+
+  private static void schedule(ActorSystem<?> system, Duration delay, Runnable task) {
+    try {
+      var _ = system.scheduler().scheduleOnce(delay, task, system.executionContext());
+    } catch (IllegalStateException stopped) {
+      // the node has ended, and nothing waits for memory any more
+    }
+  }
+
+  /** The heap that an array of that length takes, which may be twice as much. */
+  public static long sizeOf(long length) {
+    return HeapUse.ofArray(length);
+  }
+
+  /** Names the source of the data's size, which must be thread-safe. */
+  public void countData(LongSupplier bytes) {
+    data = bytes;
+  }
+
+  public long dataBytes() {
+    return data.getAsLong();
+  }
+
+  public MemoryRules rules() {
+    return rules;
+  }
+
+  public HeapGuard guard() {
+    return guard;
+  }
+
+  public List<ChildAccount> children() {
+    return children;
+  }
+
+  public ChildAccount child(Use use) {
+    return children.get(use.ordinal());
+  }
+
+  /** Opens an empty reservation. */
+  public Reservation reserve(Use use) {
+    return new Reservation(child(use));
+  }
+
+  long limit(Use use) {
+    return rules.limit(use, dataBytes(), held);
+  }
+
+  /** Whether the snapshots in transit can't grow further, even if all other work yields. */
+  public boolean lacksMemoryForSnapshots() {
+    return !rules.holdsSnapshots(dataBytes(), child(Use.SNAPSHOTS).used());
+  }
+
+  private long recalled() {
+    return rules.recalled(dataBytes(), child(Use.STATE).used() + child(Use.CONNECTIONS).used());
+  }
+
+  /** Called when a child grows. Writes make some child grow, so this notices the data's growth. */
+  void checkIfNeeded() {
+    if ((child(Use.REQUESTS).hasWaiters() || recalled() > 0)
+        && checking.compareAndSet(false, true)) {
+      timer.accept(CHECK, this::check);
+    }
+  }
+
+  private void check() {
+    ChildAccount requests = child(Use.REQUESTS);
+    if (requests.hasWaiters()) {
+      intakes.forEach(Intake::checkSoon);
+      requests.grant();
+    }
+    long recalled = recalled();
+    for (int i = recalled > 0 ? guard.closeLargest(recalled) : 0; i > 0; i--) {
+      child(Use.STATE).refused();
+    }
+    checking.set(false);
+    if (requests.hasWaiters()) {
+      checkIfNeeded();
+    }
+  }
+}

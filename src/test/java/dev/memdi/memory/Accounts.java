@@ -1,0 +1,32 @@
+package dev.memdi.memory;
+
+import dev.memdi.routing.ClientMemory;
+import java.util.concurrent.Executor;
+
+/** Accounts for tests. Their timers never ring. */
+public final class Accounts {
+  private static final long HEAP = 64L << 30;
+
+  private Accounts() {}
+
+  public static MemoryAccount ample() {
+    return cappedAt(MemoryRules.NO_CAP);
+  }
+
+  public static MemoryAccount cappedAt(long clientMemory) {
+    return new MemoryAccount(new MemoryRules(HEAP, HEAP / 2, clientMemory), (_, _) -> {});
+  }
+
+  public static ClientMemory replies(long limit, Executor later) {
+    return new ClientMemory(cappedAt(limit), later);
+  }
+
+  /** Takes the whole memory of a child, and its turn. So all others wait until the close. */
+  public static Reservation fill(MemoryAccount account, Use use) {
+    Reservation all = account.reserve(use);
+    if (!all.growOrWait(all.child().limit() + 1, () -> {})) {
+      throw new AssertionError("another reservation has the turn");
+    }
+    return all;
+  }
+}
