@@ -63,7 +63,7 @@ final class LiveBytes {
   private void reach(@Nullable Object value) {
     if (value instanceof String text) {
       if (text.length() < LONG_STRING || isNew(text)) {
-        bytes += STRING + text.length();
+        bytes += STRING + lua.sizeOfText(text.length());
       }
     } else if (value instanceof LuaObject object) {
       if (!object.isShared() && object.mark != mark) {

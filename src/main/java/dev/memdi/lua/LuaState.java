@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,7 @@ public final class LuaState {
   private long laterSteps;
   private Runnable watcher = () -> {};
   private long bytes;
+  private LongUnaryOperator sizeOfText = LongUnaryOperator.identity();
   private long retained;
   private int counts;
   private boolean needsRecount;
@@ -246,8 +248,17 @@ public final class LuaState {
   }
 
   public void allocateString(long length) {
-    allocate(LiveBytes.STRING + Math.min(length, Integer.MAX_VALUE));
+    allocate(LiveBytes.STRING + sizeOfText(Math.min(length, Integer.MAX_VALUE)));
     checkLength(length);
+  }
+
+  /** Sets the memory that a text of a given length counts. By default, that is its length. */
+  public void countTextsBy(LongUnaryOperator size) {
+    sizeOfText = size;
+  }
+
+  public long sizeOfText(long length) {
+    return sizeOfText.applyAsLong(length);
   }
 
   /** Ends the run if a string or an array is too long for any limit on memory. */

@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,9 @@ public final class HeapGuard {
   /** If all connections hold a smaller share of the heap, closing them would not help. */
   private static final double NEGLIGIBLE = 0.02;
 
+  /** A connection may always retain less. */
+  private static final int MIN_RECALLED = 16 << 10;
+
   /** An older reading needs a new GC, which a node that refuses requests may never trigger. */
   private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -47,6 +51,11 @@ public final class HeapGuard {
   public interface Connection {
     /** The heap that closing it would free. */
     long heapBytes();
+
+    /** The part that lasts while it is idle, and that the account may recall. */
+    default long stateBytes() {
+      return heapBytes();
+    }
 
     boolean isAnonymous();
 
@@ -139,7 +148,10 @@ public final class HeapGuard {
   /** Returns the bytes that the closed connections held. */
   private long closeHeaviest(Reading heap) {
     List<Weighed> closed =
-        close(heap.used - (long) (TARGET * heap.max), (long) (NEGLIGIBLE * heap.max));
+        close(
+            Connection::heapBytes,
+            heap.used - (long) (TARGET * heap.max),
+            (long) (NEGLIGIBLE * heap.max));
     long freed = closed.stream().mapToLong(Weighed::bytes).sum();
     if (!closed.isEmpty()) {
       closedAt = heap.at;
@@ -158,14 +170,14 @@ public final class HeapGuard {
 
   /** Frees memory that the account recalls. Returns the number of closed connections. */
   int closeLargest(long bytes) {
-    return close(bytes, 0).size();
+    return close(each -> each.stateBytes() < MIN_RECALLED ? 0 : each.stateBytes(), bytes, 0).size();
   }
 
   /** Closes anonymous and large connections first, until the rest hold only {@code spared}. */
-  private List<Weighed> close(long wanted, long spared) {
+  private List<Weighed> close(ToLongFunction<Connection> weight, long wanted, long spared) {
     List<Weighed> all =
         connections.stream()
-            .map(each -> new Weighed(each, each.isAnonymous(), each.heapBytes()))
+            .map(each -> new Weighed(each, each.isAnonymous(), weight.applyAsLong(each)))
             .filter(each -> each.bytes > 0)
             .sorted(
                 Comparator.comparing(Weighed::anonymous)

@@ -107,7 +107,7 @@ public final class Intake {
 
   /** Whether it may read while it has requests to execute. It never waits for that. */
   public boolean mayReadAhead() {
-    return held == 0 || !isShort(account);
+    return held == 0 || advance > held || !isShort(account);
   }
 
   /**
@@ -174,6 +174,9 @@ public final class Intake {
     movedAtCheck = now;
     boolean awaitsClient =
         source.awaitsReader() || (source.awaitsSender() && !reservation.isWaiting());
+    if (isSilent && !awaitsClient && held < STEP) {
+      giveWay(); // a blocking command may wait for long, and so small a request needs no turn
+    }
     if (reservation.bytes() == 0 || now - movedAtProgress >= PROGRESS || !awaitsClient) {
       movedAtProgress = now;
       checks = 0;

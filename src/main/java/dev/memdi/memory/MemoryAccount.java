@@ -75,6 +75,19 @@ public final class MemoryAccount implements Extension {
     return HeapUse.ofArray(length);
   }
 
+  /**
+   * What an array counts towards a command's own limit. While the heap could hold that limit twice,
+   * that is its length. With less free memory, it approaches {@link #sizeOf}.
+   */
+  public long sizeInCommand(long length, long limit) {
+    long unused = sizeOf(length) - length;
+    if (unused == 0) {
+      return length;
+    }
+    long free = rules.total() - dataBytes() - children.stream().mapToLong(ChildAccount::used).sum();
+    return length + (long) (unused * Math.clamp(2 - (double) free / limit, 0, 1));
+  }
+
   /** Names the source of the data's size, which must be thread-safe. */
   public void countData(LongSupplier bytes) {
     data = bytes;

@@ -49,7 +49,7 @@ public final class Reservation {
   /** Grows to at least that size, if the child has free memory or this can have the turn. */
   public boolean tryGrowTo(long size) {
     long more = size - bytes();
-    boolean fits = more <= 0 || hasTurn() || child.fits(more) || child.takeTurn(this);
+    boolean fits = more <= 0 || hasTurn() || child.fits(more) || takeTurn();
     if (fits && more > 0) {
       child.add(raiseTo(size));
     }
@@ -65,9 +65,25 @@ public final class Reservation {
     return tryGrowTo(size) || child.enqueue(this, size, whenGranted);
   }
 
-  /** Whether the others have used up the child. What can't wait is refused only then. */
+  /** Whether the others have used up the child. */
   public boolean isCrowdedOut() {
     return child.used() - bytes() >= child.limit();
+  }
+
+  /**
+   * Whether memory that can't wait must be refused, since others hold far too much. Counts that.
+   */
+  public boolean isRefused() {
+    boolean refused = !hasTurn() && child.used() - bytes() > 2 * child.limit();
+    if (refused) {
+      child.refused();
+    }
+    return refused;
+  }
+
+  /** Returns false if another reservation has the turn, or waits for it. */
+  public boolean takeTurn() {
+    return child.takeTurn(this);
   }
 
   public boolean hasTurn() {

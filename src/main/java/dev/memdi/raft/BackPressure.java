@@ -152,7 +152,7 @@ final class BackPressure {
 
   /** Only what its own store and disk will free is worth the wait: a commit needs its answer. */
   private boolean lacksMemory(long unwritten) {
-    return entries.bytes() + unwritten > 0 && memory.delays(0);
+    return entries.bytes() + unwritten > 0 && memory.isOverLimit();
   }
 
   /** Whether a follower lacks committed entries because it has ignored some. */

@@ -74,6 +74,7 @@ final class CoreDriver {
   private final ReplicaBudget budget;
   private final long recoveredBytes; // the heap of the table in the snapshot on disk
   private long historyBytes;
+  private long inTransitAfter = Long.MAX_VALUE; // large entries are on their way to a member
   private Optional<ShardSnapshot> installed = Optional.empty(); // by the current step
   private boolean established;
   private boolean reportedBusy;
@@ -162,9 +163,13 @@ final class CoreDriver {
   /** Called when the replica has ended: its log and its history take no memory any more. */
   void ended() {
     environment.caches().stopped(shard);
+    releaseMemory();
+    environment.revisions().ifPresent(clock -> clock.replicaEnded(core.log().lastIndex()));
+  }
+
+  void releaseMemory() {
     pressure.memory.close();
     snapshots.close();
-    environment.revisions().ifPresent(clock -> clock.replicaEnded(core.log().lastIndex()));
   }
 
   // ---- steps ------------------------------------------------------------------------------------
@@ -189,7 +194,7 @@ final class CoreDriver {
     boolean lacksMemory =
         arriving > 0
             && message.term() == core.term()
-            && tableBytes() > arriving / 2
+            && tableBytes() > Math.max(arriving / 2, environment.memory().limit() / 32)
             && environment.caches().account().lacksMemoryForSnapshots();
     var action = replacement.on(message, lacksMemory, core.parameters().quorumNanos());
     if (action == TableReplacement.Action.DELETE_REPLICA) {
@@ -380,6 +385,7 @@ final class CoreDriver {
       long now = environment.clock().nanos();
       long forLarge =
           compaction.neededAfter(core, now, () -> environment.caches().retainedBytes() / 4);
+      inTransitAfter = forLarge;
       long forReaders = readers.neededAfter(core.log(), now, share.readerBytes());
       long unneeded =
           Math.min(Math.min(applied, forLarge), Math.min(forReaders, retention.needsAfter()));
@@ -392,7 +398,7 @@ final class CoreDriver {
   void countMemory() {
     pressure.memory.count(
         core.log(),
-        core.log().bytesAfter(core.commit()),
+        core.log().bytesAfter(Math.clamp(inTransitAfter, core.log().baseIndex(), core.commit())),
         writes.bytes() + Math.max(pressure.entries.bytes(), unwritten()),
         actors.publishedTable().historyBytes());
   }

@@ -13,6 +13,15 @@ final class ReplicaMemory {
   /** Counting in steps keeps small writes away from the counters that all threads share. */
   private static final long STEP = 64 << 10;
 
+  /** A smaller burst never waits for memory. */
+  private static final int SMALL_BURST = 4 << 10;
+
+  /** An entry is also in the journal's buffer, and then in the table. */
+  private static final int COPIES = 3;
+
+  /** For the bursts that a leader delays. */
+  final Reservation delayed;
+
   private final Reservation cached;
   private final Reservation pending;
   private final Reservation exported;
@@ -21,6 +30,7 @@ final class ReplicaMemory {
   private long appliedSinceExport;
 
   ReplicaMemory(MemoryAccount account) {
+    this.delayed = account.reserve(Use.REQUESTS);
     this.cached = account.reserve(Use.LOGS);
     this.pending = account.reserve(Use.REPLICATION);
     this.exported = account.reserve(Use.SNAPSHOTS);
@@ -28,14 +38,17 @@ final class ReplicaMemory {
   }
 
   /**
-   * @param uncommitted the bytes of the log that are not committed
+   * @param unfinished the bytes of the log that are not committed, or large and still in transit
    * @param waiting those that wait for the log, the disk or the store
    */
-  void count(Log log, long uncommitted, long waiting, long historyBytes) {
+  void count(Log log, long unfinished, long waiting, long historyBytes) {
     long entry = Math.max(1, log.bytes() / Math.max(1, log.entryCount()));
     double inHeap = (double) MemoryAccount.sizeOf(entry) / entry;
-    cached.set(steps(inHeap * (log.bytes() - uncommitted) + historyBytes));
-    pending.set(steps(inHeap * (uncommitted + waiting)));
+    cached.set(steps(inHeap * (log.bytes() - unfinished) + historyBytes));
+    pending.set(steps(inHeap * (unfinished + waiting)));
+    if (pending.bytes() == 0) {
+      pending.close(); // ends its turn
+    }
   }
 
   private static long steps(double bytes) {
@@ -48,15 +61,26 @@ final class ReplicaMemory {
   }
 
   /**
-   * Whether further writes must wait until the earlier ones are applied. A replica without any
-   * always takes one, so each shard makes progress.
+   * Whether a leader must delay a burst until the node's earlier writes are applied. Near the limit
+   * for data, these could otherwise pass it together. One shard at a time proceeds in any case.
    */
   boolean delays(long bytes) {
-    boolean delays = pending.bytes() > 0 && !pending.child().fits(MemoryAccount.sizeOf(bytes));
-    if (delays) {
-      pending.child().waited();
+    if (bytes <= SMALL_BURST) {
+      return false;
     }
-    return delays;
+    long free = account.rules().data() - account.dataBytes();
+    boolean fits =
+        pending.child().fits(COPIES * MemoryAccount.sizeOf(bytes))
+            && (free <= 0 || pending.child().used() < free);
+    return !fits && !(pending.bytes() == 0 && pending.takeTurn());
+  }
+
+  void waited() {
+    pending.child().waited();
+  }
+
+  boolean isOverLimit() {
+    return !pending.child().fits(0);
   }
 
   void applied(long bytes) {
@@ -94,6 +118,7 @@ final class ReplicaMemory {
 
   void close() {
     exported.close();
+    delayed.close();
     cached.close();
     pending.close();
   }

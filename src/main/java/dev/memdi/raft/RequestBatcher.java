@@ -3,7 +3,6 @@ package dev.memdi.raft;
 import dev.memdi.api.Burst;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspaces;
-import dev.memdi.api.codec.BurstContent;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.environment.GroupCommit;
@@ -23,9 +22,6 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * GroupCommit}.
  */
 final class RequestBatcher {
-  /** A smaller burst never waits for memory, so that clients can always delete. */
-  private static final int SMALL_BURST = 4 << 10;
-
   private final ActorContext<Replicator.Command> context;
   private final ReplicaEnvironment environment;
   private final int shard;
@@ -68,7 +64,6 @@ final class RequestBatcher {
    */
   boolean write(Replicator.Write write, boolean mayOffer) {
     if (isStalled()
-        || lacksMemory(write)
         || !writes.add(
             write,
             mayOffer ? followers.of(write.burst(), core()) : null,
@@ -81,13 +76,6 @@ final class RequestBatcher {
     }
     proposeLater();
     return true;
-  }
-
-  /** A coordinator's message never waits, since keys stay locked until it is applied. */
-  boolean lacksMemory(Replicator.Write write) {
-    return write.burst().bytes().length() > SMALL_BURST
-        && BurstContent.of(write.burst()) != BurstContent.COORDINATION
-        && pressure.memory.delays(write.burst().bytes().length());
   }
 
   /** Proposes a command of the store itself, such as an expiry. */

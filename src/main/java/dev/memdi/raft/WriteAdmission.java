@@ -47,7 +47,7 @@ final class WriteAdmission {
   private final RequestCounter requests;
   private final ShardPressure eviction;
   private final Deque<Delayed> delayed = new ArrayDeque<>();
-  private long delayedBytes;
+  private final ReplicaMemory memory;
   private long appliedAtRejection = -1;
   private long movedAt; // when a rejection first saw that index
   private long largeMovedAt; // when large entries were last in transit, or absent
@@ -70,6 +70,7 @@ final class WriteAdmission {
     this.store = actors.store();
     this.table = actors.publishedTable();
     this.driver = driver;
+    this.memory = driver.pressure().memory;
     this.batcher = batcher;
     this.requests = requests;
     this.eviction =
@@ -91,7 +92,9 @@ final class WriteAdmission {
             && environment.memory().mayFillByRecovery(driver.tableBytes() + core.log().bytes());
     long awaited =
         core.isLeader() && (isRecovering || isCapacityLimited()) ? lastPossiblyCommitted() : 0;
+    int bytes = write.burst().bytes().length();
     if (delayed.isEmpty()
+        && !memory.delays(bytes)
         && !isRecovering
         && !eviction.policy().evicts()
         && table.appliedIndex() >= awaited) {
@@ -99,16 +102,19 @@ final class WriteAdmission {
       return;
     }
     long now = environment.clock().nanos();
-    int bytes = write.burst().bytes().length();
     if (BurstContent.of(write.burst()) == BurstContent.COORDINATION) {
       admit(marked(write, eviction.admission(0, now)));
     } else if (!delayed.isEmpty()
-        && (delayedBytes + bytes > environment.raft().pendingBytes()
+        && (memory.delayed.bytes() + bytes > environment.raft().pendingBytes()
+            || memory.delayed.child().isOverdrawn()
             || batcher.isTooLong(now - delayed.element().since))) {
       write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.Busy()));
     } else {
       delayed.add(new Delayed(write, now, awaited));
-      delayedBytes += bytes;
+      memory.delayed.add(bytes);
+      if (memory.delays(bytes)) {
+        memory.waited();
+      }
       admitDelayed();
     }
   }
@@ -149,11 +155,24 @@ final class WriteAdmission {
       admission = Admission.WAIT;
     }
     while (!delayed.isEmpty() && !mustWait(delayed.element(), admission)) {
-      Replicator.Write write = delayed.remove().write;
-      delayedBytes -= write.burst().bytes().length();
+      Replicator.Write write = delayed.element().write;
+      int bytes = write.burst().bytes().length();
+      boolean lacksMemory = batcher.takesWrites() && memory.delays(bytes);
+      if (lacksMemory && !batcher.isTooLong(2 * (now - delayed.element().since))) {
+        admission = Admission.WAIT;
+        break;
+      }
+      delayed.remove();
+      memory.delayed.add(-bytes);
       isRecovering &= !batcher.takesWrites();
-      admit(marked(write, admission));
+      if (lacksMemory) { // before its edge times out, with an unknown outcome
+        movedAt = now;
+        rejectAsBusy(write);
+      } else {
+        admit(marked(write, admission));
+      }
     }
+
     if (!delayed.isEmpty() && !readmitting) {
       readmitting = true;
       ActorRef<Replicator.Command> self = context.getSelf();

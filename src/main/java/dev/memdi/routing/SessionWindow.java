@@ -197,9 +197,8 @@ final class SessionWindow {
   /** Counts a new operation, unless it is a large write for which the node has no memory. */
   boolean tryAdd(PendingOperation pending) {
     if (isBudgeted(pending)) {
-      Reservation paid = memory.account().reserve(Use.REPLICATION);
-      if (paid.isCrowdedOut()) {
-        paid.child().refused();
+      Reservation paid = memory.account().reserve(Use.REQUESTS);
+      if (paid.isRefused()) {
         return false;
       }
       paid.set(MemoryAccount.sizeOf(pending.bytes()));

@@ -179,6 +179,8 @@ public final class LuaScripts {
     own = stepsLeft.isEmpty() ? own : own.withAtMostSteps(stepsLeft.getAsLong());
     own = keys.isOnEventLoop() ? own.withStackBytes(STACK_OF_ANY_THREAD) : own;
     LuaState lua = StandardLibrary.newState(globals, own);
+    long limit = own.bytes();
+    lua.countTextsBy(length -> host.sizeOfText(length, limit));
     long maxBytes = bounds.isEmpty() ? replyBytes : bounds.get().operation();
     ScriptRun run = new ScriptRun(lua, request, keys, this, maxBytes);
     var id = new LongScripts.Request(keyspace, request.epochMillis(), request.seed());

@@ -23,6 +23,11 @@ public interface ScriptHost {
 
   Cursors cursors();
 
+  /** What a text of that length counts towards the memory of a script with that limit. */
+  default long sizeOfText(long length, long limit) {
+    return length;
+  }
+
   /** The refusal of a step that is over a limit of the node, such as the length of keys. */
   Optional<Refusal> refuse(Step step);
 

@@ -132,6 +132,6 @@ final class ScriptReplies {
     if (size > maxBytes) {
       throw new ScriptAbort(new Refusal.TooLarge("the script's reply", size, maxBytes));
     }
-    lua.retain(bytes);
+    lua.retain(lua.sizeOfText(bytes));
   }
 }

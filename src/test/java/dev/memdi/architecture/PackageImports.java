@@ -30,7 +30,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("admin.json", "api"),
           row("config", "api"),
           row("access", "api", "command", "config"),
-          row("memory", "config", "table"),
+          row("memory", "api", "config", "table"),
           row("cluster", "api", "config"),
           row("tls", "api", "config"),
           row("link", "api", "config", "cluster", "tls"),

@@ -36,6 +36,7 @@ import dev.memdi.memory.Accounts;
 import dev.memdi.memory.HeapGuard;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.MemoryRules;
+import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
 import dev.memdi.search.shard.IndexCodec;
 import dev.memdi.search.shard.IndexRequest;
@@ -191,7 +192,7 @@ class SessionCoreTest {
 
     core.expire(MILLI);
     assertThat(outcomes).singleElement().isInstanceOf(Outcome.Unknown.class);
-    assertThat(memory.account().child(Use.REPLICATION).used()).isGreaterThan(1 << 20);
+    assertThat(memory.account().child(Use.REQUESTS).used()).isGreaterThan(1 << 20);
     assertThat(core.isEmpty()).as("the session may stop its timer").isFalse();
 
     if (isAnswered) {
@@ -200,7 +201,7 @@ class SessionCoreTest {
       core.expire(MILLI + TimedOutWrites.LOST_AFTER.toNanos());
     }
     assertThat(core.isEmpty()).isTrue();
-    assertThat(memory.account().child(Use.REPLICATION).used()).isZero();
+    assertThat(memory.account().child(Use.REQUESTS).used()).isZero();
   }
 
   /** The transport gives a message to a dead node up after five seconds. */
@@ -837,7 +838,8 @@ class SessionCoreTest {
 
   @Test
   void largeWriteIsRefusedWhileOtherShardsHoldTheMemoryForWrites() {
-    Accounts.fill(memory.account(), Use.REPLICATION);
+    Reservation others = memory.account().reserve(Use.REQUESTS);
+    others.set(3 * others.child().limit());
 
     assertThat(core.add(new Submission(writeOf(100_000), _ -> {}), 0))
         .contains(SessionWindow.NO_MEMORY);

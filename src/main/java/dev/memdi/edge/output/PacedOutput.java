@@ -79,6 +79,7 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
   private long fromSource; // by the first in the queue, up to its estimate
   private BooleanSupplier isBusy = () -> false;
   private volatile LongSupplier otherBytes = () -> 0;
+  private volatile LongSupplier stateBytes = () -> 0;
   private volatile BooleanSupplier isAnonymous = () -> false;
   private boolean sending;
   private boolean checking;
@@ -132,7 +133,9 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
   }
 
   /** Tells the {@link HeapGuard} what the connection holds beside its output. */
-  public void describe(LongSupplier otherBytes, BooleanSupplier isAnonymous) {
+  public void describe(
+      LongSupplier otherBytes, LongSupplier stateBytes, BooleanSupplier isAnonymous) {
+    this.stateBytes = stateBytes;
     this.otherBytes = otherBytes;
     this.isAnonymous = isAnonymous;
   }
@@ -140,6 +143,11 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
   @Override
   public long heapBytes() {
     return account.held() + otherBytes.getAsLong();
+  }
+
+  @Override
+  public long stateBytes() {
+    return stateBytes.getAsLong();
   }
 
   @Override

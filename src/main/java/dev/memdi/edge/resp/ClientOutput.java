@@ -80,6 +80,9 @@ final class ClientOutput {
       countMemory();
       write(answers);
     }
+    while (!context.channel().isActive() && client.answers().take() != null) {
+      // dropped, so that each further answer leads here again and frees its request's memory
+    }
     countMemory();
     if (context.channel().isActive()) {
       client.answers().requests().resume();

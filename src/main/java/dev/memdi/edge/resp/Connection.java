@@ -18,6 +18,7 @@ import dev.memdi.edge.resp.protocol.ConnectionActivity;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.RequestQueue;
 import dev.memdi.memory.Intake;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.guard.SetRuns;
 import dev.memdi.tls.ClientTls;
 import io.netty.buffer.ByteBuf;
@@ -135,7 +136,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public boolean awaitsSender() {
-      return client().stats().waiting().isPresent() || !(replies().isBusy() || inbox.hasWork());
+      return client().stats().waiting().isPresent()
+          ? inbox.parsed() + inbox.unparsed() > ClientMemory.SMALL // it may block for ever
+          : !(replies().isBusy() || inbox.hasWork());
     }
 
     @Override
@@ -187,7 +190,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             () -> afterBatch(context));
     pipeline = commands;
     paced.excuseWhile(commands.replies()::isBusy);
-    paced.describe(this::bytesBesideOutput, this::isUnauthenticated);
+    paced.describe(this::bytesBesideOutput, opened.memory()::bytes, this::isUnauthenticated);
     gracefulClose = new GracefulClose(context, inbox, commands.replies(), opened);
     output = new ClientOutput(backend, context, inbox, commands.replies(), opened, gracefulClose);
     backend.clients().add(opened);
@@ -203,6 +206,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     client().cancelBlocking();
     output().endStall();
     replies().closed();
+    client().answers().requests().close();
+    output().pushAnswers();
     client().channels().close();
     backend.subscriptions().unsubscribeAll(client());
     backend.tracking().close(client());

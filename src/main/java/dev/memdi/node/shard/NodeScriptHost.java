@@ -10,6 +10,7 @@ import dev.memdi.command.Subscribed;
 import dev.memdi.command.scan.Cursors;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.resp.StandardCommands;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.routing.ClusterLimits;
 import dev.memdi.routing.FeatureCheck;
@@ -32,8 +33,14 @@ record NodeScriptHost(
     Clock clock,
     ClusterLimits limits,
     Cursors cursors,
+    MemoryAccount account,
     AtomicLong shared)
     implements ScriptHost {
+  @Override
+  public long sizeOfText(long length, long limit) {
+    return account.sizeInCommand(length, limit);
+  }
+
   @Override
   public Optional<? extends CommandInfo> command(List<Bytes> arguments) {
     return StandardCommands.table().find(arguments);

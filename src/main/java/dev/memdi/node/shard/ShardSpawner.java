@@ -105,6 +105,7 @@ public final class ShardSpawner {
                 parts.clock(),
                 parts.limits(),
                 NodeCursors.of(context.getSystem()),
+                caches.account(),
                 new AtomicLong()));
     ClientMemory.of(context.getSystem(), parts.settings()).besideData(parts.memory()::freeBytes);
     this.peers = channels.peers();

@@ -47,6 +47,9 @@ public final class TableReplacement {
       silentInTerm = NOT_SILENT;
       isNeeded = true;
       return Action.RECEIVE;
+    } else if (!lacksMemory && message.term() == silentInTerm) {
+      silentInTerm = NOT_SILENT; // other replicas or a backup have freed memory
+      return Action.RECEIVE;
     }
     return message.term() == silentInTerm && sentAt - silentSince > TIMEOUTS * quorumNanos
         ? Action.DELETE_REPLICA

@@ -50,15 +50,7 @@ public final class SearchClaim {
     bytes += more;
     boolean isSmall = closed || bytes <= ClientMemory.SMALL;
     paid.set(isSmall ? 0 : bytes);
-    if (more <= 0
-        || isSmall
-        || paid.hasTurn()
-        || !paid.isCrowdedOut()
-        || !paid.child().isOverdrawn()) {
-      return true;
-    }
-    paid.child().refused();
-    return false;
+    return more <= 0 || isSmall || !paid.isRefused();
   }
 
   /** The command has its reply. */

@@ -35,6 +35,13 @@ class TableReplacementTest {
   }
 
   @Test
+  void replicaStaysIfMemoryBecomesFree() {
+    assertThat(chunk(2, 0, true)).isEqualTo(IGNORE);
+    assertThat(chunk(2, 9000, false)).isEqualTo(RECEIVE);
+    assertThat(chunk(2, 9001, true)).isEqualTo(IGNORE);
+  }
+
+  @Test
   void replicaThatTheShardMayNeedLoadsTheSnapshot() {
     assertThat(chunk(2, 0, true)).isEqualTo(IGNORE);
     assertThat(heartbeat(3, 9000)).isEqualTo(RECEIVE);

@@ -121,7 +121,7 @@ final class GrpcConnection implements Intake.Source {
 
   @Override
   public void resume() {
-    updateReading();
+    channel.config().setAutoRead(intake.mayRead(0));
   }
 
   @Override
@@ -163,6 +163,9 @@ final class GrpcConnection implements Intake.Source {
   }
 
   void check() {
+    if (!channel.config().isAutoRead()) {
+      resume(); // the calls that execute may block, and wait for the paused ones
+    }
     List.copyOf(calls).forEach(ServedCall::check);
   }
 

@@ -52,10 +52,14 @@ public final class ConnectionInput implements Intake.Source {
     intake.ended();
   }
 
-  /** Whether the connection may read. If it must wait for memory, it resumes later. */
-  public boolean mayRead() {
+  /**
+   * Whether the connection may read. If it must wait for memory, it resumes later.
+   *
+   * @param isParsed whether the stream has seen all input, so that it is known if more is needed
+   */
+  public boolean mayRead(boolean isParsed) {
     intake.holds(Intake.costOf(Math.max(0, bytes.get())));
-    return lacksInput()
+    return isParsed && lacksInput()
         ? intake.mayRead(Intake.costOf(Math.max(0, expected)))
         : intake.mayReadAhead();
   }

@@ -92,11 +92,7 @@ public final class RequestBody {
   private boolean take(long bytes) {
     long size = held.addAndGet(bytes);
     paid.add(Intake.costOf(bytes));
-    if (paid.isCrowdedOut() && paid.child().isOverdrawn()) {
-      paid.child().refused();
-      return false;
-    }
-    return !backend.memory().guard().refuses(size);
+    return !paid.isRefused() && !backend.memory().guard().refuses(size);
   }
 
   private boolean takeArrived(int bytes) {

@@ -143,11 +143,11 @@ final class ChannelEvents extends ChannelDuplexHandler {
   private void updateReading() {
     Channel reading = Objects.requireNonNull(channel);
     if (reading.isActive() && !outputClosed) {
-      boolean hasMemory = input.mayRead();
-      boolean reads = hasMemory && waiting.get() < MAX_WAITING;
+      int pieces = waiting.get();
+      boolean reads = input.mayRead(pieces == 0) && pieces < MAX_WAITING;
       reading.config().setAutoRead(reads);
-      if (!reads && hasMemory && waiting.get() < MAX_WAITING) {
-        reading.config().setAutoRead(true); // the stream has taken a piece in the meantime
+      if (!reads && waiting.get() < pieces) {
+        updateReading(); // the stream has taken a piece in the meantime
       }
     }
   }

@@ -92,7 +92,7 @@ public final class ConnectionStreams {
   public RequestPipeline serve(Channel channel) {
     protocolCheck.addTo(channel);
     PacedOutput output = PacedOutput.of(channel, "HTTP", IDLE_BYTES, memory);
-    output.describe(() -> IDLE_BYTES, () -> false);
+    output.describe(() -> 0, () -> IDLE_BYTES, () -> false);
     channel.pipeline().addLast(output);
     RequestPipeline pipeline =
         new RequestPipeline(

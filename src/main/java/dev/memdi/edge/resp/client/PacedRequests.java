@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PacedRequests {
   private final PushedAnswers answers;
-  private final Queue<Runnable> waiting = new ArrayDeque<>();
+
+  private record Waiting(long bytes, Runnable start) {}
+
+  private final Queue<Waiting> waiting = new ArrayDeque<>();
+  private boolean closed;
   private @Nullable Runnable next;
 
   PacedRequests(PushedAnswers answers) {
@@ -24,7 +28,25 @@ public final class PacedRequests {
 
   /** Starts a request as soon as there is free memory for its answer. */
   public void add(Runnable start) {
-    waiting.add(start);
+    add(0, start);
+  }
+
+  /**
+   * Like {@link #add(Runnable)}, and counts the request's bytes until its outcome subtracts them.
+   */
+  public void add(long bytes, Runnable start) {
+    if (!closed) {
+      answers.countRequest(bytes);
+      waiting.add(new Waiting(bytes, start));
+      resume();
+    }
+  }
+
+  /** The client has gone, so no further request starts. */
+  public void close() {
+    closed = true;
+    waiting.forEach(request -> answers.countRequest(-request.bytes()));
+    waiting.clear();
     resume();
   }
 
@@ -37,7 +59,7 @@ public final class PacedRequests {
   /** Starts waiting requests after answers were sent. */
   public void resume() {
     while (!waiting.isEmpty() && answers.hasCapacity()) {
-      waiting.remove().run();
+      waiting.remove().start().run();
     }
     Runnable then = next;
     if (waiting.isEmpty() && then != null) {

@@ -107,26 +107,27 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
                 ? new Request(operation, asked.ack(), asked.consistency(), asked.timeout())
                     .with(asked.patience())
                 : asked.of(operation));
-    answers().countRequest(OVERHEAD + messageBytes);
     answers()
         .requests()
-        .add(() -> {
-          long reserved = answers().begin(OVERHEAD + messageBytes, mayBeLarge);
-          router.submit(
-              request,
-              outcome -> {
-                answers().countRequest(-(OVERHEAD + messageBytes));
-                tally.answered(operation, outcome);
-                NodeAnswer answer =
-                    new ClientAnswer(message.sequence(), isMoved(message, router), outcome);
-                long size = mayBeLarge ? SizeEstimate.of(outcome) : 0;
-                if (size > MAX_ON_LOOP) {
-                  answers().endOn(backend.worker(), reserved, size, answer);
-                } else {
-                  answers().end(reserved, mayBeLarge, answer);
-                }
-              });
-        });
+        .add(
+            OVERHEAD + messageBytes,
+            () -> {
+              long reserved = answers().begin(OVERHEAD + messageBytes, mayBeLarge);
+              router.submit(
+                  request,
+                  outcome -> {
+                    answers().countRequest(-(OVERHEAD + messageBytes));
+                    tally.answered(operation, outcome);
+                    NodeAnswer answer =
+                        new ClientAnswer(message.sequence(), isMoved(message, router), outcome);
+                    long size = mayBeLarge ? SizeEstimate.of(outcome) : 0;
+                    if (size > MAX_ON_LOOP) {
+                      answers().endOn(backend.worker(), reserved, size, answer);
+                    } else {
+                      answers().end(reserved, mayBeLarge, answer);
+                    }
+                  });
+            });
   }
 
   private void readQuorum(QuorumReadRequest message, GuardedRouter router) {
