@@ -51,7 +51,7 @@ public final class NodeMeters {
         .description("Unsent replies and messages of all clients")
         .register(meters);
     Gauge.builder("memdi.client.memory.limit.bytes", memory, ClientMemory::limit)
-        .description("What they may take at the moment")
+        .description("What the unsent replies and messages of all clients may take now")
         .register(meters);
     Gauge.builder("memdi.client.memory.waiting.reads", memory, ClientMemory::waitingReads)
         .description("Reads that wait for memory for their answers")
@@ -80,15 +80,15 @@ public final class NodeMeters {
         .tag("child", name)
         .register(meters);
     Gauge.builder("memdi.account.limit.bytes", child, ChildAccount::limit)
-        .description("What it may hold at the moment")
+        .description("What a child may hold now, which changes with the free memory")
         .tag("child", name)
         .register(meters);
     FunctionCounter.builder("memdi.account.waits", child, ChildAccount::waits)
-        .description("How often work has waited for its memory")
+        .description("How often work has waited for a child's memory")
         .tag("child", name)
         .register(meters);
     FunctionCounter.builder("memdi.account.refusals", child, ChildAccount::refusals)
-        .description("How often work was refused, dropped or disconnected for lack of its memory")
+        .description("How often work was refused, dropped or disconnected at a child's limit")
         .tag("child", name)
         .register(meters);
   }

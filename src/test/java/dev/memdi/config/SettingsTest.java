@@ -99,7 +99,7 @@ class SettingsTest {
                         false, "127.0.0.1", 26379, Optional.empty(), false, List.of("mymaster")),
                     new NodeSettings.RespReplica(false, "127.0.0.1", 6380, Optional.empty()),
                     new NodeSettings.Grpc(false, "127.0.0.1", 50051, 10_000, 1024),
-                    (long) (Runtime.getRuntime().maxMemory() * 0.1),
+                    Long.MAX_VALUE,
                     Duration.ZERO,
                     true,
                     Duration.ZERO),
