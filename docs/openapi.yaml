@@ -1204,6 +1204,22 @@ paths:
         '400': {$ref: '#/components/responses/invalid'}
         '503': {$ref: '#/components/responses/unavailable'}
 
+  /cluster/memory:
+    get:
+      operationId: memory
+      tags: [cluster]
+      summary: Report the memory account of each node
+      parameters:
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: The account of each node that answered within a second. Nodes of 0.5.0 and earlier report none
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Accounts'}
+        '400': {$ref: '#/components/responses/invalid'}
+        '503': {$ref: '#/components/responses/unavailable'}
+
   /cluster/history:
     get:
       operationId: loadHistory
@@ -3350,6 +3366,30 @@ components:
               keyspace: {type: string}
               engine: {type: string}
               disk: {type: integer, format: int64, description: The stores of the keyspace on this node}
+    Accounts:
+      type: object
+      required: [nodes]
+      properties:
+        nodes:
+          type: array
+          items:
+            type: object
+            required: [node, data, children]
+            properties:
+              node: {type: string}
+              data: {$ref: '#/components/schemas/UsedOf'}
+              children:
+                type: array
+                description: The other uses of the heap
+                items:
+                  type: object
+                  required: [child, used, limit, waits, refusals]
+                  properties:
+                    child: {type: string, description: 'The name, such as replies'}
+                    used: {type: integer, format: int64, description: The bytes in use}
+                    limit: {type: integer, format: int64, description: The bytes that the child may hold now}
+                    waits: {type: integer, format: int64, description: How often work has waited for this memory since the node started}
+                    refusals: {type: integer, format: int64, description: 'How often work was refused, dropped or disconnected for lack of this memory'}
     Load:
       type: object
       required: [nodes]

@@ -19,6 +19,7 @@ import dev.memdi.cluster.peer.Peers;
 import dev.memdi.cluster.transport.LargeMessageReceiver;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.cluster.transport.Transfers;
+import dev.memdi.edge.http.admin.NodeAccounts;
 import dev.memdi.node.catalog.CatalogActors;
 import dev.memdi.node.catalog.CatalogReplica;
 import dev.memdi.node.partition.LeaderlessPartitions;
@@ -189,6 +190,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         PeerReceiver.peersOf(
             context.getSystem(), parts.self().id(), parts.self().address(), sender, parts.clock());
     NodeCursors.share(NodeCursors.of(context.getSystem()), peers);
+    NodeAccounts.share(context.getSystem(), peers);
     boolean redirects = parts.settings().node().resp().redirect();
     pubsub = NodeChannels.spawn(context, peers, !redirects);
     channels = pubsub.channels();

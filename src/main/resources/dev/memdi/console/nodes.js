@@ -1,9 +1,9 @@
-// The table of nodes, with their state and load.
+// The table of nodes, with their state and load, and their memory accounts.
 
 import { byId, element, list, say } from './dom.js';
 import { drain, promote, remove, stop } from './commands.js';
 import { may } from './rights.js';
-import { bytes, millis, short } from './units.js';
+import { bytes, millis, short, whole } from './units.js';
 
 const NOTHING = '–';
 
@@ -79,3 +79,16 @@ function fill(cell, { used, limit } = {}) {
 
 /** `load` is missing for a node that did not answer. */
 export const showNodes = (nodes) => show(nodes, ({ node }) => node);
+
+export const showAccounts = list(byId('accounts'), () => {
+  const root = byId('account').content.firstElementChild.cloneNode(true);
+  const set = (cells, ...texts) => root.querySelectorAll(cells).forEach((cell, i) => say(cell, texts[i] ?? NOTHING));
+  const update = ({ node, data, children }) => {
+    const sum = (key) => children.reduce((total, child) => total + child[key], 0);
+    set('summary b', node, bytes(data.used), bytes(sum('used')), whole(sum('waits')), whole(sum('refusals')));
+    set('[data-use=data] td', bytes(data.used), bytes(data.limit));
+    children.forEach(({ child, used, limit, waits, refusals }) =>
+      set(`[data-use=${child}] td`, bytes(used), bytes(limit), whole(waits), whole(refusals)));
+  };
+  return { root, update };
+});

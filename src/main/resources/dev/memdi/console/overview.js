@@ -6,7 +6,7 @@ import { showEngines } from './engines.js';
 import { showKeyspaces } from './keyspaces.js';
 import { showLoad } from './load.js';
 import { showLosses, showMoves } from './moves.js';
-import { showNodes } from './nodes.js';
+import { showAccounts, showNodes } from './nodes.js';
 import { showDrains, showOperations } from './operations.js';
 import { showReshardings } from './resharding.js';
 import { may } from './rights.js';
@@ -28,6 +28,7 @@ let placement = { nodes: [] };
 export function startOverview() {
   repeat(PAUSE, () => refresh().catch(showSilence));
   repeat(PAUSE, () => json('cluster/reshardings').then(({ keyspaces }) => showReshardings(keyspaces), () => {}));
+  repeat(PAUSE, () => json('cluster/memory').then((all) => showAccounts(all.nodes, ({ node }) => node), () => {}));
   // without its catalog, the cluster takes long to refuse these
   repeat(PAUSE, () => json('cluster/moves').then(({ moves }) => showMoves(moves), () => {}));
   repeat(PAUSE, () => json('cluster/placement').then((found) => showDrains((placement = found)), () => {}));

@@ -3,9 +3,13 @@ package dev.memdi.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Texts;
+import dev.memdi.memory.ChildAccount;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Use;
 import dev.memdi.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -120,6 +124,34 @@ class ConsoleClusterTest {
     browser.text("#nodes tr:last-child", text -> text.matches("(?s).* of .* of .*"));
     assertThat(browser.all("#nodes tr")).allMatch(row -> row.getRect().height < 50, "one line");
     assertThat(browser.run(OVERFLOW_WITH_LONG_TEXTS)).as("pixels to scroll").isEqualTo(0L);
+  }
+
+  @Test
+  void memoryAccountOfAnotherNodeOpensAndStaysCurrent() {
+    String account = "#accounts details:nth-child(3) ";
+    String tracked = account + "[data-use=tracking]";
+    browser.text(account + "summary", text -> text.startsWith("node-2 data "));
+    assertThat(browser.isShown(tracked)).isFalse();
+
+    browser.click(account + "summary");
+    browser.text(tracked, text -> text.matches("(?s)tracking.*0 B [\\d.]+ [MG]iB 0 0"));
+    ChildAccount tracking = MemoryAccount.of(cluster.node(2).system()).child(Use.TRACKING);
+    tracking.waited();
+    tracking.waited();
+    tracking.refused();
+    browser.text(tracked, text -> text.endsWith("iB 2 1"));
+
+    assertThat(
+            browser.all(account + "tbody tr").stream().map(row -> row.getDomAttribute("data-use")))
+        .as("the page has a row with a hint for each child")
+        .containsExactlyElementsOf(
+            Stream.concat(Stream.of("data"), Stream.of(Use.values()).map(Use::label)).toList());
+    browser.resize(390);
+    assertThat(
+            browser.run(
+                "const card = document.querySelector('#accounts'); return card.scrollWidth - card.clientWidth"))
+        .as("pixels to scroll on a phone")
+        .isEqualTo(0L);
   }
 
   @Test

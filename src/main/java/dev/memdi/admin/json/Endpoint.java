@@ -22,6 +22,7 @@ public record Endpoint<T>(String method, String path, Class<T> response) {
       get("/cluster/shards", StatusJson.Shard.class);
   public static final Endpoint<MovesJson> MOVES = get("/cluster/moves", MovesJson.class);
   public static final Endpoint<LoadJson> LOAD = get("/cluster/load", LoadJson.class);
+  public static final Endpoint<AccountsJson> MEMORY = get("/cluster/memory", AccountsJson.class);
   public static final Endpoint<HistoryJson> HISTORY = get("/cluster/history", HistoryJson.class);
   public static final Endpoint<CatalogJson> CATALOG = get("/cluster/catalog", CatalogJson.class);
   public static final Endpoint<KeyspacesJson> KEYSPACES =

@@ -1,5 +1,8 @@
 package dev.memdi.cli.admin;
 
+import static dev.memdi.api.ByteSize.text;
+
+import dev.memdi.admin.json.AccountsJson;
 import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.PlacementJson;
 import dev.memdi.api.ClusterPlacement;
@@ -31,10 +34,17 @@ public final class MembershipCommands {
         ""
       })
   public static final class Nodes extends ClusterCommand {
+    @Option(names = "--memory", description = "List what each node uses its heap for instead.")
+    private boolean memory;
+
     @Override
     protected void run(NodeClient node) throws IOException {
-      String answer = node.send(Endpoint.PLACEMENT);
+      String answer = node.send(memory ? Endpoint.MEMORY : Endpoint.PLACEMENT);
       if (printedAsJson(answer)) {
+        return;
+      }
+      if (memory) {
+        table(parse(answer, AccountsJson.class)).print(out());
         return;
       }
       PlacementJson placement = parse(answer, PlacementJson.class);
@@ -43,6 +53,20 @@ public final class MembershipCommands {
       for (String warning : node.get(Endpoint.CLUSTER).warnings()) {
         out().println("warning: " + warning);
       }
+    }
+
+    static TextTable table(AccountsJson accounts) {
+      TextTable table = new TextTable("NODE", "USE", "USED", "LIMIT", "WAITS", "REFUSALS");
+      for (AccountsJson.Node node : accounts.nodes()) {
+        var data = node.data();
+        table.add(node.node(), "data", text(data.used()), text(data.limit()), "", "");
+        for (AccountsJson.Child child : node.children()) {
+          String used = text(child.used());
+          String limit = text(child.limit());
+          table.add(node.node(), child.child(), used, limit, child.waits(), child.refusals());
+        }
+      }
+      return table;
     }
 
     static TextTable table(PlacementJson placement) {

@@ -26,7 +26,8 @@ public record PeerNote(Topic topic, int kind, long number, Bytes name, Bytes bod
     KEYSPACES,
     UNREADY_INDEXES,
     OVERSIZED_INDEXES,
-    AGGREGATE_CURSORS
+    AGGREGATE_CURSORS,
+    ACCOUNTS
   }
 
   /** The publishers of larger messages pause while a queue is full. */

@@ -8,6 +8,9 @@ import dev.memdi.Ports;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.api.ClusterPlacement;
 import dev.memdi.api.ClusterSetting;
+import dev.memdi.memory.ChildAccount;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Use;
 import dev.memdi.testing.Await;
 import dev.memdi.testkit.MemdiTestKit;
 import java.util.List;
@@ -130,6 +133,31 @@ class ClusterCommandsTest {
         .containsPattern("node-3 +\\d+ .* of .* of .* \\d\n");
     assertThat(run(Ended.with(ALICE, new MonitoringCommands.Top()), first, "--json").out())
         .startsWith("{\"nodes\":[");
+  }
+
+  @Test
+  void nodesListsTheMemoryAccountOfEachNode() {
+    ChildAccount tracking = MemoryAccount.of(cluster.node(2).system()).child(Use.TRACKING);
+    tracking.waited();
+    tracking.waited();
+    tracking.refused();
+
+    Ended nodes =
+        Await.value(
+            "all four nodes answer",
+            () -> run(Ended.with(ALICE, new MembershipCommands.Nodes()), first, "--memory"),
+            ended -> ended.out().lines().count() == 1 + 4 * (1 + Use.values().length));
+
+    assertThat(nodes.err()).isEmpty();
+    assertThat(nodes.out())
+        .containsPattern("^NODE +USE +USED +LIMIT +WAITS +REFUSALS\n")
+        .containsPattern("node-3 +data +[\\d.]+ \\w*B +[\\d.]+ [MG]iB +- +-\n")
+        .containsPattern("node-0 +tracking +0 B +[\\d.]+ [MG]iB +0 +0\n")
+        .containsPattern("node-2 +tracking +0 B +[\\d.]+ [MG]iB +2 +1\n");
+    assertThat(
+            run(Ended.with(ALICE, new MembershipCommands.Nodes()), first, "--memory", "--json")
+                .out())
+        .startsWith("{\"nodes\":[{\"node\":\"node-0\",\"data\":{\"used\":");
   }
 
   @Test

@@ -87,6 +87,7 @@ public final class ClusterRoutes {
             Need.STATUS,
             context -> admin(context).usage(),
             (_, nodes) -> LoadJson.of(nodes)),
+        query(Endpoint.MEMORY, Need.STATUS, NodeAccounts::ask, (_, accounts) -> accounts),
         query(
             Endpoint.CATALOG,
             Need.STATUS,

@@ -88,6 +88,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
           Map.entry("GET /cluster", new Example("/cluster")),
           Map.entry("GET /cluster/health", new Example("/cluster/health")),
           Map.entry("GET /cluster/load", new Example("/cluster/load")),
+          Map.entry("GET /cluster/memory", new Example("/cluster/memory")),
           Map.entry("GET /cluster/history", new Example("/cluster/history")),
           Map.entry("GET /cluster/losses", new Example("/cluster/losses")),
           Map.entry("GET /cluster/operations", new Example("/cluster/operations")),
