@@ -1,5 +1,6 @@
 package dev.memdi.memory;
 
+import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.table.HeapUse;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -69,9 +70,12 @@ public final class Intake {
     this.resume = () -> loop.execute(source::resume);
   }
 
-  /** The heap for a request of that size: its arguments, and the message to its shard. */
+  /**
+   * The heap for a request of that size: its arguments, and the message to its shard. The copies of
+   * a very large one are all in the heap at once.
+   */
   public static long costOf(long bytes) {
-    return 2 * HeapUse.ofArray(bytes);
+    return (bytes > MAX_ADVANCE ? MessageCopies.AT_ONCE : 2) * HeapUse.ofArray(bytes);
   }
 
   /** Whether connections must read in small pieces, since each read is counted only afterwards. */
