@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers one long poll for changes by asking the replicas of a shard in turn, and then stops.
@@ -20,6 +22,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * <p>A replica without changes may be empty, behind the requested revision, or removed from the
  * shard without knowing it. So only the leader's empty answer is final. The first replica is polled
  * again while the others are asked, so that an unresponsive replica delays nothing.
+ *
+ * <p>A large page needs a reservation, like any large answer. If it must wait for that, the page is
+ * dropped and read again, since one write wakes all watches at once.
  */
 final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
   /** Longer than a store holds a long poll while nothing changes. */
@@ -42,16 +47,21 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
 
   private record MayEnd() implements Command {}
 
+  private record Granted() implements Command {}
+
   private final int shard;
   private final ShardSession.Poll question;
   private final List<ActorRef<ShardReplica.Command>> replicas; // in the order of asking
   private final Optional<ActorRef<ShardReplica.Command>> leader;
   private final TimerScheduler<Command> timers;
   private final ActorRef<Changes> answersTo;
+  private final ClientMemory memory;
+  private ClientMemory.@Nullable AnswerSpace space;
   private int asked;
   private long position; // no matching change lies between the requested revision and this one
   private boolean firstIsIdle; // the first replica holds the shard, and has no poll in flight
   private boolean over;
+  private boolean awaitsMemory;
 
   private ChangesQuery(
       ActorContext<Command> context,
@@ -59,8 +69,10 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
       int shard,
       ShardSession.Poll question,
       List<ActorRef<ShardReplica.Command>> replicas,
-      Optional<ActorRef<ShardReplica.Command>> leader) {
+      Optional<ActorRef<ShardReplica.Command>> leader,
+      ClientMemory memory) {
     super(context);
+    this.memory = memory;
     this.timers = timers;
     this.shard = shard;
     this.question = question;
@@ -80,21 +92,30 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
       int shard,
       ShardSession.Poll question,
       List<ActorRef<ShardReplica.Command>> replicas,
-      Optional<ActorRef<ShardReplica.Command>> leader) {
+      Optional<ActorRef<ShardReplica.Command>> leader,
+      ClientMemory memory) {
     return Behaviors.withTimers(timers ->
         Behaviors.setup(context ->
-            new ChangesQuery(context, timers, shard, question, replicas, leader).askNext()));
+            new ChangesQuery(context, timers, shard, question, replicas, leader, memory)
+                .askNext()));
   }
 
   @Override
   public Receive<Command> createReceive() {
-    return newReceiveBuilder().onMessage(Command.class, this::on).build();
+    return newReceiveBuilder()
+        .onMessage(Command.class, this::on)
+        .onSignal(PostStop.class, _ -> stopped())
+        .build();
   }
 
   private Behavior<Command> on(Command command) {
+    if (awaitsMemory && !(command instanceof Granted || command instanceof Cancel)) {
+      return this;
+    }
     return switch (command) {
-      case Arrived(Changes changes) -> isAnswer(changes) ? done(changes) : notHere(changes);
-      case FirstArrivedAgain(Changes changes) -> isAnswer(changes) ? done(changes) : idle(changes);
+      case Granted() -> awaitsMemory ? askAllAgain() : this;
+      case Arrived(Changes changes) -> isAnswer(changes) ? found(changes) : notHere(changes);
+      case FirstArrivedAgain(Changes changes) -> isAnswer(changes) ? found(changes) : idle(changes);
       case Cancel() -> done(nothing());
       case TimedOut() -> askNext();
       case MayEnd() -> over ? done(nothing()) : this;
@@ -105,6 +126,35 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
     boolean isPresent = question.from() == 0 && changes.next() > 0;
     boolean ends = Continuation.isLastPage(changes) && question.from() != Continuation.END;
     return isPresent || ends || changes.gap() || !changes.events().isEmpty();
+  }
+
+  private Behavior<Command> found(Changes page) {
+    long bytes = page.heapBytes();
+    if (space == null && bytes > ClientMemory.SMALL) {
+      ActorRef<Command> self = getContext().getSelf();
+      space = memory.reserve(bytes, _ -> self.tell(new Granted()));
+      awaitsMemory = !space.isGranted();
+    }
+    if (awaitsMemory) {
+      timers.cancelAll();
+      return this;
+    }
+    return done(page);
+  }
+
+  private Behavior<Command> askAllAgain() {
+    awaitsMemory = false;
+    over = false;
+    firstIsIdle = false;
+    asked = 0;
+    return askNext();
+  }
+
+  private Behavior<Command> stopped() {
+    if (space != null) {
+      space.releaseAfterHandover();
+    }
+    return this;
   }
 
   private Behavior<Command> notHere(Changes changes) {

@@ -196,6 +196,17 @@ public final class ClientMemory implements Extension {
       return bytes;
     }
 
+    boolean isGranted() {
+      synchronized (ClientMemory.this) {
+        return granted;
+      }
+    }
+
+    /** Frees it when a connection that doesn't know of it has had time to count the answer. */
+    void releaseAfterHandover() {
+      later.execute(this::free);
+    }
+
     /**
      * Frees the reservation, or cancels the wait for it. A reservation that fills the budget stays
      * until the connection has had time to count the answer. Otherwise the next answer would be

@@ -170,6 +170,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   private boolean flushing;
   private boolean ticking;
+  private final ClientMemory memory;
   private long polls;
   private boolean hasHadLeader; // as far as this session has heard
   private boolean probing;
@@ -194,7 +195,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     this.search = new LeaderSearch(self);
     ActorRef<Command> session = context.getSelf();
     Settings settings = live.get();
-    ClientMemory memory = ClientMemory.of(context.getSystem(), settings);
+    this.memory = ClientMemory.of(context.getSystem(), settings);
     this.core =
         new SessionCore(
             shard,
@@ -458,7 +459,8 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
         shard,
         poll,
         search.watchOrder().stream().map(refs::replica).toList(),
-        search.leaderOfReplica().map(refs::replica));
+        search.leaderOfReplica().map(refs::replica),
+        memory);
   }
 
   private Behavior<Command> end(Refusal refusal) {

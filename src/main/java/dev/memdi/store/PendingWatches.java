@@ -5,10 +5,13 @@ import dev.memdi.api.Changes;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.resharding.Continuation;
+import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -33,10 +36,16 @@ final class PendingWatches {
     }
   }
 
+  private record Question(Bytes prefix, long from, ChangeDetail detail) {}
+
+  private static final int MAX_SHARED = 64;
+
   private final int shard;
   private final StoreBounds bounds;
   private final AnswerDelivery delivery;
   private final Deque<Parked> parked = new ArrayDeque<>();
+  private final Map<Question, WeakReference<Changes>> shared = new HashMap<>();
+  private long sharedAt; // the applied index
 
   PendingWatches(int shard, StoreBounds bounds, AnswerDelivery delivery) {
     this.shard = shard;
@@ -106,7 +115,7 @@ final class PendingWatches {
     if (watch.from == 0) {
       return tellPresent(watch, state);
     }
-    Changes changes = state.changes(watch.prefix, watch.next, bounds.pieceBytes(), watch.detail);
+    Changes changes = pageFor(new Question(watch.prefix, watch.next, watch.detail), state);
     long present = state.appliedIndex() + 1;
     if (state.lifecycle().isRetired() && changes.next() >= present) {
       // No replica hands out a position after the retirement, so that is from another life.
@@ -125,6 +134,23 @@ final class PendingWatches {
     }
     tell(watch, new Changes(shard, watch.from, changes.next(), false, changes.events()));
     return true;
+  }
+
+  /** One write wakes all watches at once, and a copy of its value for each could fill the heap. */
+  private Changes pageFor(Question question, StateMachine state) {
+    if (sharedAt != state.appliedIndex() || shared.size() > MAX_SHARED) {
+      sharedAt = state.appliedIndex();
+      shared.clear();
+    }
+    WeakReference<Changes> earlier = shared.get(question);
+    Changes page = earlier == null ? null : earlier.get();
+    if (page == null) {
+      page = state.changes(question.prefix, question.from, bounds.pieceBytes(), question.detail);
+      if (!page.events().isEmpty()) {
+        shared.put(question, new WeakReference<>(page));
+      }
+    }
+    return page;
   }
 
   /** Before the first entry there is no present: position 1 is that of every life of the shard. */

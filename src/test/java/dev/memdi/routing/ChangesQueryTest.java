@@ -8,6 +8,7 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Revision;
+import dev.memdi.memory.Accounts;
 import dev.memdi.raft.ShardReplica;
 import java.time.Duration;
 import java.util.List;
@@ -32,6 +33,7 @@ class ChangesQueryTest {
   private final TestProbe<ShardReplica.Command> second = kit.createTestProbe();
   private final TestProbe<ShardReplica.Command> third = kit.createTestProbe();
   private final TestProbe<Changes> pieces = kit.createTestProbe();
+  private final ClientMemory memory = Accounts.replies(1 << 20, Runnable::run);
 
   @AfterEach
   void shutDown() {
@@ -47,7 +49,8 @@ class ChangesQueryTest {
             SHARD,
             new ShardSession.Poll(Bytes.utf8("p"), from, pieces.getRef()::tell),
             replicas.stream().map(TestProbe::getRef).toList(),
-            leader.map(TestProbe::getRef)));
+            leader.map(TestProbe::getRef),
+            memory));
   }
 
   private static Changes empty(long from, long next) {
@@ -86,6 +89,24 @@ class ChangesQueryTest {
 
     assertThat(pieces.receiveMessage()).isEqualTo(change(5, 9));
     nobodyIsAsked(second);
+  }
+
+  @Test
+  void aLargePageWaitsForMemoryAndIsReadAgain() {
+    Optional<Bytes> value = Optional.of(Bytes.utf8("x".repeat(100_000)));
+    var event = new Changes.Event(Key.utf8("p1"), new Revision(8), value, List.of());
+    Changes large = new Changes(SHARD, 5, 9, false, List.of(event));
+    var others = memory.reserve(1 << 20, _ -> {});
+    poll(5, Optional.of(first), List.of(first, second));
+
+    asked(first, 5).tell(large);
+    pieces.awaitAssert(() -> assertThat(memory.waitingReads()).isOne());
+    time.expectNoMessageFor(ChangesQuery.REPLICA_TIMEOUT.multipliedBy(3), pieces, second);
+    others.release();
+    asked(first, 5).tell(large);
+
+    assertThat(pieces.receiveMessage()).isEqualTo(large);
+    pieces.awaitAssert(() -> assertThat(memory.used()).isZero());
   }
 
   @Test

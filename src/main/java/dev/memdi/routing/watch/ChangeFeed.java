@@ -18,8 +18,8 @@ import java.util.function.UnaryOperator;
 /**
  * Polls all shards of a keyspace for one watch, and hands out their changes with resume tokens. It
  * asks for a shard's next page only when its owner calls {@link #ask} and no page of that shard is
- * waiting. So a slow client holds at most one page per shard in memory; the rest stays in the
- * shards' histories. Not thread-safe.
+ * waiting. So a slow client holds at most one page per shard in memory, and one large page; the
+ * rest stays in the shards' histories. Not thread-safe.
  *
  * <p>A watch from the present first asks every shard for its current revision. Until then there is
  * no token to resume from, so there are no changes.
@@ -53,7 +53,8 @@ public final class ChangeFeed {
     }
   }
 
-  private static final long EVENT_OVERHEAD = 128;
+  /** Beyond this, further pages are dropped, and polled again later. */
+  private static final long MAX_WAITING_BYTES = 1 << 20;
 
   private final ChangePolls polls;
   private final ShardGeneration initial;
@@ -136,7 +137,7 @@ public final class ChangeFeed {
    */
   public void ask(Consumer<Answer> whenDone) {
     WatchPositions asked = positions;
-    for (int left = idle.size(); left > 0; left--) {
+    for (int left = !idle.isEmpty() && isFull() ? 0 : idle.size(); left > 0; left--) {
       int shard = idle.remove();
       if (positions.known() || positions.of(shard) == 0) {
         polls.poll(
@@ -181,9 +182,15 @@ public final class ChangeFeed {
   private void add(Changes page) {
     if (positions.of(page.shard()) == 0 || (!page.gap() && page.events().isEmpty())) {
       finish(page);
+    } else if (isFull()) {
+      idle.addFirst(page.shard());
     } else {
       pages.add(page);
     }
+  }
+
+  private boolean isFull() {
+    return !pages.isEmpty() && waitingBytes() > MAX_WAITING_BYTES;
   }
 
   private void finish(Changes page) {
@@ -201,11 +208,7 @@ public final class ChangeFeed {
 
   /** An estimate of the memory that the waiting pages take. */
   public long waitingBytes() {
-    return pages.stream()
-        .flatMap(page -> page.events().stream())
-        .mapToLong(it ->
-            EVENT_OVERHEAD + it.key().bytes().length() + it.value().orElse(Bytes.EMPTY).length())
-        .sum();
+    return pages.stream().mapToLong(Changes::heapBytes).sum();
   }
 
   /** Frees the pages, which open polls would keep reachable. Don't use the feed afterwards. */

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.config.Settings;
+import dev.memdi.edge.http.route.ConnectionInput;
 import dev.memdi.link.LoopExecutor;
+import dev.memdi.memory.Accounts;
+import dev.memdi.memory.MemoryAccount;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -78,11 +81,13 @@ class ChannelFlowTest {
     arrived.set(0);
     taken = new CompletableFuture<>();
     CompletableFuture<M> running = new CompletableFuture<>();
+    MemoryAccount account = Accounts.ample();
     ServerBootstrap sockets =
         Sockets.of(
             threads,
             ServerSettings.create(system.settings().config()),
-            system.settings().config().getConfig("pekko.http.server"));
+            system.settings().config().getConfig("pekko.http.server"),
+            account);
     listening =
         sockets
             .childHandler(
@@ -96,6 +101,8 @@ class ChannelFlowTest {
                                     channel,
                                     times,
                                     () -> false,
+                                    new ConnectionInput(
+                                        account, channel, () -> false, channel::close),
                                     () -> ByteString.fromString(finalBytes)))
                             .joinMat(flow, Keep.right())
                             .withAttributes(ActorAttributes.dispatcher(Settings.DATA_PATH))
