@@ -4,6 +4,7 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.config.RaftSettings;
 import dev.memdi.durable.DurableLog;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Message;
@@ -191,11 +192,12 @@ final class CoreDriver {
 
   private boolean mayReceive(Message.FromLeader message) {
     long arriving = snapshots.arrivingBytes();
+    MemoryAccount account = environment.caches().account();
     boolean lacksMemory =
         arriving > 0
             && message.term() == core.term()
-            && tableBytes() > Math.max(arriving / 2, environment.memory().limit() / 32)
-            && environment.caches().account().lacksMemoryForSnapshots();
+            && tableBytes() > Math.max(arriving / 2, account.rules().data() / 32)
+            && account.lacksMemoryForSnapshots();
     var action = replacement.on(message, lacksMemory, core.parameters().quorumNanos());
     if (action == TableReplacement.Action.DELETE_REPLICA) {
       logger.warn(

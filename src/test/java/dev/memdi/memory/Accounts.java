@@ -1,10 +1,15 @@
 package dev.memdi.memory;
 
 import dev.memdi.routing.ClientMemory;
+import java.util.Set;
 import java.util.concurrent.Executor;
 
 /** Accounts for tests. Their timers never ring. */
 public final class Accounts {
+  /** The children that hold nothing on an idle node. */
+  public static final Set<Use> TRANSIENT =
+      Set.of(Use.REQUESTS, Use.REPLIES, Use.SEARCHES, Use.REPLICATION, Use.SNAPSHOTS);
+
   private static final long HEAP = 64L << 30;
 
   private Accounts() {}

@@ -18,6 +18,8 @@ import dev.memdi.linearizability.ClientHistory;
 import dev.memdi.linearizability.HistoryRecorder;
 import dev.memdi.linearizability.Linearizability;
 import dev.memdi.linearizability.Verdict;
+import dev.memdi.memory.Accounts;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.routing.Router;
 import dev.memdi.sim.disk.SimDisk;
 import dev.memdi.sim.engine.DiskFaultKind;
@@ -221,6 +223,7 @@ final class Simulation implements AutoCloseable {
     fieldWriters.ifPresent(FieldWriters::check);
     checkNothingIsQuarantined();
     await(cluster.engines()::areTidy, RECOVERY_WITHIN, "stores or views are left over");
+    await(this::holdsNoTransientMemory, RECOVERY_WITHIN, "an idle node holds reservations");
     watchers.countLosses();
     Verdict.Statistics statistics = judge(recorder.history());
     return new Report(
@@ -325,6 +328,13 @@ final class Simulation implements AutoCloseable {
             rot(node);
           }
         });
+  }
+
+  private boolean holdsNoTransientMemory() {
+    return cluster.lives().stream()
+        .map(life -> MemoryAccount.of(life.machine().system()))
+        .allMatch(
+            account -> Accounts.TRANSIENT.stream().allMatch(use -> account.child(use).used() == 0));
   }
 
   private int voters() {
