@@ -19,18 +19,8 @@ import java.util.stream.Stream;
  * resharding has retired the shard, and that this is its last piece.
  */
 public record Changes(int shard, long from, long next, boolean gap, List<Event> events) {
-  private static final long EVENT_OVERHEAD = 128;
-
   public Changes {
     events = List.copyOf(events);
-  }
-
-  /** An estimate of the memory that it takes. */
-  public long heapBytes() {
-    return events.stream()
-        .mapToLong(it ->
-            EVENT_OVERHEAD + it.key().bytes().length() + it.value().orElse(Bytes.EMPTY).length())
-        .sum();
   }
 
   /** Returns the same piece with another shard number. */

@@ -1,6 +1,7 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.Changes;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.resharding.Continuation;
 import dev.memdi.raft.ShardReplica;
 import java.time.Duration;
@@ -129,7 +130,7 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
   }
 
   private Behavior<Command> found(Changes page) {
-    long bytes = page.heapBytes();
+    long bytes = SizeEstimate.of(page);
     if (space == null && bytes > ClientMemory.SMALL) {
       ActorRef<Command> self = getContext().getSelf();
       space = memory.reserve(bytes, _ -> self.tell(new Granted()));

@@ -53,6 +53,8 @@ public final class ChangeFeed {
     }
   }
 
+  private static final long EVENT_OVERHEAD = 128;
+
   /** Beyond this, further pages are dropped, and polled again later. */
   private static final long MAX_WAITING_BYTES = 1 << 20;
 
@@ -208,7 +210,11 @@ public final class ChangeFeed {
 
   /** An estimate of the memory that the waiting pages take. */
   public long waitingBytes() {
-    return pages.stream().mapToLong(Changes::heapBytes).sum();
+    return pages.stream()
+        .flatMap(page -> page.events().stream())
+        .mapToLong(it ->
+            EVENT_OVERHEAD + it.key().bytes().length() + it.value().orElse(Bytes.EMPTY).length())
+        .sum();
   }
 
   /** Frees the pages, which open polls would keep reachable. Don't use the feed afterwards. */
