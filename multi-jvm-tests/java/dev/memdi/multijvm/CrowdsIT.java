@@ -135,6 +135,23 @@ class CrowdsIT {
 
   @Order(1)
   @Test
+  void watchersOfLargeWritesEndNoNode() throws Exception {
+    Template watch = new Template(Data.NONE, CrowdCall.WATCH_CHANGES);
+    Crowd crowd =
+        Crowd.of(
+            Layout.EIGHT_SHARDS_IN_MEMORY,
+            60,
+            Group.of(150, watch, 0).over(Protocol.HTTP),
+            Group.of(150, watch, 0).over(Protocol.HTTP).thatRead(Reading.NEVER),
+            Group.of(2, SET, MIB).times(20));
+    on(
+        THREE_NODES,
+        test,
+        nodes -> CrowdRun.serve(nodes, test, crowd.atOneNode(), Duration.ofSeconds(8)));
+  }
+
+  @Order(1)
+  @Test
   void largeRepliesOfWritesAndScriptsAreServed() throws Exception {
     Template getEx = new Template(Data.STRING, "GETEX <data> EX 9999");
     Template publish =

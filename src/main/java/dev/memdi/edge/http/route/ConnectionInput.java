@@ -59,7 +59,7 @@ public final class ConnectionInput implements Intake.Source {
    */
   public boolean mayRead(boolean isParsed) {
     intake.holds(Intake.costOf(Math.max(0, bytes.get())));
-    return isParsed && lacksInput()
+    return (isParsed && lacksInput())
         ? intake.mayRead(Intake.costOf(Math.max(0, expected)))
         : intake.mayReadAhead();
   }
