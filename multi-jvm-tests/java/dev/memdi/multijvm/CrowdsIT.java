@@ -83,6 +83,17 @@ class CrowdsIT {
 
   @Order(1)
   @Test
+  void concurrentLargeWritesOverGrpcEndNoNode() throws Exception {
+    Crowd crowd =
+        Crowd.of(Layout.ONE_SHARD_IN_MEMORY, 54, Group.of(150, SET, MIB).over(Protocol.GRPC));
+    on(
+        THREE_NODES,
+        test,
+        nodes -> CrowdRun.serve(nodes, test, crowd.atOneNode(), Duration.ofSeconds(8)));
+  }
+
+  @Order(1)
+  @Test
   void concurrentCopiesSucceedOrFindTheNodesFull() throws Exception {
     Group copiers = Group.of(60, new Template(Data.STRING, "COPY <data> <own>"), 8 * MIB);
     assertAnswers(THREE_NODES, Crowd.of(Layout.ONE_SHARD_IN_MEMORY, 0, copiers), 60, OK, "OOM");

@@ -9,6 +9,8 @@ import dev.memdi.tls.ClientTls;
 import io.grpc.Attributes;
 import io.grpc.Status;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +45,7 @@ final class GrpcConnection implements Intake.Source {
     this.output = PacedOutput.of(channel, "gRPC", IDLE_BYTES, backend.memory());
     this.intake = new Intake(backend.memory().account(), loop, this);
     channel.closeFuture().addListener(_ -> intake.close());
-    channel.pipeline().addLast(output);
+    channel.pipeline().addFirst(new Pause()).addLast(output);
     this.callers =
         new HeaderAuthentication<>(
             backend.access(),
@@ -54,6 +56,16 @@ final class GrpcConnection implements Intake.Source {
                 backend::guardedFor,
                 GrpcConnection::unauthenticated,
                 why -> CallFailure.refused(Status.Code.RESOURCE_EXHAUSTED, why)));
+  }
+
+  /** Netty's HTTP/2 asks for more input after each read, even if the connection is paused. */
+  private static final class Pause extends ChannelOutboundHandlerAdapter {
+    @Override
+    public void read(ChannelHandlerContext context) {
+      if (context.channel().config().isAutoRead()) {
+        context.read();
+      }
+    }
   }
 
   static CallFailure unauthenticated(String why) {
