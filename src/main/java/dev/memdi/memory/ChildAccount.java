@@ -33,6 +33,7 @@ public final class ChildAccount {
       new TreeSet<>(Comparator.comparingLong(reservation -> reservation.ticket));
   private volatile boolean hasWaiters;
   private volatile @Nullable Reservation turn;
+  private volatile @Nullable Reservation largest; // of those that have changed lately
   private long tickets;
 
   ChildAccount(MemoryAccount account, Use use) {
@@ -59,9 +60,26 @@ public final class ChildAccount {
     return !hasWaiters && wanted <= limit();
   }
 
-  /** Whether it is so far above its limit that what can't wait must be refused. */
+  /**
+   * Whether it is so far above its limit that what can't wait must be refused. The largest request
+   * does not count, or a later stage could refuse it for what its edge has paid.
+   */
   public boolean isOverdrawn() {
-    return used() > 2 * limit();
+    return isOverdrawnBeside(null);
+  }
+
+  boolean isOverdrawnBeside(@Nullable Reservation own) {
+    Reservation most = largest;
+    long others = used() - (own == null ? 0 : own.bytes());
+    return others - (most == null || most.equals(own) ? 0 : most.bytes()) > 2 * limit();
+  }
+
+  void resized(Reservation reservation) {
+    Reservation most = largest;
+    if (use == Use.REQUESTS
+        && reservation.bytes() > Math.max(Intake.STEP, most == null ? 0 : most.bytes())) {
+      largest = reservation;
+    }
   }
 
   boolean hasWaiters() {

@@ -31,19 +31,24 @@ public final class Reservation {
   /** Sets its size whatever the limit, for memory that is already in use. */
   public void set(long size) {
     if (size != bytes()) {
-      child.add(size - bytes.getAndSet(size));
+      long more = size - bytes.getAndSet(size);
+      child.resized(this);
+      child.add(more);
     }
   }
 
   /** Like {@link #set}, by a difference. */
   public void add(long more) {
     bytes.addAndGet(more);
+    child.resized(this);
     child.add(more);
   }
 
   /** Returns by how much it has grown, which the child must add. */
   long raiseTo(long size) {
-    return Math.max(0, size - bytes.getAndAccumulate(size, Math::max));
+    long more = Math.max(0, size - bytes.getAndAccumulate(size, Math::max));
+    child.resized(this);
+    return more;
   }
 
   /** Grows to at least that size, if the child has free memory or this can have the turn. */
@@ -74,7 +79,7 @@ public final class Reservation {
    * Whether memory that can't wait must be refused, since others hold far too much. Counts that.
    */
   public boolean isRefused() {
-    boolean refused = !hasTurn() && child.used() - bytes() > 2 * child.limit();
+    boolean refused = !hasTurn() && child.isOverdrawnBeside(this);
     if (refused) {
       child.refused();
     }

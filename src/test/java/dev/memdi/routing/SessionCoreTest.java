@@ -838,12 +838,22 @@ class SessionCoreTest {
 
   @Test
   void largeWriteIsRefusedWhileOtherShardsHoldTheMemoryForWrites() {
-    Reservation others = memory.account().reserve(Use.REQUESTS);
-    others.set(3 * others.child().limit());
+    for (int i = 0; i < 4; i++) {
+      Reservation other = memory.account().reserve(Use.REQUESTS);
+      other.set(other.child().limit());
+    }
 
     assertThat(core.add(new Submission(writeOf(100_000), _ -> {}), 0))
         .contains(SessionWindow.NO_MEMORY);
     assertThat(core.add(new Submission(writeOf(100), _ -> {}), 0)).isEmpty();
+  }
+
+  @Test
+  void soleLargeWriteIsNotRefusedForWhatItsEdgeHasPaid() {
+    Reservation ofEdge = memory.account().reserve(Use.REQUESTS);
+    ofEdge.set(3 * ofEdge.child().limit());
+
+    assertThat(core.add(new Submission(writeOf(100_000), _ -> {}), 0)).isEmpty();
   }
 
   @Test

@@ -250,13 +250,14 @@ class GrpcServerTest extends GrpcEdgeFixture {
   @Test
   void furtherCallsOfAConnectionAreRefusedFarAboveTheLimit() {
     write(CallOptions.DEFAULT, valueOf(100));
-    Reservation others = memory.account().reserve(Use.REQUESTS);
-    others.set(3 * requests().limit());
+    List<Reservation> others =
+        Stream.generate(() -> memory.account().reserve(Use.REQUESTS)).limit(4).toList();
+    others.forEach(other -> other.set(requests().limit()));
 
     new RawCall(client, SET, valueOf(10_000))
         .isRefused(Code.RESOURCE_EXHAUSTED, "the memory for requests");
 
-    others.close();
+    others.forEach(Reservation::close);
     write(CallOptions.DEFAULT, valueOf(10_000));
     writes.forEach(write -> write.answer.complete(SetResponse.getDefaultInstance()));
     Await.that("their memory is free", () -> requests().used() == 0);
