@@ -140,9 +140,9 @@ class HeavyConnectionsIT {
     }
   }
 
-  /** Each connection stays below the size from which the budgets count. */
+  /** Together they would take the whole heap. */
   @Test
-  void heapGuardClosesTheHeaviestConnections() throws Exception {
+  void accountBoundsManySmallConnectionsWithoutTheHeapGuard() throws Exception {
     cluster.fill(SmallHeaps.Fill.FULL);
     String text = "x".repeat(15_000);
     long closed = node.metric("memdi_heap_guard_disconnects_total");
@@ -156,8 +156,8 @@ class HeavyConnectionsIT {
           });
 
       assertThat(modest.call("PING")).isEqualTo("+PONG");
-      assertThat(node.metric("memdi_heap_guard_disconnects_total")).isGreaterThan(closed);
-      assertThat(node.said()).contains("the heap is nearly full");
+      assertThat(node.metric("memdi_heap_guard_disconnects_total")).isEqualTo(closed);
+      assertThat(node.said()).contains("the memory for requests is full");
       disconnect("many small connections");
       Await.until(
           "large requests to be served again",
