@@ -96,7 +96,9 @@ public final class Intake {
     held = bytes;
     checks = bytes == 0 ? 0 : checks;
     reservation.set(Math.max(bytes, advance));
-    if (!isWatched && !closed) {
+    if (closed && bytes == 0) {
+      giveBack();
+    } else if (!isWatched && !closed) {
       isWatched = true;
       account.intakes.add(this);
     }
@@ -156,11 +158,13 @@ public final class Intake {
     reservation.shrinkAndLeave(held);
   }
 
-  /** It reads no more. Requests in flight count until {@link #holds} says that they have ended. */
+  /** It reads no more. Requests in flight keep their memory and turn until {@link #holds} ends. */
   public synchronized void close() {
     closed = true;
     account.intakes.remove(this);
-    giveBack();
+    advance = 0;
+    var _ = reservation.stopWaiting();
+    count(held);
   }
 
   void checkSoon() {

@@ -33,6 +33,7 @@ import dev.memdi.node.shard.ShardSpawner;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.pubsub.NodeChannels;
 import dev.memdi.raft.ShardReplica;
+import dev.memdi.raft.wire.WireSerializer;
 import dev.memdi.routing.BlockedClients;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Routers;
@@ -185,7 +186,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             context.getSystem(),
             parts.transport(),
             AdmissionStatus.of(context.getSystem())::maySendTo);
-    context.spawn(LargeMessageReceiver.create(), LargeMessageReceiver.NAME);
+    context.spawn(
+        LargeMessageReceiver.create(WireSerializer.writeManifest()), LargeMessageReceiver.NAME);
     Peers peers =
         PeerReceiver.peersOf(
             context.getSystem(), parts.self().id(), parts.self().address(), sender, parts.clock());

@@ -63,6 +63,8 @@ final class ReplicaMemory {
   /**
    * Whether a leader must delay a burst until the node's earlier writes are applied. Near the limit
    * for data, these could otherwise pass it together. One shard at a time proceeds in any case.
+   * With a huge burst, it first waits for those of other leaders, whose entries this node can't
+   * refuse.
    */
   boolean delays(long bytes) {
     if (bytes <= SMALL_BURST) {
@@ -72,7 +74,12 @@ final class ReplicaMemory {
     boolean fits =
         pending.child().fits(COPIES * MemoryAccount.sizeOf(bytes))
             && (free <= 0 || pending.child().used() < free);
-    return !fits && !(pending.bytes() == 0 && pending.takeTurn());
+    boolean yields = isHuge(bytes) && pending.child().used() > bytes / 2;
+    return !fits && (yields || pending.bytes() > 0 || !pending.takeTurn());
+  }
+
+  boolean isHuge(long bytes) {
+    return bytes > account.rules().total() / 64;
   }
 
   void waited() {

@@ -158,7 +158,9 @@ final class WriteAdmission {
       Replicator.Write write = delayed.element().write;
       int bytes = write.burst().bytes().length();
       boolean lacksMemory = batcher.takesWrites() && memory.delays(bytes);
-      if (lacksMemory && !batcher.isTooLong(2 * (now - delayed.element().since))) {
+      // A huge write of another node waits there, since that node has a copy anyway.
+      boolean returns = memory.isHuge(bytes) && write.replyTo().path().address().hasGlobalScope();
+      if (lacksMemory && !returns && !batcher.isTooLong(2 * (now - delayed.element().since))) {
         admission = Admission.WAIT;
         break;
       }

@@ -19,8 +19,8 @@ interface FragmentHost {
   /** Decodes and delivers a message on another thread; {@code then} runs on the caller's. */
   void deliver(Fragment.Header header, byte[] message, Runnable then);
 
-  /** Whether the real heap has space for the copies of a message of that length. */
-  boolean hasHeapFor(int length);
+  /** Whether the heap has space for the copies of that large message. */
+  boolean hasHeapFor(Fragment.Header header);
 
   /** Changes the bytes that are in flight to that actor. */
   void count(ActorRef<?> to, long more);

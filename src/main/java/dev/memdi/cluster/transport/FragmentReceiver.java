@@ -37,10 +37,16 @@ final class FragmentReceiver {
   private final FragmentHost host;
   private final long heap;
   private final Map<Source, Arrival> arrivals = new LinkedHashMap<>();
+  private long heldBytes;
 
   FragmentReceiver(FragmentHost host, long heap) {
     this.host = host;
     this.heap = heap;
+  }
+
+  /** The bytes of the messages that it joins. */
+  long heldBytes() {
+    return heldBytes;
   }
 
   boolean isIdle() {
@@ -59,6 +65,7 @@ final class FragmentReceiver {
       arrival.received += length;
       if (arrival.received == message.length) {
         arrival.decoding = true;
+        heldBytes -= message.length; // or its receiver would take it for other work
         host.deliver(
             data.header(),
             message,
@@ -97,8 +104,9 @@ final class FragmentReceiver {
           length,
           header.from().path().address());
       end(arrival);
-    } else if (hasCapacity(arrival) && !waitsForHeap(arrival)) {
+    } else if (hasCapacity(arrival) && !waitsForHeap(arrival, header)) {
       arrival.message = new byte[length];
+      heldBytes += length;
     }
     return arrival;
   }
@@ -123,9 +131,9 @@ final class FragmentReceiver {
    * A delivered message lives on in logs, queues and further transfers. Only the real heap shows
    * when those copies are gone. A replica can't refuse an entry, so it delays the next one.
    */
-  private boolean waitsForHeap(Arrival arrival) {
+  private boolean waitsForHeap(Arrival arrival, Fragment.Header header) {
     boolean waits =
-        !isSmall(arrival) && arrival.heapTicks < MAX_HEAP_TICKS && !host.hasHeapFor(arrival.length);
+        !isSmall(arrival) && arrival.heapTicks < MAX_HEAP_TICKS && !host.hasHeapFor(header);
     arrival.heapTicks = waits ? Math.max(0, arrival.heapTicks) : arrival.heapTicks;
     return waits;
   }
@@ -157,6 +165,7 @@ final class FragmentReceiver {
   private void end(Arrival arrival) {
     if (!arrival.ended) {
       arrival.ended = true;
+      heldBytes -= (arrival.message == null || arrival.decoding) ? 0 : arrival.length;
       arrival.message = null;
       host.count(arrival.first.to(), -1);
     }

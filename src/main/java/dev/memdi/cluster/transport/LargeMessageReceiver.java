@@ -2,6 +2,10 @@ package dev.memdi.cluster.transport;
 
 import com.typesafe.config.Config;
 import dev.memdi.api.codec.FrameSerializer;
+import dev.memdi.api.codec.MessageCopies;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
@@ -68,8 +72,12 @@ public final class LargeMessageReceiver {
   private final Transfers transfers;
   private final FragmentSender sender;
   private final FragmentReceiver receiver;
+  private final Reservation paid;
+  private final String writeManifest;
 
-  private LargeMessageReceiver(ActorContext<Command> context, TimerScheduler<Command> timers) {
+  private LargeMessageReceiver(
+      ActorContext<Command> context, TimerScheduler<Command> timers, String writeManifest) {
+    this.writeManifest = writeManifest;
     this.system = context.getSystem();
     this.self = context.getSelf();
     this.timers = timers;
@@ -81,10 +89,12 @@ public final class LargeMessageReceiver {
         new FragmentSender(
             host, self, MessageSender.largestOrdinary(system), system.startTime() << 20);
     this.receiver = new FragmentReceiver(host, Runtime.getRuntime().maxMemory());
+    this.paid = MemoryAccount.of(system).reserve(Use.REPLICATION);
     transfers.runBy(self);
   }
 
-  public static Behavior<Command> create() {
+  /** {@code writeManifest} marks new writes, which wait while earlier ones fill the memory. */
+  public static Behavior<Command> create(String writeManifest) {
     return Behaviors.setup(context -> {
       if (!isConfigured(context.getSystem().settings().config())) {
         LOG.warn(
@@ -93,8 +103,8 @@ public final class LargeMessageReceiver {
             DESTINATIONS,
             PATH);
       }
-      return Behaviors.withTimers(
-          timers -> Behaviors.receiveMessage(new LargeMessageReceiver(context, timers)::on));
+      return Behaviors.withTimers(timers ->
+          Behaviors.receiveMessage(new LargeMessageReceiver(context, timers, writeManifest)::on));
     });
   }
 
@@ -111,6 +121,7 @@ public final class LargeMessageReceiver {
         receiver.tick();
       }
     }
+    paid.set(2 * receiver.heldBytes()); // decoding will copy them
     if (!(sender.isIdle() && receiver.isIdle()) && !timers.isTimerActive(Tick.class)) {
       timers.startSingleTimer(Tick.class, new Tick(), TICK);
     }
@@ -169,8 +180,13 @@ public final class LargeMessageReceiver {
     }
 
     @Override
-    public boolean hasHeapFor(int length) {
-      return transfers.hasHeapFor(length);
+    public boolean hasHeapFor(Fragment.Header header) {
+      long length = header.length();
+      boolean yields =
+          header.manifest().equals(writeManifest)
+              && paid.child().used() > length / 2
+              && !paid.child().fits(MessageCopies.AT_ONCE * length);
+      return !yields && transfers.hasHeapFor(length);
     }
 
     @Override

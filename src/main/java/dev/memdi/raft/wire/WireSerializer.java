@@ -48,6 +48,11 @@ public final class WireSerializer extends SerializerWithStringManifest
     return IDENTIFIER;
   }
 
+  /** The manifest of a write on its way from an edge to its leader. */
+  public static String writeManifest() {
+    return FrameKind.WRITE.manifest();
+  }
+
   @Override
   public String manifest(Object message) {
     return kindOf(message).manifest();

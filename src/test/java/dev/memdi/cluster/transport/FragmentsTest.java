@@ -57,7 +57,7 @@ class FragmentsTest {
         }
 
         @Override
-        public boolean hasHeapFor(int length) {
+        public boolean hasHeapFor(Fragment.Header header) {
           return hasHeap;
         }
 
@@ -96,6 +96,7 @@ class FragmentsTest {
     }
     assertThat(sender.isIdle() && receiver.isIdle()).as("both ends are idle").isTrue();
     assertThat(inFlight).isZero();
+    assertThat(receiver.heldBytes()).isZero();
   }
 
   @Test

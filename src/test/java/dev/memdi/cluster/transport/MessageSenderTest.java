@@ -64,7 +64,7 @@ class MessageSenderTest {
                     Behaviors.monitor(
                         LargeMessageReceiver.Command.class,
                         parcels.getRef(),
-                        LargeMessageReceiver.create()),
+                        LargeMessageReceiver.create("write")),
                     LargeMessageReceiver.NAME);
                 return Behaviors.empty();
               }),
