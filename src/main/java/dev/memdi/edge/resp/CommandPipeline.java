@@ -26,6 +26,7 @@ import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.RequestQueue;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.routing.BlockingCall;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.ExecRouting;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.command.BatchExecution;
@@ -154,10 +155,18 @@ final class CommandPipeline {
         : new CommandBatch(client.router(), client.options());
   }
 
-  /** Whether {@code CLIENT PAUSE} holds the next request at this node. The queue must have one. */
+  /** Whether {@code CLIENT PAUSE} or congestion holds the next request. The queue must have one. */
   boolean nextIsPaused() {
     PublishPause pause = backend.clients().publishPause();
-    return pause.isOn() && isNext(name -> pause.holds(name, client));
+    return (pause.isOn() && isNext(name -> pause.holds(name, client))) || nextAddsToCongestion();
+  }
+
+  /** To pause a publisher only afterwards would admit one batch of each, however many there are. */
+  private boolean nextAddsToCongestion() {
+    long queued = client.transaction().isPresent() ? client.transaction().get().weight() : 0;
+    return queued + inbox.parsed() > ClientMemory.SMALL
+        && isNext(name -> PublishPause.publishes(name, client))
+        && client.node().isCongested(backend.clock());
   }
 
   /** Tests the name of the next command. The queue must have a request. */

@@ -376,10 +376,15 @@ public final class GuardedNode {
     return node.channels().subscribers(kind.names(), name);
   }
 
+  /** Whether too many messages wait for other nodes. */
+  public boolean isCongested(Clock clock) {
+    return node.channels().isCongested(clock.epochMillis());
+  }
+
   /** Whether the client must pause, since it publishes faster than other nodes receive. */
   public boolean publishesTooFast(Clock clock) {
     if (hasPublished) {
-      hasPublished = node.channels().isCongested(clock.epochMillis());
+      hasPublished = isCongested(clock);
     }
     return hasPublished;
   }

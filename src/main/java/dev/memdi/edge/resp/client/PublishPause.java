@@ -61,9 +61,11 @@ public final class PublishPause {
 
   /** Whether this command of the client must wait. */
   public boolean holds(String command, Client client) {
-    if (!isOn() || client.router().keyspace().isLeaderless()) {
-      return false;
-    }
+    return isOn() && !client.router().keyspace().isLeaderless() && publishes(command, client);
+  }
+
+  /** Whether this command of the client sends messages, also those of its transaction. */
+  public static boolean publishes(String command, Client client) {
     Transaction open = client.transaction().orElse(null);
     return open == null
         ? publishes(command)
