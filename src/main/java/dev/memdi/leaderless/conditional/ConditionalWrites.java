@@ -8,6 +8,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.leaderless.core.Decisions;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.ProposedWrites;
@@ -49,6 +50,9 @@ public final class ConditionalWrites {
 
   /** Beyond it, a quorum has to have the latest writes before there are more. */
   private static final long MAX_BYTES = 8 << 20;
+
+  /** A round holds its answers until it ends, so it ends early above this size. */
+  private static final long MAX_ANSWER_BYTES = 1 << 20;
 
   private final LocalReplica replica;
   private final PartitionNodes nodes;
@@ -219,12 +223,16 @@ public final class ConditionalWrites {
 
   private void notRead(Refusal why) {
     if (why instanceof Refusal.Invalid && round.size() > 1) { // too large: one after the other
-      while (round.size() > 1) {
-        queue.addFirst(round.removeLast());
-      }
+      postponeAfter(1);
       attempt();
     } else {
       fail(new Outcome.Refused(why));
+    }
+  }
+
+  private void postponeAfter(int count) {
+    while (round.size() > count) {
+      queue.addFirst(round.removeLast());
     }
   }
 
@@ -242,7 +250,13 @@ public final class ConditionalWrites {
             clock.epochMillis(),
             replica.plan().siblings(),
             operations.room());
-    round.forEach(request -> request.effect(dryRun.run(request.write())));
+    int run = 0;
+    for (long bytes = 0; run < round.size() && bytes < MAX_ANSWER_BYTES; run++) {
+      DryRun.Effect effect = dryRun.run(round.get(run).write());
+      round.get(run).effect(effect);
+      bytes += SizeEstimate.of(effect.outcome());
+    }
+    postponeAfter(run);
     dryRun.propose(proposals);
     Put proposal = proposals.take();
     if (proposal.items().isEmpty()) {
