@@ -186,6 +186,6 @@ class KeyRoutesTest extends HttpEdgeFixture {
                     Ack.QUORUM,
                     Consistency.LINEARIZABLE,
                     Duration.ofSeconds(5))
-                .with(Request.Patience.LONG_COMMANDS));
+                .with(Request.Patience.QUEUES));
   }
 }
