@@ -9,7 +9,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -36,7 +35,7 @@ public final class MemoryAccount implements Extension {
 
   private final List<ChildAccount> children =
       Stream.of(Use.values()).map(use -> new ChildAccount(this, use)).toList();
-  private final ToLongFunction<Use> held = use -> child(use).used();
+
   private final HeapGuard guard = new HeapGuard();
   private final AtomicBoolean checking = new AtomicBoolean();
   private volatile MemoryRules rules;
@@ -109,6 +108,7 @@ public final class MemoryAccount implements Extension {
     return children;
   }
 
+  @SuppressWarnings("EnumOrdinal") // the list is made from the same enum
   public ChildAccount child(Use use) {
     return children.get(use.ordinal());
   }
@@ -119,7 +119,7 @@ public final class MemoryAccount implements Extension {
   }
 
   long limit(Use use) {
-    return rules.limit(use, dataBytes(), held);
+    return rules.limit(use, dataBytes(), other -> child(other).used());
   }
 
   /** Whether the snapshots in transit can't grow further, even if all other work yields. */

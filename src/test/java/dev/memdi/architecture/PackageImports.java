@@ -31,7 +31,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("config", "api"),
           row("access", "api", "command", "config"),
           row("memory", "api", "config", "table"),
-          row("cluster", "api", "config"),
+          row("cluster", "api", "config", "memory"),
           row("tls", "api", "config"),
           row("link", "api", "config", "cluster", "tls"),
           row(
