@@ -7,6 +7,7 @@ import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.EventLoopChoice;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -84,6 +85,9 @@ final class CrowdCluster {
 
   /** Kills the nodes, and deletes their data. Logs and heap dumps stay after a failure. */
   void stop(boolean failed) throws IOException {
+    if (failed && Boolean.getBoolean("crowd.dump")) {
+      nodes.stream().filter(Node::isAlive).forEach(this::dumpHeap);
+    }
     Node.killAtOnce(nodes);
     for (Path root : failed ? nodes.stream().map(Node::data).toList() : List.of(folder)) {
       try (Stream<Path> all = Files.exists(root) ? Files.walk(root) : Stream.empty()) {
@@ -91,6 +95,20 @@ final class CrowdCluster {
           Files.delete(path);
         }
       }
+    }
+  }
+
+  private void dumpHeap(Node node) {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    String file = folder.resolve(node.name() + ".hprof").toString();
+    try {
+      var _ =
+          new ProcessBuilder(jcmd, Long.toString(node.pid()), "GC.heap_dump", file)
+              .start()
+              .onExit()
+              .join();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -155,6 +173,9 @@ final class CrowdCluster {
           .as("connections that the heap guard of %s has closed", node)
           .isZero();
     }
+    for (Node node : nodes) {
+      awaitQueuedRequests(node);
+    }
     awaitOnEachNode(
         "release the memory of its clients",
         node -> {
@@ -165,6 +186,18 @@ final class CrowdCluster {
             assertThat(sum(metrics, series)).as("bytes of %s", child).isZero();
           }
         });
+  }
+
+  /** Requests of clients that have left still run, and large ones take turns. */
+  private void awaitQueuedRequests(Node node) throws IOException {
+    String series = "memdi_account_used_bytes\\{.*child=\"requests\".*";
+    for (long left = metric(node, series); left > 0; left = metric(node, series)) {
+      long before = left;
+      Await.success(
+          node + " to finish a request",
+          () -> assertThat(node.isAlive() ? metric(node, series) : 0).isLessThan(before));
+      assertAlive();
+    }
   }
 
   void assertAlive() throws IOException {

@@ -263,9 +263,13 @@ class CrowdsIT {
     long count =
         Long.getLong("crowd.count", minutes > 0 ? Long.MAX_VALUE : TestProfile.size(4, 30));
     long end = System.nanoTime() + Duration.ofMinutes(minutes).toNanos();
+    String listed = System.getProperty("crowd.seeds", "");
     AtomicBoolean failed = new AtomicBoolean();
-    return LongStream.iterate(first, seed -> seed + 1)
-        .limit(count)
+    LongStream seeds =
+        listed.isEmpty()
+            ? LongStream.iterate(first, seed -> seed + 1).limit(count)
+            : Stream.of(listed.split(",")).mapToLong(Long::parseLong);
+    return seeds
         .takeWhile(_ -> minutes == 0 || System.nanoTime() < end)
         .takeWhile(_ -> !failed.get() || Boolean.getBoolean("crowd.keep-going"))
         .mapToObj(seed ->

@@ -23,6 +23,7 @@ import dev.memdi.leaderless.data.KeyOperations;
 import dev.memdi.leaderless.data.PartitionHistory;
 import dev.memdi.leaderless.data.PartitionSnapshot;
 import dev.memdi.leaderless.log.LocalReplica;
+import dev.memdi.leaderless.log.PartitionLog;
 import dev.memdi.leaderless.log.PartitionLogMessage;
 import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.message.PartitionMessage;
@@ -142,7 +143,13 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
     NodeId self = new NodeId(replica.name(), replica.state().writer());
     this.nodes =
         new PartitionNodes(
-            self, plan, parts.transport(), parts.rules(), answerBytes, replica.isOnDisk());
+            self,
+            plan,
+            parts.transport(),
+            parts.unanswered(),
+            parts.rules(),
+            answerBytes,
+            replica.isOnDisk());
     this.operations =
         new KeyOperations(
             plan.keyspace(),
@@ -265,6 +272,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
       case Drop _ -> {
         coordinator.end();
         assignment.end();
+        replica.log().ifPresent(PartitionLog::releaseMemory);
         return parts.end();
       }
       case Tick _ when assignment.isHandoffComplete() && coordinator.isIdle() -> {
@@ -286,6 +294,8 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
       nodesChanged();
     }
     switch (nodes.expand(message)) {
+      case PartitionMessage.Replicate states when isOverloaded() && !parts.table().isInEngine() ->
+          onStatus(states); // it may acknowledge this replica's own writes
       case PartitionMessage.Replicate _, PartitionMessage.SyncDigest _, PartitionMessage.SyncPage _
           when isOverloaded() -> {} // anti-entropy resends them
       case PartitionMessage.Replicate states -> {
@@ -333,8 +343,8 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   }
 
   private boolean isOverloaded() {
-    return parts.table().isInEngine()
-        && (replica.isCongested() || (flushing && clock.nanos() - flushAskedAt > LAG_NANOS));
+    return replica.isCongested()
+        || (parts.table().isInEngine() && flushing && clock.nanos() - flushAskedAt > LAG_NANOS);
   }
 
   private void watch(PartitionMessage.WatchRequest watch) {
@@ -372,7 +382,10 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
 
   /** Ends a step. The flush comes after the rest of the mailbox, so it covers many steps. */
   private Behavior<PartitionCommand> stepped() {
+    replica.log().ifPresent(PartitionLog::countMemory);
+    coordinator.resume();
     parts.table().endChanges(); // of the table's pages
+
     if (!flushing) {
       flushing = true;
       flushAskedAt = parts.table().isInEngine() ? clock.nanos() : 0;
@@ -466,7 +479,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   /** Sends all unsent writes. A partition on disk saves them, and then serves nothing any more. */
   private Behavior<PartitionCommand> shutDown(Runnable whenDone) {
     Map<Key, DotSet> written = operations.takeWritten();
-    fanOut.send(written, Integer.MAX_VALUE);
+    fanOut.sendAll(written);
     if (!replica.isOnDisk()) {
       whenDone.run();
       return this;

@@ -15,6 +15,7 @@ import dev.memdi.leaderless.log.LocalReplica;
 import dev.memdi.leaderless.log.PartitionLog;
 import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.message.PartitionTransport;
+import dev.memdi.leaderless.message.UnansweredWrites;
 import dev.memdi.leaderless.replication.AssignmentRequests;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -40,6 +41,7 @@ public record PartitionParts(
     long answerBytes,
     LongSupplier recentBytes,
     PartitionTransport transport,
+    UnansweredWrites unanswered,
     AssignmentRequests moves,
     Sequencer sequencer,
     PartitionListener listener) {

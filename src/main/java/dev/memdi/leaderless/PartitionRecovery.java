@@ -20,6 +20,7 @@ import dev.memdi.leaderless.log.PartitionLogMessage;
 import dev.memdi.leaderless.log.PartitionStorage;
 import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.request.Coordinator;
+import dev.memdi.memory.MemoryAccount;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -264,7 +265,8 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
                       return new PartitionLogMessage.Replied(reply);
                     }),
             opener.orElseThrow(),
-            now.flusher());
+            now.flusher(),
+            MemoryAccount.of(getContext().getSystem()));
     written.begin(log);
     boolean isFirst = !log.found().state().hasBegun() && !log.replacesDamaged();
     StoredChange.Complete found =

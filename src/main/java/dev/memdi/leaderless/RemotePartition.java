@@ -47,6 +47,7 @@ public final class RemotePartition {
             parts.self(),
             parts.plan(),
             parts.transport(),
+            parts.unanswered(),
             parts.rules(),
             parts.answerBytes(),
             false);

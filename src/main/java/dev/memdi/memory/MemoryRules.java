@@ -72,10 +72,10 @@ public record MemoryRules(long heap, long data, long clientMemory) {
     return Math.min(cap(use), guarantee(use) + (long) (share(use) * Math.max(0, free)));
   }
 
-  /** Snapshots can't wait, so they may also take half of what the other children are guaranteed. */
+  /** Snapshots can't wait, so they may take all that the other children are not guaranteed. */
   public boolean holdsSnapshots(long dataBytes, long snapshots) {
     long guaranteed = Arrays.stream(USES).mapToLong(this::guarantee).sum();
-    return dataBytes + snapshots <= total() - guaranteed / 2;
+    return dataBytes + snapshots <= total() - guaranteed;
   }
 
   /**

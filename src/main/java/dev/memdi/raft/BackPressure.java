@@ -53,6 +53,11 @@ final class BackPressure {
       return parts.isEmpty() ? 0 : inParts - parts.element();
     }
 
+    /** With the oldest part. */
+    long allBytes() {
+      return inParts;
+    }
+
     boolean isFull() {
       return bytes() >= limit.getAsLong();
     }
@@ -98,7 +103,7 @@ final class BackPressure {
    * since a new leader serves no reads before that is committed. It rejects nothing that follows an
    * ignored entry, or the leader would send it again at once.
    *
-   * @param unwritten the bytes that wait for its disk
+   * @param unwritten the bytes that are not on its disk yet
    */
   Input.Received admit(Input.Received received, RaftCore core, long unwritten) {
     if (!(received.message() instanceof Message.Append append) || append.term() < core.term()) {
@@ -152,7 +157,7 @@ final class BackPressure {
 
   /** Only what its own store and disk will free is worth the wait: a commit needs its answer. */
   private boolean lacksMemory(long unwritten) {
-    return entries.bytes() + unwritten > 0 && memory.isOverLimit();
+    return (entries.allBytes() + unwritten > 0 && memory.isOverLimit()) || memory.awaitsSave();
   }
 
   /** Whether a follower lacks committed entries because it has ignored some. */

@@ -211,12 +211,18 @@ final class CoreDriver {
 
   /** The store or a worker has done some work, so what waited for that may proceed. */
   void resume() {
-    pressure.takeReminder(unwritten()).ifPresent(this::step);
+    reviewMemory();
     if (retention.spills()) {
       reviewLog(environment.clock().nanos(), false);
     } else if (pressure.isDeltaFull()) {
       compact();
     }
+  }
+
+  /** A follower that has ignored entries asks for them as soon as it has memory. */
+  private void reviewMemory() {
+    countMemory();
+    pressure.takeReminder(unwritten()).ifPresent(this::step);
   }
 
   /** Tells the core of the large messages that are in flight. Returns whether there are any. */
@@ -329,6 +335,7 @@ final class CoreDriver {
       writer.durable(reply).ifPresent(this::onDurable);
       writeNext(writer);
     });
+    reviewMemory();
   }
 
   /** Passes a snapshot of the applied state to the followers that lack it, or to the log. */
@@ -401,12 +408,14 @@ final class CoreDriver {
     pressure.memory.count(
         core.log(),
         core.log().bytesAfter(Math.clamp(inTransitAfter, core.log().baseIndex(), core.commit())),
-        writes.bytes() + Math.max(pressure.entries.bytes(), unwritten()),
-        actors.publishedTable().historyBytes());
+        writes.bytes() + Math.max(pressure.entries.allBytes(), unwritten()),
+        actors.publishedTable().keptBytes());
+    boolean saves = log.isPresent() && log.get().holdsView();
+    pressure.memory.countViews(saves, snapshots.isOffering(), tableBytes());
   }
 
   private long unwritten() {
-    return log.isPresent() ? log.get().waitingBytes() : 0;
+    return log.isPresent() ? log.get().unwrittenBytes() : 0;
   }
 
   /** The size of what a snapshot rewrites. With an engine, that does not grow with the data. */

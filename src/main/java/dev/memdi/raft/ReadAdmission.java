@@ -91,7 +91,7 @@ final class ReadAdmission {
     }
     if (!exportsFromHeap && environment.stores().isEmpty()) {
       exportsFromHeap = true;
-      pressure.memory.exportBegins(table.footprint());
+      var _ = pressure.memory.countExports(table.footprint());
     }
     context.spawnAnonymous(
         SnapshotExporter.create(

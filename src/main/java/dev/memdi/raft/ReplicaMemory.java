@@ -24,16 +24,51 @@ final class ReplicaMemory {
 
   private final Reservation cached;
   private final Reservation pending;
-  private final Reservation exported;
+  private final OldValues exported;
+  private final OldValues viewed; // by a snapshot that is saved or sent
   private final MemoryAccount account;
-  private long tableAtExport;
-  private long appliedSinceExport;
+  private long applied;
+  private boolean isSaving;
+
+  /**
+   * The old values that a view of the table keeps alive: what was written since, unless the table
+   * has grown by it. Writes to few keys make that too high.
+   */
+  private final class OldValues {
+    private final Reservation paid;
+    private long tableAtView = -1;
+    private long appliedAtView;
+
+    OldValues(Reservation paid) {
+      this.paid = paid;
+    }
+
+    /** The first call after a close marks the time of the view. */
+    void count(long tableBytes) {
+      if (tableAtView < 0) {
+        tableAtView = tableBytes;
+        appliedAtView = applied;
+      }
+      long replaced = applied - appliedAtView - (tableBytes - tableAtView);
+      paid.set(steps((double) Math.clamp(replaced, 0, tableAtView)));
+    }
+
+    boolean areTooMany() {
+      return paid.bytes() > 0 && account.lacksMemoryForSnapshots();
+    }
+
+    void close() {
+      tableAtView = -1;
+      paid.close();
+    }
+  }
 
   ReplicaMemory(MemoryAccount account) {
     this.delayed = account.reserve(Use.REQUESTS);
     this.cached = account.reserve(Use.LOGS);
     this.pending = account.reserve(Use.REPLICATION);
-    this.exported = account.reserve(Use.SNAPSHOTS);
+    this.exported = new OldValues(account.reserve(Use.SNAPSHOTS));
+    this.viewed = new OldValues(account.reserve(Use.SNAPSHOTS));
     this.account = account;
   }
 
@@ -41,10 +76,10 @@ final class ReplicaMemory {
    * @param unfinished the bytes of the log that are not committed, or large and still in transit
    * @param waiting those that wait for the log, the disk or the store
    */
-  void count(Log log, long unfinished, long waiting, long historyBytes) {
+  void count(Log log, long unfinished, long waiting, long keptByStore) {
     long entry = Math.max(1, log.bytes() / Math.max(1, log.entryCount()));
     double inHeap = (double) MemoryAccount.sizeOf(entry) / entry;
-    cached.set(steps(inHeap * (log.bytes() - unfinished) + historyBytes));
+    cached.set(steps(inHeap * (log.bytes() - unfinished) + keptByStore));
     pending.set(steps(inHeap * (unfinished + waiting)));
     if (pending.bytes() == 0) {
       pending.close(); // ends its turn
@@ -70,6 +105,9 @@ final class ReplicaMemory {
     if (bytes <= SMALL_BURST) {
       return false;
     }
+    if (awaitsSave()) {
+      return true;
+    }
     long free = account.rules().data() - account.dataBytes();
     boolean fits =
         pending.child().fits(COPIES * MemoryAccount.sizeOf(bytes))
@@ -91,30 +129,29 @@ final class ReplicaMemory {
   }
 
   void applied(long bytes) {
-    appliedSinceExport += bytes;
+    applied += bytes;
   }
 
-  /** The first of the open exports sees a table of that size. */
-  void exportBegins(long tableBytes) {
-    tableAtExport = tableBytes;
-    appliedSinceExport = 0;
+  void countViews(boolean saves, boolean sends, long tableBytes) {
+    isSaving = saves;
+    if (saves || sends) {
+      viewed.count(tableBytes);
+    } else {
+      viewed.close();
+    }
   }
 
-  /**
-   * Counts the old values that exports keep alive: what was written, unless the table has grown by
-   * it. Writes to few keys make that too high, so only the real heap ends an export.
-   *
-   * @return false if the exports must end
-   */
+  /** Whether writes must wait for the end of a snapshot on disk, which frees its old values. */
+  boolean awaitsSave() {
+    return isSaving && viewed.areTooMany();
+  }
+
+  /** Returns false if the exports must end. The estimate may be too high, so the heap decides. */
   boolean countExports(long tableBytes) {
-    long replaced = appliedSinceExport - (tableBytes - tableAtExport);
-    exported.set(steps((double) Math.clamp(replaced, 0, tableAtExport)));
-    boolean fit =
-        exported.bytes() == 0
-            || !account.guard().isNearlyFull()
-            || !account.lacksMemoryForSnapshots();
+    exported.count(tableBytes);
+    boolean fit = !exported.areTooMany() || !account.guard().isNearlyFull();
     if (!fit) {
-      exported.child().refused();
+      exported.paid.child().refused();
     }
     return fit;
   }
@@ -125,6 +162,7 @@ final class ReplicaMemory {
 
   void close() {
     exported.close();
+    viewed.close();
     delayed.close();
     cached.close();
     pending.close();

@@ -110,6 +110,10 @@ final class SnapshotTransfer {
     }
   }
 
+  boolean isOffering() {
+    return offered != null;
+  }
+
   /** The heap of the table that arrives. */
   long arrivingBytes() {
     return paid.bytes();

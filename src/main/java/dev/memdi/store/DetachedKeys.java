@@ -90,9 +90,11 @@ public final class DetachedKeys {
   }
 
   /**
+   * @param allowance the size of the answer above which the write is refused
    * @param revision that of all keys which the write changes
    */
-  public Outcome execute(Operation.Write write, WriteBounds within, long revision, long millis) {
-    return executor.execute(write, within, revision, millis);
+  public Outcome execute(
+      Operation.Write write, WriteBounds within, long allowance, long revision, long millis) {
+    return executor.execute(write, within, true, allowance, revision, millis);
   }
 }

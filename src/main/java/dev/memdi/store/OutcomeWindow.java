@@ -42,11 +42,15 @@ final class OutcomeWindow {
     };
   }
 
-  /** Keeps only that the commands were applied. */
-  void replaceAll(Outcome.Unknown by) {
-    Arrays.fill(outcomes, head, end, by);
-    Arrays.fill(sizes, head, end, 0);
-    bytes = 0;
+  /** Keeps only that the commands were applied, if their outcomes have at least that size. */
+  void replaceFrom(long minBytes, Outcome.Unknown by) {
+    for (int i = head; i < end; i++) {
+      if (sizes[i] >= minBytes) {
+        bytes -= sizes[i];
+        sizes[i] = 0;
+        outcomes[i] = by;
+      }
+    }
   }
 
   int size() {

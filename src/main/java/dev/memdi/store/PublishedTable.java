@@ -57,7 +57,7 @@ public final class PublishedTable {
   private volatile ShardLifecycle lifecycle = ShardLifecycle.INITIAL;
   private volatile boolean mayLackLoads;
   private volatile long footprint;
-  private volatile long historyBytes;
+  private volatile long keptBytes;
   private volatile long appliedIndex;
   private volatile long lastChange;
   private volatile long answeredByFollower;
@@ -310,9 +310,9 @@ public final class PublishedTable {
     return answeredByFollower == index;
   }
 
-  /** The heap of the changes that the store keeps for watches. */
-  public long historyBytes() {
-    return historyBytes;
+  /** The heap of the changes that the store keeps for watches, and of outcomes for retries. */
+  public long keptBytes() {
+    return keptBytes;
   }
 
   /** The approximate heap size of the table, which is that of its delta if it has an engine. */
@@ -419,7 +419,7 @@ public final class PublishedTable {
   /** The state has changed, and no answer was sent yet. */
   void changed(StateMachine state, StoreBounds bounds) {
     footprint = state.footprint();
-    historyBytes = state.historyBytes();
+    keptBytes = state.keptBytes();
     lockedBy = state.transactions().lock().map(ShardLock::id).orElse(null); // before the index
     boolean isOpen = state.freeze().at(state.stamp()) == Freeze.State.OPEN;
     lifecycle = state.lifecycle();

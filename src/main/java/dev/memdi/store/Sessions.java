@@ -45,11 +45,6 @@ final class Sessions {
       return kept;
     }
 
-    /** A huge result is left out, since a snapshot would encode it in one piece. */
-    Outcome forSnapshot(int index) {
-      return kept.sizeAt(index) > MAX_RESULT_IN_SNAPSHOT ? DROPPED : kept.outcomeAt(index);
-    }
-
     /** The highest settled sequence number. */
     private long mark() {
       return kept.size() == 0 ? floor - 1 : kept.sequenceAt(kept.size() - 1);
@@ -63,13 +58,9 @@ final class Sessions {
     }
   }
 
-  /**
-   * The maximum number of bytes of outcomes that are kept for clients, which choose their own
-   * floors. Replicas may differ in what they have dropped, since no key depends on it.
-   */
-  private static final long MAX_BYTES = 32 << 20;
-
+  private static final long MAX_CLIENT_BYTES = 32 << 20;
   private static final long MAX_RESULT_IN_SNAPSHOT = 64 << 20;
+  private static final long LARGE_RESULT = 1 << 20;
 
   /** How often the leader looks for idle sessions, while any client has a session. */
   static final long IDLE_CHECK_MILLIS = 60_000;
@@ -87,12 +78,47 @@ final class Sessions {
   private final StoreRules rules;
   private final NavigableMap<Long, Session> open = new TreeMap<>();
   private final NavigableSet<Long> closed = new TreeSet<>();
+  private long maxClientBytes = MAX_CLIENT_BYTES;
+  private long maxNodeBytes = Long.MAX_VALUE;
+  private long maxResultInSnapshot = MAX_RESULT_IN_SNAPSHOT;
   private long clientBytes;
+  private long latestOfClient; // the size of a large result, which may exceed the limit
+  private long nodeBytes;
   private long lastIncarnation;
   private @Nullable Session last; // of the last command: a burst has a single session
 
   Sessions(StoreRules rules) {
     this.rules = rules;
+  }
+
+  /**
+   * Fits the results that are kept to the memory for a command. Clients choose their own floors, so
+   * nothing else bounds theirs. Replicas may differ in what they drop, since no key depends on it.
+   */
+  void fitTo(long commandMemory) {
+    maxClientBytes = Math.clamp(commandMemory / 16, 4 << 20, MAX_CLIENT_BYTES);
+    maxNodeBytes = Math.max(commandMemory / 8, 8 << 20);
+    maxResultInSnapshot = Math.clamp(commandMemory / 32, 2 << 20, MAX_RESULT_IN_SNAPSHOT);
+  }
+
+  /** The approximate size of all outcomes. */
+  long bytes() {
+    return clientBytes + nodeBytes;
+  }
+
+  private void count(long incarnation, long more) {
+    if (ClientSession.is(incarnation)) {
+      clientBytes += more;
+    } else {
+      nodeBytes += more;
+    }
+  }
+
+  /**
+   * A large result is left out, since a snapshot would keep it alive and encode it in one piece.
+   */
+  Outcome forSnapshot(OutcomeWindow kept, int index) {
+    return kept.sizeAt(index) > maxResultInSnapshot ? DROPPED : kept.outcomeAt(index);
   }
 
   /**
@@ -108,9 +134,7 @@ final class Sessions {
     session.usedAt = stampMillis;
     long before = session.kept.bytes();
     session.raiseFloor(floor, rules);
-    if (ClientSession.is(incarnation)) {
-      clientBytes += session.kept.bytes() - before;
-    }
+    count(incarnation, session.kept.bytes() - before);
     if (sequence < session.floor && rules.ignoresBelowFloor()) {
       return BELOW_FLOOR;
     }
@@ -131,15 +155,22 @@ final class Sessions {
 
   /** Keeps an outcome for a session, which {@link #once} or a snapshot has. */
   void keep(long incarnation, Session session, long sequence, Outcome outcome) {
-    if (!ClientSession.is(incarnation)) {
-      session.kept.put(sequence, outcome);
-      return;
-    }
     long before = session.kept.bytes();
     session.kept.put(sequence, outcome);
-    clientBytes += session.kept.bytes() - before;
-    if (clientBytes > MAX_BYTES) {
+    long size = session.kept.bytes() - before;
+    count(incarnation, size);
+    boolean isClient = ClientSession.is(incarnation);
+    boolean isLarge = size >= LARGE_RESULT;
+    latestOfClient = isClient && isLarge ? size : latestOfClient;
+    if (isClient && clientBytes > Math.min(maxClientBytes + latestOfClient, MAX_CLIENT_BYTES)) {
       dropResults();
+    } else if (!isClient && isLarge && nodeBytes > maxNodeBytes) {
+      dropLargeResultsOfNodes();
+    }
+    if (isLarge && (!isClient || size < MAX_CLIENT_BYTES / 2)) { // the latest one stays
+      before = session.kept.bytes();
+      session.kept.put(sequence, outcome);
+      count(incarnation, session.kept.bytes() - before);
     }
   }
 
@@ -151,16 +182,31 @@ final class Sessions {
     }
   }
 
-  /** Begins with the clients that have written nothing for longest: most have their answers. */
+  /**
+   * Begins with large results, and with the clients that have written nothing for longest: most
+   * have their answers.
+   */
   private void dropResults() {
     List<Session> clients = new ArrayList<>(ofClients().values());
     clients.sort(Comparator.comparingLong(session -> session.usedAt));
-    for (Session session : clients) {
-      if (clientBytes <= MAX_BYTES / 2) {
-        return;
+    for (long minBytes : new long[] {LARGE_RESULT, 0}) {
+      for (Session session : clients) {
+        if (clientBytes <= maxClientBytes / 2) {
+          return;
+        }
+        clientBytes -= session.kept.bytes();
+        session.kept.replaceFrom(minBytes, DROPPED);
+        clientBytes += session.kept.bytes();
       }
-      clientBytes -= session.kept.bytes();
-      session.kept.replaceAll(DROPPED);
+    }
+  }
+
+  /** Each node reserves memory for its own answers, but a replica keeps those of all nodes. */
+  private void dropLargeResultsOfNodes() {
+    nodeBytes = 0;
+    for (Session node : open.tailMap(0L).values()) {
+      node.kept.replaceFrom(LARGE_RESULT, DROPPED);
+      nodeBytes += node.kept.bytes();
     }
   }
 
@@ -196,7 +242,8 @@ final class Sessions {
       over.clear();
       closed.subSet(first, incarnation).clear();
     } else {
-      open.remove(incarnation);
+      Session ended = open.remove(incarnation);
+      nodeBytes -= ended == null ? 0 : ended.kept.bytes();
     }
     if (rules.closesForgotten() && !isClosed(incarnation)) {
       closed.add(incarnation);
@@ -264,6 +311,7 @@ final class Sessions {
     open.clear();
     closed.clear();
     clientBytes = 0;
+    nodeBytes = 0;
     last = null;
   }
 

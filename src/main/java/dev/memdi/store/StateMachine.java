@@ -116,8 +116,9 @@ public final class StateMachine implements WaitedKeys.Source {
     history.limit(bytes);
   }
 
-  long historyBytes() {
-    return history.bytes();
+  /** The size of its history, and of the outcomes that it keeps for retries. */
+  long keptBytes() {
+    return history.bytes() + sessions.bytes();
   }
 
   /**
@@ -401,8 +402,9 @@ public final class StateMachine implements WaitedKeys.Source {
     return !sessions.ofClients().isEmpty();
   }
 
-  /** Sets the heap that one read may use. Writes bring their own bound. */
-  public void limitReads(long memory) {
+  /** Sets the heap for one read, and for kept results. Writes bring their own bound. */
+  public void limitMemory(long memory) {
+    sessions.fitTo(memory);
     reader.limitMemory(memory);
   }
 
@@ -588,12 +590,11 @@ public final class StateMachine implements WaitedKeys.Source {
     }
   }
 
-  private static void addTo(
-      List<ShardSnapshot.Row> rows, long incarnation, Sessions.Session session) {
+  private void addTo(List<ShardSnapshot.Row> rows, long incarnation, Sessions.Session session) {
     rows.add(new ShardSnapshot.Session(incarnation, session.floor()));
     OutcomeWindow kept = session.kept();
     for (int i = 0; i < kept.size(); i++) {
-      rows.add(new ShardSnapshot.Kept(kept.sequenceAt(i), session.forSnapshot(i)));
+      rows.add(new ShardSnapshot.Kept(kept.sequenceAt(i), sessions.forSnapshot(kept, i)));
     }
   }
 }

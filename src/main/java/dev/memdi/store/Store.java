@@ -243,7 +243,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
     this.session = session;
     this.publishedTable = publishedTable;
     this.state = new StateMachine(shard, bounds.historyBytes(), rules, table);
-    state.limitReads(bounds.commandMemory());
+    state.limitMemory(bounds.commandMemory());
     ActorRef<Command> self = context.getSelf();
     publishedTable.runTableTasksBy(
         task -> self.tell(new Run(() -> task.accept(table, state.appliedIndex()))));

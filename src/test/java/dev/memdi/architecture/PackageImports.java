@@ -114,6 +114,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("raft.core", "api"),
           row(
               "leaderless",
+              "memory",
               "leaderless.core",
               "durable",
               "engine",

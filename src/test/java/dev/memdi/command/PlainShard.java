@@ -39,7 +39,7 @@ public final class PlainShard {
   private int loggedBytes;
 
   public PlainShard() {
-    state.limitReads(MEMORY);
+    state.limitMemory(MEMORY);
   }
 
   /** Later writes have the limits of memdi 0.2. */

@@ -105,7 +105,7 @@ class MemoryRulesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 112, true", "90, 90, true", "112, 90, false"})
+  @CsvSource({"0, 112, true", "80, 80, true", "112, 60, false"})
   void snapshotFitsBesideATableUnlessThatIsNearlyFull(long data, long snapshot, boolean fits) {
     assertThat(byDefault(256 * MIB).holdsSnapshots(data * MIB, snapshot * MIB)).isEqualTo(fits);
   }

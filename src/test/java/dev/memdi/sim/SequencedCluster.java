@@ -23,6 +23,7 @@ import dev.memdi.leaderless.data.PartitionListener;
 import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.message.PartitionMessage;
 import dev.memdi.leaderless.message.PartitionTransport;
+import dev.memdi.leaderless.message.UnansweredWrites;
 import dev.memdi.linearizability.ClientHistory;
 import dev.memdi.linearizability.HistoryRecorder;
 import dev.memdi.sim.engine.LinkProfile;
@@ -148,6 +149,7 @@ final class SequencedCluster implements AutoCloseable {
                           1 << 20,
                           () -> 700_000,
                           transport,
+                          new UnansweredWrites(PLAN.partitions(), Long.MAX_VALUE),
                           (_, _) -> {},
                           sequencer.from(machine),
                           new PartitionListener() {

@@ -10,6 +10,7 @@ import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.data.PublishedKeys;
 import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.message.PartitionMessage;
+import dev.memdi.leaderless.message.UnansweredWrites;
 import dev.memdi.leaderless.read.DigestMessage;
 import dev.memdi.leaderless.read.DigestReads;
 import dev.memdi.leaderless.read.LocalReads;
@@ -29,6 +30,9 @@ record SimReplica(
   private static final int MAX_FRAME = 256 << 10;
 
   private static final long ANSWER_BYTES = 700_000;
+
+  /** With it, the small writes of a simulation are sent in parts too. */
+  private static final long TINY_WINDOW = 200;
 
   private static final String READS = "digests";
 
@@ -61,6 +65,8 @@ record SimReplica(
                     .tell(message);
               }
             },
+            new UnansweredWrites(
+                plan.partitions(), run.seed() % 4 == 3 ? TINY_WINDOW : Long.MAX_VALUE),
             moves,
             SimSequencer.NONE,
             checks.listener(machine.name(), published));

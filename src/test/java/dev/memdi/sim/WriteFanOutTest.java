@@ -11,6 +11,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.sim.engine.Disturbance;
 import dev.memdi.sim.engine.LinkProfile;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
@@ -49,6 +50,30 @@ class WriteFanOutTest {
             .as("the slowest writes but ten, if node %d is far: %s", far + 1, micros)
             .isLessThan(2_000);
       }
+    }
+  }
+
+  @Test
+  void silentReplicaGetsOneWindowAndTheRestWhenItAnswers() {
+    try (LeaderlessCluster cluster = new LeaderlessCluster(LeaderlessRun.of(2))) {
+      World world = cluster.world();
+      world.network().profile(NEAR);
+      world.run(Duration.ofSeconds(2));
+      SimNode writer = world.nodes().getFirst();
+      SimNode silent = world.nodes().getLast();
+      Disturbance muted = world.network().mute(silent);
+      long before = world.network().bytes();
+      Bytes value = Bytes.wrap(new byte[100_000]);
+      for (int i = 0; i < 100; i++) {
+        cluster.ask(writer, Operation.Set.of(Key.utf8("k" + i), value), Ack.QUORUM);
+      }
+      world.run(Duration.ofSeconds(2));
+      assertThat(world.network().bytes() - before).isBetween(11_000_000L, 13_000_000L);
+
+      muted.heal();
+      world.run(Duration.ofSeconds(5));
+      assertThat(cluster.ask(silent, new Operation.Get(Key.utf8("k99")), Ack.ONE))
+          .isInstanceOf(Result.Found.class);
     }
   }
 

@@ -97,6 +97,31 @@ class ClientSessionsTest {
     assertThat(shard.apply(other, 21, 21, append)).isInstanceOf(Outcome.Done.class);
   }
 
+  @Test
+  void aSmallHeapKeepsFewerResultsAndCountsThem() {
+    shard.state.limitMemory(64 << 20);
+    Operation.Write append = new Operation.Append(key("large"), Bytes.EMPTY);
+    shard.apply(new Operation.Append(key("large"), Bytes.wrap(new byte[3 << 20])));
+    long before = shard.state.keptBytes();
+
+    shard.apply(first, 1, 1, append);
+    assertThat(shard.state.keptBytes() - before).isBetween(3L << 20, 4L << 20);
+    assertThat(shard.apply(first, 1, 1, append)).isInstanceOf(Outcome.Done.class);
+    assertThat(shard.copy(StoreRules.SOUND).apply(first, 1, 1, append))
+        .as("the result is too large for a snapshot")
+        .isInstanceOf(Outcome.Unknown.class);
+
+    Outcome small = shard.apply(first, 1, 2, PLUS_ONE);
+    shard.apply(other, 1, 1, append);
+    shard.apply(other, 1, 2, append);
+    assertThat(shard.apply(other, 1, 1, append)).isInstanceOf(Outcome.Unknown.class);
+    assertThat(shard.apply(other, 1, 2, append)).isInstanceOf(Outcome.Done.class);
+    assertThat(shard.state.keptBytes() - before).isBetween(3L << 20, 4L << 20);
+    assertThat(shard.apply(first, 1, 2, PLUS_ONE)).isEqualTo(small);
+    shard.forget(TestShard.EDGE);
+    assertThat(shard.state.keptBytes()).isLessThan(5L << 20);
+  }
+
   /** Whatever is retried, forgotten or restored, and when. */
   @Test
   void noWriteIsEverDoneTwice() {

@@ -50,7 +50,7 @@ class CommandMemoryTest {
   }
 
   private String run(long memory, String line) {
-    shard.state.limitReads(memory);
+    shard.state.limitMemory(memory);
     Outcome outcome =
         switch (operation(line)) {
           case Operation.Write write -> shard.apply(bounds(memory), write);

@@ -5,6 +5,7 @@ import static dev.memdi.store.TestShard.key;
 import static dev.memdi.store.TestShard.set;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Operation;
@@ -59,6 +60,23 @@ class SessionsTest {
     assertThat(fourth).isEqualTo(shard.apply(1, 4, 4, PLUS_ONE));
     assertThat(shard.apply(1, 4, 3, PLUS_ONE)).isInstanceOf(Outcome.Unknown.class);
     assertThat(shard.get("n")).isEqualTo("5");
+  }
+
+  @Test
+  void aSmallHeapKeepsOnlyTheLatestOfTheLargeResultsOfAllNodes() {
+    shard.state.limitMemory(64 << 20);
+    Operation.Write append = new Operation.Append(key("large"), Bytes.EMPTY);
+    shard.apply(9, 1, 1, new Operation.Append(key("large"), Bytes.wrap(new byte[5 << 20])));
+    Outcome small = shard.apply(9, 2, 2, PLUS_ONE);
+
+    shard.apply(1, 1, 1, append);
+    assertThat(shard.apply(1, 1, 1, append)).isInstanceOf(Outcome.Done.class);
+    shard.apply(2, 1, 1, append);
+
+    assertThat(shard.apply(1, 1, 1, append)).isInstanceOf(Outcome.Unknown.class);
+    assertThat(shard.apply(2, 1, 1, append)).isInstanceOf(Outcome.Done.class);
+    assertThat(shard.apply(9, 2, 2, PLUS_ONE)).isEqualTo(small);
+    assertThat(shard.state.keptBytes()).isBetween(5L << 20, 7L << 20);
   }
 
   @Test

@@ -93,6 +93,7 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
       return new Wait<>(open.force());
     }
     to.end();
+    writer = null; // its buffer has grown to the largest chunk
     saving.at(1, 1, to.position());
     stage = Stage.VERIFY;
     return new Wait<>(open.force());
@@ -121,6 +122,7 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
     while (from.position() < end) {
       if (!from.readOn()) {
         stage = Stage.NAME;
+        reader = null;
         break;
       }
       verifying.at(from.position(), from.size(), from.position());

@@ -70,6 +70,7 @@ public final class ConditionalWrites {
   private final Deque<ConditionalRequest> queue = new ArrayDeque<>();
   private final List<ConditionalRequest> round = new ArrayList<>();
   private Optional<DecisionLog.Known> known = Optional.empty();
+  private boolean isKnownLarge; // so it is read again after a pause
   private boolean awaitsSecret; // the round proceeds when a quorum has it
   private boolean deciding; // the sequencer may have accepted the writes of the round
 
@@ -100,12 +101,17 @@ public final class ConditionalWrites {
     this.awaited = new AwaitedWrites(state);
   }
 
+  public int size() {
+    return queue.size() + round.size();
+  }
+
   public boolean isEmpty() {
     return queue.isEmpty() && round.isEmpty();
   }
 
-  public void add(Request request, long deadline, Consumer<Outcome> whenDone) {
-    queue.add(new ConditionalRequest(request, deadline, whenDone));
+  /** Queues a write. It is refused if its answer has more than {@code allowance} bytes. */
+  public void add(Request request, long allowance, long deadline, Consumer<Outcome> whenDone) {
+    queue.add(new ConditionalRequest(request, allowance, deadline, whenDone));
     next();
   }
 
@@ -252,9 +258,9 @@ public final class ConditionalWrites {
             operations.room());
     int run = 0;
     for (long bytes = 0; run < round.size() && bytes < MAX_ANSWER_BYTES; run++) {
-      DryRun.Effect effect = dryRun.run(round.get(run).write());
-      round.get(run).effect(effect);
-      bytes += SizeEstimate.of(effect.outcome());
+      ConditionalRequest request = round.get(run);
+      request.effect(dryRun.run(request.write(), request.allowance()));
+      bytes += SizeEstimate.of(request.effect().outcome());
     }
     postponeAfter(run);
     dryRun.propose(proposals);
@@ -299,7 +305,10 @@ public final class ConditionalWrites {
             proposals.use(proposal);
             round.forEach(each -> ElementNeeds.edits(each.write()).forEach(state.table()::explain));
             apply(proposal);
-            nodes.others().forEach(node -> nodes.send(node, replica.replicate(proposal)));
+            nodes.others().stream()
+                .filter(node -> nodes.window(node) > 0) // anti-entropy repairs the others
+                .forEach(node -> nodes.send(node, replica.replicate(proposal)));
+            isKnownLarge = proposal.bytes() > QuorumReads.UNRESERVED_BYTES;
             finish(proposal.brings());
           } else {
             attempt();
@@ -364,6 +373,10 @@ public final class ConditionalWrites {
       attempt();
     }
     queue.removeIf(ConditionalRequest::isOver);
+    if (isKnownLarge && isEmpty() && known.filter(last -> unheldBytes(last) > 0).isEmpty()) {
+      isKnownLarge = false;
+      known = Optional.empty();
+    }
     next();
   }
 }

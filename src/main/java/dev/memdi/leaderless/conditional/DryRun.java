@@ -16,6 +16,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.Siblings;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.ProposedWrites;
 import dev.memdi.leaderless.core.version.DotSet;
@@ -69,7 +70,8 @@ final class DryRun {
   /** The outcome of a write, and whether it changes anything. */
   record Effect(Outcome outcome, boolean changes) {}
 
-  Effect run(Operation.Write write) {
+  /** A write whose answer exceeds the {@link Allowance} is refused, and has no effect. */
+  Effect run(Operation.Write write, long allowance) {
     List<Key> named = write.keys().stream().distinct().toList();
     named.forEach(this::load);
     for (Key key : named) {
@@ -82,7 +84,7 @@ final class DryRun {
     Map<Key, Long> before = revisions(named);
     Optional<Step.Alter> take =
         ElementNeeds.take(write).filter(alter -> elements.areInTable(alter.key(), alter.type()));
-    Outcome outcome = take.map(this::take).orElseGet(() -> execute(write, named));
+    Outcome outcome = take.map(this::take).orElseGet(() -> execute(write, named, allowance));
     Map<Key, Long> after = revisions(named);
     for (Key key : named) {
       if (!before.getOrDefault(key, 0L).equals(after.getOrDefault(key, 0L))) {
@@ -139,10 +141,10 @@ final class DryRun {
     return new Revision(VisibleCollection.revision(all, shown));
   }
 
-  private Outcome execute(Operation.Write write, List<Key> named) {
+  private Outcome execute(Operation.Write write, List<Key> named, long allowance) {
     ElementNeeds.named(write).forEach(elements::load);
     ElementNeeds.copies(write).forEach(copy -> elements.loadAlike(copy.from(), copy.to()));
-    Outcome outcome = keys.execute(write, bounds, stamp, now);
+    Outcome outcome = keys.execute(write, bounds, allowance, stamp, now);
     elements.changed(named);
     return outcome;
   }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -275,15 +276,24 @@ public final class PartitionState {
 
   /** The messages that replicate these writes, each of bounded size. */
   public List<Put> statesOf(Map<Key, DotSet> writes) {
+    return statesOf(writes, Long.MAX_VALUE, (_, _) -> {});
+  }
+
+  /** Like {@link #statesOf(Map)}, but passes the writes beyond {@code maxBytes} to {@code rest}. */
+  public List<Put> statesOf(Map<Key, DotSet> writes, long maxBytes, BiConsumer<Key, DotSet> rest) {
     List<Put> puts = new ArrayList<>();
     List<Put.Item> items = new ArrayList<>(writes.size());
-    writes.forEach((key, dots) -> {
-      if (TableKeys.isDeletion(key)) {
-        puts.add(deletions.get(key, dots));
+    long bytes = 0;
+    for (Map.Entry<Key, DotSet> write : writes.entrySet()) {
+      if (TableKeys.isDeletion(write.getKey())) {
+        puts.add(deletions.get(write.getKey(), write.getValue()));
+      } else if (bytes < maxBytes) {
+        items.add(item(write.getKey(), write.getValue()));
+        bytes += items.getLast().bytes();
       } else {
-        items.add(item(key, dots));
+        rest.accept(write.getKey(), write.getValue());
       }
-    });
+    }
     if (puts.isEmpty() || !items.isEmpty()) { // their causal contexts may include the deletions
       puts.addAll(Put.divided(versionVector, items, rules.sentAtOnce(MAX_BYTES)));
     }

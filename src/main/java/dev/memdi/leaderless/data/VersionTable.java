@@ -55,6 +55,7 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
   private long withTtl;
   private long bytes;
   private long heap;
+  private long added;
   private int cancelledElements;
 
   /**
@@ -150,6 +151,7 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
       cancelledElements += isCancelled(versions) ? 1 : 0;
       cancelledElements -= cancelledElements > 0 && isCancelled(versions(before)) ? 1 : 0;
     }
+    added += isInEngine() ? 0 : heapOf(after);
     int counted = TableKeys.isElement(key) ? 0 : 1;
     change(
         (after == null ? 0 : counted) - (before == null ? 0 : counted),
@@ -221,6 +223,16 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
     if (!isInEngine()) {
       published.changed(this::view);
     }
+  }
+
+  @Override
+  public long addedBytes() {
+    return added;
+  }
+
+  @Override
+  public long removedBytes() {
+    return isInEngine() ? 0 : added - heap;
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.StoredChange;
 import dev.memdi.leaderless.core.UnsavedChanges;
 import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.memory.MemoryAccount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +46,7 @@ public final class PartitionLog {
   private final ActorRef<DurableLog.Reply> replyTo;
   private final ActorRef<Object> opener;
   private final Optional<PartitionFlusher> flusher;
+  private final LogMemory memory;
   private final List<StoredChange> unwritten = new ArrayList<>(); // of a batch that has failed
   private Optional<ActorRef<DurableLog.Command<PartitionEvent>>> log = Optional.empty();
   private Optional<Batch> writing = Optional.empty();
@@ -69,7 +71,20 @@ public final class PartitionLog {
       RetainedSegments retained,
       ActorRef<DurableLog.Reply> replyTo,
       ActorRef<Object> opener,
-      Optional<PartitionFlusher> flusher) {
+      Optional<PartitionFlusher> flusher,
+      MemoryAccount account) {
+    this(storage, state, retained, replyTo, opener, flusher, new LogMemory(account, state.table()));
+  }
+
+  private PartitionLog(
+      PartitionStorage storage,
+      PartitionState state,
+      RetainedSegments retained,
+      ActorRef<DurableLog.Reply> replyTo,
+      ActorRef<Object> opener,
+      Optional<PartitionFlusher> flusher,
+      LogMemory memory) {
+    this.memory = memory;
     this.flusher = flusher;
     this.storage = storage;
     this.state = state;
@@ -100,7 +115,8 @@ public final class PartitionLog {
    * @param empty the state of the partition
    */
   PartitionLog reset(PartitionState empty) {
-    PartitionLog next = new PartitionLog(storage, empty, retained, replyTo, opener, flusher);
+    PartitionLog next =
+        new PartitionLog(storage, empty, retained, replyTo, opener, flusher, memory);
     next.log = log;
     next.ticket = ticket;
     next.complete = complete;
@@ -119,10 +135,21 @@ public final class PartitionLog {
     return !ending && flusher.isPresent() && flusher.get().isBusy();
   }
 
-  /** Whether the heap has too much that waits for a storage engine. */
+  /** Whether the heap has too much that waits for the disk or a storage engine. */
   boolean isCongested() {
     return flusher.isPresent()
-        && (flusher.get().isFarBehind() || unsaved.size() + unwritten.size() > MAX_UNSAVED);
+        ? flusher.get().isFarBehind() || unsaved.size() + unwritten.size() > MAX_UNSAVED
+        : memory.isShort();
+  }
+
+  /** Tells the node's account what the table's latest changes hold. */
+  public void countMemory() {
+    memory.count(log.isPresent());
+  }
+
+  /** The partition has ended. */
+  public void releaseMemory() {
+    memory.close();
   }
 
   boolean lacksCapacityFor(Put put) {
@@ -177,7 +204,12 @@ public final class PartitionLog {
     log = Optional.empty();
     writing.ifPresent(batch -> unwritten.addAll(batch.changes()));
     writing = Optional.empty();
+    endSaving();
+  }
+
+  private void endSaving() {
     saving = Optional.empty();
+    memory.snapshotEnded();
   }
 
   /** The changes for the next batch. */
@@ -219,7 +251,11 @@ public final class PartitionLog {
       complete = toRecord;
       changes.add(toRecord); // also fsyncs the earlier changes
     }
-    if (!changes.isEmpty()) {
+    memory.batchBegun();
+    if (changes.isEmpty()) {
+      memory.batchWritten();
+      countMemory();
+    } else {
       write(new Batch(++ticket, changes, state.versionVector(), forced), saves);
     }
   }
@@ -257,6 +293,7 @@ public final class PartitionLog {
     Chunked.Chunks chunks =
         flusher.isPresent() ? flusher.get().snapshot(state) : new PartitionChunks(state);
     saving = Optional.of(new Saving(batch, bytes + size));
+    memory.snapshotBegun();
     bytes = 0;
     PartitionEvent head = new PartitionEvent.Forced(complete);
     Chunked snapshot = new Chunked(head, chunks);
@@ -277,12 +314,13 @@ public final class PartitionLog {
       case DurableLog.Done _ when written.isPresent() -> {
         storage.health().writeEnded();
         writing = Optional.empty();
+        memory.batchWritten();
         if (written.get().forced() && !mayLack) {
           onDisk = written.get().versionVector();
         }
       }
       case DurableLog.SnapshotSaved _ when saved.isPresent() -> {
-        saving = Optional.empty();
+        endSaving();
         hasSnapshot = true;
         flusher.filter(_ -> !ending).ifPresent(PartitionFlusher::saved);
         if (mayLack) {
@@ -291,7 +329,7 @@ public final class PartitionLog {
         }
       }
       case DurableLog.SnapshotFailed _ when saved.isPresent() -> {
-        saving = Optional.empty();
+        endSaving();
         bytes += saved.get().replaces();
         maySave = false;
       }

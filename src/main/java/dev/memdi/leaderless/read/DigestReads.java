@@ -167,7 +167,7 @@ public final class DigestReads {
       return;
     }
     long bytes = read.unreserved() ? SizeEstimate.of(draft.result()) : 0;
-    if (bytes > QuorumReads.UNRESERVED_BYTES && unreservedBytes > MAX_WAITING_BYTES) {
+    if (bytes > QuorumReads.SMALL_BYTES && unreservedBytes > MAX_WAITING_BYTES) {
       parts.fallback().accept(read); // the partition refuses it with its size
       return;
     }

@@ -87,7 +87,7 @@ public final class AntiEntropy {
     for (String node : nodes.others()) {
       if (!others.isInSync(node) || !others.isComplete() || !others.isAssignmentSettled()) {
         nodes.send(node, replica.ack(true));
-        if (!busy.contains(node)) {
+        if (!busy.contains(node) && nodes.window(node) > 0) {
           repair(node);
         }
       }

@@ -10,6 +10,7 @@ import dev.memdi.leaderless.core.replication.OtherReplicas;
 import dev.memdi.leaderless.core.replication.PartitionAssignment;
 import dev.memdi.leaderless.message.PartitionMessage;
 import dev.memdi.leaderless.message.PartitionTransport;
+import dev.memdi.leaderless.message.UnansweredWrites;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -35,6 +36,7 @@ public final class PartitionNodes {
   private final String self;
   private final PartitionPlan plan;
   private final PartitionTransport transport;
+  private final UnansweredWrites unanswered;
   private final MessageSlices slices;
   private final RetiredWriters retired;
   private final VectorCompression compression;
@@ -57,12 +59,15 @@ public final class PartitionNodes {
       NodeId self,
       PartitionPlan plan,
       PartitionTransport transport,
+      UnansweredWrites unanswered,
       LeaderlessRules rules,
       long answerBytes,
       boolean isOnDisk) {
     this.self = self.name();
     this.plan = plan;
     this.transport = transport;
+    this.unanswered = unanswered;
+    unanswered.retain(Set.of(), plan.partition());
     this.absent = new AbsentNodes(isOnDisk, rules);
     long largest = rules.sentWhole(answerBytes + BESIDE_ANSWER);
     this.slices = new MessageSlices(self.name(), self.incarnation(), largest);
@@ -128,12 +133,18 @@ public final class PartitionNodes {
     return addresses.containsKey(node) && !holders.contains(node);
   }
 
+  /** The bytes of writes that a node may still get before it answers. */
+  public long window(String node) {
+    return unanswered.window(node, plan.partition());
+  }
+
   /** Notes that a node is reachable, whatever the cluster reports. Returns whether that is new. */
   public boolean onMessageFrom(String node, long now) {
     if (!addresses.containsKey(node)) {
       return false;
     }
     lastMessageAt.put(node, now);
+    unanswered.clear(node, plan.partition());
     return !reachable.contains(node) && review(now);
   }
 
@@ -147,6 +158,7 @@ public final class PartitionNodes {
       }
     });
     slices.retain(reachable);
+    unanswered.retain(reachable, plan.partition());
     return !reachable.equals(before);
   }
 
@@ -221,6 +233,9 @@ public final class PartitionNodes {
   public void send(String node, PartitionMessage message) {
     String address = addresses.get(node);
     if (address != null && reachable.contains(node)) {
+      if (message instanceof PartitionMessage.Replicate) {
+        unanswered.sent(node, plan.partition(), message.sizeEstimate());
+      }
       slices
           .toSend(node, compression.compress(node, message))
           .ifPresent(next -> transport.send(address, next));

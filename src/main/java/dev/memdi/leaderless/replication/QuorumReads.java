@@ -38,6 +38,9 @@ public final class QuorumReads {
   /** A read of larger values needs a reservation of client memory. */
   public static final long UNRESERVED_BYTES = 64 << 10;
 
+  /** A read of up to this size needs none, however many are in flight. */
+  public static final long SMALL_BYTES = 4 << 10;
+
   /** A message may have been lost, or a replica was not complete yet. */
   private static final long ASKS_AGAIN_NANOS = 500_000_000;
 
@@ -96,6 +99,10 @@ public final class QuorumReads {
     this.table = state.table();
     this.rules = state.rules();
     this.clock = clock;
+  }
+
+  public int size() {
+    return readings.size();
   }
 
   public boolean isEmpty() {

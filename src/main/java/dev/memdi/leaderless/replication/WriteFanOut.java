@@ -30,6 +30,9 @@ public final class WriteFanOut {
   /** How long a replica that has acknowledged late is not among the first receivers. */
   private static final long AVOIDED_NANOS = 10_000_000_000L;
 
+  /** How long writes wait for a node whose window is full. */
+  private static final long MAX_STALL_NANOS = 1_000_000_000;
+
   private final LocalReplica replica;
   private final PartitionNodes nodes;
 
@@ -37,6 +40,7 @@ public final class WriteFanOut {
   private final Map<String, Map<Key, DotSet>> unsent = new TreeMap<>(); // by node
   private final Set<String> unacknowledged = new TreeSet<>(); // nodes that lack awaitedDots
   private final Map<String, Long> lateAt = new TreeMap<>();
+  private final Map<String, Long> stalledAt = new TreeMap<>();
   private DotSet awaitedDots = DotSet.NONE; // a sample write, to time acks
   private long awaitedSince;
   private long sentRestAt;
@@ -53,7 +57,7 @@ public final class WriteFanOut {
    * Sends writes.
    *
    * @param awaited how many other replicas have to have them before clients are answered
-   * @return the nodes that have got all writes, and with them this replica's status
+   * @return the nodes that have got writes, and with them this replica's status
    */
   public List<String> send(Map<Key, DotSet> written, int awaited) {
     boolean isQuiet = !isBehind() && clock.nanos() - sentRestAt >= SOON.toNanos();
@@ -123,13 +127,37 @@ public final class WriteFanOut {
     return hasOnlyCopy ? SOON : LATER;
   }
 
+  /** Sends all writes to all replicas, whatever their windows, since this node stops. */
+  public void sendAll(Map<Key, DotSet> written) {
+    var _ = send(written, 0);
+    List.copyOf(unsent.keySet()).forEach(node -> send(node, Long.MAX_VALUE));
+  }
+
+  /** Returns whether the node has got a message. Anti-entropy repairs one that stays silent. */
   private boolean send(String node) {
+    long now = clock.nanos();
+    long window = nodes.window(node);
+    if (window > 0) {
+      stalledAt.remove(node);
+      return send(node, window);
+    }
+    if (now - stalledAt.computeIfAbsent(node, _ -> now) > MAX_STALL_NANOS) {
+      unsent.remove(node);
+    }
+    return false;
+  }
+
+  private boolean send(String node, long maxBytes) {
     Map<Key, DotSet> writes = unsent.remove(node);
     if (writes == null) {
       return false;
     }
-    for (Put put : replica.state().statesOf(writes)) {
+    Map<Key, DotSet> rest = new LinkedHashMap<>();
+    for (Put put : replica.state().statesOf(writes, maxBytes, rest::put)) {
       nodes.send(node, replica.replicate(put));
+    }
+    if (!rest.isEmpty()) {
+      unsent.put(node, rest);
     }
     return true;
   }

@@ -1,10 +1,12 @@
 package dev.memdi.leaderless.request;
 
+import static dev.memdi.leaderless.replication.QuorumReads.SMALL_BYTES;
 import static dev.memdi.leaderless.replication.QuorumReads.UNRESERVED_BYTES;
 
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Clock;
+import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -12,6 +14,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
+import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.leaderless.conditional.ConditionalWrites;
 import dev.memdi.leaderless.conditional.ElementNeeds;
@@ -42,7 +45,10 @@ public final class Coordinator {
           "no node that has all of these keys can be reached: some have restarted, or do not have"
               + " the keyspace yet");
 
-  private static final Refusal CONGESTED = new Refusal.Busy("the queue of the storage engine");
+  private static final Refusal CONGESTED = new Refusal.Busy("the queue for this node's disk");
+
+  /** A conditional write has its values in a read, a dry run, a decision and a message. */
+  private static final int SEQUENCED_COPIES = 4;
 
   private final LocalReplica replica;
   private final PartitionNodes nodes;
@@ -97,9 +103,7 @@ public final class Coordinator {
    *     nodes. It then has no effect.
    */
   public void submit(Request request, Consumer<Outcome> whenDone, boolean unreserved) {
-    if (holdsBack && !replica.isCongested()) {
-      review(); // earlier writes go first
-    }
+    resume(); // earlier writes go first
     CoordinatedRequest pending = classify(request, whenDone, unreserved);
     if (refusesForSize(pending)) {
       return;
@@ -119,15 +123,33 @@ public final class Coordinator {
     }
   }
 
-  private boolean refusesForSize(CoordinatedRequest pending) {
-    long size = pending.unreserved() ? fetchedBytes(pending) : 0;
-    if (size > UNRESERVED_BYTES) {
-      pending.refuse(Allowance.refusal(size, UNRESERVED_BYTES));
+  /** Executes the writes that were held back, if the replica is no longer congested. */
+  public void resume() {
+    if (holdsBack && !replica.isCongested()) {
+      review();
     }
-    return size > UNRESERVED_BYTES;
   }
 
-  /** The values that a request fetches or returns. This replica most likely has the same. */
+  private boolean refusesForSize(CoordinatedRequest pending) {
+    long size = pending.unreserved() ? fetchedBytes(pending) : 0;
+    long allowed = allowance();
+    if (size > allowed) {
+      int copies = pending.kind().isSequenced() && !pending.isRead() ? SEQUENCED_COPIES : 1;
+      pending.refuse(Allowance.refusal(copies * size, allowed));
+    }
+    return size > allowed;
+  }
+
+  /** What a request may fetch without a reservation. It is less the more requests are in flight. */
+  private long allowance() {
+    int inFlight = reads.size() + forwarded.size() + conditional.size();
+    return Math.clamp(16 * UNRESERVED_BYTES / (1 + inFlight), SMALL_BYTES, UNRESERVED_BYTES);
+  }
+
+  /**
+   * The values that a request fetches, returns or has the sequencer store. This replica most likely
+   * has the same.
+   */
   private long fetchedBytes(CoordinatedRequest pending) {
     Request request = pending.request();
     List<Key> rows;
@@ -141,10 +163,26 @@ public final class Coordinator {
     } else {
       return 0;
     }
-    long bytes = 0;
+    boolean isSequencedWrite = pending.kind().isSequenced() && !pending.isRead();
+    long bytes = listedBytes(request.operation()) + (isSequencedWrite ? pending.bytes() : 0);
     for (Key row : rows) {
       for (Version version : replica.state().table().get(row)) {
         bytes += version.value().length();
+      }
+    }
+    return bytes;
+  }
+
+  /** What the reads of collections in a pipeline return. Its writes could not be undone later. */
+  private long listedBytes(Operation operation) {
+    long bytes = 0;
+    if (operation instanceof Operation.Steps all && !all.isTransaction()) {
+      for (Step step : all.steps()) {
+        if (bytes <= answerBytes
+            && step instanceof Step.Inspect(Operation.Elements read)
+            && !(read.query() instanceof ElementQuery.Named)) {
+          bytes += SizeEstimate.of(operations.execute(read).result());
+        }
       }
     }
     return bytes;
@@ -179,10 +217,14 @@ public final class Coordinator {
     } else if (canExecute(pending.request()) && !isHeldBack(pending)) {
       execute(pending);
     } else {
-      queued.add(pending);
-      queuedBytes += pending.bytes();
-      holdsBack |= isHeldBack(pending);
+      enqueue(pending);
     }
+  }
+
+  private void enqueue(CoordinatedRequest pending) {
+    queued.add(pending);
+    queuedBytes += pending.bytes();
+    holdsBack |= isHeldBack(pending);
   }
 
   private boolean isHeldBack(CoordinatedRequest pending) {
@@ -219,6 +261,7 @@ public final class Coordinator {
     if (!forwarded.accept(message.from(), message.number())) {
       return;
     }
+    resume();
     Request request = message.request();
     boolean unreserved = ForwardedRequests.isUnreserved(message.number());
     boolean mayDrop = unreserved && request.operation() instanceof Operation.Read;
@@ -237,7 +280,12 @@ public final class Coordinator {
       submit(request, whenDone, unreserved); // this node coordinates for it
     } else if (others.isAssigned() || others.firstComplete().isEmpty()) {
       CoordinatedRequest pending = classify(request, whenDone, unreserved);
-      if (!refusesForSize(pending)) {
+      if (refusesForSize(pending)) {
+        return;
+      }
+      if (isHeldBack(pending) && queuedBytes < answerBytes) {
+        enqueue(pending);
+      } else {
         execute(pending);
       }
     } else {
@@ -262,10 +310,14 @@ public final class Coordinator {
     }
     long deadline = deadline(request);
     switch (pending.kind()) {
-      case CONDITIONAL, MIXED_STEPS -> conditional.add(request, deadline, pending.whenDone());
+      case CONDITIONAL, MIXED_STEPS -> {
+        long allowance = pending.unreserved() ? allowance() : Allowance.ANY;
+        conditional.add(request, allowance, deadline, pending.whenDone());
+      }
       case LINEARIZABLE_READ ->
           conditional.add(
               RequestKeys.confirmation(request),
+              Allowance.ANY,
               deadline,
               outcome -> {
                 if (outcome instanceof Outcome.Done) {

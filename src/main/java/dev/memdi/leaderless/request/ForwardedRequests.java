@@ -69,6 +69,10 @@ final class ForwardedRequests {
     return bytes;
   }
 
+  int size() {
+    return waiting.size();
+  }
+
   boolean isEmpty() {
     return waiting.isEmpty();
   }

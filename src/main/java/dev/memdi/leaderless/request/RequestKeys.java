@@ -12,7 +12,9 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Step;
 import dev.memdi.leaderless.core.version.TableKeys;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Finds the keys that a replica must fetch from others before it executes a request. */
@@ -65,13 +67,15 @@ final class RequestKeys {
     };
   }
 
-  /** The rows of {@link #read} and {@link #targets}, each once. */
+  /** The rows of {@link #read} as often as they are read, and the other {@link #targets}. */
   static List<Key> readAndTargets(Request write) {
     List<Key> read = read(write.operation());
     List<Key> targets = targets(write);
-    return read.isEmpty()
-        ? targets
-        : Stream.concat(read.stream(), targets.stream()).distinct().toList();
+    if (read.isEmpty()) {
+      return targets;
+    }
+    Set<Key> counted = new HashSet<>(read);
+    return Stream.concat(read.stream(), targets.stream().filter(counted::add)).toList();
   }
 
   private static void addTargets(Step step, List<Key> rows) {

@@ -32,6 +32,7 @@ import dev.memdi.leaderless.log.PartitionStorage;
 import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.message.PartitionMessage;
 import dev.memdi.leaderless.message.PartitionTransport;
+import dev.memdi.leaderless.message.UnansweredWrites;
 import dev.memdi.leaderless.read.DigestMessage;
 import dev.memdi.leaderless.read.DigestReads;
 import dev.memdi.leaderless.read.LocalReads;
@@ -69,6 +70,7 @@ public final class KeyspacePartitions {
   private volatile Keyspace shown; // it may get another name
   private final NodeParts parts;
   private final ClientMemory memory;
+  private final UnansweredWrites unanswered;
   private final Executor dataPath;
   private final Supplier<PartitionBudget.Share> share;
   private final ActorRef<DigestReads.Command> digestReads;
@@ -91,6 +93,8 @@ public final class KeyspacePartitions {
     ActorLocator locator = new ActorLocator(context.getSystem());
     this.parts = parts;
     this.memory = ClientMemory.of(context.getSystem(), parts.settings());
+    this.unanswered =
+        new UnansweredWrites(LeaderlessKeyspace.PARTITIONS, memory.account().rules().total() / 16);
     this.dataPath = context.getExecutionContext();
     this.shown = keyspace.view();
     this.report =
@@ -146,6 +150,7 @@ public final class KeyspacePartitions {
             parts.settings().limits().sessionPendingBytes(),
             () -> share.get().recentBytes(),
             transport,
+            unanswered,
             (now, next) -> move(plan.partition(), now, next),
             sequencer,
             listener(plan, history, published));

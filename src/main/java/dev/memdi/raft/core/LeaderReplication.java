@@ -218,8 +218,12 @@ final class LeaderReplication {
     return sent;
   }
 
+  /** Compacted entries have no size any more, so they count as a whole window. */
   private static long unacknowledgedBytes(StepBuilder s, long match, long next) {
-    return s.log.bytesAfter(match) - s.log.bytesAfter(next - 1);
+    boolean areCompacted = match < Math.min(next - 1, s.log.baseIndex());
+    return s.log.bytesAfter(match)
+        - s.log.bytesAfter(next - 1)
+        + (areCompacted ? s.parameters.windowBytes() : 0);
   }
 
   private static void sendAppend(StepBuilder s, NodeId peer, long previous, List<Entry> entries) {

@@ -193,6 +193,16 @@ public final class LogWriter {
     return writeAhead.waitingBytes();
   }
 
+  /** Like {@link #waitingBytes}, with the batch in flight. */
+  public long unwrittenBytes() {
+    return writeAhead.unwrittenBytes();
+  }
+
+  /** Whether a snapshot is being written, which keeps the values of its view alive. */
+  public boolean holdsView() {
+    return onDisk.isSaving();
+  }
+
   /**
    * Whether the log needs a snapshot of the applied state. If so, the log then waits for it. That
    * is the case if the log is large, or if it {@linkplain #rewritesOld is old} and can't be written

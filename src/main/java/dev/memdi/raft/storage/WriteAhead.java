@@ -182,7 +182,7 @@ public final class WriteAhead {
   }
 
   private boolean lagsTooFar(Lag max, long now) {
-    return waitingBytes() + inFlightBytes > max.bytes()
+    return unwrittenBytes() > max.bytes()
         || (inFlight.isPresent() && now - inFlightSince > max.nanos());
   }
 
@@ -328,5 +328,9 @@ public final class WriteAhead {
       bytes += entry.bytes();
     }
     return bytes;
+  }
+
+  long unwrittenBytes() {
+    return waitingBytes() + inFlightBytes;
   }
 }

@@ -17,6 +17,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Siblings;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.ProposedWrites;
@@ -138,6 +139,26 @@ class DryRunTest {
     }
   }
 
+  @Test
+  void transactionWhoseAnswerExceedsItsAllowanceHasNoEffect() {
+    Key key = KEYS.getFirst();
+    Element large = new Element(Bytes.utf8("n"), Bytes.wrap(new byte[40_000]));
+    Step list = inspect(key, CollectionType.HASH, new ElementQuery.All(true));
+    Step put = alter(key, CollectionType.HASH, new ElementEdit.Put(List.of(large), true));
+    var transaction =
+        new Operation.Steps(
+            List.of(new Operation.Check(key, Condition.ALWAYS)), List.of(put, list, list));
+    DryRun dryRun = dryRun();
+
+    DryRun.Effect effect = dryRun.run(transaction, 64 << 10);
+    dryRun.propose(proposals);
+
+    assertThat(Allowance.excess(effect.outcome()).size()).isBetween(80_000L, 81_000L);
+    assertThat(effect.changes()).isFalse();
+    assertThat(proposals.take().items()).isEmpty();
+    assertThat(dryRun.run(transaction, Allowance.ANY).changes()).isTrue();
+  }
+
   private void compare(int seed) {
     SplittableRandom random = new SplittableRandom(seed);
     DetachedKeys shard = new DetachedKeys();
@@ -151,18 +172,23 @@ class DryRunTest {
         List<Operation.Check> checks =
             List.of(new Operation.Check(KEYS.getFirst(), Condition.ALWAYS));
         Operation.Steps transaction = new Operation.Steps(checks, steps);
-        Outcome outcome = dryRun.run(transaction).outcome();
+        Outcome outcome = dryRun.run(transaction, Allowance.ANY).outcome();
         Optional<Step.Alter> take = ElementNeeds.take(transaction);
         if (take.isPresent() && taken(outcome).isPresent()) { // any member will do
           List<Bytes> names = taken(outcome).get();
           Step remove = alter(take.get().key(), take.get().type(), new ElementEdit.Remove(names));
           Outcome removed =
-              shard.execute(new Operation.Steps(List.of(), List.of(remove)), BOUNDS, write, NOW);
+              shard.execute(
+                  new Operation.Steps(List.of(), List.of(remove)),
+                  BOUNDS,
+                  Allowance.ANY,
+                  write,
+                  NOW);
           assertThat(text(removed)).as("seed %d", seed).contains("keys=" + names.size());
         } else {
           assertThat(text(outcome))
               .as("seed %d, write %d: %s", seed, write, steps)
-              .isEqualTo(text(shard.execute(transaction, BOUNDS, write, NOW)));
+              .isEqualTo(text(shard.execute(transaction, BOUNDS, Allowance.ANY, write, NOW)));
         }
       }
       accept(dryRun);
@@ -185,17 +211,18 @@ class DryRunTest {
     Key key = KEYS.getFirst();
     CollectionType set = CollectionType.SET;
     DryRun first = dryRun();
-    first.run(steps(alter(key, set, new ElementEdit.Put(elements, false))));
+    first.run(steps(alter(key, set, new ElementEdit.Put(elements, false))), Allowance.ANY);
     accept(first);
     DryRun dryRun = dryRun();
     ElementQuery.Sample sample = new ElementQuery.Sample(1, 2, true);
     Step take = alter(key, set, new ElementEdit.Take(sample));
     List<Bytes> taken = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
-      taken.addAll(taken(dryRun.run(steps(take)).outcome()).orElseThrow());
+      taken.addAll(taken(dryRun.run(steps(take), Allowance.ANY).outcome()).orElseThrow());
     }
     assertThat(taken).doesNotHaveDuplicates().hasSize(6);
-    assertThat(dryRun.run(steps(inspect(key, set, new ElementQuery.Size()))).outcome())
+    assertThat(
+            dryRun.run(steps(inspect(key, set, new ElementQuery.Size())), Allowance.ANY).outcome())
         .isInstanceOfSatisfying(
             Outcome.Refused.class,
             refused -> assertThat(refused.refusal()).isInstanceOf(Refusal.Invalid.class));
@@ -223,7 +250,7 @@ class DryRunTest {
 
   private void changeWhatHidesAHash(Key key, Operation.Write change) {
     DryRun first = dryRun();
-    first.run(steps(put(key, "f")));
+    first.run(steps(put(key, "f")), Allowance.ANY);
     accept(first);
     PartitionState other =
         new PartitionState(
@@ -234,7 +261,7 @@ class DryRunTest {
     other.statesOf(Map.of(row, DotSet.of(dot))).forEach(state::merge);
 
     DryRun next = dryRun();
-    assertThat(next.run(change).changes()).isTrue();
+    assertThat(next.run(change, Allowance.ANY).changes()).isTrue();
     accept(next);
     assertThat(ElementCells.any(table.contents(), key)).as("after %s", change).isEmpty();
   }

@@ -8,6 +8,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Siblings;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionPlan;
+import dev.memdi.leaderless.message.UnansweredWrites;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,7 @@ class PartitionNodesTest {
             new NodeId("n1", 0),
             plan,
             (address, message) -> {},
+            new UnansweredWrites(plan.partitions(), Long.MAX_VALUE),
             LeaderlessRules.SOUND,
             1 << 20,
             false);

@@ -16,6 +16,7 @@ import dev.memdi.api.Siblings;
 import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionPlan;
+import dev.memdi.leaderless.message.UnansweredWrites;
 import dev.memdi.leaderless.replication.PartitionNodes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +30,14 @@ class RemoteRequestsTest {
     PartitionPlan plan =
         new PartitionPlan("carts", 0, 1, 3, LeaderlessKeyspace.EVERYWHERE, Siblings.HIDDEN, false);
     PartitionNodes nodes =
-        new PartitionNodes(self, plan, (_, _) -> {}, LeaderlessRules.SOUND, 1 << 20, false);
+        new PartitionNodes(
+            self,
+            plan,
+            (_, _) -> {},
+            new UnansweredWrites(plan.partitions(), Long.MAX_VALUE),
+            LeaderlessRules.SOUND,
+            1 << 20,
+            false);
     RemoteRequests requests =
         new RemoteRequests(self, nodes, LeaderlessRules.SOUND, new ManualClock(), 10_000);
     Operation set = Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[6000]));

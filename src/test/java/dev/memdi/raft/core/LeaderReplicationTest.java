@@ -99,6 +99,23 @@ class LeaderReplicationTest {
   }
 
   @Test
+  void compactionDoesNotOpenTheWindowOfASilentFollower() {
+    Subject leader = Subject.leader("b", "c");
+    for (int i = 0; i < 3; i++) {
+      leader.propose(LARGE);
+    }
+    leader.persisted().acknowledged("c", 4);
+    leader.tell(new Input.Compact(4));
+    assertThat(leader.core.log().baseIndex()).isEqualTo(4);
+
+    leader.propose("beyond");
+    assertThat(leader.appends("b")).isEmpty();
+
+    leader.acknowledged("b", 4);
+    assertThat(leader.appends("b")).hasSize(1);
+  }
+
+  @Test
   void heartbeatsAreSentDespiteAFullWindow() {
     Subject leader = Subject.leader("b", "c");
     for (int i = 0; i < 4; i++) {

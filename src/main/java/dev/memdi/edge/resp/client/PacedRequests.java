@@ -1,7 +1,12 @@
 package dev.memdi.edge.resp.client;
 
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 public final class PacedRequests {
   private final PushedAnswers answers;
 
-  private record Waiting(long bytes, Runnable start) {}
+  /** {@code write} is null if the request may overtake earlier writes. */
+  private record Waiting(long bytes, Operation.@Nullable Write write, Runnable start) {}
+
+  /** The keys of the writes in flight that may wait for memory. */
+  private final Set<Key> guarded = ConcurrentHashMap.newKeySet();
 
   private final Queue<Waiting> waiting = new ArrayDeque<>();
   private boolean closed;
@@ -28,18 +37,33 @@ public final class PacedRequests {
 
   /** Starts a request as soon as there is free memory for its answer. */
   public void add(Runnable start) {
-    add(0, start);
+    add(0, null, start);
   }
 
   /**
-   * Like {@link #add(Runnable)}, and counts the request's bytes until its outcome subtracts them.
+   * Like {@link #add(Runnable)}, and counts the request's bytes until its outcome subtracts them. A
+   * write also waits while one of its keys is {@linkplain #guard guarded}.
    */
-  public void add(long bytes, Runnable start) {
+  public void add(long bytes, Operation.@Nullable Write write, Runnable start) {
     if (!closed) {
       answers.countRequest(bytes);
-      waiting.add(new Waiting(bytes, start));
+      waiting.add(new Waiting(bytes, write, start));
       resume();
     }
+  }
+
+  /** Keeps later writes of these keys from overtaking one that may wait for memory. */
+  public void guard(List<Key> keys) {
+    guarded.addAll(keys);
+  }
+
+  /** Ends a {@link #guard}, on any thread. The write's answer then resumes the others. */
+  public void release(List<Key> keys) {
+    keys.forEach(guarded::remove);
+  }
+
+  private boolean isGuarded(Operation.@Nullable Write write) {
+    return write != null && !guarded.isEmpty() && write.keys().stream().anyMatch(guarded::contains);
   }
 
   /** The client has gone, so no further request starts. */
@@ -58,7 +82,7 @@ public final class PacedRequests {
 
   /** Starts waiting requests after answers were sent. */
   public void resume() {
-    while (!waiting.isEmpty() && answers.hasCapacity()) {
+    while (!waiting.isEmpty() && answers.hasCapacity() && !isGuarded(waiting.element().write())) {
       waiting.remove().start().run();
     }
     Runnable then = next;

@@ -80,6 +80,16 @@ public interface KeyTable {
   /** The time at which the next version expires, or {@link Version#NO_DEADLINE}. */
   long nextDeadline();
 
+  /** The heap of all rows that were ever put into it. Rows in a storage engine take none. */
+  default long addedBytes() {
+    return 0;
+  }
+
+  /** The part of {@link #addedBytes} that was replaced or removed since. */
+  default long removedBytes() {
+    return 0;
+  }
+
   /** At most {@code limit} of these keys with versions that have expired at {@code now}. */
   List<Key> due(long now, Predicate<Key> which, int limit);
 

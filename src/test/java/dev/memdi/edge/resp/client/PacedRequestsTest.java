@@ -2,9 +2,13 @@ package dev.memdi.edge.resp.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.client.protocol.ClientAnswer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,6 +44,23 @@ class PacedRequestsTest {
       answer(MEGABYTE);
     }
     assertThat(started).hasSizeLessThan(6);
+  }
+
+  @Test
+  void laterWriteOfAGuardedKeyWaitsAndKeepsItsPlace() {
+    List<String> order = new ArrayList<>();
+    List<Key> guarded = List.of(Key.utf8("source"));
+    answers.requests().guard(guarded);
+    for (String key : List.of("before", "source", "after")) {
+      Operation.Write write = Operation.Delete.of(Key.utf8(key));
+      answers.requests().add(0, write, () -> order.add(key));
+    }
+    assertThat(order).containsExactly("before");
+
+    answers.requests().release(guarded);
+    answers.requests().resume();
+
+    assertThat(order).containsExactly("before", "source", "after");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.command.memdi;
 
 import dev.memdi.api.Changes;
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
@@ -9,6 +10,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.SizeEstimate;
+import dev.memdi.api.Step;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.client.protocol.ChangesAnswer;
 import dev.memdi.client.protocol.ChangesQuestion;
@@ -29,11 +31,16 @@ import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.routing.ClusterLimits;
 import dev.memdi.routing.FeatureCheck;
+import dev.memdi.routing.Pacing;
 import dev.memdi.routing.QuorumRead;
+import dev.memdi.routing.Submission;
 import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.routing.watch.ChangePolls;
 import dev.memdi.statistics.RequestTally;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -50,6 +57,10 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
 
   /** A larger answer takes too long to encode on an event loop. */
   private static final int MAX_ON_LOOP = 4 << 20;
+
+  /** Pops are missing, since a guard would make the workers of one queue take turns. */
+  private static final Set<String> COPYING =
+      Set.of("getdel", "getex", "getset", "hgetdel", "hgetex", "setrange");
 
   void execute(ClientMessage message) {
     answers().owe();
@@ -99,8 +110,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
     }
     Request asked = message.request();
     boolean reads = operation instanceof Operation.Read;
-    boolean mayBeLarge =
-        reads || operation instanceof Operation.Steps || operation instanceof Operation.Append;
+
     Request request =
         check.fitted(
             reads // then without the number of a write
@@ -111,23 +121,44 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
         .requests()
         .add(
             OVERHEAD + messageBytes,
-            () -> {
-              long reserved = answers().begin(OVERHEAD + messageBytes, mayBeLarge);
-              router.submit(
-                  request,
-                  outcome -> {
-                    answers().countRequest(-(OVERHEAD + messageBytes));
-                    tally.answered(operation, outcome);
-                    NodeAnswer answer =
-                        new ClientAnswer(message.sequence(), isMoved(message, router), outcome);
-                    long size = mayBeLarge ? SizeEstimate.of(outcome) : 0;
-                    if (size > MAX_ON_LOOP) {
-                      answers().endOn(backend.worker(), reserved, size, answer);
-                    } else {
-                      answers().end(reserved, mayBeLarge, answer);
-                    }
-                  });
-            });
+            operation instanceof Operation.Write write ? write : null,
+            () -> start(message, request, router));
+  }
+
+  private void start(ClientRequest message, Request request, GuardedRouter router) {
+    Operation operation = request.operation();
+    boolean mayBeLarge =
+        operation instanceof Operation.Read
+            || operation instanceof Operation.Steps
+            || operation instanceof Operation.Append;
+    boolean mayWait =
+        operation instanceof Operation.Steps all
+            && all.steps().stream().anyMatch(MessageExecutor::mayCopyData);
+    List<Key> guarded = mayWait ? operation.keys() : List.of();
+    long reserved = answers().begin(OVERHEAD + messageBytes, mayBeLarge);
+    answers().requests().guard(guarded);
+    Consumer<Outcome> whenDone =
+        outcome -> {
+          answers().requests().release(guarded);
+          answers().countRequest(-(OVERHEAD + messageBytes));
+          tally.answered(operation, outcome);
+          NodeAnswer answer =
+              new ClientAnswer(message.sequence(), isMoved(message, router), outcome);
+          long size = mayBeLarge ? SizeEstimate.of(outcome) : 0;
+          if (size > MAX_ON_LOOP) {
+            answers().endOn(backend.worker(), reserved, size, answer);
+          } else {
+            answers().end(reserved, mayBeLarge, answer);
+          }
+        };
+    new Submission(request, whenDone).with(mayWait ? Pacing.WAIT : Pacing.ORDERED).sendTo(router);
+  }
+
+  /** Whether a short step may return or store much more than it brings. */
+  private static boolean mayCopyData(Step step) {
+    return step instanceof Step.Call(CommandCall call, _)
+        && (call.keyPositions().size() > 1
+            || COPYING.contains(call.words().getFirst().utf8().toLowerCase(Locale.ROOT)));
   }
 
   private void readQuorum(QuorumReadRequest message, GuardedRouter router) {
