@@ -24,7 +24,14 @@ final class CrowdCluster {
   /** The children of a node's memory account that hold nothing when no client is connected. */
   private static final List<String> TRANSIENT_CHILDREN =
       List.of(
-          "requests", "replies", "replication", "snapshots", "searches", "tracking", "anonymous");
+          "requests",
+          "replies",
+          "replication",
+          "snapshots",
+          "searches",
+          "conditions",
+          "tracking",
+          "anonymous");
 
   static final int LOOPS = EventLoopChoice.of("CrowdsIT");
 

@@ -36,6 +36,7 @@ import dev.memdi.leaderless.replication.WaitingWrites;
 import dev.memdi.leaderless.replication.WriteFanOut;
 import dev.memdi.leaderless.request.Coordinator;
 import dev.memdi.leaderless.request.OpenRequests;
+import dev.memdi.memory.MemoryAccount;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -113,6 +114,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   private final KeyOperations operations;
   private final QuorumReads reads;
   private final WaitingWrites writes;
+  private final ConditionalWrites conditional;
   private final Coordinator coordinator;
   private final WriteFanOut fanOut;
   private final PendingAcks acks;
@@ -165,9 +167,17 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
     this.reads = new QuorumReads(replica, nodes, clock);
     this.writes = new WaitingWrites(others);
     Executor thread = code -> context.getSelf().tell(new Resume(() -> runUnlessFailed(code)));
-    ConditionalWrites conditional =
+    this.conditional =
         new ConditionalWrites(
-            replica, nodes, operations, reads, writes, parts.sequencer(), thread, clock);
+            replica,
+            nodes,
+            operations,
+            reads,
+            writes,
+            parts.sequencer(),
+            thread,
+            clock,
+            MemoryAccount.of(context.getSystem()));
     this.coordinator =
         new Coordinator(replica, nodes, operations, reads, writes, conditional, clock, answerBytes);
     this.fanOut = new WriteFanOut(replica, nodes, clock);
@@ -205,6 +215,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   private Behavior<PartitionCommand> engineFailed(EngineException cause) {
     failed = true;
     timers.cancelAll();
+    releaseMemory();
     open.fail("the storage engine of this node has failed: " + cause.getMessage());
     assignment.end();
     parts.listener().quorumChanged(ReadQuorum.NONE);
@@ -215,6 +226,11 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
     recovery.on(new ViewChanged(view));
     nodes.absent().members().map(MembersChanged::new).ifPresent(recovery::on);
     return recovery;
+  }
+
+  private void releaseMemory() {
+    conditional.releaseMemory();
+    replica.log().ifPresent(PartitionLog::releaseMemory);
   }
 
   /** A late answer of the sequencer must not change the table of this partition's successor. */
@@ -272,7 +288,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
       case Drop _ -> {
         coordinator.end();
         assignment.end();
-        replica.log().ifPresent(PartitionLog::releaseMemory);
+        releaseMemory();
         return parts.end();
       }
       case Tick _ when assignment.isHandoffComplete() && coordinator.isIdle() -> {

@@ -39,7 +39,7 @@ public record MemoryRules(long heap, long data, long clientMemory) {
       case LOGS, REPLICATION -> reserve / 8;
       case REQUESTS, REPLIES -> reserve / 16;
       case ANONYMOUS -> reserve / 32;
-      case SNAPSHOTS -> 0;
+      case SNAPSHOTS, CONDITIONS -> 0;
       case SEARCHES, TRACKING, STATE, CONNECTIONS -> reserve / 64;
     };
   }
@@ -48,7 +48,7 @@ public record MemoryRules(long heap, long data, long clientMemory) {
   private static double share(Use use) {
     return switch (use) {
       case ANONYMOUS -> 0;
-      case LOGS, TRACKING, SEARCHES, REPLIES -> 1 / 4.0;
+      case LOGS, TRACKING, SEARCHES, REPLIES, CONDITIONS -> 1 / 4.0;
       case REQUESTS -> 1 / 3.0;
       case REPLICATION, STATE -> 3 / 4.0;
       case CONNECTIONS, SNAPSHOTS -> 7 / 8.0;
@@ -59,7 +59,7 @@ public record MemoryRules(long heap, long data, long clientMemory) {
     return switch (use) {
       case REPLIES, STATE -> clientMemory;
       case SEARCHES, ANONYMOUS -> clientMemory / 4;
-      case LOGS, TRACKING, REQUESTS, REPLICATION, CONNECTIONS, SNAPSHOTS -> NO_CAP;
+      case LOGS, TRACKING, REQUESTS, CONDITIONS, REPLICATION, CONNECTIONS, SNAPSHOTS -> NO_CAP;
     };
   }
 

@@ -13,6 +13,8 @@ public enum Use {
   REPLIES("large replies wait, and slow clients are disconnected"),
   /** Requests and open transactions, from their first byte until they are answered. */
   REQUESTS("large requests wait in their sockets"),
+  /** The copies that a leaderless keyspace makes of the values of conditional writes. */
+  CONDITIONS("conditional writes of large values take turns"),
   /** Writes that are not applied or not on disk yet. */
   REPLICATION("writes wait for their shards"),
   /** Tables that arrive, and the old values that a backup keeps alive. Neither can wait. */

@@ -8,7 +8,8 @@ import java.util.concurrent.Executor;
 public final class Accounts {
   /** The children that hold nothing on an idle node. */
   public static final Set<Use> TRANSIENT =
-      Set.of(Use.REQUESTS, Use.REPLIES, Use.SEARCHES, Use.REPLICATION, Use.SNAPSHOTS);
+      Set.of(
+          Use.REQUESTS, Use.REPLIES, Use.SEARCHES, Use.CONDITIONS, Use.REPLICATION, Use.SNAPSHOTS);
 
   private static final long HEAP = 64L << 30;
 

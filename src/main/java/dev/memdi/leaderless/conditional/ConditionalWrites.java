@@ -21,6 +21,9 @@ import dev.memdi.leaderless.replication.AwaitedWrites;
 import dev.memdi.leaderless.replication.PartitionNodes;
 import dev.memdi.leaderless.replication.QuorumReads;
 import dev.memdi.leaderless.replication.WaitingWrites;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -49,10 +52,13 @@ public final class ConditionalWrites {
   private static final int MAX_AT_ONCE = 100;
 
   /** Beyond it, a quorum has to have the latest writes before there are more. */
-  private static final long MAX_BYTES = 8 << 20;
+  private static final long MAX_BYTES = 1 << 20;
 
-  /** A round holds its answers until it ends, so it ends early above this size. */
-  private static final long MAX_ANSWER_BYTES = 1 << 20;
+  /** A round ends early when its values or its answers have this size. */
+  public static final long ROUND_BYTES = 1 << 20;
+
+  /** A round has a value in its read, its dry run, its decision, and the messages of these. */
+  private static final int COPIES = 12;
 
   private final LocalReplica replica;
   private final PartitionNodes nodes;
@@ -67,6 +73,8 @@ public final class ConditionalWrites {
   private final boolean waitsForQuorum;
   private final ProposedWrites proposals;
   private final AwaitedWrites awaited;
+  private final Executor thread;
+  private final Reservation paid; // for the round
   private final Deque<ConditionalRequest> queue = new ArrayDeque<>();
   private final List<ConditionalRequest> round = new ArrayList<>();
   private Optional<DecisionLog.Known> known = Optional.empty();
@@ -85,7 +93,10 @@ public final class ConditionalWrites {
       WaitingWrites waiting,
       Sequencer sequencer,
       Executor thread,
-      Clock clock) {
+      Clock clock,
+      MemoryAccount account) {
+    this.thread = thread;
+    this.paid = account.reserve(Use.CONDITIONS);
     this.replica = replica;
     this.nodes = nodes;
     this.clock = clock;
@@ -109,18 +120,38 @@ public final class ConditionalWrites {
     return queue.isEmpty() && round.isEmpty();
   }
 
-  /** Queues a write. It is refused if its answer has more than {@code allowance} bytes. */
-  public void add(Request request, long allowance, long deadline, Consumer<Outcome> whenDone) {
-    queue.add(new ConditionalRequest(request, allowance, deadline, whenDone));
+  /** The partition has ended. */
+  public void releaseMemory() {
+    paid.close();
+  }
+
+  /**
+   * Queues a write.
+   *
+   * @param bytes the size of the request, and of the values that it reads
+   * @param allowance the size of its answer above which it is refused
+   */
+  public void add(
+      Request request, long bytes, long allowance, long deadline, Consumer<Outcome> whenDone) {
+    queue.add(new ConditionalRequest(request, bytes, allowance, deadline, whenDone));
     next();
   }
 
   private void next() {
-    boolean isBehind = known.filter(last -> unheldBytes(last) > MAX_BYTES).isPresent();
-    if (round.isEmpty() && !queue.isEmpty() && !isBehind) {
-      while (!queue.isEmpty() && round.size() < MAX_AT_ONCE) {
-        round.add(queue.remove());
-      }
+    if (!round.isEmpty()) {
+      return;
+    }
+    paid.close();
+    if (queue.isEmpty() || known.filter(last -> unheldBytes(last) > MAX_BYTES).isPresent()) {
+      return;
+    }
+    long bytes = 0;
+    while (!queue.isEmpty() && round.size() < MAX_AT_ONCE && bytes < ROUND_BYTES) {
+      bytes += queue.element().bytes();
+      round.add(queue.remove());
+    }
+    long copies = bytes > QuorumReads.UNRESERVED_BYTES ? COPIES * MemoryAccount.sizeOf(bytes) : 0;
+    if (paid.growOrWait(copies, () -> thread.execute(this::attempt))) {
       attempt();
     }
   }
@@ -257,7 +288,7 @@ public final class ConditionalWrites {
             replica.plan().siblings(),
             operations.room());
     int run = 0;
-    for (long bytes = 0; run < round.size() && bytes < MAX_ANSWER_BYTES; run++) {
+    for (long bytes = 0; run < round.size() && bytes < ROUND_BYTES; run++) {
       ConditionalRequest request = round.get(run);
       request.effect(dryRun.run(request.write(), request.allowance()));
       bytes += SizeEstimate.of(request.effect().outcome());

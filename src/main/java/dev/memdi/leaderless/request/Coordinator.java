@@ -209,7 +209,7 @@ public final class Coordinator {
 
   /** Forwards a request, executes it, or queues it until a replica can execute it. */
   private void route(CoordinatedRequest pending) {
-    Optional<String> node = betterNode(pending.kind());
+    Optional<String> node = betterNode(pending);
     if (node.isPresent()) {
       long number = forwarded.add(node.get(), pending);
       nodes.send(
@@ -231,18 +231,20 @@ public final class Coordinator {
     return !pending.isRead() && replica.isCongested();
   }
 
-  private Optional<String> betterNode(RequestKind kind) {
+  private Optional<String> betterNode(CoordinatedRequest pending) {
     if (!others.isComplete()) {
       return nodes.best(others.complete());
     }
-    if (!kind.isSequenced()) {
+    if (!pending.kind().isSequenced()) {
       return Optional.empty();
     }
     // any node is safe, but if all choose the same one, they seldom collide at the sequencer
     List<String> complete = new ArrayList<>(others.complete());
     complete.add(replica.name());
     complete.sort(Comparator.naturalOrder());
-    return Optional.of(complete.get(replica.plan().partition() % complete.size()))
+    // the account of one node can make large writes take turns, for the sake of all nodes
+    boolean isLarge = !pending.isRead() && fetchedBytes(pending) > ConditionalWrites.ROUND_BYTES;
+    return Optional.of(complete.get(isLarge ? 0 : replica.plan().partition() % complete.size()))
         .filter(node -> !node.equals(replica.name()));
   }
 
@@ -312,11 +314,12 @@ public final class Coordinator {
     switch (pending.kind()) {
       case CONDITIONAL, MIXED_STEPS -> {
         long allowance = pending.unreserved() ? allowance() : Allowance.ANY;
-        conditional.add(request, allowance, deadline, pending.whenDone());
+        conditional.add(request, fetchedBytes(pending), allowance, deadline, pending.whenDone());
       }
       case LINEARIZABLE_READ ->
           conditional.add(
               RequestKeys.confirmation(request),
+              fetchedBytes(pending),
               Allowance.ANY,
               deadline,
               outcome -> {
