@@ -197,7 +197,8 @@ final class CrowdCluster {
 
   /** Requests of clients that have left still run, and large ones take turns. */
   private void awaitQueuedRequests(Node node) throws IOException {
-    String series = "memdi_account_used_bytes\\{.*child=\"requests\".*";
+    String series =
+        "(memdi_account_used_bytes\\{.*child=\"requests\"|memdi_client_memory_waiting_reads).*";
     for (long left = metric(node, series); left > 0; left = metric(node, series)) {
       long before = left;
       Await.success(

@@ -104,7 +104,9 @@ final class SnapshotTransfer {
         || leader.snapshot() instanceof Role.SnapshotState.None) {
       withdraw();
     }
-    boolean receives = core.role() instanceof Role.Follower it && it.arriving().isPresent();
+    boolean receives = // a later leader may have sent entries instead
+        core.role() instanceof Role.Follower it
+            && it.arriving().filter(begun -> begun.base().index() > core.commit()).isPresent();
     if (!receives && !writing) {
       discardArriving();
     }

@@ -5,8 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.journal.RetainedSegments;
+import dev.memdi.memory.ChildAccount;
+import dev.memdi.memory.Use;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
 import dev.memdi.raft.core.Input;
@@ -26,10 +32,12 @@ import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.IndexHosts;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.ShardSnapshot;
+import dev.memdi.store.StateMachine;
 import dev.memdi.store.Store;
 import dev.memdi.store.StoreBounds;
 import dev.memdi.store.StoreListener;
 import dev.memdi.store.StoreRules;
+import dev.memdi.table.MemoryTable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -54,6 +63,14 @@ class ReplicatorLogTest {
   private static final ShardBootstrap.InitialVoters ALL =
       Stage.initialVoters(Stage.SELF, Stage.OTHER, Stage.THIRD);
   private static final Log.Base BASE = new Log.Base(5, 1, 0, ALL.configuration());
+  private static final StateMachine.OutcomeListener NO_LISTENER =
+      new StateMachine.OutcomeListener() {
+        @Override
+        public void answered(int burst, long sequence, Outcome outcome) {}
+
+        @Override
+        public void expired(long untilMillis) {}
+      };
   private static final Bytes CHUNK = snapshotAt(BASE.index()).chunk(0);
 
   private final List<Long> persisted = new CopyOnWriteArrayList<>();
@@ -276,6 +293,31 @@ class ReplicatorLogTest {
     assertThat(only(Store.Apply.class, heard)).isEmpty();
     assertThat(only(Store.Apply.class, done(noOp)))
         .containsExactly(new Store.Apply(List.of(CommittedEntry.empty(1, 0))));
+  }
+
+  @Test
+  void halfOfASnapshotIsFreedOnceEntriesHaveReplacedIt() {
+    StateMachine state = new StateMachine(0, 0, StoreRules.SOUND, new MemoryTable());
+    BurstEncoder writes = new BurstEncoder(1);
+    for (int i = 1; i <= BASE.index(); i++) {
+      writes.add(i, Operation.Set.of(Key.utf8("k" + i), Bytes.wrap(new byte[1000])));
+    }
+    state.apply(1, 0, List.of(writes.build(1)), NO_LISTENER);
+    ShardSnapshot snapshot = state.capture(1000);
+    for (int i = 0; i < snapshot.chunkCount() - 1; i++) {
+      var chunk =
+          new Message.SnapshotChunk(1, BASE, i, snapshot.chunkCount(), snapshot.chunk(i), 5, 0);
+      replicator.tell(replicator.from(Stage.OTHER, chunk));
+    }
+    ChildAccount snapshots = replicator.caches.account().child(Use.SNAPSHOTS);
+    assertThat(snapshots.used()).isPositive();
+
+    List<Entry> entries =
+        LongStream.rangeClosed(1, BASE.index()).mapToObj(ReplicatorLogTest::entry).toList();
+    var append = new Message.Append(1, 0, 0, entries, BASE.index(), 10, 0);
+    replicator.tell(replicator.from(Stage.OTHER, append));
+
+    assertThat(snapshots.used()).isZero();
   }
 
   @Test

@@ -60,5 +60,6 @@ class LeaderAheadOfItsDiskTest {
     it.cluster.start(leader);
     it.await(() -> it.cluster.leaderOf(0).isPresent());
     it.cluster.start(hears);
+    it.world.run(Duration.ofSeconds(1)); // the clients write to the new leader
   }
 }
