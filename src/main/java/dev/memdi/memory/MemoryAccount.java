@@ -127,6 +127,14 @@ public final class MemoryAccount implements Extension {
     return !rules.holdsSnapshots(dataBytes(), child(Use.SNAPSHOTS).used());
   }
 
+  /**
+   * Whether writes must wait for snapshots on disk, because of the old values that these keep
+   * alive. A few never stop writes, even if a user has given the data nearly all of the heap.
+   */
+  public boolean awaitsSnapshots() {
+    return child(Use.SNAPSHOTS).used() > rules.total() / 8 && lacksMemoryForSnapshots();
+  }
+
   private long recalled() {
     return rules.recalled(dataBytes(), child(Use.STATE).used() + child(Use.CONNECTIONS).used());
   }

@@ -72,10 +72,14 @@ public record MemoryRules(long heap, long data, long clientMemory) {
     return Math.min(cap(use), guarantee(use) + (long) (share(use) * Math.max(0, free)));
   }
 
-  /** Snapshots can't wait, so they may take all that the other children are not guaranteed. */
+  /** The most that one large piece of work can get: all that the children are not guaranteed. */
+  public long spare(long dataBytes) {
+    return total() - dataBytes - Arrays.stream(USES).mapToLong(this::guarantee).sum();
+  }
+
+  /** Snapshots can't wait, so they may take all {@link #spare} memory. */
   public boolean holdsSnapshots(long dataBytes, long snapshots) {
-    long guaranteed = Arrays.stream(USES).mapToLong(this::guarantee).sum();
-    return dataBytes + snapshots <= total() - guaranteed;
+    return snapshots <= spare(dataBytes);
   }
 
   /**

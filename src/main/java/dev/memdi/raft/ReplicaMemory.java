@@ -53,10 +53,6 @@ final class ReplicaMemory {
       paid.set(steps((double) Math.clamp(replaced, 0, tableAtView)));
     }
 
-    boolean areTooMany() {
-      return paid.bytes() > 0 && account.lacksMemoryForSnapshots();
-    }
-
     void close() {
       tableAtView = -1;
       paid.close();
@@ -143,13 +139,16 @@ final class ReplicaMemory {
 
   /** Whether writes must wait for the end of a snapshot on disk, which frees its old values. */
   boolean awaitsSave() {
-    return isSaving && viewed.areTooMany();
+    return isSaving && viewed.paid.bytes() > 0 && account.awaitsSnapshots();
   }
 
   /** Returns false if the exports must end. The estimate may be too high, so the heap decides. */
   boolean countExports(long tableBytes) {
     exported.count(tableBytes);
-    boolean fit = !exported.areTooMany() || !account.guard().isNearlyFull();
+    boolean fit =
+        exported.paid.bytes() == 0
+            || !account.guard().isNearlyFull()
+            || !account.lacksMemoryForSnapshots();
     if (!fit) {
       exported.paid.child().refused();
     }

@@ -59,7 +59,7 @@ public final class ByteWriter {
   }
 
   /** All that was written, without a copy. */
-  List<ByteBuffer> pieces() {
+  public List<ByteBuffer> pieces() {
     List<ByteBuffer> all = new ArrayList<>();
     if (earlier != null) {
       earlier.forEach(piece -> all.add(piece.duplicate()));

@@ -4,6 +4,8 @@ import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import java.io.NotSerializableException;
+import java.nio.ByteBuffer;
+import java.util.List;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
@@ -53,6 +55,13 @@ public abstract class ActorMessageSerializer<M> extends SerializerWithStringMani
     ByteWriter out = new ByteWriter();
     write(checked(message), out);
     return out.toBytes().array();
+  }
+
+  /** The bytes of {@link #toBinary}, without a copy of large values. */
+  public final List<ByteBuffer> toPieces(Object message) {
+    ByteWriter out = ByteWriter.inPieces(256);
+    write(checked(message), out);
+    return out.pieces();
   }
 
   @Override

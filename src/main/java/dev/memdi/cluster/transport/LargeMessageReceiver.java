@@ -152,9 +152,11 @@ public final class LargeMessageReceiver {
             new Encoded(
                 serializer.identifier(),
                 Serializers.manifestFor(serializer, message),
-                serializer instanceof FrameSerializer framed
-                    ? framed.frame(message).pieces()
-                    : List.of(ByteBuffer.wrap(serializer.toBinary(message)))));
+                switch (serializer) {
+                  case FrameSerializer framed -> framed.frame(message).pieces();
+                  case ActorMessageSerializer<?> own -> own.toPieces(message);
+                  default -> List.of(ByteBuffer.wrap(serializer.toBinary(message)));
+                }));
       } catch (Exception e) { // Pekko throws checked ones too, without declaring them
         LOG.warn("a large message can't be written and is dropped", e);
         return Optional.empty();

@@ -56,6 +56,11 @@ public final class MessageSender {
     return transfers.bytesInFlight(to);
   }
 
+  /** Whether fragments are in flight to that actor, or many of them to its node. */
+  public boolean isSending(ActorRef<?> to) {
+    return bytesInFlight(to) > 0 || transfers.isCongested(to.path().address());
+  }
+
   /** Builds a large message on another thread, and sends it. It counts as in flight from now on. */
   public <T> void buildAndSend(ActorRef<T> to, Supplier<T> message, int sizeEstimate) {
     transfers.count(to, sizeEstimate);

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -70,6 +71,15 @@ public final class Transfers implements Extension {
   /** See {@link MessageSender#bytesInFlight}. */
   public long bytesInFlight(ActorRef<?> to) {
     return bytesByReceiver.isEmpty() ? 0 : bytesByReceiver.getOrDefault(to.path(), 0L);
+  }
+
+  /** Whether the messages to all actors of that node take a 32nd of the heap. */
+  boolean isCongested(Address node) {
+    long bytes = 0;
+    for (Map.Entry<ActorPath, Long> receiver : bytesByReceiver.entrySet()) {
+      bytes += receiver.getKey().address().equals(node) ? receiver.getValue() : 0;
+    }
+    return bytes > Runtime.getRuntime().maxMemory() / 32;
   }
 
   /** Whether the outgoing messages take an eighth of the heap. */

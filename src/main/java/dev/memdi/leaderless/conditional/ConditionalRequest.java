@@ -12,17 +12,16 @@ final class ConditionalRequest {
       new DryRun.Effect(new Outcome.Unknown("nobody has tried it"), false);
 
   private final Request request;
-  private final long bytes;
+
   private final long allowance;
   private final long deadline;
   private final Consumer<Outcome> whenDone;
   private DryRun.Effect effect = NOT_RUN;
   private boolean over;
 
-  ConditionalRequest(
-      Request request, long bytes, long allowance, long deadline, Consumer<Outcome> whenDone) {
+  ConditionalRequest(Request request, long allowance, long deadline, Consumer<Outcome> whenDone) {
     this.request = request;
-    this.bytes = bytes;
+
     this.allowance = allowance;
     this.deadline = deadline;
     this.whenDone = whenDone;
@@ -34,10 +33,6 @@ final class ConditionalRequest {
 
   Operation.Write write() {
     return (Operation.Write) request.operation();
-  }
-
-  long bytes() {
-    return bytes;
   }
 
   long allowance() {

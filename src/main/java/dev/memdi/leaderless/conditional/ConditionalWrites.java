@@ -4,6 +4,7 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
+import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
@@ -28,10 +29,13 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Executes writes that depend on what their keys hold. Several replicas may do that at the same
@@ -60,6 +64,10 @@ public final class ConditionalWrites {
   /** A round has a value in its read, its dry run, its decision, and the messages of these. */
   private static final int COPIES = 12;
 
+  private static final String TOO_LARGE =
+      "the heap can't hold the copies of a conditional write with %d bytes of values: raise the heap"
+          + " (-Xmx), or use a keyspace with leaders";
+
   private final LocalReplica replica;
   private final PartitionNodes nodes;
   private final Clock clock;
@@ -74,6 +82,7 @@ public final class ConditionalWrites {
   private final ProposedWrites proposals;
   private final AwaitedWrites awaited;
   private final Executor thread;
+  private final MemoryAccount account;
   private final Reservation paid; // for the round
   private final Deque<ConditionalRequest> queue = new ArrayDeque<>();
   private final List<ConditionalRequest> round = new ArrayList<>();
@@ -96,6 +105,7 @@ public final class ConditionalWrites {
       Clock clock,
       MemoryAccount account) {
     this.thread = thread;
+    this.account = account;
     this.paid = account.reserve(Use.CONDITIONS);
     this.replica = replica;
     this.nodes = nodes;
@@ -128,16 +138,15 @@ public final class ConditionalWrites {
   /**
    * Queues a write.
    *
-   * @param bytes the size of the request, and of the values that it reads
    * @param allowance the size of its answer above which it is refused
    */
-  public void add(
-      Request request, long bytes, long allowance, long deadline, Consumer<Outcome> whenDone) {
-    queue.add(new ConditionalRequest(request, bytes, allowance, deadline, whenDone));
+  public void add(Request request, long allowance, long deadline, Consumer<Outcome> whenDone) {
+    queue.add(new ConditionalRequest(request, allowance, deadline, whenDone));
     next();
   }
 
   private void next() {
+    refuseTooLarge();
     if (!round.isEmpty()) {
       return;
     }
@@ -145,14 +154,44 @@ public final class ConditionalWrites {
     if (queue.isEmpty() || known.filter(last -> unheldBytes(last) > MAX_BYTES).isPresent()) {
       return;
     }
-    long bytes = 0;
-    while (!queue.isEmpty() && round.size() < MAX_AT_ONCE && bytes < ROUND_BYTES) {
-      bytes += queue.element().bytes();
-      round.add(queue.remove());
-    }
+    long bytes = fillRound();
     long copies = bytes > QuorumReads.UNRESERVED_BYTES ? COPIES * MemoryAccount.sizeOf(bytes) : 0;
     if (paid.growOrWait(copies, () -> thread.execute(this::attempt))) {
       attempt();
+    }
+  }
+
+  /** Takes writes from the queue, and returns their size with that of the values that they read. */
+  private long fillRound() {
+    long bytes = 0;
+    long added = 0; // to the first write, so that the writes of one large value share a round
+    Set<Key> rows = new HashSet<>();
+    while (!queue.isEmpty() && round.size() < MAX_AT_ONCE) {
+      long more = bytes(queue.element(), rows::add);
+      added += round.isEmpty() ? 0 : more;
+      if (added > ROUND_BYTES) {
+        break;
+      }
+      round.add(queue.remove());
+      bytes += more;
+    }
+    return bytes;
+  }
+
+  private long bytes(ConditionalRequest request, Predicate<Key> isCounted) {
+    return OperationSize.of(request.write())
+        + replica.valueBytes(ElementNeeds.rows(request.write()).distinct().filter(isCounted));
+  }
+
+  /** Refuses the next writes if their copies would not fit even beside idle clients. */
+  private void refuseTooLarge() {
+    while (round.isEmpty() && !queue.isEmpty()) {
+      long bytes = bytes(queue.element(), _ -> true);
+      if (bytes <= 2 * ROUND_BYTES
+          || COPIES * bytes <= account.rules().spare(account.dataBytes())) {
+        return;
+      }
+      queue.remove().answer(new Outcome.Refused(new Refusal.Invalid(TOO_LARGE.formatted(bytes))));
     }
   }
 
@@ -204,7 +243,12 @@ public final class ConditionalWrites {
   private void take(DecisionLog.Known found) {
     known = Optional.of(found);
     found.decisions().writes().forEach(this::apply);
-    readKeys(found);
+    if (unheldBytes(found) > MAX_BYTES) {
+      postponeAfter(0);
+      next();
+    } else {
+      readKeys(found);
+    }
   }
 
   /** Merges writes that the sequencer has accepted, from any replica. */

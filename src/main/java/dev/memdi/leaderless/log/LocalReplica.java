@@ -16,6 +16,7 @@ import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.message.PartitionMessage;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -105,6 +106,13 @@ public final class LocalReplica {
 
   public PartitionState state() {
     return state;
+  }
+
+  /** The size of all values in these rows. */
+  public long valueBytes(Stream<Key> rows) {
+    return rows.flatMap(row -> state.table().get(row).stream())
+        .mapToLong(version -> version.value().length())
+        .sum();
   }
 
   public OtherReplicas others() {

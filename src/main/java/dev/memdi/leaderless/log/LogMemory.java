@@ -16,6 +16,7 @@ final class LogMemory {
   /** A write is in its batch, and in a record that may take two regions of the collector. */
   private static final int COPIES = 3;
 
+  private final MemoryAccount account;
   private final KeyTable table;
   private final Reservation pending;
   private final Reservation replaced;
@@ -26,6 +27,7 @@ final class LogMemory {
   private long tableAtSnapshot; // 0 without a snapshot
 
   LogMemory(MemoryAccount account, KeyTable table) {
+    this.account = account;
     this.table = table;
     this.pending = account.reserve(Use.REPLICATION);
     this.replaced = account.reserve(Use.SNAPSHOTS);
@@ -56,7 +58,9 @@ final class LogMemory {
     boolean wasShort = isShort;
     pending.set(COPIES * (table.addedBytes() - addedInLog) / STEP * STEP);
     replaced.set(Math.min(table.removedBytes() - removedAtSnapshot, tableAtSnapshot) / STEP * STEP);
-    isShort = isShort(pending) || isShort(replaced);
+    isShort =
+        (pending.bytes() > 0 && !pending.child().fits(0))
+            || (replaced.bytes() > 0 && account.awaitsSnapshots());
     if (isShort && !wasShort) {
       pending.child().waited();
     }
@@ -68,10 +72,6 @@ final class LogMemory {
    */
   boolean isShort() {
     return isShort;
-  }
-
-  private static boolean isShort(Reservation reservation) {
-    return reservation.bytes() > 0 && !reservation.child().fits(0);
   }
 
   void close() {

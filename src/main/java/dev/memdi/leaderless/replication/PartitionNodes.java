@@ -135,7 +135,9 @@ public final class PartitionNodes {
 
   /** The bytes of writes that a node may still get before it answers. */
   public long window(String node) {
-    return unanswered.window(node, plan.partition());
+    String address = addresses.get(node);
+    boolean isSending = address != null && transport.isSending(address);
+    return isSending ? 0 : unanswered.window(node, plan.partition());
   }
 
   /** Notes that a node is reachable, whatever the cluster reports. Returns whether that is new. */

@@ -19,7 +19,6 @@ import dev.memdi.api.codec.Allowance;
 import dev.memdi.leaderless.conditional.ConditionalWrites;
 import dev.memdi.leaderless.conditional.ElementNeeds;
 import dev.memdi.leaderless.core.replication.OtherReplicas;
-import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.data.KeyOperations;
 import dev.memdi.leaderless.log.LocalReplica;
 import dev.memdi.leaderless.message.PartitionMessage;
@@ -47,8 +46,8 @@ public final class Coordinator {
 
   private static final Refusal CONGESTED = new Refusal.Busy("the queue for this node's disk");
 
-  /** A conditional write has its values in a read, a dry run, a decision and a message. */
-  private static final int SEQUENCED_COPIES = 4;
+  /** Large conditional writes take turns. Most must wait at their edges, where none times out. */
+  private static final int CONDITIONAL_WEIGHT = 4;
 
   private final LocalReplica replica;
   private final PartitionNodes nodes;
@@ -130,12 +129,18 @@ public final class Coordinator {
     }
   }
 
+  /**
+   * A conditional write reserves only its own size: its round pays for the values that it reads.
+   */
   private boolean refusesForSize(CoordinatedRequest pending) {
-    long size = pending.unreserved() ? fetchedBytes(pending) : 0;
+    if (!pending.unreserved()) {
+      return false;
+    }
+    long size = pending.kind() == RequestKind.CONDITIONAL ? pending.bytes() : fetchedBytes(pending);
     long allowed = allowance();
     if (size > allowed) {
-      int copies = pending.kind().isSequenced() && !pending.isRead() ? SEQUENCED_COPIES : 1;
-      pending.refuse(Allowance.refusal(copies * size, allowed));
+      int weight = pending.kind() == RequestKind.CONDITIONAL ? CONDITIONAL_WEIGHT : 1;
+      pending.refuse(Allowance.refusal(weight * size, allowed));
     }
     return size > allowed;
   }
@@ -164,13 +169,9 @@ public final class Coordinator {
       return 0;
     }
     boolean isSequencedWrite = pending.kind().isSequenced() && !pending.isRead();
-    long bytes = listedBytes(request.operation()) + (isSequencedWrite ? pending.bytes() : 0);
-    for (Key row : rows) {
-      for (Version version : replica.state().table().get(row)) {
-        bytes += version.value().length();
-      }
-    }
-    return bytes;
+    return listedBytes(request.operation())
+        + (isSequencedWrite ? pending.bytes() : 0)
+        + replica.valueBytes(rows.stream());
   }
 
   /** What the reads of collections in a pipeline return. Its writes could not be undone later. */
@@ -314,12 +315,11 @@ public final class Coordinator {
     switch (pending.kind()) {
       case CONDITIONAL, MIXED_STEPS -> {
         long allowance = pending.unreserved() ? allowance() : Allowance.ANY;
-        conditional.add(request, fetchedBytes(pending), allowance, deadline, pending.whenDone());
+        conditional.add(request, allowance, deadline, pending.whenDone());
       }
       case LINEARIZABLE_READ ->
           conditional.add(
               RequestKeys.confirmation(request),
-              fetchedBytes(pending),
               Allowance.ANY,
               deadline,
               outcome -> {

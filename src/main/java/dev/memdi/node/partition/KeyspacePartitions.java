@@ -210,7 +210,7 @@ public final class KeyspacePartitions {
     shown = now.view();
     Router router =
         new LeaderlessRouter(now, shardRouter(now.view()), report.sizes::sum, reads, digestReads);
-    return new PacedRouter(router, memory, dataPath);
+    return new PacedRouter(router, parts.settings().cluster().expect() > 1, memory, dataPath);
   }
 
   private void move(int partition, PartitionAssignment now, PartitionAssignment next) {
@@ -271,12 +271,21 @@ public final class KeyspacePartitions {
   private static PartitionTransport transport(
       PartitionPlan plan, ActorLocator locator, MessageSender sender) {
     PeerSender<PartitionMessage> transport = new PeerSender<>(plan.actorName(), locator, sender);
-    return (address, message) -> {
-      // A quorum read ends with its fastest replicas, so nothing limits the responses of the rest.
-      if (message.isReadResponse()) {
-        transport.sendUnlessCongested(address, message, message.sizeEstimate());
-      } else {
-        transport.send(address, message, message.sizeEstimate());
+    return new PartitionTransport() {
+      @Override
+      public void send(String address, PartitionMessage message) {
+        // A quorum read ends with its fastest replicas, so nothing limits the responses of the
+        // rest.
+        if (message.isReadResponse()) {
+          transport.sendUnlessCongested(address, message, message.sizeEstimate());
+        } else {
+          transport.send(address, message, message.sizeEstimate());
+        }
+      }
+
+      @Override
+      public boolean isSending(String address) {
+        return transport.isSending(address);
       }
     };
   }

@@ -36,6 +36,10 @@ final class PeerSender<M> {
     }
   }
 
+  boolean isSending(String address) {
+    return sender.isSending(actorAt(address));
+  }
+
   private ActorRef<M> actorAt(String address) {
     return known.computeIfAbsent(address, there -> locator.actorAt(there, path));
   }

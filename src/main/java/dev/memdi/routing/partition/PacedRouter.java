@@ -1,6 +1,7 @@
 package dev.memdi.routing.partition;
 
 import dev.memdi.api.Operation;
+import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.SizeEstimate;
@@ -22,11 +23,19 @@ public final class PacedRouter extends PinnedRouter {
   /** An estimate of the number of reads in flight, which this router does not count. */
   private static final int USUAL_READS = 8;
 
+  /** Less always fits, so small writes do not ask. */
+  private static final long MIN_COUNTED = 40 << 20;
+
+  /** A node holds a write of its own for two others, while it receives one of theirs. */
+  private static final int COPIES_IN_A_CLUSTER = 10;
+
   private final Router router;
+  private final boolean isReplicated;
   private final ClientMemory memory;
   private final Executor executor;
 
-  public PacedRouter(Router router, ClientMemory memory, Executor executor) {
+  public PacedRouter(Router router, boolean isReplicated, ClientMemory memory, Executor executor) {
+    this.isReplicated = isReplicated;
     this.router = router;
     this.memory = memory;
     this.executor = executor;
@@ -39,11 +48,25 @@ public final class PacedRouter extends PinnedRouter {
 
   @Override
   public void submit(Submission submission) {
-    if (submission.operation() instanceof Operation.Read || submission.pacing().delaysWrites()) {
+    long copies = copies(submission);
+    if (copies > MIN_COUNTED && copies > memory.memoryForRequests()) {
+      submission.refuse(
+          new Refusal.TooLarge(Refusal.TooLarge.MEMORY, copies, memory.memoryForRequests()));
+    } else if (submission.operation() instanceof Operation.Read
+        || submission.pacing().delaysWrites()) {
       submission.with(Pacing.SPLIT).onOutcome(it -> answer(submission, it)).sendTo(router);
     } else {
       submission.sendTo(router); // later writes of its client must not overtake it
     }
+  }
+
+  /** A restore writes alone, and must be able to write each value. */
+  private long copies(Submission submission) {
+    boolean isContended =
+        isReplicated
+            && submission.operation() instanceof Operation.Write
+            && submission.purpose() != Submission.Purpose.RESTORE;
+    return isContended ? (long) COPIES_IN_A_CLUSTER * OperationSize.of(submission.operation()) : 0;
   }
 
   private void answer(Submission submission, Outcome outcome) {

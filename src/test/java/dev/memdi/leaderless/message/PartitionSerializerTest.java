@@ -29,6 +29,7 @@ import dev.memdi.leaderless.core.version.Header;
 import dev.memdi.leaderless.core.version.KeyVersions;
 import dev.memdi.leaderless.core.version.Version;
 import java.io.NotSerializableException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -110,6 +111,23 @@ class PartitionSerializerTest {
       assertThat(PartitionSerializer.ofBytes(PartitionSerializer.toBytes(message)))
           .contains(message);
     }
+  }
+
+  @Test
+  void piecesOfALargeMessageAreItsBytesAndShareItsValue() {
+    byte[] value = new byte[1 << 20];
+    new Random(1).nextBytes(value);
+    Version version = new Version(new Dot(7, 1), 1, Version.NO_DEADLINE, Bytes.wrap(value));
+    var item = new Put.Item(Key.utf8("k"), new KeyVersions(List.of(version), VECTOR), VECTOR);
+    var message = new PartitionMessage.Replicate("a", STATUS, new Put(VECTOR, List.of(item)));
+    byte[] whole = serializer.toBinary(message);
+
+    List<ByteBuffer> pieces = serializer.toPieces(message);
+
+    ByteBuffer joined = ByteBuffer.allocate(whole.length);
+    pieces.forEach(joined::put);
+    assertThat(joined.array()).isEqualTo(whole);
+    assertThat(pieces).anySatisfy(piece -> assertThat(piece.array()).isSameAs(value));
   }
 
   /** Nodes of different versions talk to each other: these bytes must never change. */

@@ -110,7 +110,6 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
     }
     Request asked = message.request();
     boolean reads = operation instanceof Operation.Read;
-
     Request request =
         check.fitted(
             reads // then without the number of a write
