@@ -118,6 +118,10 @@ record Crowd(Layout layout, int fillPercent, boolean spread, Event event, List<G
     return new Crowd(layout, fillPercent, true, Event.NO_EVENT, List.of(groups));
   }
 
+  Crowd with(Event other) {
+    return new Crowd(layout, fillPercent, spread, other, groups);
+  }
+
   Crowd atOneNode() {
     return new Crowd(layout, fillPercent, false, event, groups);
   }

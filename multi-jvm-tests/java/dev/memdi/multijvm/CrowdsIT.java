@@ -99,6 +99,43 @@ class CrowdsIT {
     assertAnswers(THREE_NODES, Crowd.of(Layout.ONE_SHARD_IN_MEMORY, 0, copiers), 60, OK, "OOM");
   }
 
+  /** Each of these has ended a node. */
+  @Order(1)
+  @TestFactory
+  Stream<DynamicTest> nodesSurviveKnownCrowds() {
+    Template copy = new Template(Data.STRING, "COPY <data> <own> REPLACE");
+    Template getex = new Template(Data.STRING, "GETEX <data> EX 9999");
+    return Stream.of(
+            Crowd.of(
+                Layout.ONE_SHARD_IN_MEMORY,
+                55,
+                Group.of(100, copy, 4_190_000).over(Protocol.JAVA),
+                Group.of(25, getex, 15 * MIB).over(Protocol.JAVA)),
+            Crowd.of(
+                    Layout.EIGHT_SHARDS_IN_MEMORY,
+                    9,
+                    Group.of(60, new Template(Data.NONE, "SADD <own> <value>"), 3_100_000).times(3))
+                .with(Crowd.Event.PAUSED_FOLLOWER),
+            Crowd.of(
+                Layout.LEADERLESS_IN_MEMORY,
+                100,
+                Group.of(1000, GET, 62_000).over(Protocol.HTTP).times(2).thatRead(Reading.NEVER)),
+            Crowd.of(
+                    Layout.LEADERLESS_ON_DISK,
+                    55,
+                    Group.of(87, getex, 1_000_000).times(8),
+                    Group.of(100, SET, 2 * MIB).times(5))
+                .with(Crowd.Event.PAUSED_FOLLOWER))
+        .map(crowd ->
+            dynamicTest(
+                crowd.toString(),
+                () ->
+                    on(
+                        THREE_NODES,
+                        crowd.toString(),
+                        nodes -> CrowdRun.serve(nodes, test, crowd, Duration.ofSeconds(7)))));
+  }
+
   @Order(1)
   @Test
   void largestWritesOfAllProtocolsEndNoNode() throws Exception {

@@ -25,6 +25,7 @@ public final class ConnectionInput implements Intake.Source {
   private final AtomicLong bytes = new AtomicLong();
   private volatile long expected = NO_BODY;
   private volatile Runnable resume = () -> {};
+  private boolean closed;
 
   /** {@code working} tells whether a request is open. */
   public ConnectionInput(
@@ -48,7 +49,7 @@ public final class ConnectionInput implements Intake.Source {
   /** Only that many bytes of later requests remain. */
   public void responded(long remaining) {
     bytes.set(remaining);
-    intake.holds(Intake.costOf(remaining));
+    count(remaining);
     intake.ended();
   }
 
@@ -58,7 +59,7 @@ public final class ConnectionInput implements Intake.Source {
    * @param isParsed whether the stream has seen all input, so that it is known if more is needed
    */
   public boolean mayRead(boolean isParsed) {
-    intake.holds(Intake.costOf(Math.max(0, bytes.get())));
+    count(bytes.get());
     return (isParsed && lacksInput())
         ? intake.mayRead(Intake.costOf(Math.max(0, expected)))
         : intake.mayReadAhead();
@@ -69,10 +70,17 @@ public final class ConnectionInput implements Intake.Source {
   }
 
   /** Frees its memory. Its last request must have ended. */
-  public void close() {
-    bytes.set(0);
+  public synchronized void close() {
+    closed = true;
     intake.close();
     intake.holds(0);
+  }
+
+  /** A late response may follow the close, and nothing would free what it counts. */
+  private synchronized void count(long received) {
+    if (!closed) {
+      intake.holds(Intake.costOf(Math.max(0, received)));
+    }
   }
 
   /** A route has begun to read a body; its length is 0 if that is unknown. */
