@@ -53,7 +53,8 @@ public final class ClientMemory implements Extension {
       };
 
   private final Set<Account> holders = new LinkedHashSet<>();
-  private final SequencedSet<AnswerSpace> waiting = new LinkedHashSet<>();
+  private final Lane ofModerate = new Lane(8);
+  private final Lane ofLarge = new Lane(4);
 
   @SuppressWarnings("ArrayAsKeyOfSetOrMap") // by identity
   private final Map<byte[], Integer> references = new HashMap<>();
@@ -69,7 +70,7 @@ public final class ClientMemory implements Extension {
   private volatile long commandMemory = Runtime.getRuntime().maxMemory();
 
   private long used;
-  private long reserved;
+
   private long queued; // the part of used that clients can't free by reading
 
   /** {@code later} runs a task after {@link #HANDOVER}. */
@@ -133,7 +134,7 @@ public final class ClientMemory implements Extension {
   }
 
   public synchronized int waitingReads() {
-    return waiting.size();
+    return ofModerate.waiting.size() + ofLarge.waiting.size();
   }
 
   public long closedClients() {
@@ -150,10 +151,14 @@ public final class ClientMemory implements Extension {
     return Math.max(SMALL, (tight ? 4 * SMALL : pace() / 32) / Math.max(1, requests));
   }
 
-  /** Requests a reservation for an answer or a large write. Grants are in FIFO order. */
+  /**
+   * Requests a reservation for an answer or a large write. Grants are in FIFO order, but a moderate
+   * one does not wait for large ones, which may take turns for minutes.
+   */
   public synchronized AnswerSpace reserve(long bytes, Consumer<AnswerSpace> whenGranted) {
-    AnswerSpace reservation = new AnswerSpace(bytes, whenGranted);
-    waiting.add(reservation);
+    AnswerSpace reservation =
+        new AnswerSpace(bytes <= pace() / 64 ? ofModerate : ofLarge, bytes, whenGranted);
+    reservation.lane.waiting.add(reservation);
     grant();
     if (!reservation.granted && used >= limit()) {
       child.waited();
@@ -161,33 +166,55 @@ public final class ClientMemory implements Extension {
     return reservation;
   }
 
-  /**
-   * Reservations get a quarter of the budget, since leaders and the transport copy answers in
-   * flight. A sole reservation may exceed that, or the largest answers would starve. It is also
-   * granted if answers behind earlier commands fill the budget, since they may be waiting for it.
-   */
   private void grant() {
     long limit = limit();
-    while (!waiting.isEmpty()
-        && (reserved == 0
-            ? used < limit || used - queued < limit / 4
-            : used + reserved < limit && reserved + waiting.getFirst().bytes <= pace() / 4)) {
-      AnswerSpace next = waiting.removeFirst();
-      reserved += next.bytes;
-      next.granted = true;
-      next.whenGranted.accept(next);
+    ofModerate.grant(limit);
+    ofLarge.grant(limit);
+    tight = waitingReads() > 0 || used >= limit;
+    paid.set(used + reserved());
+  }
+
+  private long reserved() {
+    return ofModerate.reserved + ofLarge.reserved;
+  }
+
+  /** Reservations get only a part of the budget, since leaders and the transport copy answers. */
+  private final class Lane {
+    private final SequencedSet<AnswerSpace> waiting = new LinkedHashSet<>();
+    private final int part;
+    private long reserved;
+
+    Lane(int part) {
+      this.part = part;
     }
-    tight = !waiting.isEmpty() || used >= limit;
-    paid.set(used + reserved);
+
+    /**
+     * A sole reservation may exceed that part, or the largest answers would starve. It is also
+     * granted if answers behind earlier commands fill the budget, since they may be waiting for it.
+     */
+    void grant(long limit) {
+      while (!waiting.isEmpty()
+          && (reserved == 0
+              ? used < limit || used - queued < limit / 4
+              : used + reserved() < limit
+                  && reserved + waiting.getFirst().bytes <= pace() / part)) {
+        AnswerSpace next = waiting.removeFirst();
+        reserved += next.bytes;
+        next.granted = true;
+        next.whenGranted.accept(next);
+      }
+    }
   }
 
   /** Memory that is set aside for one answer or large write, until the outcome arrives. */
   public final class AnswerSpace {
+    private final Lane lane;
     private final long bytes;
     private final Consumer<AnswerSpace> whenGranted;
     private boolean granted;
 
-    private AnswerSpace(long bytes, Consumer<AnswerSpace> whenGranted) {
+    private AnswerSpace(Lane lane, long bytes, Consumer<AnswerSpace> whenGranted) {
+      this.lane = lane;
       this.bytes = bytes;
       this.whenGranted = whenGranted;
     }
@@ -203,7 +230,7 @@ public final class ClientMemory implements Extension {
     }
 
     /** Frees it when a connection that doesn't know of it has had time to count the answer. */
-    void releaseAfterHandover() {
+    public void releaseAfterHandover() {
       later.execute(this::free);
     }
 
@@ -224,9 +251,9 @@ public final class ClientMemory implements Extension {
 
     private void free() {
       synchronized (ClientMemory.this) {
-        reserved -= granted ? bytes : 0;
+        lane.reserved -= granted ? bytes : 0;
         granted = false;
-        waiting.remove(this);
+        lane.waiting.remove(this);
         grant();
       }
     }
@@ -371,7 +398,7 @@ public final class ClientMemory implements Extension {
         if (size() == 0 || moved - movedBefore >= PROGRESS) {
           movedBefore = moved;
           checks = 0;
-        } else if (++checks >= SLOW_CHECKS && (holders.size() > 1 || !waiting.isEmpty())) {
+        } else if (++checks >= SLOW_CHECKS && (holders.size() > 1 || waitingReads() > 0)) {
           closeSlowClients();
         }
         grant(); // the limit may have risen

@@ -125,12 +125,23 @@ class ClientMemoryTest {
     ClientMemory.AnswerSpace first = memory.reserve(200, _ -> events.add("first"));
     memory.reserve(200, _ -> events.add("given up")).release();
     memory.reserve(200, _ -> events.add("second"));
-    memory.reserve(1, _ -> events.add("third"));
+    memory.reserve(20, _ -> events.add("third"));
     assertThat(events).containsExactly("first");
     assertThat(memory.isTight()).isTrue();
     first.release();
     assertThat(events).containsExactly("first", "second", "third");
     assertThat(memory.isTight()).isFalse();
+  }
+
+  @Test
+  void moderateReservationsPassLargeOnesAndDoNotStarveThem() {
+    ClientMemory.AnswerSpace first = memory.reserve(300, _ -> events.add("first"));
+    memory.reserve(300, _ -> events.add("second"));
+    memory.reserve(10, _ -> events.add("moderate"));
+    assertThat(events).containsExactly("first", "moderate");
+
+    first.release();
+    assertThat(events).containsExactly("first", "moderate", "second");
   }
 
   @Test

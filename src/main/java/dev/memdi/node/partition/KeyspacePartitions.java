@@ -173,7 +173,8 @@ public final class KeyspacePartitions {
     partitions.add(partition);
     sessions.add(
         context.spawn(
-            PartitionSession.create(partition, holdsData ? Optional.of(history) : Optional.empty()),
+            PartitionSession.create(
+                partition, holdsData ? Optional.of(history) : Optional.empty(), memory),
             "session-" + plan.actorName(),
             DispatcherSelector.sameAsParent()));
   }

@@ -1,15 +1,18 @@
 package dev.memdi.routing.partition;
 
 import dev.memdi.api.Ack;
+import dev.memdi.api.Changes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.data.PartitionHistory;
 import dev.memdi.leaderless.data.PartitionSnapshot;
 import dev.memdi.leaderless.log.PartitionLogMessage;
 import dev.memdi.leaderless.message.PartitionCommand;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Pacing;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.ShardSession;
@@ -17,6 +20,7 @@ import dev.memdi.routing.Submission;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -35,12 +39,15 @@ public final class PartitionSession {
   private final ActorContext<ShardSession.Command> context;
   private final ActorRef<PartitionCommand> partition;
   private final Optional<PartitionHistory> history;
+  private final ClientMemory memory;
   private final AtomicInteger openSnapshots = new AtomicInteger();
 
   private PartitionSession(
       ActorContext<ShardSession.Command> context,
       ActorRef<PartitionCommand> partition,
-      Optional<PartitionHistory> history) {
+      Optional<PartitionHistory> history,
+      ClientMemory memory) {
+    this.memory = memory;
     this.context = context;
     this.partition = partition;
     this.history = history;
@@ -50,9 +57,11 @@ public final class PartitionSession {
    * @param history empty on a node without data, whose partition asks other nodes for changes
    */
   public static Behavior<ShardSession.Command> create(
-      ActorRef<PartitionCommand> partition, Optional<PartitionHistory> history) {
-    return Behaviors.setup(
-        context -> Behaviors.receiveMessage(new PartitionSession(context, partition, history)::on));
+      ActorRef<PartitionCommand> partition,
+      Optional<PartitionHistory> history,
+      ClientMemory memory) {
+    return Behaviors.setup(context ->
+        Behaviors.receiveMessage(new PartitionSession(context, partition, history, memory)::on));
   }
 
   private Behavior<ShardSession.Command> on(ShardSession.Command command) {
@@ -79,17 +88,54 @@ public final class PartitionSession {
   }
 
   private void poll(ShardSession.Poll poll) {
-    PartitionHistory.Question question =
-        new PartitionHistory.Question(poll.prefix(), poll.from(), poll.whenDone());
+    ask(poll, page -> deliver(poll, page));
+  }
+
+  /**
+   * A large page needs a reservation, like any large answer. If it must wait for that, the page is
+   * dropped and read again, since one write wakes all watches at once.
+   */
+  private void deliver(ShardSession.Poll poll, Changes page) {
+    long bytes = SizeEstimate.of(page);
+    if (bytes <= ClientMemory.SMALL) {
+      poll.whenDone().accept(page);
+      return;
+    }
+    CompletableFuture<ClientMemory.AnswerSpace> granted = new CompletableFuture<>();
+    ClientMemory.AnswerSpace space = memory.reserve(bytes, granted::complete);
+    Consumer<Changes> send =
+        paid -> {
+          poll.whenDone().accept(paid);
+          space.releaseAfterHandover();
+        };
+    if (granted.isDone()) {
+      send.accept(page);
+    } else {
+      Runnable again =
+          () -> {
+            ask(poll, send);
+            afterTimeout(space::release); // a partition that was dropped does not answer
+          };
+      var _ = granted.thenRunAsync(again, context.getExecutionContext());
+    }
+  }
+
+  /** Runs on any thread. */
+  private void ask(ShardSession.Poll poll, Consumer<Changes> whenDone) {
+    var question = new PartitionHistory.Question(poll.prefix(), poll.from(), whenDone);
     if (history.isEmpty()) {
       partition.tell(new Partition.Poll(question));
     } else if (!history.get().ask(question)) {
-      context
-          .getSystem()
-          .scheduler()
-          .scheduleOnce(
-              POLL_TIMEOUT, () -> history.get().dismiss(question), context.getExecutionContext());
+      afterTimeout(() -> history.get().dismiss(question));
     }
+  }
+
+  private void afterTimeout(Runnable task) {
+    var _ =
+        context
+            .getSystem()
+            .scheduler()
+            .scheduleOnce(POLL_TIMEOUT, task, context.getExecutionContext());
   }
 
   /** Runs on the partition's thread. {@code copy} is empty if this node has no replica. */
