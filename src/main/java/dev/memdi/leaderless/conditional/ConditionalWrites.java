@@ -64,10 +64,6 @@ public final class ConditionalWrites {
   /** A round has a value in its read, its dry run, its decision, and the messages of these. */
   private static final int COPIES = 12;
 
-  private static final String TOO_LARGE =
-      "the heap can't hold the copies of a conditional write with %d bytes of values: raise the heap"
-          + " (-Xmx), or use a keyspace with leaders";
-
   private final LocalReplica replica;
   private final PartitionNodes nodes;
   private final Clock clock;
@@ -191,7 +187,11 @@ public final class ConditionalWrites {
           || COPIES * bytes <= account.rules().spare(account.dataBytes())) {
         return;
       }
-      queue.remove().answer(new Outcome.Refused(new Refusal.Invalid(TOO_LARGE.formatted(bytes))));
+      String why =
+          "the heap can't hold the copies of a conditional write with %d bytes of values: raise the"
+                  .formatted(bytes)
+              + " heap (-Xmx), or use a keyspace with leaders";
+      queue.remove().answer(new Outcome.Refused(new Refusal.Invalid(why)));
     }
   }
 
