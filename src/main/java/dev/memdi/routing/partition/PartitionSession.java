@@ -116,7 +116,7 @@ public final class PartitionSession {
             ask(poll, send);
             afterTimeout(space::release); // a partition that was dropped does not answer
           };
-      var _ = granted.thenRunAsync(again, context.getExecutionContext());
+      var _ = granted.thenRun(() -> context.getExecutionContext().execute(again));
     }
   }
 
