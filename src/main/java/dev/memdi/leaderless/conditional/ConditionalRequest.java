@@ -12,7 +12,6 @@ final class ConditionalRequest {
       new DryRun.Effect(new Outcome.Unknown("nobody has tried it"), false);
 
   private final Request request;
-
   private final long allowance;
   private final long deadline;
   private final Consumer<Outcome> whenDone;
@@ -21,7 +20,6 @@ final class ConditionalRequest {
 
   ConditionalRequest(Request request, long allowance, long deadline, Consumer<Outcome> whenDone) {
     this.request = request;
-
     this.allowance = allowance;
     this.deadline = deadline;
     this.whenDone = whenDone;

@@ -275,8 +275,7 @@ public final class KeyspacePartitions {
     return new PartitionTransport() {
       @Override
       public void send(String address, PartitionMessage message) {
-        // A quorum read ends with its fastest replicas, so nothing limits the responses of the
-        // rest.
+        // A quorum read ends with its fastest replicas, so nothing limits later responses.
         if (message.isReadResponse()) {
           transport.sendUnlessCongested(address, message, message.sizeEstimate());
         } else {

@@ -19,7 +19,6 @@ import java.util.concurrent.Executor;
  * foreseen is dropped here. In both cases, the request is retried with a reservation.
  */
 public final class PacedRouter extends PinnedRouter {
-
   /** An estimate of the number of reads in flight, which this router does not count. */
   private static final int USUAL_READS = 8;
 
@@ -35,8 +34,8 @@ public final class PacedRouter extends PinnedRouter {
   private final Executor executor;
 
   public PacedRouter(Router router, boolean isReplicated, ClientMemory memory, Executor executor) {
-    this.isReplicated = isReplicated;
     this.router = router;
+    this.isReplicated = isReplicated;
     this.memory = memory;
     this.executor = executor;
   }
