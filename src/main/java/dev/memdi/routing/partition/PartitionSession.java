@@ -40,6 +40,7 @@ public final class PartitionSession {
   private final ActorRef<PartitionCommand> partition;
   private final Optional<PartitionHistory> history;
   private final ClientMemory memory;
+  private final WaitingPages waiting;
   private final AtomicInteger openSnapshots = new AtomicInteger();
 
   private PartitionSession(
@@ -47,10 +48,11 @@ public final class PartitionSession {
       ActorRef<PartitionCommand> partition,
       Optional<PartitionHistory> history,
       ClientMemory memory) {
-    this.memory = memory;
     this.context = context;
     this.partition = partition;
     this.history = history;
+    this.memory = memory;
+    this.waiting = new WaitingPages(memory.account());
   }
 
   /**
@@ -92,8 +94,8 @@ public final class PartitionSession {
   }
 
   /**
-   * A large page needs a reservation, like any large answer. If it must wait for that, the page is
-   * dropped and read again, since one write wakes all watches at once.
+   * A large page needs a reservation, like any large answer, since one write wakes all watches at
+   * once. A page that can't be kept while it waits is read again, which may give a gap.
    */
   private void deliver(ShardSession.Poll poll, Changes page) {
     long bytes = SizeEstimate.of(page);
@@ -110,14 +112,19 @@ public final class PartitionSession {
         };
     if (granted.isDone()) {
       send.accept(page);
-    } else {
-      Runnable again =
-          () -> {
-            ask(poll, send);
-            afterTimeout(space::release); // a partition that was dropped does not answer
-          };
-      var _ = granted.thenRun(() -> context.getExecutionContext().execute(again));
+      return;
     }
+    Runnable later =
+        waiting.keep(page)
+            ? () -> {
+              send.accept(page);
+              waiting.release(page);
+            }
+            : () -> {
+              ask(poll, send);
+              afterTimeout(space::release); // a partition that was dropped does not answer
+            };
+    var _ = granted.thenRun(() -> context.getExecutionContext().execute(later));
   }
 
   /** Runs on any thread. */
