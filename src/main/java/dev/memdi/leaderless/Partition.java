@@ -167,10 +167,12 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
     this.reads = new QuorumReads(replica, nodes, clock);
     this.writes = new WaitingWrites(others);
     Executor thread = code -> context.getSelf().tell(new Resume(() -> runUnlessFailed(code)));
+    this.fanOut = new WriteFanOut(replica, nodes, clock);
     this.conditional =
         new ConditionalWrites(
             replica,
             nodes,
+            fanOut,
             operations,
             reads,
             writes,
@@ -180,7 +182,6 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
             MemoryAccount.of(context.getSystem()));
     this.coordinator =
         new Coordinator(replica, nodes, operations, reads, writes, conditional, clock, answerBytes);
-    this.fanOut = new WriteFanOut(replica, nodes, clock);
     this.acks = new PendingAcks(replica);
     this.antiEntropy = new AntiEntropy(replica, nodes);
     this.assignment =

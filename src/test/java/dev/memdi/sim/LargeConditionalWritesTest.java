@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
+import dev.memdi.api.Consistency;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Request;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.memory.Accounts;
 import dev.memdi.memory.MemoryAccount;
@@ -69,6 +71,31 @@ class LargeConditionalWritesTest {
             Outcome.Refused.class,
             refused -> assertThat(refused.refusal().message()).contains("raise the heap"));
     assertThat(cluster.ask(first, create("large", 100_000), Ack.QUORUM))
+        .isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
+  void fullNodeReadsAndDeletesALargeValue() {
+    Key key = Key.utf8("large");
+    cluster.sendBy((message, send) -> {
+      if (message.sizeEstimate() < 100_000) { // the simulated network has no fragments
+        send.run();
+      }
+    });
+    assertThat(cluster.ask(first, Operation.Set.of(key, Bytes.wrap(new byte[3 << 20])), Ack.ONE))
+        .isInstanceOf(Outcome.Done.class);
+    account.countData(() -> account.rules().total());
+    List<Outcome> outcomes = new ArrayList<>();
+
+    Operation contains = new Operation.Contains(key);
+    cluster.submit(
+        first,
+        new Request(contains, Ack.ONE, Consistency.LINEARIZABLE, Duration.ofSeconds(2)),
+        outcomes::add);
+    cluster.world().run(Duration.ofSeconds(2));
+
+    assertThat(outcomes).singleElement().isInstanceOf(Outcome.Done.class);
+    assertThat(cluster.ask(first, new Operation.Delete(key, Condition.PRESENT), Ack.ONE))
         .isInstanceOf(Outcome.Done.class);
   }
 }

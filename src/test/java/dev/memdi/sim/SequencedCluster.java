@@ -20,6 +20,7 @@ import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.replication.TreeKeyTable;
 import dev.memdi.leaderless.data.PartitionListener;
+import dev.memdi.leaderless.log.PartitionLogMessage;
 import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.message.PartitionMessage;
 import dev.memdi.leaderless.message.PartitionTransport;
@@ -75,6 +76,7 @@ final class SequencedCluster implements AutoCloseable {
   private final Map<String, PartitionState> states = new TreeMap<>();
   private final ConditionDraws draws;
   private BiConsumer<PartitionMessage, Runnable> sending = (_, send) -> send.run();
+  private boolean hasLargeMessages;
   private boolean inTrouble;
   private int done;
 
@@ -127,15 +129,7 @@ final class SequencedCluster implements AutoCloseable {
     NodeId id = new NodeId(machine.name(), random.nextLong());
     machine.start(
         Behaviors.<PartitionCommand>setup(context -> {
-          ActorLocator locator = new ActorLocator(context.getSystem());
-          PartitionTransport transport =
-              (address, message) ->
-                  sending.accept(
-                      message,
-                      () ->
-                          locator
-                              .<PartitionMessage>actorAt(address, "/user/" + PLAN.actorName())
-                              .tell(message));
+          PartitionTransport transport = transport(new ActorLocator(context.getSystem()));
           ActorRef<PartitionCommand> partition =
               context.spawn(
                   disks.partition(
@@ -164,6 +158,34 @@ final class SequencedCluster implements AutoCloseable {
           return Behaviors.receiveMessage(message -> Behaviors.same());
         }),
         LeaderlessDisks.PEKKO);
+  }
+
+  private PartitionTransport transport(ActorLocator locator) {
+    return new PartitionTransport() {
+      @Override
+      public void send(String address, PartitionMessage message) {
+        String path = "/user/" + PLAN.actorName();
+        sending.accept(
+            message, () -> locator.<PartitionMessage>actorAt(address, path).tell(message));
+      }
+
+      @Override
+      public boolean isSending(String address) {
+        return hasLargeMessages;
+      }
+    };
+  }
+
+  /** Sets whether large messages of other actors are on their way between all nodes. */
+  void hasLargeMessages(boolean now) {
+    hasLargeMessages = now;
+  }
+
+  /** Stops a node as SIGTERM does. */
+  void shutDown(SimNode node) {
+    running.get(node.name()).partition().tell(new PartitionLogMessage.Shutdown(() -> {}));
+    world.run(Duration.ofMillis(100));
+    node.kill();
   }
 
   private int level(SimNode machine) {

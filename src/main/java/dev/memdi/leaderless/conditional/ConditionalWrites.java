@@ -4,12 +4,14 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
 import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
+import dev.memdi.api.Step;
 import dev.memdi.leaderless.core.Decisions;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.ProposedWrites;
@@ -22,6 +24,7 @@ import dev.memdi.leaderless.replication.AwaitedWrites;
 import dev.memdi.leaderless.replication.PartitionNodes;
 import dev.memdi.leaderless.replication.QuorumReads;
 import dev.memdi.leaderless.replication.WaitingWrites;
+import dev.memdi.leaderless.replication.WriteFanOut;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
@@ -65,7 +68,7 @@ public final class ConditionalWrites {
   private static final int COPIES = 12;
 
   private final LocalReplica replica;
-  private final PartitionNodes nodes;
+  private final WriteFanOut fanOut;
   private final Clock clock;
   private final PartitionState state;
   private final OtherReplicas others;
@@ -93,6 +96,7 @@ public final class ConditionalWrites {
   public ConditionalWrites(
       LocalReplica replica,
       PartitionNodes nodes,
+      WriteFanOut fanOut,
       KeyOperations operations,
       QuorumReads reads,
       WaitingWrites waiting,
@@ -104,7 +108,7 @@ public final class ConditionalWrites {
     this.account = account;
     this.paid = account.reserve(Use.CONDITIONS);
     this.replica = replica;
-    this.nodes = nodes;
+    this.fanOut = fanOut;
     this.clock = clock;
     this.state = replica.state();
     this.others = replica.others();
@@ -184,6 +188,7 @@ public final class ConditionalWrites {
     while (round.isEmpty() && !queue.isEmpty()) {
       long bytes = bytes(queue.element(), _ -> true);
       if (bytes <= 2 * ROUND_BYTES
+          || storesNoValue(queue.element().write())
           || COPIES * bytes <= account.rules().spare(account.dataBytes())) {
         return;
       }
@@ -193,6 +198,22 @@ public final class ConditionalWrites {
               + " heap (-Xmx), or use a keyspace with leaders";
       queue.remove().answer(new Outcome.Refused(new Refusal.Invalid(why)));
     }
+  }
+
+  /** Deletions and the checks of linearizable reads copy a value no more often than a read. */
+  private static boolean storesNoValue(Operation.Write write) {
+    return write instanceof Operation.Delete
+        || (write instanceof Operation.Steps all
+            && all.steps().stream().allMatch(ConditionalWrites::storesNoValue));
+  }
+
+  private static boolean storesNoValue(Step step) {
+    return switch (step) {
+      case Step.Look _, Step.Peek _, Step.Inspect _ -> true;
+      case Step.Make(Operation.Change change) -> storesNoValue(change);
+      case Step.OnStrings(Step inner) -> storesNoValue(inner);
+      default -> false;
+    };
   }
 
   private long unheldBytes(DecisionLog.Known last) {
@@ -380,9 +401,7 @@ public final class ConditionalWrites {
             proposals.use(proposal);
             round.forEach(each -> ElementNeeds.edits(each.write()).forEach(state.table()::explain));
             apply(proposal);
-            nodes.others().stream()
-                .filter(node -> nodes.window(node) > 0) // anti-entropy repairs the others
-                .forEach(node -> nodes.send(node, replica.replicate(proposal)));
+            fanOut.sendDecided(proposal);
             isKnownLarge = proposal.bytes() > QuorumReads.UNRESERVED_BYTES;
             finish(proposal.brings());
           } else {

@@ -276,25 +276,32 @@ public final class PartitionState {
 
   /** The messages that replicate these writes, each of bounded size. */
   public List<Put> statesOf(Map<Key, DotSet> writes) {
-    return statesOf(writes, Long.MAX_VALUE, (_, _) -> {});
+    return statesOf(writes, Long.MAX_VALUE, Long.MAX_VALUE, (_, _) -> {});
   }
 
-  /** Like {@link #statesOf(Map)}, but passes the writes beyond {@code maxBytes} to {@code rest}. */
-  public List<Put> statesOf(Map<Key, DotSet> writes, long maxBytes, BiConsumer<Key, DotSet> rest) {
+  /**
+   * Like {@link #statesOf(Map)}, but passes to {@code rest} the writes beyond {@code maxBytes}, and
+   * those above {@code largest}.
+   */
+  public List<Put> statesOf(
+      Map<Key, DotSet> writes, long maxBytes, long largest, BiConsumer<Key, DotSet> rest) {
     List<Put> puts = new ArrayList<>();
     List<Put.Item> items = new ArrayList<>(writes.size());
     long bytes = 0;
     for (Map.Entry<Key, DotSet> write : writes.entrySet()) {
       if (TableKeys.isDeletion(write.getKey())) {
         puts.add(deletions.get(write.getKey(), write.getValue()));
-      } else if (bytes < maxBytes) {
-        items.add(item(write.getKey(), write.getValue()));
-        bytes += items.getLast().bytes();
+        continue;
+      }
+      Put.Item item = bytes < maxBytes ? item(write.getKey(), write.getValue()) : null;
+      if (item != null && item.bytes() <= largest) {
+        items.add(item);
+        bytes += item.bytes();
       } else {
         rest.accept(write.getKey(), write.getValue());
       }
     }
-    if (puts.isEmpty() || !items.isEmpty()) { // their causal contexts may include the deletions
+    if (writes.isEmpty() || !items.isEmpty()) { // their causal contexts may include the deletions
       puts.addAll(Put.divided(versionVector, items, rules.sentAtOnce(MAX_BYTES)));
     }
     return puts;

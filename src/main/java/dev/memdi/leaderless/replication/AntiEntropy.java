@@ -43,7 +43,7 @@ public final class AntiEntropy {
   /** A page of which this replica has the digest, and has requested the rest. */
   private record Receiving(PageDigest digest, List<Put.Item> known) {}
 
-  private static final int KEYS_AT_ONCE = 500;
+  static final int KEYS_AT_ONCE = 500;
 
   private final String self;
   private final PartitionNodes nodes;
@@ -87,7 +87,7 @@ public final class AntiEntropy {
     for (String node : nodes.others()) {
       if (!others.isInSync(node) || !others.isComplete() || !others.isAssignmentSettled()) {
         nodes.send(node, replica.ack(true));
-        if (!busy.contains(node) && nodes.window(node) > 0) {
+        if (!busy.contains(node) && nodes.takes(node, Long.MAX_VALUE)) {
           repair(node);
         }
       }

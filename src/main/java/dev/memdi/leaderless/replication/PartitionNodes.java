@@ -29,6 +29,7 @@ public final class PartitionNodes {
   private static final long SILENT_NANOS = 3_000_000_000L;
   private static final long SLOW_NANOS = 20_000_000L;
   private static final long PROBE_NANOS = 3_000_000_000L;
+  private static final long SMALL_WRITE = 64 << 10;
 
   /** Messages have space for so much more than the largest answer to a client. */
   private static final long BESIDE_ANSWER = 1 << 20;
@@ -134,10 +135,19 @@ public final class PartitionNodes {
   }
 
   /** The bytes of writes that a node may still get before it answers. */
-  public long window(String node) {
+  long window(String node) {
+    return unanswered.window(node, plan.partition());
+  }
+
+  /** The largest write that a node may get now. Large messages travel one at a time. */
+  long largestWrite(String node) {
     String address = addresses.get(node);
-    boolean isSending = address != null && transport.isSending(address);
-    return isSending ? 0 : unanswered.window(node, plan.partition());
+    return address != null && transport.isSending(address) ? SMALL_WRITE : Long.MAX_VALUE;
+  }
+
+  /** Whether a node may get a message with that many bytes of writes now. */
+  boolean takes(String node, long bytes) {
+    return window(node) > 0 && bytes <= largestWrite(node);
   }
 
   /** Notes that a node is reachable, whatever the cluster reports. Returns whether that is new. */

@@ -2,6 +2,7 @@ package dev.memdi.leaderless.replication;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.MissedKeys;
 import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.log.LocalReplica;
@@ -45,6 +46,7 @@ public final class WriteFanOut {
   private long awaitedSince;
   private long sentRestAt;
   private boolean hasOnlyCopy; // some unsent writes have gone to no other replica
+  private boolean hasDropped; // some writes were left to anti-entropy
 
   public WriteFanOut(LocalReplica replica, PartitionNodes nodes, Clock clock) {
     this.replica = replica;
@@ -87,6 +89,18 @@ public final class WriteFanOut {
     return now.stream().filter(this::send).toList();
   }
 
+  /** Sends writes that the sequencer has accepted, now or when a node takes them. */
+  public void sendDecided(Put decided) {
+    for (String node : nodes.others()) {
+      if (nodes.takes(node, decided.bytes())) {
+        nodes.send(node, replica.replicate(decided));
+      } else {
+        Map<Key, DotSet> waiting = unsent.computeIfAbsent(node, _ -> new LinkedHashMap<>());
+        decided.items().forEach(item -> waiting.merge(item.key(), item.brings(), DotSet::union));
+      }
+    }
+  }
+
   /** The replicas that should answer soon come first. */
   private List<String> fastestFirst() {
     long now = clock.nanos();
@@ -100,6 +114,7 @@ public final class WriteFanOut {
 
   /** Notes the version vector that a replica has acknowledged. */
   public void onAck(String node, DotSet taken) {
+    stalledAt.remove(node);
     if (unacknowledged.contains(node) && taken.containsAll(awaitedDots)) {
       unacknowledged.remove(node);
     }
@@ -130,35 +145,44 @@ public final class WriteFanOut {
   /** Sends all writes to all replicas, whatever their windows, since this node stops. */
   public void sendAll(Map<Key, DotSet> written) {
     var _ = send(written, 0);
-    List.copyOf(unsent.keySet()).forEach(node -> send(node, Long.MAX_VALUE));
+    List.copyOf(unsent.keySet()).forEach(node -> send(node, Long.MAX_VALUE, Long.MAX_VALUE));
+    if (hasDropped) {
+      replica.state().keysOf(replica.others().heldOnlyHere()).ifPresent(this::sendToAll);
+    }
+  }
+
+  private void sendToAll(MissedKeys keys) {
+    while (!keys.isOver()) {
+      Put put = keys.next(AntiEntropy.KEYS_AT_ONCE);
+      nodes.others().forEach(node -> nodes.send(node, replica.replicate(put)));
+    }
   }
 
   /** Returns whether the node has got a message. Anti-entropy repairs one that stays silent. */
   private boolean send(String node) {
-    long now = clock.nanos();
     long window = nodes.window(node);
     if (window > 0) {
       stalledAt.remove(node);
-      return send(node, window);
+      return send(node, window, nodes.largestWrite(node));
     }
+    long now = clock.nanos();
     if (now - stalledAt.computeIfAbsent(node, _ -> now) > MAX_STALL_NANOS) {
-      unsent.remove(node);
+      hasDropped |= unsent.remove(node) != null;
     }
     return false;
   }
 
-  private boolean send(String node, long maxBytes) {
+  private boolean send(String node, long maxBytes, long largest) {
     Map<Key, DotSet> writes = unsent.remove(node);
     if (writes == null) {
       return false;
     }
     Map<Key, DotSet> rest = new LinkedHashMap<>();
-    for (Put put : replica.state().statesOf(writes, maxBytes, rest::put)) {
-      nodes.send(node, replica.replicate(put));
-    }
+    List<Put> puts = replica.state().statesOf(writes, maxBytes, largest, rest::put);
+    puts.forEach(put -> nodes.send(node, replica.replicate(put)));
     if (!rest.isEmpty()) {
       unsent.put(node, rest);
     }
-    return true;
+    return !puts.isEmpty();
   }
 }

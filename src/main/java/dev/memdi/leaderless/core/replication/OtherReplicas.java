@@ -316,6 +316,13 @@ public final class OtherReplicas {
     return holders;
   }
 
+  /** The writes that no other replica has reported. */
+  public DotSet heldOnlyHere() {
+    return others.values().stream()
+        .map(ReplicaStatus::versionVector)
+        .reduce(state.versionVector(), DotSet::without);
+  }
+
   /** Whether an answer of that replica counts in quorums. */
   public boolean counts(String node, ReplicaStatus status) {
     return assigned.counts(node, status);
