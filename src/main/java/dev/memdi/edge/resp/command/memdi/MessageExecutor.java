@@ -155,9 +155,11 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
 
   /** Whether a short step may return or store much more than it brings. */
   private static boolean mayCopyData(Step step) {
-    return step instanceof Step.Call(CommandCall call, _)
-        && (call.keyPositions().size() > 1
-            || COPYING.contains(call.words().getFirst().utf8().toLowerCase(Locale.ROOT)));
+    if (!(step instanceof Step.Call(CommandCall call, _))) {
+      return false;
+    }
+    String name = call.words().getFirst().utf8().toLowerCase(Locale.ROOT);
+    return COPYING.contains(name) || (call.keyPositions().size() > 1 && !name.contains("pop"));
   }
 
   private void readQuorum(QuorumReadRequest message, GuardedRouter router) {
@@ -192,7 +194,6 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
 
   private void pollChanges(ChangesRequest message, GuardedRouter router) {
     ChangesQuestion poll = message.question();
-
     Optional<Refusal> refusal = check(poll, router);
     if (refusal.isPresent()) {
       refuse(message, refusal.get());
