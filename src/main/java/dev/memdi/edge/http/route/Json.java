@@ -16,6 +16,7 @@ import dev.memdi.api.codec.DecodeBudget;
 import dev.memdi.config.Limits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,9 @@ public final class Json {
 
   /** The tree of a smaller body can't take much memory. */
   private static final int MAX_UNCOUNTED_BYTES = 4096;
+
+  /** A string for a longer value would take three more copies. */
+  private static final int MAX_DECODED = 64 << 10;
 
   /** The parser's buffer, its builder, the string and its encoding, in sizes of the body. */
   private static final int COPIES_OF_WIDE_TEXT = 10;
@@ -66,12 +70,17 @@ public final class Json {
 
   public static byte[] write(Writing writing) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-    try (JsonGenerator json = MAPPER.createGenerator(bytes)) {
+    write(writing, bytes);
+    return bytes.toByteArray();
+  }
+
+  /** Writes to a stream in memory, and closes it. */
+  public static void write(Writing writing, OutputStream out) {
+    try (JsonGenerator json = MAPPER.createGenerator(out)) {
       writing.to(json);
     } catch (IOException e) {
-      throw new UncheckedIOException(e); // can't happen: an array takes any bytes
+      throw new UncheckedIOException(e); // can't happen: memory takes any bytes
     }
-    return bytes.toByteArray();
   }
 
   /**
@@ -86,11 +95,14 @@ public final class Json {
   }
 
   public static void writeBytes(JsonGenerator json, String name, Bytes bytes) throws IOException {
-    Optional<String> text = Utf8.text(bytes);
+    Optional<String> text = bytes.length() > MAX_DECODED ? Optional.empty() : Utf8.text(bytes);
     if (text.isPresent()) {
       json.writeStringField(name, text.get());
+    } else if (bytes.length() > MAX_DECODED && Utf8.isText(bytes)) {
+      json.writeFieldName(name);
+      json.writeUTF8String(bytes.array(), 0, bytes.length());
     } else {
-      json.writeStringField(name + BASE64, base64(bytes));
+      json.writeBinaryField(name + BASE64, bytes.array());
     }
   }
 

@@ -1,11 +1,15 @@
 package dev.memdi.edge.http.server;
 
 import dev.memdi.edge.http.route.ConnectionInput;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.stream.Attributes;
@@ -28,6 +32,9 @@ import org.apache.pekko.util.ByteString;
  * connection, the stream ends.
  */
 final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
+  /** The pieces of larger output are not joined. */
+  private static final int MAX_COPIED = 256 << 10;
+
   private final Inlet<ByteString> in = Inlet.create("Channel.in");
   private final Outlet<ByteString> out = Outlet.create("Channel.out");
   private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
@@ -62,6 +69,15 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
     this.times = times;
     this.working = working;
     this.finalBytes = finalBytes;
+  }
+
+  private static ByteBuf bufferOf(ByteString bytes) {
+    if (bytes.size() <= MAX_COPIED) {
+      return Unpooled.wrappedBuffer(bytes.toArrayUnsafe());
+    }
+    List<ByteBuffer> pieces = new ArrayList<>();
+    bytes.getByteBuffers().forEach(pieces::add);
+    return Unpooled.wrappedBuffer(pieces.toArray(ByteBuffer[]::new));
   }
 
   @Override
@@ -106,8 +122,7 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
           new AbstractInHandler() {
             @Override
             public void onPush() {
-              byte[] bytes = grab(in).toArrayUnsafe();
-              var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(bytes), channel.voidPromise());
+              var _ = channel.writeAndFlush(bufferOf(grab(in)), channel.voidPromise());
               take();
             }
 

@@ -2,8 +2,10 @@ package dev.memdi.edge.http.watch;
 
 import dev.memdi.api.Changes;
 import dev.memdi.edge.http.route.Json;
-import java.nio.charset.StandardCharsets;
+import java.io.OutputStream;
 import java.util.List;
+import org.apache.pekko.util.ByteString;
+import org.apache.pekko.util.ByteStringBuilder;
 
 /**
  * Writes the frames of {@code text/event-stream}. A frame with only an ID dispatches no event, but
@@ -11,26 +13,27 @@ import java.util.List;
  * has no line breaks.
  */
 final class EventStream {
-  private EventStream() {}
+  private final ByteStringBuilder frames = ByteString.createBuilder();
 
   /** The first frame, with the delay in milliseconds before a client reconnects. */
-  static void opening(StringBuilder out) {
-    out.append("retry: 1000\n\n");
+  void opening() {
+    append("retry: 1000\n\n");
   }
 
-  static void position(StringBuilder out, String token) {
-    out.append("id: ").append(token).append("\n\n");
+  void position(String token) {
+    append("id: " + token + "\n\n");
   }
 
   /** A heartbeat: a comment, which clients ignore. */
-  static void heartbeat(StringBuilder out) {
-    out.append(": beat\n\n");
+  void heartbeat() {
+    append(": beat\n\n");
   }
 
-  static void change(
-      StringBuilder out, String token, int shard, long revision, List<Changes.Event> events) {
-    byte[] data =
-        Json.write(json -> {
+  void change(String token, int shard, long revision, List<Changes.Event> events) {
+    frame(
+        token,
+        "change",
+        json -> {
           json.writeStartObject();
           json.writeNumberField("shard", shard);
           Json.writeRevision(json, revision);
@@ -48,27 +51,53 @@ final class EventStream {
           json.writeEndArray();
           json.writeEndObject();
         });
-    frame(out, token, "change", data);
   }
 
   /**
    * Reports that the history lacks the changes from {@code from} until before {@code to}. If {@code
    * to} is smaller, the shard has no revisions from {@code to} on.
    */
-  static void gap(StringBuilder out, String token, int shard, long from, long to) {
-    byte[] data =
-        Json.write(json -> {
+  void gap(String token, int shard, long from, long to) {
+    frame(
+        token,
+        "gap",
+        json -> {
           json.writeStartObject();
           json.writeNumberField("shard", shard);
           json.writeNumberField("from", from);
           json.writeNumberField("to", to);
           json.writeEndObject();
         });
-    frame(out, token, "gap", data);
   }
 
-  private static void frame(StringBuilder out, String token, String event, byte[] data) {
-    out.append("id: ").append(token).append("\nevent: ").append(event).append("\ndata: ");
-    out.append(new String(data, StandardCharsets.UTF_8)).append("\n\n");
+  int length() {
+    return frames.length();
+  }
+
+  ByteString bytes() {
+    return frames.result();
+  }
+
+  private void frame(String token, String event, Json.Writing data) {
+    append("id: " + token + "\nevent: " + event + "\ndata: ");
+    Json.write(data, new Pieces());
+    append("\n\n");
+  }
+
+  private void append(String text) {
+    frames.append(ByteString.fromString(text));
+  }
+
+  /** Appends each piece by itself, since a growing array would hold a large value three times. */
+  private final class Pieces extends OutputStream {
+    @Override
+    public void write(int next) {
+      frames.putByte((byte) next);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) {
+      frames.append(ByteString.fromArray(bytes, offset, length));
+    }
   }
 }

@@ -27,7 +27,7 @@ import org.apache.pekko.util.ByteString;
  * client takes bytes.
  */
 final class WatchStream extends GraphStage<SourceShape<ByteString>> {
-  private static final int FRAMES_CHARS = 16 * 1024;
+  private static final int FRAMES_BYTES = 16 * 1024;
 
   private final Outlet<ByteString> out = Outlet.create("WatchStream.out");
   private final SourceShape<ByteString> shape = SourceShape.of(out);
@@ -122,8 +122,8 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
       if (!allowed.getAsBoolean()) {
         completeStage();
       } else if (isAvailable(out)) {
-        StringBuilder frames = new StringBuilder();
-        EventStream.heartbeat(frames);
+        EventStream frames = newFrames();
+        frames.heartbeat();
         push(frames);
       }
     }
@@ -147,32 +147,33 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
       if (opened && !feed.hasNext() && !feed.isFirstTokenDue()) {
         return;
       }
-      StringBuilder frames = new StringBuilder();
-      while (feed.hasNext() && frames.length() < FRAMES_CHARS) {
+      EventStream frames = newFrames();
+      while (feed.hasNext() && frames.length() < FRAMES_BYTES) {
         switch (feed.next()) {
           case ChangeFeed.Changed(int shard, long revision, var events, String token) ->
-              EventStream.change(frames, token, shard, revision, events);
+              frames.change(token, shard, revision, events);
           case ChangeFeed.Missed(Changes.Gap gap, String token) ->
-              EventStream.gap(frames, token, gap.shard(), gap.from(), gap.to());
+              frames.gap(token, gap.shard(), gap.from(), gap.to());
         }
       }
       push(frames);
     }
 
-    /**
-     * Sends {@code frames}, with the opening frame before the first ones, and with the position
-     * after them if no event has contained it.
-     */
-    private void push(StringBuilder frames) {
-      StringBuilder whole = new StringBuilder();
+    /** The first frames begin with the opening one. */
+    private EventStream newFrames() {
+      EventStream frames = new EventStream();
       if (!opened) {
         opened = true;
-        EventStream.opening(whole);
+        frames.opening();
       }
-      whole.append(frames);
-      feed.newToken().ifPresent(token -> EventStream.position(whole, token));
-      if (!whole.isEmpty()) {
-        push(out, ByteString.fromString(whole.toString()));
+      return frames;
+    }
+
+    /** Sends {@code frames}, with the position after them if no event has contained it. */
+    private void push(EventStream frames) {
+      feed.newToken().ifPresent(frames::position);
+      if (frames.length() > 0) {
+        push(out, frames.bytes());
       }
     }
   }

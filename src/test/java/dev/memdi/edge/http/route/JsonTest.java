@@ -3,10 +3,15 @@ package dev.memdi.edge.http.route;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.DecodeBudget;
 import dev.memdi.config.FixedLimits;
 import dev.memdi.config.Limits;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Base64;
 import org.junit.jupiter.api.Test;
 
 class JsonTest {
@@ -30,5 +35,25 @@ class JsonTest {
             Rejection.class,
             rejection ->
                 assertThat(rejection.problem()).isEqualTo(Problem.tooLong("the value", 1024)));
+  }
+
+  @Test
+  void bytesOfAnySizeBecomeTextOrBase64() throws IOException {
+    for (int times : new int[] {1, 20_000}) {
+      String text = "a\"\\\n\0ü😀".repeat(times);
+      byte[] cut = Arrays.copyOf(Bytes.utf8(text).array(), Bytes.utf8(text).length() - 1);
+      byte[] written =
+          Json.write(json -> {
+            json.writeStartObject();
+            Json.writeBytes(json, "whole", Bytes.utf8(text));
+            Json.writeBytes(json, "cut", Bytes.wrap(cut));
+            json.writeEndObject();
+          });
+
+      JsonNode read = new JsonMapper().readTree(written);
+      assertThat(read.path("whole").asText()).isEqualTo(text);
+      assertThat(read.path("cutBase64").asText())
+          .isEqualTo(Base64.getEncoder().encodeToString(cut));
+    }
   }
 }
