@@ -169,7 +169,7 @@ public final class ConditionalWrites {
     while (!queue.isEmpty() && round.size() < MAX_AT_ONCE) {
       long more = bytes(queue.element(), rows::add);
       added += round.isEmpty() ? 0 : more;
-      if (added > ROUND_BYTES) {
+      if (added > ROUND_BYTES || (!round.isEmpty() && isTooLarge(queue.element()))) {
         break;
       }
       round.add(queue.remove());
@@ -185,19 +185,21 @@ public final class ConditionalWrites {
 
   /** Refuses the next writes if their copies would not fit even beside idle clients. */
   private void refuseTooLarge() {
-    while (round.isEmpty() && !queue.isEmpty()) {
+    while (round.isEmpty() && !queue.isEmpty() && isTooLarge(queue.element())) {
       long bytes = bytes(queue.element(), _ -> true);
-      if (bytes <= 2 * ROUND_BYTES
-          || storesNoValue(queue.element().write())
-          || COPIES * bytes <= account.rules().spare(account.dataBytes())) {
-        return;
-      }
       String why =
           "the heap can't hold the copies of a conditional write with %d bytes of values: raise the"
                   .formatted(bytes)
               + " heap (-Xmx), or use a keyspace with leaders";
       queue.remove().answer(new Outcome.Refused(new Refusal.Invalid(why)));
     }
+  }
+
+  private boolean isTooLarge(ConditionalRequest request) {
+    long bytes = bytes(request, _ -> true);
+    return bytes > 2 * ROUND_BYTES
+        && !storesNoValue(request.write())
+        && COPIES * bytes > account.rules().spare(account.dataBytes());
   }
 
   /** Deletions and the checks of linearizable reads copy a value no more often than a read. */
