@@ -117,6 +117,12 @@ class CrowdsIT {
                     Group.of(60, new Template(Data.NONE, "SADD <own> <value>"), 3_100_000).times(3))
                 .with(Crowd.Event.PAUSED_FOLLOWER),
             Crowd.of(
+                    Layout.ONE_SHARD_IN_MEMORY,
+                    80,
+                    Group.of(500, PUBLISH, 100).in(Form.PIPELINE, 100).times(5),
+                    Group.of(200, SUBSCRIBE, 0))
+                .atOneNode(),
+            Crowd.of(
                 Layout.LEADERLESS_IN_MEMORY,
                 100,
                 Group.of(1000, GET, 62_000).over(Protocol.HTTP).times(2).thatRead(Reading.NEVER)),

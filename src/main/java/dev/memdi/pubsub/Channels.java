@@ -54,6 +54,11 @@ public interface Channels {
     long subscribers(Subscribed kind, Bytes name);
 
     List<Bytes> names(Subscribed kind);
+
+    /** Whether that many times the limit of messages waits for the subscribers' threads. */
+    default boolean isCongested(int times) {
+      return false;
+    }
   }
 
   /** The receivers of one message. */

@@ -90,7 +90,16 @@ public final class ClusterChannels implements Channels, Peers.Service {
 
   @Override
   public boolean isCongestedForScripts(long nowMillis) {
-    return peers.isCongested(2) || earlier.isCongested(2, nowMillis);
+    return peers.isCongested(2) || earlier.isCongested(2, nowMillis) || isCongestedHere(2);
+  }
+
+  @Override
+  public boolean delays(PeerNote note) {
+    return (note.kind() == MESSAGE || note.kind() == SHARD_MESSAGE) && isCongestedHere(1);
+  }
+
+  private boolean isCongestedHere(int times) {
+    return listeners.stream().anyMatch(listener -> listener.isCongested(times));
   }
 
   @Override

@@ -33,6 +33,7 @@ class ClusterChannelsTest {
     final List<Bytes> received = new ArrayList<>();
     final List<Bytes> expected = new ArrayList<>();
     boolean isSubscribed;
+    int backlog; // in multiples of the limit
 
     Node(Peers peers, boolean countsOthers) {
       this.peers = peers;
@@ -69,6 +70,11 @@ class ClusterChannelsTest {
     @Override
     public void tell(Bytes message) {
       received.add(message);
+    }
+
+    @Override
+    public boolean isCongested(int times) {
+      return backlog > times;
     }
   }
 
@@ -111,6 +117,24 @@ class ClusterChannelsTest {
     for (int i = 0; i < TestProfile.count(20, 2000); i++) {
       simulate(TestProfile.firstSeed() + i, Bug.NONE);
     }
+  }
+
+  @Test
+  void backlogOfSubscribersDelaysMessagesOfOtherNodesAndThenScripts() {
+    ClusterChannels channels = new ClusterChannels(Peers.none(), (_, _, _) -> {}, true);
+    Node node = new Node(Peers.none(), true);
+    channels.listen(node);
+    PeerNote message = new PeerNote(PeerNote.Topic.CHANNELS, 3, 0, NEWS, NEWS);
+    PeerNote count = new PeerNote(PeerNote.Topic.CHANNELS, 0, 1, NEWS);
+    assertThat(channels.delays(message)).isFalse();
+
+    node.backlog = 2;
+    assertThat(channels.delays(message)).isTrue();
+    assertThat(channels.delays(count)).isFalse();
+    assertThat(channels.isCongestedForScripts(0)).isFalse();
+
+    node.backlog = 3;
+    assertThat(channels.isCongestedForScripts(0)).isTrue();
   }
 
   @Test

@@ -18,13 +18,18 @@ public final class PeerReceiver {
   public static final String NAME = "peers";
 
   private static final String PATH = "/system/memdi/" + NAME;
+  private static final Duration DELAY = Duration.ofMillis(5);
 
   private PeerReceiver() {}
 
   /** Start it only when the services that keep the state of other nodes are registered. */
   public static Behavior<NoteMessage> create(Peers peers) {
-    return Behaviors.receiveMessage(message -> {
-      peers.receive(message);
+    return Behaviors.receive((context, message) -> {
+      if (peers.delays(message)) {
+        var _ = context.scheduleOnce(DELAY, context.getSelf(), message);
+      } else {
+        peers.receive(message);
+      }
       return Behaviors.same();
     });
   }

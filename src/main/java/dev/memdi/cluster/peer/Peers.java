@@ -52,6 +52,11 @@ public final class Peers {
     /** Returns the answer if the note is a question, else no bytes. */
     Bytes handle(NodeId from, PeerNote note);
 
+    /** Whether a note must wait. Its sender then sends no further ones. */
+    default boolean delays(PeerNote note) {
+      return false;
+    }
+
     /** That node is new, or has missed notes: {@link #sendState} all that it must know. */
     default void greet(NodeId node) {}
 
@@ -360,6 +365,19 @@ public final class Peers {
     network.forget(peer.address);
     forEachService(service -> service.forget(peer.id), then);
     peer.waits.forEach(wait -> wait.release(then));
+  }
+
+  /** Whether a message of another node must wait before it is {@linkplain #receive received}. */
+  public boolean delays(NoteMessage message) {
+    if (message instanceof NoteMessage.Notes batch) {
+      for (PeerNote note : batch.notes()) {
+        Service service = services.get(note.topic());
+        if (service != null && service.delays(note)) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /** Takes a message of another node. Only one thread at a time may call it. */

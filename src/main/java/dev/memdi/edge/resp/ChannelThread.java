@@ -10,7 +10,19 @@ import org.slf4j.LoggerFactory;
 final class ChannelThread {
   private static final Logger LOG = LoggerFactory.getLogger(ChannelThread.class);
 
+  /** Equal for the channels of one thread. */
+  private record OfLoop(Executor loop) implements Executor {
+    @Override
+    public void execute(Runnable work) {
+      onThread(loop, work);
+    }
+  }
+
   private ChannelThread() {}
+
+  static Executor of(ChannelHandlerContext context) {
+    return new OfLoop(context.executor());
+  }
 
   /** Runs {@code work} on the channel's thread; drops it if the server has stopped. */
   static void onThread(ChannelHandlerContext context, Runnable work) {

@@ -164,9 +164,10 @@ final class CommandPipeline {
   /** To pause a publisher only afterwards would admit one batch of each, however many there are. */
   private boolean nextAddsToCongestion() {
     long queued = client.transaction().isPresent() ? client.transaction().get().weight() : 0;
-    return queued + inbox.parsed() > ClientMemory.SMALL
+    boolean isFullHere = backend.subscriptions().isCongested(1);
+    return (isFullHere || queued + inbox.parsed() > ClientMemory.SMALL)
         && isNext(name -> PublishPause.publishes(name, client))
-        && client.node().isCongested(backend.clock());
+        && (isFullHere || client.node().isCongested(backend.clock()));
   }
 
   /** Tests the name of the next command. The queue must have a request. */

@@ -83,6 +83,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private final RequestQueue inbox;
   private volatile @Nullable ChannelHandlerContext active;
   private long idleSeconds;
+  private long pauseMillis;
   private boolean suspended; // until a timer or the arrival of the users calls advance
   private @Nullable HeldOutput held;
   private @Nullable Client client;
@@ -169,7 +170,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
             access,
             keyspace,
             backend.live(),
-            push -> onThread(context, () -> output().push(push)),
+            ChannelThread.of(context),
+            push -> output().push(push),
             new PushedAnswers(
                 backend.settings().limits().sessionPendingBytes(),
                 () -> onThread(context, () -> pushAnswers(context))),
@@ -487,16 +489,24 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
     if (inbox.hasRequest()) {
       if (!pipeline().nextIsPaused()) {
+        pauseMillis = 0;
         pipeline().startBatch();
       } else if (!client().closeIfGone()) {
         replies().flushSoon(); // the replies of an open transaction
-        advanceAfter(PublishPause.INTERVAL, context);
+        advanceAfter(nextPause(), context);
       }
     } else if (inbox.protocolError().isPresent()) {
       refuse(inbox.protocolError().get());
     } else if (client().stats().connection().isInputClosed()) {
       end(context);
     }
+  }
+
+  /** Doubles, so that one publisher continues soon, and a crowd of them seldom polls. */
+  private Duration nextPause() {
+    pauseMillis =
+        Math.clamp(2 * pauseMillis, PUBLISHER_PAUSE.toMillis(), PublishPause.INTERVAL.toMillis());
+    return Duration.ofMillis(pauseMillis);
   }
 
   private void advanceAfterUsers(ChannelHandlerContext context) {

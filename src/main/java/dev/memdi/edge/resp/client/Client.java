@@ -2,7 +2,6 @@ package dev.memdi.edge.resp.client;
 
 import dev.memdi.access.Caller;
 import dev.memdi.api.Ack;
-import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.client.protocol.ClusterMap;
 import dev.memdi.config.LiveSettings;
@@ -16,6 +15,7 @@ import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.routing.search.SearchClaim;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +34,7 @@ public final class Client {
   private WatchedKeys watched = new WatchedKeys();
   private final Runnable close;
   private final ConnectionMemory memory;
+  private final Executor thread;
   private final Consumer<Reply> pushes;
   private final PushedAnswers answers;
   private final ClientChannels channels = new ClientChannels();
@@ -56,6 +57,7 @@ public final class Client {
   /**
    * @param anonymous the node as the client may use it until it authenticates
    * @param home the keyspace that it starts in
+   * @param pushes writes a message, on {@code thread}
    */
   public Client(
       long id,
@@ -65,6 +67,7 @@ public final class Client {
       GuardedNode anonymous,
       String home,
       LiveSettings settings,
+      Executor thread,
       Consumer<Reply> pushes,
       PushedAnswers answers,
       Runnable close,
@@ -78,6 +81,7 @@ public final class Client {
     this.home = home;
     this.node = anonymous.authenticatedByDefault();
     this.router = node.router(home).orElseThrow().allDatabases().ofCheckedCommands();
+    this.thread = thread;
     this.pushes = pushes;
     this.answers = answers;
     this.close = close;
@@ -336,19 +340,16 @@ public final class Client {
     return !channels.isEmpty();
   }
 
-  /**
-   * Sends a message to the client if it is still subscribed to {@code name} by then. Thread-safe.
-   */
-  public void push(ChannelKind kind, Bytes name, Reply message) {
-    pushes.accept(out -> {
-      if (channels.names(kind).contains(name)) {
-        message.write(out);
-      }
-    });
-  }
-
   /** Sends a message, which is written on the connection's thread. Thread-safe. */
   public void push(Reply message) {
+    thread.execute(() -> pushOnThread(message));
+  }
+
+  Executor thread() {
+    return thread;
+  }
+
+  void pushOnThread(Reply message) {
     pushes.accept(message);
   }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * so can't miss the end. Thread-safe.
  */
 public final class PublishPause {
-  /** How often the shard is asked, and how often a waiting client looks at the answer. */
+  /** How often the shard is asked, and the longest time until a waiting client looks again. */
   public static final Duration INTERVAL = Duration.ofMillis(100);
 
   private static final Executor LATER =

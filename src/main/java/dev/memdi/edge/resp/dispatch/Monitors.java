@@ -4,8 +4,11 @@ import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
+import dev.memdi.edge.resp.client.PushQueue;
 import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.WireRequest;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +22,8 @@ public final class Monitors {
 
   /** The bytes of commands that each client's thread has not written yet. */
   private final Map<Client, AtomicLong> waiting = new ConcurrentHashMap<>();
+
+  private final PushQueue queue = new PushQueue();
 
   public void add(Client client) {
     client.stats().set(ClientStats.ClientFlag.MONITOR, true);
@@ -35,6 +40,7 @@ public final class Monitors {
         lines.stream().mapToLong(each -> new WireRequest(each.command.words()).weight()).sum();
     long now = backend.clock().epochMillis();
     String start = String.format(Locale.ROOT, "%d.%03d000 [", now / 1000, now % 1000);
+    List<Client> viewers = new ArrayList<>();
     waiting.forEach((client, unwritten) -> {
       if (!isOn(client) || !backend.clients().isOpen(client)) {
         waiting.computeIfPresent(
@@ -46,14 +52,20 @@ public final class Monitors {
         waiting.remove(client);
         client.close();
       } else {
-        client.push(out -> {
-          unwritten.addAndGet(-bytes);
-          if (isOn(client)) {
-            lines.forEach(each -> Reply.simple(format(start, each, client)).write(out));
-          }
-        });
+        viewers.add(client);
       }
     });
+    queue.add(viewers, bytes, client -> out -> write(lines, start, bytes, client, out));
+  }
+
+  private void write(List<Line> lines, String start, long bytes, Client viewer, ReplyWriter out) {
+    AtomicLong unwritten = waiting.get(viewer);
+    if (unwritten != null) {
+      unwritten.addAndGet(-bytes);
+    }
+    if (isOn(viewer)) {
+      lines.forEach(each -> Reply.simple(format(start, each, viewer)).write(out));
+    }
   }
 
   private static boolean isOn(Client client) {

@@ -6,6 +6,9 @@ import dev.memdi.command.Subscribed;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.edge.resp.client.ChannelKind;
 import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.PushQueue;
+import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.pubsub.Channels;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The channels that this node's clients are subscribed to. Thread-safe. */
@@ -25,6 +29,7 @@ public final class Subscriptions implements Channels.Listener {
   private final ConcurrentMap<Bytes, Set<Client>> channels = new ConcurrentHashMap<>();
   private final ConcurrentMap<Bytes, Set<Client>> patterns = new ConcurrentSkipListMap<>();
   private final ConcurrentMap<Bytes, Set<Client>> shardChannels = new ConcurrentHashMap<>();
+  private final PushQueue queue = new PushQueue();
   private volatile Optional<Channels> cluster = Optional.empty();
 
   /** Gets the messages of all nodes from now on, and reports its subscribers to them. */
@@ -91,7 +96,7 @@ public final class Subscriptions implements Channels.Listener {
   public Channels.Audience audience(boolean sharded, Bytes channel) {
     // a node of an earlier release lets its clients publish there
     return channel.equals(ReservedChannels.SWITCH_MASTER)
-        ? new Matches(List.of())
+        ? new Matches(List.of(), queue)
         : audience(sharded, channel, _ -> true);
   }
 
@@ -113,8 +118,10 @@ public final class Subscriptions implements Channels.Listener {
         }
       }
     }
-    all.removeIf(one -> !mayReceive(one.client(), channel) || !meant.test(one.client()));
-    return new Matches(all);
+    for (Match match : all) {
+      match.clients().removeIf(client -> !mayReceive(client, channel) || !meant.test(client));
+    }
+    return new Matches(all, queue);
   }
 
   /**
@@ -129,39 +136,56 @@ public final class Subscriptions implements Channels.Listener {
   }
 
   private void add(ChannelKind kind, Bytes name, List<Bytes> intro, List<Match> to) {
-    for (Client client : of(kind.names()).getOrDefault(name, Set.of())) {
-      to.add(new Match(client, kind, name, intro));
+    Set<Client> clients = of(kind.names()).get(name);
+    if (clients != null) {
+      to.add(new Match(new ArrayList<>(clients), kind, name, intro));
     }
   }
 
   /**
-   * One subscription that matches a channel.
+   * The subscribers of one name that matches a channel.
    *
    * @param intro the elements before the message, such as the channel's name
    */
-  private record Match(Client client, ChannelKind kind, Bytes name, List<Bytes> intro) {
-    void tell(Bytes message) {
-      client.push(
-          kind,
-          name,
+  private record Match(List<Client> clients, ChannelKind kind, Bytes name, List<Bytes> intro) {
+    void tell(Bytes message, PushQueue queue) {
+      long bytes = MemoryAccount.sizeOf(message.length()) + intro.getLast().length();
+      queue.add(clients, bytes, pushOf(kind, name, intro, message));
+    }
+
+    /** Writes nothing for a client that has unsubscribed in the meantime. */
+    private static Function<Client, Reply> pushOf(
+        ChannelKind kind, Bytes name, List<Bytes> intro, Bytes message) {
+      return client ->
           out -> {
-            out.push(intro.size() + 1);
-            intro.forEach(out::bulk);
-            out.bulk(message);
-          });
+            if (client.channels().names(kind).contains(name)) {
+              out.push(intro.size() + 1);
+              intro.forEach(out::bulk);
+              out.bulk(message);
+            }
+          };
     }
   }
 
-  private record Matches(List<Match> all) implements Channels.Audience {
+  private record Matches(List<Match> all, PushQueue queue) implements Channels.Audience {
     @Override
     public long size() {
-      return all.size();
+      long size = 0;
+      for (Match match : all) {
+        size += match.clients().size();
+      }
+      return size;
     }
 
     @Override
     public void tell(Bytes message) {
-      all.forEach(one -> one.tell(message));
+      all.forEach(match -> match.tell(message, queue));
     }
+  }
+
+  @Override
+  public boolean isCongested(int times) {
+    return queue.isCongested(times);
   }
 
   @Override

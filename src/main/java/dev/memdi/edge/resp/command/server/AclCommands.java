@@ -342,6 +342,7 @@ public final class AclCommands {
             client.node().forDryRun(user, denial),
             client.router().keyspace().name(),
             asked.backend().live(),
+            Runnable::run,
             _ -> {},
             new PushedAnswers(0, () -> {}),
             () -> {},
