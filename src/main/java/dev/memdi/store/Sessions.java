@@ -61,6 +61,7 @@ final class Sessions {
   private static final long MAX_CLIENT_BYTES = 32 << 20;
   private static final long MAX_RESULT_IN_SNAPSHOT = 64 << 20;
   private static final long LARGE_RESULT = 1 << 20;
+  private static final long MODERATE_RESULT = 4 << 10;
 
   /** How often the leader looks for idle sessions, while any client has a session. */
   static final long IDLE_CHECK_MILLIS = 60_000;
@@ -84,6 +85,7 @@ final class Sessions {
   private long clientBytes;
   private long latestOfClient; // the size of a large result, which may exceed the limit
   private long nodeBytes;
+  private long droppable; // added to nodeBytes since the last drop, so that scans stay rare
   private long lastIncarnation;
   private @Nullable Session last; // of the last command: a burst has a single session
 
@@ -164,8 +166,11 @@ final class Sessions {
     latestOfClient = isClient && isLarge ? size : latestOfClient;
     if (isClient && clientBytes > Math.min(maxClientBytes + latestOfClient, MAX_CLIENT_BYTES)) {
       dropResults();
-    } else if (!isClient && isLarge && nodeBytes > maxNodeBytes) {
-      dropLargeResultsOfNodes();
+    } else if (!isClient && size >= MODERATE_RESULT) {
+      droppable += size;
+      if (nodeBytes > maxNodeBytes && (isLarge || droppable > maxNodeBytes / 2)) {
+        dropResultsOfNodes();
+      }
     }
     if (isLarge && (!isClient || size < MAX_CLIENT_BYTES / 2)) { // the latest one stays
       before = session.kept.bytes();
@@ -201,12 +206,21 @@ final class Sessions {
     }
   }
 
-  /** Each node reserves memory for its own answers, but a replica keeps those of all nodes. */
-  private void dropLargeResultsOfNodes() {
-    nodeBytes = 0;
-    for (Session node : open.tailMap(0L).values()) {
-      node.kept.replaceFrom(LARGE_RESULT, DROPPED);
-      nodeBytes += node.kept.bytes();
+  /**
+   * A node reserves memory only until it has an answer. A replica keeps that for as long as any
+   * earlier write of the node waits, such as a script in a queue.
+   */
+  private void dropResultsOfNodes() {
+    droppable = 0;
+    for (long minBytes : new long[] {LARGE_RESULT, MODERATE_RESULT}) {
+      nodeBytes = 0;
+      for (Session node : open.tailMap(0L).values()) {
+        node.kept.replaceFrom(minBytes, DROPPED);
+        nodeBytes += node.kept.bytes();
+      }
+      if (nodeBytes <= maxNodeBytes / 2) {
+        return;
+      }
     }
   }
 

@@ -80,6 +80,19 @@ class SessionsTest {
   }
 
   @Test
+  void moderateResultsBehindAnOldFloorAreBounded() {
+    shard.state.limitMemory(64 << 20);
+    shard.apply(1, 1, 1, new Operation.Append(key("k"), Bytes.wrap(new byte[100_000])));
+    Outcome small = shard.apply(1, 1, 2, PLUS_ONE);
+
+    for (int sequence = 3; sequence < 500; sequence++) {
+      shard.apply(1, 1, sequence, new Operation.Append(key("k"), Bytes.EMPTY));
+      assertThat(shard.state.keptBytes()).isLessThan(13L << 20);
+    }
+    assertThat(shard.apply(1, 1, 2, PLUS_ONE)).isEqualTo(small);
+  }
+
+  @Test
   void theFloorNeverFalls() {
     shard.apply(1, 10, 10, PLUS_ONE);
     assertThat(shard.apply(1, 2, 9, PLUS_ONE)).isInstanceOf(Outcome.Unknown.class);
