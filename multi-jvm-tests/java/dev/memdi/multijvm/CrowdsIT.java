@@ -105,6 +105,7 @@ class CrowdsIT {
   Stream<DynamicTest> nodesSurviveKnownCrowds() {
     Template copy = new Template(Data.STRING, "COPY <data> <own> REPLACE");
     Template getex = new Template(Data.STRING, "GETEX <data> EX 9999");
+    Template union = new Template(Data.SET, "SUNIONSTORE <own> <data>");
     return Stream.of(
             Crowd.of(
                 Layout.ONE_SHARD_IN_MEMORY,
@@ -122,6 +123,15 @@ class CrowdsIT {
                     Group.of(500, PUBLISH, 100).in(Form.PIPELINE, 100).times(5),
                     Group.of(200, SUBSCRIBE, 0))
                 .atOneNode(),
+            Crowd.of(
+                Layout.ONE_SHARD_IN_MEMORY,
+                55,
+                Group.of(300, union, 16_000).in(Form.SCRIPT, 50).times(30),
+                Group.of(100, getex, 1_000_000).times(30)),
+            Crowd.of(
+                Layout.ONE_SHARD_ON_DISK,
+                100,
+                Group.of(60, GET, 1_000_000).in(Form.SCRIPT, 17).times(5)),
             Crowd.of(
                 Layout.LEADERLESS_IN_MEMORY,
                 100,

@@ -6,6 +6,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.store.BatchExecutor;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.CommitRules;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 final class BatchRun implements MergedTable.Shards {
   /** The size of an answer in a commit, besides its result. */
   private static final int ANSWER_BYTES = 64;
+
+  /** A leader holds a logged answer six times, so a larger one counts like a value. */
+  private static final long MAX_UNCOUNTED_ANSWER = 8 << 20;
 
   private final CoordinatorContext context;
   private final IntFunction<BatchShard> shards;
@@ -219,6 +223,14 @@ final class BatchRun implements MergedTable.Shards {
     if (sent > limit) {
       return Optional.of(
           new Refusal.TooLarge("what the transaction reads and writes", sent, limit));
+    }
+    if (answerSize > MAX_UNCOUNTED_ANSWER) {
+      int copies = MessageCopies.bySize(answerSize, /* oversized= */ false, /* contended= */ true);
+      Optional<Refusal> refusal =
+          MessageCopies.refusal(bounds, answerSize, context.host().freeBytes(), copies);
+      if (refusal.isPresent()) {
+        return refusal;
+      }
     }
     long heap = heapBytes() - heapAtStart;
     long memory = context.limits().memoryBytes(bounds);
