@@ -93,6 +93,14 @@ final class ShardRounds {
     return fits;
   }
 
+  /** Small hits take many times their encoded size. Later searches wait for that memory. */
+  private synchronized void holdAtLeast(long bytes) {
+    if (bytes > held) {
+      var _ = claim.add(bytes - held);
+      held = bytes;
+    }
+  }
+
   int shards() {
     return pinned.shards();
   }
@@ -318,6 +326,7 @@ final class ShardRounds {
 
   private List<IndexAnswer.Body> decode(List<Result> results) {
     long bytes = results.stream().mapToLong(result -> IndexCodec.encodedIn(result).length()).sum();
+    long encoded = bytes;
     List<IndexAnswer> answers = new ArrayList<>();
     for (Result result : results) {
       answers.add(IndexCodec.readAnswer(result));
@@ -326,6 +335,7 @@ final class ShardRounds {
         throw tooLarge(bytes);
       }
     }
+    holdAtLeast(bytes - encoded);
     if (answers.stream().map(IndexAnswer::header).distinct().count() != 1) {
       disputed =
           answers.stream()

@@ -45,11 +45,16 @@ public final class TransactionRun {
   /** Without an element they reply as {@code LMOVE} does here, and not as after a timeout. */
   private static final Set<String> BLOCKING_MOVES = Set.of("blmove", "brpoplpush");
 
+  /** These have paid for their results. */
+  private static final Set<String> PAID_RESULTS = Set.of("ft.search", "ft.hybrid");
+
   private static final Plan UNPLANNED = Plan.now(Reply.NULL);
   private static final int MAX_PLANNED_REPORTS = 16;
   private static final long MAX_REPORTED = 4 << 20;
   private static final String TOO_MANY_REPORTS =
       "ERR not executed: earlier server commands of this transaction have replied with over 4 MiB";
+  private static final String NO_MEMORY_FOR_REPORTS =
+      "ERR not executed: the replies of open transactions fill their memory, so try again";
 
   private final List<Call> calls;
   private final WatchedKeys watched;
@@ -58,6 +63,7 @@ public final class TransactionRun {
   private final List<Plan> plans = new ArrayList<>(); // by command; each becomes its reply
   private final BatchRecord record;
   private long reported; // bytes in the replies to reports
+  private boolean lacksMemory; // for further reports
   private long listed; // bytes in the replies to reads of all keys
 
   private TransactionRun(List<Call> calls, Client client, RespBackend backend) {
@@ -127,11 +133,19 @@ public final class TransactionRun {
 
   /** Planning builds a report, so all but the first few wait until the earlier are measured. */
   private Plan planReport(Call call) {
+    if (lacksMemory) {
+      return Plan.now(Reply.error(NO_MEMORY_FOR_REPORTS));
+    }
     try {
       return reported > MAX_REPORTED ? Plan.now(Reply.error(TOO_MANY_REPORTS)) : plan(call);
     } catch (CommandException e) { // too late to discard the transaction
       return Plan.now(Reply.error(e.line().replace(Errors.ABORTED, "")));
     }
+  }
+
+  private void countReport(long bytes) {
+    reported += bytes;
+    lacksMemory |= !client.searches(backend.memory().account()).add(bytes);
   }
 
   private Plan readFirst(int from) {
@@ -178,7 +192,7 @@ public final class TransactionRun {
     if (refusal.isPresent()) {
       return Reply.error(CommandException.line(refusal.get()));
     }
-    if (!call.command().readsIndex()) { // a search has paid for its result
+    if (!PAID_RESULTS.contains(call.command().name())) {
       var _ = client.searches(backend.memory().account()).add(bytes - listed);
     }
     listed = bytes;
@@ -281,7 +295,9 @@ public final class TransactionRun {
       switch (plans.get(i)) {
         case Plan.Now(var reply) -> {
           replies.add(Errors.replyOrError(reply));
-          reported += calls.get(i).command().isReport() ? size(replies.getLast()) : 0;
+          if (calls.get(i).command().isReport()) {
+            countReport(size(replies.getLast()));
+          }
         }
         case Plan.Later later -> {
           return await(i, later, () -> finish(replies));

@@ -8,17 +8,21 @@ import dev.memdi.command.Numbers;
 import dev.memdi.edge.resp.client.ChannelKind;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
+import dev.memdi.edge.resp.client.Clients;
 import dev.memdi.edge.resp.client.Transaction;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.ConnectionActivity;
 import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.routing.ClientMemory;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,6 +31,11 @@ import java.util.stream.Stream;
 final class ClientList {
   /** What fits a message to a node that can't join fragments. Such a node ends its lines here. */
   private static final int MAX_BYTES_IN_ONE_PIECE = 28 << 20;
+
+  /** A line, and its copies while the lines of all nodes are sorted. */
+  private static final int BYTES_PER_CLIENT = 1000;
+
+  private static final long MAX_UNRESERVED = 256 << 10;
 
   private ClientList() {}
 
@@ -41,8 +50,24 @@ final class ClientList {
   static Plan list(Call call) {
     var _ = filter(call.words());
     long limit = limit(call);
-    return ClusterClients.plan(
-        call, ClusterClients.Question.LIST, answers -> joined(answers, limit));
+    Plan.Later list =
+        ClusterClients.plan(call, ClusterClients.Question.LIST, answers -> joined(answers, limit));
+    Clients clients = call.backend().clients();
+    long bytes = (long) BYTES_PER_CLIENT * clients.open().size() * clients.nodes();
+    return bytes > MAX_UNRESERVED ? reserved(list, bytes, call.backend()) : list;
+  }
+
+  private static Plan reserved(Plan.Later list, long bytes, RespBackend backend) {
+    return new Plan.Later(whenDone -> {
+      CompletableFuture<ClientMemory.AnswerSpace> granted = new CompletableFuture<>();
+      ClientMemory.AnswerSpace space = backend.memory().reserve(bytes, granted::complete);
+      Consumer<Reply> release =
+          reply -> {
+            whenDone.accept(reply);
+            space.release();
+          };
+      var _ = granted.thenRun(() -> backend.worker().execute(() -> list.work().accept(release)));
+    });
   }
 
   /** The size from which the list is refused. */

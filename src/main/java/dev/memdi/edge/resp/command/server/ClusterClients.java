@@ -57,7 +57,7 @@ public final class ClusterClients {
   }
 
   /** The plan of a command whose reply is made of the answers of all nodes. */
-  static Plan plan(Call call, Question question, Function<List<Bytes>, Reply> reply) {
+  static Plan.Later plan(Call call, Question question, Function<List<Bytes>, Reply> reply) {
     return new Plan.Later(
         whenDone -> ask(call, question, answers -> whenDone.accept(reply.apply(answers))));
   }
