@@ -93,9 +93,10 @@ public final class ClusterChannels implements Channels, Peers.Service {
     return peers.isCongested(2) || earlier.isCongested(2, nowMillis) || isCongestedHere(2);
   }
 
+  /** Local publishers and scripts pause first, since notes of all topics wait behind this one. */
   @Override
   public boolean delays(PeerNote note) {
-    return (note.kind() == MESSAGE || note.kind() == SHARD_MESSAGE) && isCongestedHere(1);
+    return (note.kind() == MESSAGE || note.kind() == SHARD_MESSAGE) && isCongestedHere(3);
   }
 
   private boolean isCongestedHere(int times) {

@@ -71,6 +71,9 @@ public final class ClientMemory implements Extension {
 
   private long used;
 
+  private long evicted; // by clients whose threads have yet to close them
+  private volatile boolean overrun;
+
   private long queued; // the part of used that clients can't free by reading
 
   /** {@code later} runs a task after {@link #HANDOVER}. */
@@ -144,6 +147,14 @@ public final class ClientMemory implements Extension {
   /** Whether a large answer would have to wait. */
   public boolean isTight() {
     return tight;
+  }
+
+  /**
+   * Whether no further output may be built until the threads have closed the evicted clients. One
+   * pass over many clients could otherwise fill the heap, since these no longer count.
+   */
+  public boolean isOverrun() {
+    return overrun;
   }
 
   /** The largest answer without a reservation, if this many reads or writes are pending. */
@@ -301,6 +312,7 @@ public final class ClientMemory implements Extension {
     private long own;
     private long ownQueued; // a part of own
     private long shared;
+    private long atEviction; // own, until the connection closes
     private volatile boolean getsMessages;
     private long movedBefore;
     private int checks; // since its last progress
@@ -408,13 +420,22 @@ public final class ClientMemory implements Extension {
     private void evict() {
       child.refused();
       disconnect.accept(size());
+      long unfreed = own;
       close();
+      countEvicted(unfreed);
+    }
+
+    private void countEvicted(long bytes) {
+      evicted += bytes - atEviction;
+      atEviction = bytes;
+      overrun = evicted > pace() / 2;
     }
 
     /** Releases all memory of the account, and ignores later updates. */
     public void close() {
       synchronized (ClientMemory.this) {
         closed = true;
+        countEvicted(0);
         used -= own;
         queued -= ownQueued;
         own = 0;

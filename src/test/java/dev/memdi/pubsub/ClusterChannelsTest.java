@@ -120,21 +120,21 @@ class ClusterChannelsTest {
   }
 
   @Test
-  void backlogOfSubscribersDelaysMessagesOfOtherNodesAndThenScripts() {
+  void backlogOfSubscribersDelaysScriptsAndThenMessagesOfOtherNodes() {
     ClusterChannels channels = new ClusterChannels(Peers.none(), (_, _, _) -> {}, true);
     Node node = new Node(Peers.none(), true);
     channels.listen(node);
     PeerNote message = new PeerNote(PeerNote.Topic.CHANNELS, 3, 0, NEWS, NEWS);
     PeerNote count = new PeerNote(PeerNote.Topic.CHANNELS, 0, 1, NEWS);
-    assertThat(channels.delays(message)).isFalse();
-
-    node.backlog = 2;
-    assertThat(channels.delays(message)).isTrue();
-    assertThat(channels.delays(count)).isFalse();
     assertThat(channels.isCongestedForScripts(0)).isFalse();
 
     node.backlog = 3;
     assertThat(channels.isCongestedForScripts(0)).isTrue();
+    assertThat(channels.delays(message)).isFalse();
+
+    node.backlog = 4;
+    assertThat(channels.delays(message)).isTrue();
+    assertThat(channels.delays(count)).isFalse();
   }
 
   @Test

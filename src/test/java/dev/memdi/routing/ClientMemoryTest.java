@@ -41,6 +41,20 @@ class ClientMemoryTest {
   }
 
   @Test
+  void evictedClientStopsOutputUntilItsThreadHasClosedIt() {
+    ClientMemory.Account largest = holding("largest", 1000);
+    holding("second", 900);
+    assertThat(memory.isOverrun()).isFalse();
+
+    holding("third", 800);
+    assertThat(events).containsExactly("largest");
+    assertThat(memory.isOverrun()).isTrue();
+
+    largest.close();
+    assertThat(memory.isOverrun()).isFalse();
+  }
+
+  @Test
   void loneClientMayExceedTheBudgetUntilAnotherNeedsIt() {
     ClientMemory.Account lone = holding("lone", 9000);
     check(lone, 0);

@@ -59,6 +59,11 @@ final class PeerQueue {
         : !lags || note.isPaced() || unpacedBytes <= 2 * FULL_BYTES;
   }
 
+  /** Whether small notes fill half of their capacity, and the node still takes them. */
+  boolean isFlooded(long now) {
+    return unpacedBytes > FULL_BYTES && !isSilentFor(STUCK_MILLIS, now);
+  }
+
   /** The notes to send now: a new batch, or one that is overdue. Null if there are none. */
   @Nullable List<PeerNote> toSend(long now) {
     if (queue.isEmpty() || (!batch.isEmpty() && now < retryAt)) {

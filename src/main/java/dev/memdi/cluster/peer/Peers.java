@@ -112,6 +112,7 @@ public final class Peers {
   private final SequencedSet<NodeId> removed = new LinkedHashSet<>(); // their messages may be late
   private final AtomicLong position = new AtomicLong();
   private boolean ticks;
+  private volatile boolean flooded;
 
   public Peers(NodeId self, String address, Network network) {
     this.self = self;
@@ -169,6 +170,11 @@ public final class Peers {
         .anyMatch(queue ->
             queue.bytes() > times * PeerQueue.FULL_BYTES
                 && !queue.isSilentFor(PeerQueue.STUCK_MILLIS, now));
+  }
+
+  /** Whether even small messages must wait, or they would soon be dropped. Takes no lock. */
+  public boolean isFlooded() {
+    return flooded;
   }
 
   /** Grows with each note that is sent. */
@@ -253,6 +259,9 @@ public final class Peers {
   private void enqueue(Other peer, PeerNote note) {
     long now = network.millis();
     peer.queue.add(new PeerQueue.Queued(note, position.incrementAndGet(), now, false));
+    if (peer.queue.isFlooded(now)) {
+      flooded = true; // until a tick finds otherwise
+    }
     transmit(peer, now);
   }
 
@@ -309,6 +318,7 @@ public final class Peers {
         transmit(peer, now);
       }
     }
+    flooded = peers.values().stream().anyMatch(peer -> peer.queue.isFlooded(now));
   }
 
   /** Whether a node answers is found out here, since a relay may reach an unreachable one. */

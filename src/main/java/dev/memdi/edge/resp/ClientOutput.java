@@ -2,6 +2,7 @@ package dev.memdi.edge.resp;
 
 import dev.memdi.edge.output.PacedOutput;
 import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
@@ -60,6 +61,10 @@ final class ClientOutput {
       disconnect("reads messages too slowly: more than " + limit + " bytes are waiting");
       return;
     }
+    if (backend.memory().isOverrun() && holdsOwnCopies()) {
+      disconnect("gets messages that it has not read, and the memory for replies is full");
+      return;
+    }
     output.getsMessages();
     if (replies.defer(push)) {
       countMemory();
@@ -68,6 +73,11 @@ final class ClientOutput {
     ReplyWriter.write(push, client.version(), context);
     pushedBytes += Math.max(0, output.unsent() - unsent);
     replies.flushSoon(); // one system call for the messages of a batch
+  }
+
+  /** Subscribers share a large message, but each monitor gets its own line. */
+  private boolean holdsOwnCopies() {
+    return !context.channel().isWritable() || client.stats().is(ClientStats.ClientFlag.MONITOR);
   }
 
   /** Sends the answers that are ready, as long as the client reads them. */

@@ -157,17 +157,22 @@ final class CommandPipeline {
 
   /** Whether {@code CLIENT PAUSE} or congestion holds the next request. The queue must have one. */
   boolean nextIsPaused() {
+    return nextAwaitsClientPause() || nextAddsToCongestion();
+  }
+
+  boolean nextAwaitsClientPause() {
     PublishPause pause = backend.clients().publishPause();
-    return (pause.isOn() && isNext(name -> pause.holds(name, client))) || nextAddsToCongestion();
+    return pause.isOn() && isNext(name -> pause.holds(name, client));
   }
 
   /** To pause a publisher only afterwards would admit one batch of each, however many there are. */
   private boolean nextAddsToCongestion() {
     long queued = client.transaction().isPresent() ? client.transaction().get().weight() : 0;
-    boolean isFullHere = backend.subscriptions().isCongested(1);
-    return (isFullHere || queued + inbox.parsed() > ClientMemory.SMALL)
+    boolean holdsAll =
+        backend.subscriptions().isCongested(1) || backend.clients().peers().isFlooded();
+    return (holdsAll || queued + inbox.parsed() > ClientMemory.SMALL)
         && isNext(name -> PublishPause.publishes(name, client))
-        && (isFullHere || client.node().isCongested(backend.clock()));
+        && (holdsAll || client.node().isCongested(backend.clock()));
   }
 
   /** Tests the name of the next command. The queue must have a request. */

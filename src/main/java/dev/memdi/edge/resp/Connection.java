@@ -55,6 +55,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     OTHER_NODES,
     CLOSED,
     PUBLISH_RATE,
+    /** See {@link ClientMemory#isOverrun}. */
+    EVICTED_CLIENTS,
     /** The next command needs a permission that depends on users which the node has not read. */
     USERS,
     /** The next command is for a Sentinel, whose node serves keys but knows no primary yet. */
@@ -428,7 +430,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private void advance(ChannelHandlerContext context) {
     switch (whyInputWaits(context)) {
       case null -> startNext(context);
-      case PUBLISH_RATE -> advanceAfter(PUBLISHER_PAUSE, context);
+      case PUBLISH_RATE, EVICTED_CLIENTS -> advanceAfter(PUBLISHER_PAUSE, context);
       case USERS -> advanceAfterUsers(context);
       case PRIMARY -> {
         primaryPolls++;
@@ -456,6 +458,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return Wait.CLOSED;
     } else if (client().node().publishesTooFast(backend.clock())) {
       return Wait.PUBLISH_RATE;
+    } else if (backend.memory().isOverrun()) {
+      return Wait.EVICTED_CLIENTS;
     } else if (needsUsers()) {
       return Wait.USERS;
     }
@@ -491,7 +495,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       if (!pipeline().nextIsPaused()) {
         pauseMillis = 0;
         pipeline().startBatch();
-      } else if (!client().closeIfGone()) {
+      } else if (!pipeline().nextAwaitsClientPause() || !client().closeIfGone()) {
         replies().flushSoon(); // the replies of an open transaction
         advanceAfter(nextPause(), context);
       }

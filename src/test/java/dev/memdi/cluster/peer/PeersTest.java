@@ -70,6 +70,25 @@ class PeersTest {
   }
 
   @Test
+  void backlogOfSmallMessagesHoldsPublishersUntilItIsHandled() {
+    network.showAll();
+    Bytes body = Bytes.wrap(new byte[PeerNote.MAX_UNPACED]);
+    PeerNote small = new PeerNote(PeerNote.Topic.CHANNELS, 0, 0, Bytes.EMPTY, body);
+    for (int i = 0; i < 1000; i++) {
+      a.send(c.self(), small);
+    }
+    assertThat(a.isFlooded()).isFalse();
+
+    for (int i = 0; i < 1100; i++) {
+      a.send(c.self(), small);
+    }
+    assertThat(a.isFlooded()).isTrue();
+
+    network.settle();
+    assertThat(a.isFlooded()).isFalse();
+  }
+
+  @Test
   void silentNodeDelaysOnceAndIsAwaitedAgainAfterItsReturn() {
     network.showAll();
     network.setCutOff("c", true);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharesClusters;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,6 +56,23 @@ class PubSubTest {
       assertThat(publisher.call("PUBLISH", "news", large)).isEqualTo(":2");
       assertThat(one.read()).isEqualTo("[message, news, " + large + "]");
       assertThat(other.read()).isEqualTo("[pmessage, n*s, news, " + large + "]");
+    }
+  }
+
+  /** With 100 receivers each, about 130 messages fill the queue of the subscriber's thread. */
+  @Test
+  void pausedPublisherThatHasClosedItsOutputLosesNoCommand() throws IOException {
+    try (RawRespClient subscriber = nodes.raw(0);
+        RawRespClient publisher = nodes.raw(0)) {
+      for (int i = 0; i < 100; i++) {
+        subscriber.call("PSUBSCRIBE", "[n" + i + "]");
+      }
+      publisher.write("PUBLISH n x\r\n".repeat(500));
+      publisher.closeOutput();
+
+      for (int i = 0; i < 500; i++) {
+        assertThat(publisher.read()).as("reply %d", i).isEqualTo(":100");
+      }
     }
   }
 

@@ -194,6 +194,11 @@ public final class RawRespClient implements AutoCloseable {
     return line.toString(StandardCharsets.ISO_8859_1);
   }
 
+  /** Closes only the output, so replies can still be read. */
+  public void closeOutput() throws IOException {
+    socket.shutdownOutput();
+  }
+
   @Override
   public void close() {
     try {
