@@ -12,6 +12,7 @@ import dev.memdi.leaderless.core.version.Timing;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.core.version.VisibleVersions;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -276,15 +277,21 @@ public final class PartitionState {
 
   /** The messages that replicate these writes, each of bounded size. */
   public List<Put> statesOf(Map<Key, DotSet> writes) {
-    return statesOf(writes, Long.MAX_VALUE, Long.MAX_VALUE, (_, _) -> {});
+    return statesOf(writes, Long.MAX_VALUE, Long.MAX_VALUE, new HashSet<>(), (_, _) -> {});
   }
 
   /**
    * Like {@link #statesOf(Map)}, but passes to {@code rest} the writes beyond {@code maxBytes}, and
    * those above {@code largest}.
+   *
+   * @param tooLarge remembers the keys above a limited {@code largest}, so that they are read once
    */
   public List<Put> statesOf(
-      Map<Key, DotSet> writes, long maxBytes, long largest, BiConsumer<Key, DotSet> rest) {
+      Map<Key, DotSet> writes,
+      long maxBytes,
+      long largest,
+      Set<Key> tooLarge,
+      BiConsumer<Key, DotSet> rest) {
     List<Put> puts = new ArrayList<>();
     List<Put.Item> items = new ArrayList<>(writes.size());
     long bytes = 0;
@@ -293,12 +300,19 @@ public final class PartitionState {
         puts.add(deletions.get(write.getKey(), write.getValue()));
         continue;
       }
-      Put.Item item = bytes < maxBytes ? item(write.getKey(), write.getValue()) : null;
-      if (item != null && item.bytes() <= largest) {
+      Key key = write.getKey();
+      if (bytes >= maxBytes || (largest < Long.MAX_VALUE && tooLarge.contains(key))) {
+        rest.accept(key, write.getValue());
+        continue;
+      }
+      Put.Item item = item(key, write.getValue());
+      if (item.bytes() <= largest) {
         items.add(item);
         bytes += item.bytes();
+        tooLarge.remove(key);
       } else {
-        rest.accept(write.getKey(), write.getValue());
+        rest.accept(key, write.getValue());
+        tooLarge.add(key);
       }
     }
     if (writes.isEmpty() || !items.isEmpty()) { // their causal contexts may include the deletions

@@ -9,6 +9,7 @@ import dev.memdi.leaderless.log.LocalReplica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ public final class WriteFanOut {
 
   private final Clock clock;
   private final Map<String, Map<Key, DotSet>> unsent = new TreeMap<>(); // by node
+  private final Set<Key> tooLarge = new HashSet<>(); // unsent, and waiting for the transport
   private final Set<String> unacknowledged = new TreeSet<>(); // nodes that lack awaitedDots
   private final Map<String, Long> lateAt = new TreeMap<>();
   private final Map<String, Long> stalledAt = new TreeMap<>();
@@ -65,6 +67,7 @@ public final class WriteFanOut {
     boolean isQuiet = !isBehind() && clock.nanos() - sentRestAt >= SOON.toNanos();
     hasOnlyCopy = awaited == 0 && (hasOnlyCopy || !written.isEmpty());
     if (!written.isEmpty()) {
+      tooLarge.removeIf(written::containsKey);
       for (String node : nodes.others()) {
         Map<Key, DotSet> waiting = unsent.computeIfAbsent(node, _ -> new LinkedHashMap<>());
         written.forEach((key, dots) -> waiting.merge(key, dots, DotSet::union));
@@ -168,6 +171,7 @@ public final class WriteFanOut {
     long now = clock.nanos();
     if (now - stalledAt.computeIfAbsent(node, _ -> now) > MAX_STALL_NANOS) {
       hasDropped |= unsent.remove(node) != null;
+      tooLarge.clear();
     }
     return false;
   }
@@ -178,7 +182,7 @@ public final class WriteFanOut {
       return false;
     }
     Map<Key, DotSet> rest = new LinkedHashMap<>();
-    List<Put> puts = replica.state().statesOf(writes, maxBytes, largest, rest::put);
+    List<Put> puts = replica.state().statesOf(writes, maxBytes, largest, tooLarge, rest::put);
     puts.forEach(put -> nodes.send(node, replica.replicate(put)));
     if (!rest.isEmpty()) {
       unsent.put(node, rest);
