@@ -1,11 +1,13 @@
 package dev.memdi.routing.partition;
 
 import dev.memdi.api.Changes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Revision;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -15,8 +17,11 @@ import java.util.Map;
 final class WaitingPages {
   private record Kept(Reservation paid, int pages) {}
 
+  /** Stands for an event, without a comparison of its value. */
+  private record Write(Key key, Revision revision) {}
+
   private final MemoryAccount account;
-  private final Map<Changes.Event, Kept> byEvent = new IdentityHashMap<>();
+  private final Map<Write, Kept> byEvent = new HashMap<>();
 
   WaitingPages(MemoryAccount account) {
     this.account = account;
@@ -41,7 +46,8 @@ final class WaitingPages {
     }
   }
 
-  private static Changes.Event eventOf(Changes page) {
-    return page.events().getFirst();
+  private static Write eventOf(Changes page) {
+    Changes.Event event = page.events().getFirst();
+    return new Write(event.key(), event.revision());
   }
 }
