@@ -50,6 +50,11 @@ public final class Tracker {
   /** Unsent names beyond this are replaced by one invalidation of all keys. */
   private static final int MAX_BROADCAST_BYTES = 4 << 20;
 
+  /** The memory of an unsent name, whose bytes all trackers share. */
+  private static final int UNSENT_BYTES = 56;
+
+  private static final int PAID_AT_ONCE = 2048;
+
   /** The memory of a prefix beside its bytes. */
   private static final int PREFIX_BYTES = 128;
 
@@ -63,6 +68,7 @@ public final class Tracker {
   private Map<Bytes, Write> unsent = new LinkedHashMap<>();
   private long prefixBytes;
   private long unsentBytes;
+  private long paidBytes; // for unsent broadcasts
   private boolean sendsAll; // the null that invalidates all keys is unsent
   private boolean flushed; // that null stands for a flush
   private int unsentTicks;
@@ -104,7 +110,7 @@ public final class Tracker {
   boolean leave() {
     synchronized (table) {
       List.copyOf(keys.keySet()).forEach(name -> table.remove(name, this));
-      unsent.clear();
+      clearUnsent();
       sendsAll = false;
       table.broadcasts.remove(this);
       return table.trackers.remove(this) && table.trackers.isEmpty();
@@ -259,6 +265,19 @@ public final class Tracker {
       invalidate(name, write);
       unsentBytes += 128 + name.length();
       sendsAll = unsentBytes > MAX_BROADCAST_BYTES;
+      if ((long) UNSENT_BYTES * unsent.size() > paidBytes + PAID_AT_ONCE) {
+        paidBytes += PAID_AT_ONCE;
+        table.pay(PAID_AT_ONCE);
+      }
+    }
+  }
+
+  private void clearUnsent() {
+    unsent = new LinkedHashMap<>();
+    unsentBytes = 0;
+    if (paidBytes > 0) {
+      table.pay(-paidBytes);
+      paidBytes = 0;
     }
   }
 
@@ -379,9 +398,8 @@ public final class Tracker {
       if (!flushed || client.stats().library().startsWith("Lettuce")) { // it ignores the null
         groups.values().forEach(names -> messages.add(ReplyValue.array(names)));
       }
-      unsent = new LinkedHashMap<>();
+      clearUnsent();
       flushed = false;
-      unsentBytes = 0;
       unsentTicks = 0;
       sendsAll = false;
       return messages;

@@ -30,6 +30,8 @@ final class TrackingFeed {
   /** The ticks within which even a poll without changes is answered. */
   private static final int MAX_POLL = 120;
 
+  private static final int PAUSE_MILLIS = 5;
+
   private static final long UNKNOWN = Long.MAX_VALUE;
 
   /** Completes when no later change can be missed, or when waiting for that has taken too long. */
@@ -42,6 +44,7 @@ final class TrackingFeed {
   private long next; // the first revision that was not reported; 0 before the first page
   private long target = UNKNOWN; // the leader's revision after the tick probedAt
   private boolean stopped;
+  private boolean isWithinPage; // its remaining changes wait for memory
   private long polls;
   private long ticks;
   private long probedAt;
@@ -81,20 +84,34 @@ final class TrackingFeed {
   }
 
   private void arrived(Changes page, long from, boolean counts) {
-    if (stopped || from != next || !counts) {
+    if (stopped || isWithinPage || from != next || !counts) {
       return;
     }
     if (Continuation.isLastPage(page)) {
       table.retired(this::poll); // which invalidates all keys, also those of this page
       return;
     }
-    next = Math.max(page.gap() ? page.from() : from, page.next());
-    movedAt = next == from ? movedAt : ticks;
-    if (page.gap() || (from == 0 && next > 0 && !begun.complete(null))) {
+    long end = Math.max(page.gap() ? page.from() : from, page.next());
+    if (page.gap() || (from == 0 && end > 0 && !begun.complete(null))) {
       table.invalidateAll(false);
     }
-    table.changed(shard, page.events(), next);
-    poll();
+    report(page.events(), end);
+  }
+
+  private void report(List<Changes.Event> events, long end) {
+    if (stopped) {
+      return;
+    }
+    int taken = table.changed(shard, events, end);
+    isWithinPage = taken < events.size();
+    if (isWithinPage) {
+      List<Changes.Event> rest = List.copyOf(events.subList(taken, events.size()));
+      table.after(PAUSE_MILLIS, () -> report(rest, end));
+    } else {
+      movedAt = end == next ? movedAt : ticks;
+      next = end;
+      poll();
+    }
   }
 
   void stop() {

@@ -57,6 +57,7 @@ final class TrackingTable {
   private boolean switching; // the feeds of a new generation have not begun
   private long allChangedAt;
   private final Reservation paid;
+  private long unsentBytes; // a part of paid
   private long ticks;
   private volatile long clock; // counts the reported changes
   private volatile boolean closed;
@@ -211,10 +212,17 @@ final class TrackingTable {
     return (name.hashCode() * 0x9E3779B9) >>> 16;
   }
 
-  /** The shard has no further changes before the revision {@code next}. */
+  /**
+   * The shard has no further changes before the revision {@code next}. Returns how many events it
+   * has taken. The others must wait until invalidations have been sent.
+   */
   @SuppressWarnings("NonAtomicVolatileUpdate") // only written under the lock
-  synchronized void changed(int shard, List<Changes.Event> events, long next) {
-    for (Changes.Event event : events) {
+  synchronized int changed(int shard, List<Changes.Event> events, long next) {
+    for (int i = 0; i < events.size(); i++) {
+      if (hasTooManyUnsent()) {
+        return i;
+      }
+      Changes.Event event = events.get(i);
       if (Database.of(event.key()) != Database.SCRIPTS) {
         Bytes name = Database.name(event.key());
         int causes = event.causes().size() - Collections.frequency(event.causes(), Cause.NEW);
@@ -227,6 +235,7 @@ final class TrackingTable {
     }
     reported[shard] = Math.max(0, next - 1);
     releaseWaiters();
+    return events.size();
   }
 
   /** Any key may have changed; {@code flushed} if the reason is a flush. */
@@ -252,6 +261,17 @@ final class TrackingTable {
               name, (_, all) -> all.remove(tracker) && all.isEmpty() ? null : all);
       paid.add(-bytesOf(name, rest == null));
     }
+  }
+
+  /** Changes the memory of the names that are broadcast, and not yet sent. */
+  void pay(long bytes) {
+    paid.add(bytes);
+    unsentBytes += bytes;
+  }
+
+  /** The tracked keys may take the whole limit, so unsent names get a quarter more. */
+  private boolean hasTooManyUnsent() {
+    return unsentBytes > 0 && paid.child().used() > paid.child().limit() / 4 * 5;
   }
 
   private static long bytesOf(Bytes name, boolean isOnlyReader) {

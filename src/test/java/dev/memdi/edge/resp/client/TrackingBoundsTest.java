@@ -3,11 +3,19 @@ package dev.memdi.edge.resp.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Changes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Revision;
 import dev.memdi.edge.resp.InspectedServer;
 import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
 import dev.memdi.testing.SharesClusters;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,6 +56,28 @@ class TrackingBoundsTest {
       }
     }
     assertThat(reader.read()).isEqualTo("[invalidate, [oldest]]");
+  }
+
+  @Test
+  void changesWaitWhileUnsentNamesLackMemory() {
+    TrackingTable table = track("CLIENT", "TRACKING", "ON", "BCAST").table;
+    List<Changes.Event> events =
+        IntStream.range(0, 1000)
+            .mapToObj(i ->
+                new Changes.Event(Key.utf8("k" + i), Revision.NONE, Optional.empty(), List.of()))
+            .toList();
+    MemoryAccount account = server.backend().memory().account();
+    Reservation others = account.reserve(Use.TRACKING);
+    others.set(2 * others.child().limit());
+    try {
+      assertThat(table.changed(0, events, 1)).isBetween(1, 100);
+    } finally {
+      others.close();
+    }
+
+    assertThat(reader.read()).startsWith("[invalidate, [k0, k1, ");
+    assertThat(others.child().used()).isZero();
+    assertThat(table.changed(0, events, 1)).isEqualTo(1000);
   }
 
   @Test
