@@ -12,6 +12,7 @@ import dev.memdi.rdb.RdbReader;
 import dev.memdi.rdb.ValueWriter;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
 
@@ -50,7 +51,8 @@ record FunctionSubcommands(LuaScripts lua, FunctionTexts texts, ScriptKeys keys)
       }
     }
     List<ReplyValue> found = new ArrayList<>();
-    for (FunctionLibrary library : texts.all(keys)) {
+    for (var all = texts.all(keys).iterator(); all.hasNext(); ) {
+      FunctionLibrary library = all.next();
       if (pattern == null || pattern.matches(lowerCase(library.name()))) {
         found.add(describe(library, withCode));
       }
@@ -90,13 +92,14 @@ record FunctionSubcommands(LuaScripts lua, FunctionTexts texts, ScriptKeys keys)
   }
 
   ReplyValue stats() {
-    List<FunctionLibrary> all = texts.all(keys);
+    IntSummaryStatistics all =
+        texts.all(keys).mapToInt(one -> one.functions().size()).summaryStatistics();
     ReplyValue counts =
         map(
             text("libraries_count"),
-            ReplyValue.integer(all.size()),
+            ReplyValue.integer(all.getCount()),
             text("functions_count"),
-            ReplyValue.integer(all.stream().mapToLong(one -> one.functions().size()).sum()));
+            ReplyValue.integer(all.getSum()));
     return map(text("running_script"), ReplyValue.NULL, text("engines"), map(text("LUA"), counts));
   }
 
@@ -105,7 +108,7 @@ record FunctionSubcommands(LuaScripts lua, FunctionTexts texts, ScriptKeys keys)
   }
 
   ReplyValue dump() {
-    List<Bytes> all = texts.all(keys).stream().map(FunctionLibrary::text).toList();
+    List<Bytes> all = texts.all(keys).map(FunctionLibrary::text).toList();
     return ReplyValue.bulk(ValueWriter.payloadOfLibraries(all));
   }
 

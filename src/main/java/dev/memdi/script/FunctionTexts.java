@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The libraries of a keyspace, which shard 0 keeps. Another shard gets a copy of a function at its
@@ -64,10 +65,10 @@ final class FunctionTexts {
     return own(keys, 0).get(LIBRARY, library).isPresent();
   }
 
-  /** In the order of their names. */
-  List<FunctionLibrary> all(ScriptKeys keys) {
+  /** In the order of their names. The heap may be too small to keep all their syntax trees. */
+  Stream<FunctionLibrary> all(ScriptKeys keys) {
     ReservedHash hash = own(keys, 0);
-    return hash.all(LIBRARY).stream().flatMap(name -> ofSha(hash, name.value()).stream()).toList();
+    return hash.all(LIBRARY).stream().flatMap(name -> ofSha(hash, name.value()).stream());
   }
 
   /** Throws {@link CommandException} if a name is taken, or if there is no space. */

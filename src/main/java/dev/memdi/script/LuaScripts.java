@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  * needs the stack that the limits name.
  */
 public final class LuaScripts {
-  /** The bytes of text in each cache. A syntax tree takes about ten times as much. */
-  private static final int CACHED_BYTES = 4 << 20;
+  /** The bytes of text in each cache. A syntax tree takes 10 to 48 times as much. */
+  private static final long CACHED_BYTES =
+      Math.min(4 << 20, Runtime.getRuntime().maxMemory() / 256);
 
   private static final int BYTES_OF_ENTRY = 128;
   private static final int STACK_OF_ANY_THREAD = 1 << 20;
