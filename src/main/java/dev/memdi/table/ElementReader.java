@@ -122,7 +122,7 @@ public final class ElementReader {
 
   private Result page(@Nullable Bytes after, int limit, long pageBytes) {
     byte[] from = after == null ? start : OrderedCells.after(Elements.key(number, part, after));
-    List<Element> found = new ArrayList<>();
+    List<Element> found = new PackedList<>();
     long[] bytes = {0};
     boolean[] more = {false};
     cells.scan(
@@ -149,7 +149,7 @@ public final class ElementReader {
     if (min > answerBytes) {
       return tooLarge(min, answerBytes); // before anything is read
     }
-    List<Element> found = new ArrayList<>();
+    List<Element> found = new PackedList<>();
     Set<Long> taken = new HashSet<>();
     long bytes = 0;
     while (found.size() < sample.count()) {

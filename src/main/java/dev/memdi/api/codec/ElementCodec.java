@@ -5,6 +5,7 @@ import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.ElementQuery;
+import dev.memdi.api.PackedList;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
@@ -169,6 +170,15 @@ final class ElementCodec {
   static List<Element> takeElements(ByteReader in) {
     return in.takeList(
         "elements", DecodeBudget.STRING, () -> new Element(in.takeBytes(), in.takeBytes()));
+  }
+
+  /** Like {@link #takeElements}, for a result that may wait for its client. */
+  static List<Element> takePacked(ByteReader in) {
+    List<Element> elements = new PackedList<>();
+    for (int left = in.takeCount("elements", DecodeBudget.STRING); left > 0; left--) {
+      elements.add(new Element(in.takeBytes(), in.takeBytes()));
+    }
+    return elements;
   }
 
   private static void putNames(List<Bytes> names, ByteWriter out) {

@@ -159,7 +159,7 @@ public final class ResultCodec {
       case FAILED -> new Result.Failed(RefusalCodec.read(in));
       case ELEMENTS -> {
         boolean more = in.takeBoolean();
-        yield new Result.Elements(ElementCodec.takeElements(in), more);
+        yield new Result.Elements(ElementCodec.takePacked(in), more);
       }
       default -> throw new MalformedBytesException("unknown result tag " + tag);
     };

@@ -2,13 +2,13 @@ package dev.memdi.command.hash;
 
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
+import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
-import java.util.ArrayList;
 import java.util.List;
 
 /** {@code HRANDFIELD}, which returns random fields of a hash. */
@@ -31,7 +31,7 @@ public final class RandomFieldCommand {
       throw new CommandException("ERR value is out of range");
     }
     CollectionView.Part fields = keys.collection(in.key(1), CollectionType.HASH).part(0);
-    List<ReplyValue> items = new ArrayList<>();
+    List<ReplyValue> items = new PackedList<>();
     for (Element field : fields.sample(in.seed(), Math.abs(count), count >= 0)) {
       items.add(ReplyValue.bulk(field.name()));
       if (withValues) {
