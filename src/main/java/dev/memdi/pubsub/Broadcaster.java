@@ -123,7 +123,7 @@ public final class Broadcaster extends AbstractBehavior<Broadcaster.Command> {
       }
       case Published(boolean sharded, Bytes channel, Bytes message, _) -> {
         if (channels != null) {
-          var _ = channels.deliver(sharded, channel, message);
+          var _ = channels.deliver(sharded, channel, message, Channels.Origin.OTHER_NODE);
         }
       }
       case DeliverTo(ClusterChannels chosen) -> channels = chosen;

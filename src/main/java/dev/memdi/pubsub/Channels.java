@@ -46,6 +46,14 @@ public interface Channels {
   /** A listener has another number of subscribers for a name. */
   void subscribersChanged(Subscribed kind, Bytes name);
 
+  /** The messages of each origin are limited separately, so that a flood starves no other one. */
+  enum Origin {
+    THIS_NODE,
+    OTHER_NODE,
+    /** Keyspace notifications. */
+    CHANGE
+  }
+
   /** Knows the subscribers at this node. Thread-safe. */
   interface Listener {
     /** The current receivers of a message on that channel. */
@@ -56,7 +64,7 @@ public interface Channels {
     List<Bytes> names(Subscribed kind);
 
     /** Whether that many times the limit of messages waits for the subscribers' threads. */
-    default boolean isCongested(int times) {
+    default boolean isCongested(Origin origin, int times) {
       return false;
     }
   }
@@ -65,6 +73,6 @@ public interface Channels {
   interface Audience {
     long size();
 
-    void tell(Bytes message);
+    void tell(Bytes message, Origin origin);
   }
 }

@@ -90,22 +90,24 @@ public final class ClusterChannels implements Channels, Peers.Service {
 
   @Override
   public boolean isCongestedForScripts(long nowMillis) {
-    return peers.isCongested(2) || earlier.isCongested(2, nowMillis) || isCongestedHere(2);
+    return peers.isCongested(2)
+        || earlier.isCongested(2, nowMillis)
+        || isCongestedHere(Origin.THIS_NODE, 2);
   }
 
-  /** Local publishers and scripts pause first, since notes of all topics wait behind this one. */
   @Override
   public boolean delays(PeerNote note) {
-    return (note.kind() == MESSAGE || note.kind() == SHARD_MESSAGE) && isCongestedHere(3);
+    return (note.kind() == MESSAGE || note.kind() == SHARD_MESSAGE)
+        && isCongestedHere(Origin.OTHER_NODE, 1);
   }
 
-  private boolean isCongestedHere(int times) {
-    return listeners.stream().anyMatch(listener -> listener.isCongested(times));
+  private boolean isCongestedHere(Origin origin, int times) {
+    return listeners.stream().anyMatch(listener -> listener.isCongested(origin, times));
   }
 
   @Override
   public long publish(boolean sharded, Bytes channel, Bytes message) {
-    long count = deliver(sharded, channel, message);
+    long count = deliver(sharded, channel, message, Origin.THIS_NODE);
     for (Map.Entry<NodeId, Counts> node : others.entrySet()) {
       long there = node.getValue().receivers(sharded, channel);
       if (there > 0 || !node.getValue().isComplete) {
@@ -121,14 +123,14 @@ public final class ClusterChannels implements Channels, Peers.Service {
   }
 
   /** Passes a message to the subscribers at this node, and returns their number. */
-  public long deliver(boolean sharded, Bytes channel, Bytes message) {
+  public long deliver(boolean sharded, Bytes channel, Bytes message, Origin origin) {
     long count = 0;
     for (Listener listener : listeners) {
       Audience audience = listener.audience(sharded, channel);
       if (audience.size() > 0) {
         count += audience.size();
         synchronized (delivery) {
-          audience.tell(message);
+          audience.tell(message, origin);
         }
       }
     }
@@ -208,7 +210,7 @@ public final class ClusterChannels implements Channels, Peers.Service {
   public Bytes handle(NodeId from, PeerNote note) {
     switch (note.kind()) {
       case MESSAGE, SHARD_MESSAGE -> {
-        var _ = deliver(note.kind() == SHARD_MESSAGE, note.name(), note.body());
+        var _ = deliver(note.kind() == SHARD_MESSAGE, note.name(), note.body(), Origin.OTHER_NODE);
       }
       case STATE_BEGINS -> others.put(from, new Counts());
       case STATE_ENDS -> countsOf(from).isComplete = true;

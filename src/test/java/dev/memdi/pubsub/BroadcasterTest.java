@@ -76,7 +76,7 @@ class BroadcasterTest {
     }
 
     @Override
-    public void tell(Bytes message) {
+    public void tell(Bytes message, Channels.Origin origin) {
       ref.tell(message);
     }
   }

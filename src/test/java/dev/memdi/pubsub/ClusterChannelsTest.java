@@ -10,7 +10,9 @@ import dev.memdi.cluster.peer.SimulatedPeers;
 import dev.memdi.command.Subscribed;
 import dev.memdi.testing.TestProfile;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -32,8 +34,9 @@ class ClusterChannelsTest {
     final ClusterChannels channels;
     final List<Bytes> received = new ArrayList<>();
     final List<Bytes> expected = new ArrayList<>();
+    final Map<Channels.Origin, Integer> backlog = new EnumMap<>(Channels.Origin.class);
     boolean isSubscribed;
-    int backlog; // in multiples of the limit
+    boolean isBehind;
 
     Node(Peers peers, boolean countsOthers) {
       this.peers = peers;
@@ -68,13 +71,14 @@ class ClusterChannelsTest {
     }
 
     @Override
-    public void tell(Bytes message) {
+    public void tell(Bytes message, Channels.Origin origin) {
       received.add(message);
+      backlog.merge(origin, isBehind ? 1 : 0, Integer::sum);
     }
 
     @Override
-    public boolean isCongested(int times) {
-      return backlog > times;
+    public boolean isCongested(Channels.Origin origin, int times) {
+      return backlog.getOrDefault(origin, 0) > times; // each message is as large as the limit
     }
   }
 
@@ -120,19 +124,24 @@ class ClusterChannelsTest {
   }
 
   @Test
-  void backlogOfSubscribersDelaysScriptsAndThenMessagesOfOtherNodes() {
-    ClusterChannels channels = new ClusterChannels(Peers.none(), (_, _, _) -> {}, true);
+  void backlogOfSubscribersDelaysOnlyMessagesOfTheSameOrigin() {
     Node node = new Node(Peers.none(), true);
-    channels.listen(node);
+    node.subscribe(true);
+    node.isBehind = true;
+    ClusterChannels channels = node.channels;
     PeerNote message = new PeerNote(PeerNote.Topic.CHANNELS, 3, 0, NEWS, NEWS);
     PeerNote count = new PeerNote(PeerNote.Topic.CHANNELS, 0, 1, NEWS);
-    assertThat(channels.isCongestedForScripts(0)).isFalse();
-
-    node.backlog = 3;
+    for (int i = 0; i < 3; i++) {
+      channels.publish(false, NEWS, NEWS);
+    }
     assertThat(channels.isCongestedForScripts(0)).isTrue();
     assertThat(channels.delays(message)).isFalse();
 
-    node.backlog = 4;
+    node.backlog.clear();
+    for (int i = 0; i < 10; i++) {
+      channels.handle(node.peers.self(), message);
+    }
+    assertThat(channels.isCongestedForScripts(0)).isFalse();
     assertThat(channels.delays(message)).isTrue();
     assertThat(channels.delays(count)).isFalse();
   }

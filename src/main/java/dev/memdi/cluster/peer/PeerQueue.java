@@ -38,7 +38,7 @@ final class PeerQueue {
   private long unpacedBytes;
   private List<Queued> batch = List.of(); // the head of the queue, if that is in flight
   private long batchBytes;
-  private long sentAt;
+  private long silentSince;
   private long retryAt;
   private boolean lags;
 
@@ -52,14 +52,17 @@ final class PeerQueue {
     unpacedBytes += note.isPaced() ? 0 : sign * note.size();
   }
 
-  /** While the node does not lag, the senders of notes wait, and that limits the queue. */
+  /**
+   * While the node does not lag, the senders of notes wait, and that limits the queue. Scripts
+   * pause last, at twice {@link #FULL_BYTES}, and only after they have published.
+   */
   boolean hasCapacityFor(PeerNote note, long now) {
     return isSilentFor(STUCK_MILLIS, now)
         ? bytes <= FULL_BYTES
-        : !lags || note.isPaced() || unpacedBytes <= 2 * FULL_BYTES;
+        : !lags || note.isPaced() || unpacedBytes <= 3 * FULL_BYTES;
   }
 
-  /** Whether small notes fill half of their capacity, and the node still takes them. */
+  /** Whether small notes have filled the queue, and the node still takes them. */
   boolean isFlooded(long now) {
     return unpacedBytes > FULL_BYTES && !isSilentFor(STUCK_MILLIS, now);
   }
@@ -82,7 +85,7 @@ final class PeerQueue {
   private void beginBatch(long now) {
     batch = new ArrayList<>();
     batchBytes = 0;
-    sentAt = now;
+    silentSince = now;
     for (Queued queued : queue) {
       if (!batch.isEmpty()
           && (batch.getLast().isQuestion || batchBytes + queued.note.size() > BATCH_BYTES)) {
@@ -102,6 +105,11 @@ final class PeerQueue {
     lags &= now - batch.getFirst().since > PROMPT_MILLIS;
     batch.forEach(_ -> count(queue.remove().note, -1));
     batch = List.of();
+  }
+
+  /** The node is alive, but has not handled the batch in flight. */
+  void heard(long now) {
+    silentSince = now;
   }
 
   /** Returns whether the node begins to lag now. */
@@ -133,7 +141,7 @@ final class PeerQueue {
   }
 
   boolean isSilentFor(long millis, long now) {
-    return !batch.isEmpty() && now - sentAt >= millis;
+    return !batch.isEmpty() && now - silentSince >= millis;
   }
 
   boolean lags() {

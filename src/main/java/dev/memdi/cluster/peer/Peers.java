@@ -73,6 +73,7 @@ public final class Peers {
     boolean hasAcknowledged;
     boolean hasMissedNotes;
     NoteMessage.@Nullable Handled lastHandled; // of its notes
+    long repeatedInTick;
 
     Other(NodeId id, String address) {
       this.id = id;
@@ -377,17 +378,31 @@ public final class Peers {
     peer.waits.forEach(wait -> wait.release(then));
   }
 
-  /** Whether a message of another node must wait before it is {@linkplain #receive received}. */
+  /**
+   * Whether a message of another node must wait before it is {@linkplain #receive received}. That
+   * node gets the previous acknowledgement again meanwhile, so it does not count this one as
+   * silent.
+   */
   public boolean delays(NoteMessage message) {
     if (message instanceof NoteMessage.Notes batch) {
       for (PeerNote note : batch.notes()) {
         Service service = services.get(note.topic());
         if (service != null && service.delays(note)) {
+          repeatAcknowledgement(batch.from());
           return true;
         }
       }
     }
     return false;
+  }
+
+  private synchronized void repeatAcknowledgement(NodeId to) {
+    Other peer = peers.get(to);
+    long now = network.millis();
+    if (peer != null && peer.lastHandled != null && now / TICK.toMillis() != peer.repeatedInTick) {
+      peer.repeatedInTick = now / TICK.toMillis();
+      network.send(peer.address, peer.lastHandled);
+    }
   }
 
   /** Takes a message of another node. Only one thread at a time may call it. */
@@ -440,10 +455,14 @@ public final class Peers {
 
   private void acknowledge(NoteMessage.Handled handled, List<Runnable> then) {
     Other peer = peers.get(handled.from());
-    if (peer == null || handled.sequence() != peer.queue.sequence()) {
+    if (peer == null) {
       return;
     }
     long now = network.millis();
+    if (handled.sequence() != peer.queue.sequence()) {
+      peer.queue.heard(now);
+      return;
+    }
     peer.hasAcknowledged = true;
     peer.queue.acknowledge(now);
     peer.waits.removeIf(wait -> {

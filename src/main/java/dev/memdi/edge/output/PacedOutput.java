@@ -117,6 +117,11 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
     return unsent + inChannel();
   }
 
+  /** The memory of the waiting output, without what other connections share. */
+  public long ownBytes() {
+    return ownBytes;
+  }
+
   private long inChannel() {
     ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
     return buffer == null ? 0 : buffer.totalPendingWriteBytes(); // null once it is closed

@@ -23,6 +23,8 @@ final class ClientOutput {
   /** Operators find all disconnects under one logger. */
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
+  private static final int FEW_MESSAGES = 4 << 10; // bytes
+
   private final RespBackend backend;
   private final ChannelHandlerContext context;
   private final RequestQueue inbox;
@@ -77,7 +79,8 @@ final class ClientOutput {
 
   /** Subscribers share a large message, but each monitor gets its own line. */
   private boolean holdsOwnCopies() {
-    return !context.channel().isWritable() || client.stats().is(ClientStats.ClientFlag.MONITOR);
+    return Math.min(pushedBytes, output.ownBytes()) > FEW_MESSAGES
+        || client.stats().is(ClientStats.ClientFlag.MONITOR);
   }
 
   /** Sends the answers that are ready, as long as the client reads them. */

@@ -25,6 +25,7 @@ import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.RequestQueue;
 import dev.memdi.edge.resp.protocol.WireRequest;
+import dev.memdi.pubsub.Channels.Origin;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.ExecRouting;
@@ -169,7 +170,8 @@ final class CommandPipeline {
   private boolean nextAddsToCongestion() {
     long queued = client.transaction().isPresent() ? client.transaction().get().weight() : 0;
     boolean holdsAll =
-        backend.subscriptions().isCongested(1) || backend.clients().peers().isFlooded();
+        backend.subscriptions().isCongested(Origin.THIS_NODE, 1)
+            || backend.clients().peers().isFlooded();
     return (holdsAll || queued + inbox.parsed() > ClientMemory.SMALL)
         && isNext(name -> PublishPause.publishes(name, client))
         && (holdsAll || client.node().isCongested(backend.clock()));

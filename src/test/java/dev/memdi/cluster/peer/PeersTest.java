@@ -89,6 +89,37 @@ class PeersTest {
   }
 
   @Test
+  void nodeThatDelaysNotesIsNotSilent() {
+    network.showAll();
+    long until = network.now() + 5000;
+    c.serve(
+        PeerNote.Topic.CHANNELS,
+        new Peers.Service() {
+          @Override
+          public Bytes handle(NodeId from, PeerNote note) {
+            return Bytes.EMPTY;
+          }
+
+          @Override
+          public boolean delays(PeerNote note) {
+            return network.now() < until;
+          }
+        });
+    a.send(c.self(), note(1));
+    network.settle();
+
+    a.send(c.self(), new PeerNote(PeerNote.Topic.CHANNELS, 0, 0, Bytes.EMPTY));
+    a.send(c.self(), note(2));
+    network.run(3000);
+    assertThat(atC).containsExactly(1L);
+    assertThat(a.answers(c.self())).isTrue();
+
+    network.setCutOff("c", true);
+    network.run(1500);
+    assertThat(a.answers(c.self())).isFalse();
+  }
+
+  @Test
   void silentNodeDelaysOnceAndIsAwaitedAgainAfterItsReturn() {
     network.showAll();
     network.setCutOff("c", true);

@@ -90,9 +90,17 @@ public final class SimulatedPeers {
       lostAt = now;
       return;
     }
-    after(1 + random.nextInt(20), () -> nodes.get(to).receive(copy(message)));
+    after(1 + random.nextInt(20), () -> receive(to, message));
     if (random.nextInt(10) == 0) {
-      after(random.nextInt(200), () -> nodes.get(to).receive(copy(message)));
+      after(random.nextInt(200), () -> receive(to, message));
+    }
+  }
+
+  private void receive(String at, NoteMessage message) {
+    if (nodes.get(at).delays(message)) {
+      after(5, () -> receive(at, message));
+    } else {
+      nodes.get(at).receive(copy(message));
     }
   }
 

@@ -7,12 +7,15 @@ import dev.memdi.api.Database;
 import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.edge.resp.client.Client;
+import dev.memdi.pubsub.Channels.Origin;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.watch.ChangePolls;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -26,6 +29,7 @@ import java.util.stream.IntStream;
 public final class KeyspaceEvents {
   private static final List<Bytes> KEYSPACE = channels("__keyspace@");
   private static final List<Bytes> KEYEVENT = channels("__keyevent@");
+  private static final Executor LATER = CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS);
 
   private final Router router;
   private final ChangePolls polls;
@@ -95,8 +99,13 @@ public final class KeyspaceEvents {
       this.watching = watching;
     }
 
+    /** Changes stay in the history while the threads of the subscribers are behind. */
     void poll(int shard, long from) {
-      polls.poll(generation, shard, from, this::arrived, next -> continueAt(number, next));
+      if (subscriptions.isCongested(Origin.CHANGE, 1) && !isStale(number)) {
+        LATER.execute(() -> poll(shard, from));
+      } else {
+        polls.poll(generation, shard, from, this::arrived, next -> continueAt(number, next));
+      }
     }
 
     private void arrived(Changes page) {
@@ -128,10 +137,14 @@ public final class KeyspaceEvents {
         Predicate<Client> reads = client -> client.node().mayRead(router.keyspace(), event.key());
         Bytes name = Bytes.utf8(cause.event());
         if (now.byKey()) {
-          subscriptions.audience(false, KEYSPACE.get(database).concat(key), reads).tell(name);
+          subscriptions
+              .audience(false, KEYSPACE.get(database).concat(key), reads)
+              .tell(name, Origin.CHANGE);
         }
         if (now.byEvent()) {
-          subscriptions.audience(false, KEYEVENT.get(database).concat(name), reads).tell(key);
+          subscriptions
+              .audience(false, KEYEVENT.get(database).concat(name), reads)
+              .tell(key, Origin.CHANGE);
         }
       }
     }

@@ -10,8 +10,12 @@ import dev.memdi.edge.resp.client.PushQueue;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.pubsub.Channels;
+import dev.memdi.pubsub.Channels.Origin;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,8 +33,18 @@ public final class Subscriptions implements Channels.Listener {
   private final ConcurrentMap<Bytes, Set<Client>> channels = new ConcurrentHashMap<>();
   private final ConcurrentMap<Bytes, Set<Client>> patterns = new ConcurrentSkipListMap<>();
   private final ConcurrentMap<Bytes, Set<Client>> shardChannels = new ConcurrentHashMap<>();
-  private final PushQueue queue = new PushQueue();
+  private final Map<Origin, PushQueue> queues = new EnumMap<>(Origin.class);
   private volatile Optional<Channels> cluster = Optional.empty();
+
+  public Subscriptions() {
+    for (Origin origin : Origin.values()) {
+      queues.put(origin, new PushQueue());
+    }
+  }
+
+  private PushQueue queueOf(Origin origin) {
+    return Objects.requireNonNull(queues.get(origin));
+  }
 
   /** Gets the messages of all nodes from now on, and reports its subscribers to them. */
   public void join(Channels channels) {
@@ -96,13 +110,13 @@ public final class Subscriptions implements Channels.Listener {
   public Channels.Audience audience(boolean sharded, Bytes channel) {
     // a node of an earlier release lets its clients publish there
     return channel.equals(ReservedChannels.SWITCH_MASTER)
-        ? new Matches(List.of(), queue)
+        ? new Matches(List.of(), this)
         : audience(sharded, channel, _ -> true);
   }
 
   /** Sends an event of a Sentinel to this node's subscribers. */
   public void announce(Bytes channel, Bytes message) {
-    audience(false, channel, _ -> true).tell(message);
+    audience(false, channel, _ -> true).tell(message, Origin.THIS_NODE);
   }
 
   /** The current subscribers of a channel that also pass a filter. */
@@ -121,7 +135,7 @@ public final class Subscriptions implements Channels.Listener {
     for (Match match : all) {
       match.clients().removeIf(client -> !mayReceive(client, channel) || !meant.test(client));
     }
-    return new Matches(all, queue);
+    return new Matches(all, this);
   }
 
   /**
@@ -167,7 +181,7 @@ public final class Subscriptions implements Channels.Listener {
     }
   }
 
-  private record Matches(List<Match> all, PushQueue queue) implements Channels.Audience {
+  private record Matches(List<Match> all, Subscriptions of) implements Channels.Audience {
     @Override
     public long size() {
       long size = 0;
@@ -178,14 +192,14 @@ public final class Subscriptions implements Channels.Listener {
     }
 
     @Override
-    public void tell(Bytes message) {
-      all.forEach(match -> match.tell(message, queue));
+    public void tell(Bytes message, Origin origin) {
+      all.forEach(match -> match.tell(message, of.queueOf(origin)));
     }
   }
 
   @Override
-  public boolean isCongested(int times) {
-    return queue.isCongested(times);
+  public boolean isCongested(Origin origin, int times) {
+    return queueOf(origin).isCongested(times);
   }
 
   @Override
