@@ -27,6 +27,8 @@ sealed interface CrowdCall {
   enum Data {
     NONE(""),
     STRING("SET <data> <value>"),
+    EIGHT_STRINGS("SET <data>:<number> <value>"),
+    KEYS("SET <data>:<number> 1"),
     HASH("HSET <data> <number> <value>"),
     SET("SADD <data> <member>"),
     LIST("RPUSH <data> <value>"),
@@ -45,6 +47,8 @@ sealed interface CrowdCall {
       return switch (this) {
         case NONE -> 0;
         case STRING, DOCUMENT -> 1;
+        case EIGHT_STRINGS -> 8;
+        case KEYS -> Math.clamp(bytes / 40, 1, 100_000);
         case INDEX -> 100;
         case HASH, SET, LIST, SORTED_SET, STREAM -> Math.clamp(bytes / 100, 1, 2000);
       };

@@ -28,6 +28,11 @@ final class CrowdGenerator {
   static final Template SET = new Template(Data.NONE, "SET <key> <value>");
   static final Template SET_OWN = new Template(Data.NONE, "SET <own> <value>");
   static final Template GET = new Template(Data.STRING, "GET <data>");
+  static final Template MGET =
+      new Template(
+          Data.EIGHT_STRINGS,
+          "MGET <data>:0 <data>:1 <data>:2 <data>:3 <data>:4 <data>:5 <data>:6 <data>:7");
+  static final Template KEYS = new Template(Data.KEYS, "KEYS <data>:*");
   static final Template PUBLISH = new Template(Data.NONE, "PUBLISH news <value>");
   static final Template SUBSCRIBE = new Template(Data.NONE, "SUBSCRIBE news");
   static final Template SEARCH = new Template(Data.INDEX, "FT.SEARCH <data> tea");
@@ -43,6 +48,9 @@ final class CrowdGenerator {
   private static final List<Template> IN_ALL_MODES =
       List.of(
           PUBLISH,
+          MGET,
+          KEYS,
+          new Template(Data.KEYS, "SCAN 0 COUNT 1000"),
           new Template(Data.NONE, "APPEND <key> <value>"),
           new Template(Data.NONE, "MSET <key> <half> <own> <half>"),
           new Template(Data.NONE, "HSET <key> <own> <value>"),
@@ -67,6 +75,7 @@ final class CrowdGenerator {
           new Template(Data.STRING, "COPY <data> <own> REPLACE"),
           new Template(Data.SET, "COPY <data> <own> REPLACE"),
           new Template(Data.SET, "SUNIONSTORE <own> <data>"),
+          new Template(Data.HASH, "HRANDFIELD <data> -5000 WITHVALUES"),
           new Template(Data.HASH, "DUMP <data>"),
           new Template(Data.LIST, "LRANGE <data> 0 -1"),
           new Template(Data.LIST, "SORT <data> ALPHA"),

@@ -130,8 +130,9 @@ final class CrowdRun {
         Group group = crowd.groups().get(i);
         List<List<String>> commands =
             group.call().preparation(CrowdClients.dataOf(i), group.bytes());
-        for (int from = 0; from < commands.size(); from += 50) {
-          client.pipeline(commands.subList(from, Math.min(from + 50, commands.size()))).stream()
+        int step = Math.max(50, commands.size() / 100);
+        for (int from = 0; from < commands.size(); from += step) {
+          client.pipeline(commands.subList(from, Math.min(from + step, commands.size()))).stream()
               .filter(reply -> reply.kind() == '-')
               .map(WireReply::text)
               .forEach(error -> answers.add("unprepared: " + error));

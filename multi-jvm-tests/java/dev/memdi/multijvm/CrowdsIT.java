@@ -2,6 +2,8 @@ package dev.memdi.multijvm;
 
 import static dev.memdi.multijvm.CrowdGenerator.GET;
 import static dev.memdi.multijvm.CrowdGenerator.HYBRID;
+import static dev.memdi.multijvm.CrowdGenerator.KEYS;
+import static dev.memdi.multijvm.CrowdGenerator.MGET;
 import static dev.memdi.multijvm.CrowdGenerator.PUBLISH;
 import static dev.memdi.multijvm.CrowdGenerator.SEARCH;
 import static dev.memdi.multijvm.CrowdGenerator.SET;
@@ -231,6 +233,16 @@ class CrowdsIT {
             Group.of(100, getEx, MIB).in(Form.SCRIPT, 1),
             Group.of(50, publish, MIB).in(Form.PIPELINE, 5));
     assertAnswers(THREE_NODES, crowd.atOneNode(), 470, OK);
+  }
+
+  @Order(1)
+  @Test
+  void readsOfSeveralShardsAndListsOfKeysAreServed() throws Exception {
+    Group[] readers = {Group.of(300, MGET, 3_200_000), Group.of(60, KEYS, 4_000_000)};
+    assertAnswers(THREE_NODES, Crowd.of(Layout.EIGHT_SHARDS_IN_MEMORY, 60, readers), 360, OK);
+
+    Group[] fewer = {Group.of(20, MGET, 10 * MIB), Group.of(40, KEYS, 200_000)};
+    assertAnswers(THREE_NODES, Crowd.of(Layout.LEADERLESS_IN_MEMORY, 60, fewer), 60, OK);
   }
 
   @Order(1)

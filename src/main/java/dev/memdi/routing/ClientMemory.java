@@ -230,7 +230,7 @@ public final class ClientMemory implements Extension {
       this.whenGranted = whenGranted;
     }
 
-    long bytes() {
+    public long bytes() {
       return bytes;
     }
 

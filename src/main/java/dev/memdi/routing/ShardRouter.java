@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,7 @@ public final class ShardRouter extends NodeRouter {
   private final ClusterLimits limits;
   private final ExecRouting coordinators;
   private final ScriptKills kills;
+  private final Optional<PartMemory> partMemory;
   private final OpenDownloads downloads = new OpenDownloads();
 
   private ShardRouter(
@@ -65,7 +67,9 @@ public final class ShardRouter extends NodeRouter {
       List<DirectReads> reads,
       long answerBytes,
       ClusterLimits limits,
-      Peers peers) {
+      Peers peers,
+      Optional<PartMemory> partMemory) {
+    this.partMemory = partMemory;
     this.sessions = List.copyOf(sessions);
     this.reads = List.copyOf(reads);
     this.keyspace = keyspace;
@@ -88,8 +92,9 @@ public final class ShardRouter extends NodeRouter {
       List<DirectReads> reads,
       long answerBytes,
       ClusterLimits limits,
-      Peers peers) {
-    return new ShardRouter(keyspace, sessions, reads, answerBytes, limits, peers);
+      Peers peers,
+      Optional<PartMemory> partMemory) {
+    return new ShardRouter(keyspace, sessions, reads, answerBytes, limits, peers, partMemory);
   }
 
   /** Creates the routers of keyspaces; the lists have an entry for each shard of the cluster. */
@@ -109,7 +114,8 @@ public final class ShardRouter extends NodeRouter {
                     reads.subList(keyspace.first(), keyspace.end()),
                     answerBytes,
                     limits,
-                    peers))
+                    peers,
+                    Optional.empty()))
             .toList());
   }
 
@@ -125,7 +131,8 @@ public final class ShardRouter extends NodeRouter {
         List.of(reads),
         answerBytes,
         ClusterLimits.none(),
-        Peers.none());
+        Peers.none(),
+        Optional.empty());
   }
 
   @Override
@@ -141,7 +148,10 @@ public final class ShardRouter extends NodeRouter {
     } else if (ScriptKills.isKill(operation)) {
       kills.kill(submission.whenDone());
     } else if (DoubleRead.takes(operation, shards())) {
-      new DoubleRead(coordinators, reads, submission).start();
+      inParts(
+          submission,
+          (whole, sender) ->
+              new DoubleRead(new ExecRouting(shards(), sender), reads, whole).start());
     } else {
       coordinators.submit(withAck(submission));
     }
@@ -168,9 +178,20 @@ public final class ShardRouter extends NodeRouter {
       // otherwise the shards that are not full would apply a partial write
       submission.refuse(lack.get());
     } else {
-      new OutcomeCollector(operation, parts, answerBytes, submission.whenDone())
-          .start((part, whenPartDone) ->
-              send(part.shard(), submission.part(part.operation(), whenPartDone)));
+      inParts(
+          submission,
+          (whole, sender) ->
+              new OutcomeCollector(operation, parts, answerBytes, whole.whenDone())
+                  .start((part, whenPartDone) ->
+                      sender.send(part.shard(), whole.part(part.operation(), whenPartDone))));
+    }
+  }
+
+  private void inParts(Submission whole, BiConsumer<Submission, ExecRouting.Sender> start) {
+    if (partMemory.isPresent() && whole.operation() instanceof Operation.Read) {
+      partMemory.get().run(whole, this::send, start);
+    } else {
+      start.accept(whole, this::send);
     }
   }
 

@@ -83,7 +83,8 @@ class ShardRouterTest {
             reads,
             Long.MAX_VALUE,
             limits,
-            Peers.none());
+            Peers.none(),
+            Optional.empty());
   }
 
   @Test

@@ -1,17 +1,17 @@
 package dev.memdi.command.scan;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.PackedList;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CommandException;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Collects keys for a reply, up to its maximum size. */
 public final class KeyList {
   private static final int OVERHEAD = 16;
 
-  private final List<ReplyValue> keys = new ArrayList<>();
+  private final List<ReplyValue> keys = new PackedList<>();
   private final long limit;
   private long bytes;
 
@@ -28,6 +28,10 @@ public final class KeyList {
 
   public boolean fits() {
     return bytes <= limit;
+  }
+
+  long bytes() {
+    return bytes;
   }
 
   public int size() {

@@ -25,6 +25,16 @@ public interface KeyPages {
   /** The maximum number of bytes of a list of keys. */
   long replyBytes();
 
+  /** The bytes of a list of keys that are paid for. */
+  default long reservedBytes() {
+    return Long.MAX_VALUE;
+  }
+
+  /** Runs {@code next} when a list of that size is paid for. The caller holds none meanwhile. */
+  default void reserve(long bytes, Runnable next) {
+    next.run();
+  }
+
   /** The first keys of a database whose names have a prefix, in order. */
   void names(
       int database, Bytes prefix, Optional<Key> after, int limit, Consumer<Result.Page> next);

@@ -50,6 +50,7 @@ public final class ScanCommands {
   }
 
   private static final int PAGE = 1000;
+  private static final int LIST_GROWTH = 16;
   private static final int SAMPLE = 64;
   private static final String OF_USER = " that the user may read and write";
 
@@ -148,6 +149,11 @@ public final class ScanCommands {
   private Runnable keys() {
     Glob glob = Glob.of(in.argument(1));
     List<Range> range = List.of(new Range(database, prefixOf(glob)));
+    return () -> listKeys(glob, range);
+  }
+
+  /** Begins again if the list outgrows its memory, since waiting lists would fill the heap. */
+  private void listKeys(Glob glob, List<Range> range) {
     KeyList found = new KeyList(pages.replyBytes());
     Visitor collect =
         (keys, next) -> {
@@ -158,9 +164,14 @@ public final class ScanCommands {
               return;
             }
           }
-          next.run();
+          if (found.bytes() <= pages.reservedBytes()) {
+            next.run();
+          } else {
+            long bytes = Math.min(LIST_GROWTH * found.bytes(), pages.replyBytes());
+            pages.reserve(bytes, () -> listKeys(glob, range));
+          }
         };
-    return () -> walk(range, Optional.empty(), collect, () -> pages.reply(found.reply()));
+    walk(range, Optional.empty(), collect, () -> pages.reply(found.reply()));
   }
 
   private void count() {

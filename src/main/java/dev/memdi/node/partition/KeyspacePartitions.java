@@ -40,6 +40,7 @@ import dev.memdi.node.parts.NodeParts;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Pacing;
+import dev.memdi.routing.PartMemory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardRouter;
 import dev.memdi.routing.ShardSession;
@@ -366,6 +367,7 @@ public final class KeyspacePartitions {
         sessions.stream().map(_ -> new DirectReads(parts.clock())).toList(),
         parts.settings().limits().sessionPendingBytes(),
         parts.limits(),
-        Peers.none());
+        Peers.none(),
+        Optional.of(new PartMemory(memory, dataPath, parts.clock())));
   }
 }

@@ -31,6 +31,7 @@ import dev.memdi.raft.environment.RevisionClock;
 import dev.memdi.resharding.copy.CopyService;
 import dev.memdi.routing.BlockedClients;
 import dev.memdi.routing.ClientMemory;
+import dev.memdi.routing.PartMemory;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.routing.command.NodeCursors;
 import dev.memdi.script.KeyspaceScripts;
@@ -71,6 +72,7 @@ public final class ShardSpawner {
   public record NodeSession(ActorRef<ShardSession.Command> actor, DirectReads reads) {}
 
   private final ActorContext<?> context;
+  private final PartMemory partMemory;
   private final NodeParts parts;
   private final MessageSender sender;
   private final CacheBudget caches;
@@ -107,7 +109,9 @@ public final class ShardSpawner {
                 NodeCursors.of(context.getSystem()),
                 caches.account(),
                 new AtomicLong()));
-    ClientMemory.of(context.getSystem(), parts.settings()).besideData(parts.memory()::freeBytes);
+    ClientMemory memory = ClientMemory.of(context.getSystem(), parts.settings());
+    memory.besideData(parts.memory()::freeBytes);
+    this.partMemory = new PartMemory(memory, context.getExecutionContext(), parts.clock());
     this.peers = channels.peers();
     peers.serve(
         PeerNote.Topic.SCRIPTS,
@@ -196,6 +200,10 @@ public final class ShardSpawner {
   /** Each keyspace has its own, so that one in memory never waits for another's fsync. */
   private GroupCommit groupCommit() {
     return new GroupCommit(parts.settings().raft().linger(), new LoopScheduler(context));
+  }
+
+  PartMemory partMemory() {
+    return partMemory;
   }
 
   Peers peers() {

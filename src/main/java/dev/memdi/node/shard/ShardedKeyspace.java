@@ -315,7 +315,8 @@ public final class ShardedKeyspace {
             reads,
             parts.settings().limits().message(),
             parts.limits(),
-            host.spawner().peers());
+            host.spawner().peers(),
+            Optional.of(host.spawner().partMemory()));
     host.spawner().copies().started(shards, reads, actors.shards.getFirst().coordinator());
     return shards;
   }

@@ -52,10 +52,11 @@ public final class PacedRouter extends PinnedRouter {
       submission.refuse(
           new Refusal.TooLarge(Refusal.TooLarge.MEMORY, copies, memory.memoryForRequests()));
     } else if (submission.operation() instanceof Operation.Read
-        || submission.pacing().delaysWrites()) {
+        ? submission.pacing() != Pacing.EXEMPT
+        : submission.pacing().delaysWrites()) {
       submission.with(Pacing.SPLIT).onOutcome(it -> answer(submission, it)).sendTo(router);
     } else {
-      submission.sendTo(router); // later writes of its client must not overtake it
+      submission.sendTo(router); // it has its memory, or later writes must not overtake it
     }
   }
 
@@ -89,7 +90,7 @@ public final class PacedRouter extends PinnedRouter {
             reservation -> {
               Submission retry =
                   submission
-                      .with(Pacing.ORDERED)
+                      .with(Pacing.EXEMPT)
                       .onOutcome(outcome -> {
                         reservation.release();
                         submission.complete(outcome);

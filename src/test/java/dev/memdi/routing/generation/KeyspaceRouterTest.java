@@ -44,6 +44,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
@@ -91,7 +92,8 @@ class KeyspaceRouterTest {
               sessions.stream().map(_ -> new DirectReads(clock)).toList(),
               Long.MAX_VALUE,
               ClusterLimits.none(),
-              Peers.none());
+              Peers.none(),
+              Optional.empty());
     }
 
     List<Submission> take() {

@@ -345,7 +345,8 @@ public final class Client {
     thread.execute(() -> pushOnThread(message));
   }
 
-  Executor thread() {
+  /** Runs tasks on the connection's thread. */
+  public Executor thread() {
     return thread;
   }
 

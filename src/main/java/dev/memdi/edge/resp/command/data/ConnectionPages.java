@@ -22,12 +22,15 @@ import dev.memdi.command.scan.KeyPages;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.routing.ClientMemory;
+import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Submission;
 import dev.memdi.routing.command.CommandBatch;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** The pages for one command of a connection. Each is a request of its own, outside a batch. */
 final class ConnectionPages implements KeyPages {
@@ -36,6 +39,7 @@ final class ConnectionPages implements KeyPages {
   private Consumer<AuditLog.Outcome> audit = _ -> {};
   private Consumer<Reply> whenDone = _ -> {};
   private boolean hasTypes; // whether the last page has types in place of values
+  private ClientMemory.@Nullable AnswerSpace space; // for a list of keys
 
   ConnectionPages(Call call) {
     this.call = call;
@@ -68,6 +72,35 @@ final class ConnectionPages implements KeyPages {
   @Override
   public long replyBytes() {
     return call.backend().live().limits().message();
+  }
+
+  @Override
+  public long reservedBytes() {
+    return space == null ? ClientMemory.SMALL : space.bytes();
+  }
+
+  @Override
+  public void reserve(long bytes, Runnable next) {
+    releaseSpace();
+    var _ =
+        call.backend()
+            .memory()
+            .reserve(
+                bytes,
+                granted ->
+                    call.client()
+                        .thread()
+                        .execute(() -> {
+                          space = granted;
+                          next.run();
+                        }));
+  }
+
+  private void releaseSpace() {
+    if (space != null) {
+      space.release();
+      space = null;
+    }
   }
 
   @Override
@@ -166,6 +199,7 @@ final class ConnectionPages implements KeyPages {
     audit.accept(
         reply instanceof ReplyValue.Failure ? AuditLog.Outcome.UNKNOWN : AuditLog.Outcome.DONE);
     whenDone.accept(Reply.of(reply));
+    releaseSpace();
   }
 
   /** Passes the result of a read to {@code next}, or replies with the error. */
@@ -181,6 +215,7 @@ final class ConnectionPages implements KeyPages {
   private void submit(Operation operation, Consumer<Outcome> next) {
     CommandBatch.Options options = call.client().options();
     new Submission(options.request(operation, consistency), next)
+        .with(space == null ? Pacing.ORDERED : Pacing.EXEMPT)
         .abandonedIf(options.givesUp())
         .sendTo(call.router());
   }
