@@ -164,7 +164,7 @@ final class TrackingFeed {
   }
 
   private boolean isStill() {
-    return ticks - movedAt > 1;
+    return !isWithinPage && ticks - movedAt > 1;
   }
 
   private void confirm() {
