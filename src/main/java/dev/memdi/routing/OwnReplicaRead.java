@@ -4,11 +4,15 @@ import dev.memdi.api.Answers;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.raft.Replicator;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one read to the replica on this node. Unlike a pending request of the session, it is never
@@ -18,23 +22,83 @@ final class OwnReplicaRead {
   private static final Outcome LATE =
       new Outcome.Refused(new Refusal.Unavailable("the replica on this node did not answer"));
 
-  private OwnReplicaRead() {}
+  private sealed interface Command {}
 
-  static Behavior<Outcome> create(
-      ShardSession.ReadOwnReplica question, ActorRef<Replicator.Command> replicator) {
-    return Behaviors.withTimers(timers ->
-        Behaviors.setup(context -> {
-          ActorRef<Answers> replyTo =
-              context.messageAdapter(Answers.class, all -> all.answers().getFirst().outcome());
-          replicator.tell(
-              new Replicator.ReadHere(
-                  new Replicator.ReadLocal(
-                      List.of(new NumberedRead(1, question.read())), replyTo)));
-          timers.startSingleTimer(LATE, question.timeout());
-          return Behaviors.receiveMessage(outcome -> {
-            question.whenDone().accept(outcome);
-            return Behaviors.stopped();
-          });
-        }));
+  private record Answered(Answers all) implements Command {}
+
+  private record Granted() implements Command {}
+
+  private record TimeUp() implements Command {}
+
+  private final ActorContext<Command> context;
+  private final ShardSession.ReadOwnReplica question;
+  private final ActorRef<Replicator.Command> replicator;
+  private final ClientMemory memory;
+  private ClientMemory.@Nullable AnswerSpace space; // for a large answer
+
+  private OwnReplicaRead(
+      ActorContext<Command> context,
+      ShardSession.ReadOwnReplica question,
+      ActorRef<Replicator.Command> replicator,
+      ClientMemory memory) {
+    this.context = context;
+    this.question = question;
+    this.replicator = replicator;
+    this.memory = memory;
+  }
+
+  static Behavior<Void> create(
+      ShardSession.ReadOwnReplica question,
+      ActorRef<Replicator.Command> replicator,
+      ClientMemory memory) {
+    return Behaviors.<Command>withTimers(timers ->
+            Behaviors.setup(context -> {
+              timers.startSingleTimer(new TimeUp(), question.timeout());
+              OwnReplicaRead read = new OwnReplicaRead(context, question, replicator, memory);
+              read.ask();
+              return Behaviors.receive(Command.class)
+                  .onAnyMessage(read::on)
+                  .onSignal(PostStop.class, _ -> read.release())
+                  .build();
+            }))
+        .unsafeCast();
+  }
+
+  private void ask() {
+    NumberedRead read = new NumberedRead(1, question.read());
+    ActorRef<Answers> replyTo = context.messageAdapter(Answers.class, Answered::new);
+    replicator.tell(new Replicator.ReadHere(new Replicator.ReadLocal(List.of(read), replyTo)));
+  }
+
+  private Behavior<Command> on(Command command) {
+    return switch (command) {
+      case Answered(Answers all) -> answered(all.answers().getFirst().outcome());
+      case Granted() -> {
+        ask();
+        yield Behaviors.same();
+      }
+      case TimeUp() -> answered(LATE);
+    };
+  }
+
+  /** A large answer needs a reservation. If that must wait, it is read again. */
+  private Behavior<Command> answered(Outcome outcome) {
+    long bytes = SizeEstimate.of(outcome);
+    if (space == null && bytes > ClientMemory.SMALL) {
+      ActorRef<Command> self = context.getSelf();
+      space = memory.reserve(bytes, _ -> self.tell(new Granted()));
+      if (!space.isGranted()) {
+        return Behaviors.same();
+      }
+    }
+    question.whenDone().accept(outcome);
+    return Behaviors.stopped();
+  }
+
+  private Behavior<Command> release() {
+    if (space != null) {
+      space.release();
+    }
+    return Behaviors.same();
   }
 }

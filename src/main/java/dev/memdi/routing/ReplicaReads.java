@@ -10,6 +10,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
@@ -20,8 +21,10 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a key from several replicas at once, until enough have answered or time is up. */
 final class ReplicaReads {
@@ -31,6 +34,8 @@ final class ReplicaReads {
   private sealed interface Command {}
 
   private record Read(Copies.Copy copy) implements Command {}
+
+  private record Granted() implements Command {}
 
   private record TimeUp() implements Command {}
 
@@ -43,48 +48,99 @@ final class ReplicaReads {
 
   private record Has(Answers answers) implements Reply {}
 
-  private ReplicaReads() {}
+  private final ActorContext<Command> context;
+  private final ShardSession.ReadReplicas question;
+  private final ReplicaRefs refs;
+  private final List<Peer> voters;
+  private final ClientMemory memory;
+  private final List<Copies.Copy> copies = new ArrayList<>();
+  private ClientMemory.@Nullable AnswerSpace space; // for the copies of a large value
+  private boolean hasDropped;
+
+  private ReplicaReads(
+      ActorContext<Command> context,
+      ShardSession.ReadReplicas question,
+      ReplicaRefs refs,
+      List<Peer> peers,
+      ClientMemory memory) {
+    this.context = context;
+    this.question = question;
+    this.refs = refs;
+    this.voters =
+        peers.stream().filter(peer -> question.voters().contains(peer.id().name())).toList();
+    this.memory = memory;
+  }
 
   /** Asks those of {@code peers} that are voters. */
   static Behavior<Void> create(
-      ShardSession.ReadReplicas question, ReplicaRefs refs, List<Peer> peers) {
+      ShardSession.ReadReplicas question, ReplicaRefs refs, List<Peer> peers, ClientMemory memory) {
     return Behaviors.<Command>withTimers(timers ->
             Behaviors.setup(context -> {
-              for (Peer peer : peers) {
-                if (question.voters().contains(peer.id().name())) {
-                  context.spawnAnonymous(readOne(refs, peer, question.key(), context.getSelf()));
-                }
-              }
               timers.startSingleTimer(new TimeUp(), question.timeout());
-              return collect(question, new ArrayList<>());
+              ReplicaReads reads = new ReplicaReads(context, question, refs, peers, memory);
+              reads.ask();
+              return Behaviors.receive(Command.class)
+                  .onAnyMessage(reads::on)
+                  .onSignal(PostStop.class, _ -> reads.release())
+                  .build();
             }))
         .unsafeCast();
   }
 
-  private static Behavior<Command> collect(
-      ShardSession.ReadReplicas question, List<Copies.Copy> copies) {
-    return Behaviors.receive(Command.class)
-        .onMessage(
-            Read.class,
-            read -> {
-              copies.removeIf(other -> other.node().equals(read.copy().node())); // asked twice
-              copies.add(read.copy());
-              return copies.size() < question.needed() ? Behaviors.same() : end(question, copies);
-            })
-        .onMessage(TimeUp.class, up -> end(question, copies))
-        .onMessage(
-            Retired.class,
-            _ -> {
-              question.whenDone().accept(NO_VOTERS);
-              return Behaviors.stopped();
-            })
-        .build();
+  private void ask() {
+    for (Peer peer : voters) {
+      context.spawnAnonymous(readOne(refs, peer, question.key(), context.getSelf()));
+    }
   }
 
-  private static Behavior<Command> end(
-      ShardSession.ReadReplicas question, List<Copies.Copy> copies) {
-    question.whenDone().accept(new Copies(question.voters().size(), copies));
+  private Behavior<Command> on(Command command) {
+    switch (command) {
+      case Read(Copies.Copy copy) when !isPaid(copy) -> hasDropped = true;
+      case Read(Copies.Copy copy) -> {
+        copies.removeIf(other -> other.node().equals(copy.node())); // asked twice
+        copies.add(copy);
+        if (copies.size() >= question.needed()) {
+          return end(new Copies(question.voters().size(), copies));
+        }
+      }
+      case Granted() -> {
+        if (hasDropped) {
+          ask();
+        }
+      }
+      case TimeUp() -> {
+        return end(new Copies(question.voters().size(), copies));
+      }
+      case Retired() -> {
+        return end(NO_VOTERS);
+      }
+    }
+    return Behaviors.same();
+  }
+
+  /** A large copy needs a reservation for all. If that must wait, they are read again. */
+  private boolean isPaid(Copies.Copy copy) {
+    long bytes = copy.found().map(SizeEstimate::of).orElse(0L);
+    if (bytes <= ClientMemory.SMALL) {
+      return true;
+    }
+    if (space == null) {
+      ActorRef<Command> self = context.getSelf();
+      space = memory.reserve(bytes * voters.size(), _ -> self.tell(new Granted()));
+    }
+    return space.isGranted();
+  }
+
+  private Behavior<Command> end(Copies answer) {
+    question.whenDone().accept(answer);
     return Behaviors.stopped();
+  }
+
+  private Behavior<Command> release() {
+    if (space != null) {
+      space.release();
+    }
+    return Behaviors.same();
   }
 
   /**

@@ -272,7 +272,8 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
           spawn(SnapshotDownload.create(shard, refs, search.possibleLeaders(), open.whenDone()));
       case ResumeSnapshots(Result opened, var whenOpen, _) ->
           whenOpen.accept(SnapshotDownload.resumeAll(getContext(), shard, refs, opened));
-      case ReadReplicas read -> spawn(ReplicaReads.create(read, refs, search.possibleLeaders()));
+      case ReadReplicas read ->
+          spawn(ReplicaReads.create(read, refs, search.possibleLeaders(), memory));
       case Raise raise -> spawn(RevisionRaise.create(raise, refs, search.possibleLeaders()));
       case ReadLog read -> spawn(LogQuery.create(read, refs, search.possibleLeaders()));
       case Tick _ -> tick();
@@ -320,7 +321,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   private void readOwnReplica(ReadOwnReplica read) {
     if (search.hasReplica()) {
-      spawn(OwnReplicaRead.create(read, refs.replicator(self)));
+      spawn(OwnReplicaRead.create(read, refs.replicator(self), memory));
     } else {
       read.whenDone().accept(new Outcome.Refused(Refusal.Unavailable.NO_REPLICA));
     }

@@ -45,6 +45,10 @@ class QuorumGetTest {
           assertThat(newest(all)).as("the leader is among all").isEqualTo("value " + write);
           assertThat(nodes(all)).containsExactlyInAnyOrder("node-0", "node-1", "node-2");
         }
+        String large = "needs a reservation".repeat(10_000);
+        store.set(KEY, large);
+        Copies ofLarge = store.quorumGet(KEY).awaitAll(30, SECONDS).orElseThrow();
+        assertThat(newest(ofLarge).equals(large)).isTrue();
         store.set(KEY, "newest");
         awaitApplied(store);
         assertThat(newest(majority(store))).isEqualTo("newest");
