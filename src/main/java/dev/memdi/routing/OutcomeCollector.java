@@ -29,6 +29,9 @@ public final class OutcomeCollector {
    */
   public record Part(int shard, Operation operation, List<Integer> positions) {}
 
+  /** A larger page is merged with those that wait, which drops what the joined page won't have. */
+  private static final long MERGED_BYTES = 1 << 20;
+
   private final Operation operation;
   private final List<Part> parts;
   private final long answerBytes;
@@ -57,6 +60,10 @@ public final class OutcomeCollector {
 
   void arrived(int part, Outcome outcome) {
     outcomes.set(part, outcome);
+    if (outcome instanceof Outcome.Done(Result.Page page, _)
+        && SizeEstimate.of(page) > MERGED_BYTES) {
+      mergePages(part);
+    }
     if (missing.decrementAndGet() == 0) {
       List<Outcome> all = new ArrayList<>();
       for (int i = 0; i < parts.size(); i++) {
@@ -64,6 +71,19 @@ public final class OutcomeCollector {
       }
       whenDone.accept(join(all));
     }
+  }
+
+  private synchronized void mergePages(int into) {
+    List<Result> pages = new ArrayList<>();
+    for (int i = 0; i < parts.size(); i++) {
+      if (outcomes.get(i) instanceof Outcome.Done(Result page, Assurance assurance)) {
+        pages.add(page);
+        outcomes.set(i, new Outcome.Done(new Result.Page(List.of(), false), assurance));
+      }
+    }
+    outcomes.set(
+        into,
+        new Outcome.Done(joinResults(pages), ((Outcome.Done) outcomes.get(into)).assurance()));
   }
 
   private Outcome join(List<Outcome> all) {

@@ -16,8 +16,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pays for the parts of a read that wait for those of other shards. If memory is short, they are
- * dropped, and the whole read is repeated under one reservation. Parts that kept their own
+ * Pays for the parts of a read that wait for those of other shards. If a part is too large, or if
+ * memory is short, the whole read is repeated under one reservation. Parts with their own
  * reservations could block each other.
  *
  * @param executor repeats a read
@@ -26,8 +26,8 @@ public record PartMemory(ClientMemory memory, Executor executor, Clock clock) {
   private static final Outcome DROPPED =
       new Outcome.Refused(new Refusal.Busy("the memory for replies"));
 
-  /** The sessions of a dropped keyspace answer only for twice as long. */
-  private static final Duration MAX_WAIT = Duration.ofSeconds(30);
+  /** Less than the time for which the sessions of a dropped keyspace still answer. */
+  private static final Duration MAX_WAIT = Duration.ofSeconds(45);
 
   /** The objects of a page's entry, which its estimate leaves out. */
   private static final long ENTRY_BYTES = 80;
@@ -53,7 +53,9 @@ public record PartMemory(ClientMemory memory, Executor executor, Clock clock) {
           }
         }),
         (shard, part) ->
-            sender.send(shard, isWhole(part) ? part : part.mapOutcome(parts::keepOrDrop)));
+            sender.send(
+                shard,
+                isWhole(part) ? part : part.with(Pacing.SPLIT).mapOutcome(parts::keepOrDrop)));
   }
 
   private void repeatWhenGranted(
@@ -109,6 +111,11 @@ public record PartMemory(ClientMemory memory, Executor executor, Clock clock) {
     }
 
     synchronized Outcome keepOrDrop(Outcome part) {
+      if (Allowance.excess(part) instanceof Refusal.TooLarge excess) {
+        bytes += excess.size();
+        hasDropped = true;
+        return DROPPED;
+      }
       if (!(part instanceof Outcome.Done)) {
         boolean hasChanged = part instanceof Outcome.Refused(Refusal.ConditionFailed _);
         failure = hasChanged ? failure : part;

@@ -42,6 +42,20 @@ class OutcomeCollectorTest {
   }
 
   @Test
+  void largePagesThatAreMergedEarlyGiveTheSamePage() {
+    Result[] pages = {large(false, "c", "f"), page(false, "a", "g"), large(false, "b", "e")};
+    assertThat(scan(10, ANY, pages)).isEqualTo("a b c e f g");
+    assertThat(scan(6, ANY, pages)).isEqualTo("a b c e f g");
+    assertThat(scan(2, ANY, pages)).isEqualTo("a b …");
+    assertThat(scan(10, ANY, large(false, "d"), large(true, "b"), page(false, "a", "c")))
+        .isEqualTo("a b …");
+  }
+
+  private static Result large(boolean more, String... keys) {
+    return page(Bytes.wrap(new byte[2 << 20]), more, keys);
+  }
+
+  @Test
   void valuesOfManyKeysThatAreTooMuchTogetherAreRefused() {
     Result one =
         new Result.Many(
@@ -53,10 +67,13 @@ class OutcomeCollectorTest {
   }
 
   private static Result page(boolean more, String... keys) {
+    return page(Bytes.EMPTY, more, keys);
+  }
+
+  private static Result page(Bytes value, boolean more, String... keys) {
     return new Result.Page(
         Stream.of(keys)
-            .map(key ->
-                new Result.Entry(Key.utf8(key), Bytes.EMPTY, new Revision(1), Optional.empty()))
+            .map(key -> new Result.Entry(Key.utf8(key), value, new Revision(1), Optional.empty()))
             .toList(),
         more);
   }

@@ -13,6 +13,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.memory.Accounts;
 import java.time.Duration;
@@ -86,6 +87,22 @@ class PartMemoryTest {
 
     assertThat(outcomes).containsExactly(failure);
     assertThat(tasks).isEmpty();
+    assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void readWithPartsAboveTheirAllowanceIsRepeatedUnderOneReservation() {
+    read();
+    for (Queue<Submission> shard : shards) {
+      assertThat(shard).extracting(Submission::pacing).containsExactly(Pacing.SPLIT);
+      shard.remove().refuse(Allowance.refusal(VALUE, ClientMemory.SMALL));
+    }
+    assertThat(memory.used()).isEqualTo(2L * VALUE);
+
+    tasks.remove().run();
+    answer(0, VALUE);
+    answer(1, VALUE);
+    assertThat(outcomes).singleElement().isInstanceOf(Outcome.Done.class);
     assertThat(memory.used()).isZero();
   }
 

@@ -71,6 +71,7 @@ public final class KeyspacePartitions {
   private volatile Keyspace shown; // it may get another name
   private final NodeParts parts;
   private final ClientMemory memory;
+  private volatile boolean isDropped;
   private final UnansweredWrites unanswered;
   private final Executor dataPath;
   private final Supplier<PartitionBudget.Share> share;
@@ -212,7 +213,8 @@ public final class KeyspacePartitions {
     shown = now.view();
     Router router =
         new LeaderlessRouter(now, shardRouter(now.view()), report.sizes::sum, reads, digestReads);
-    return new PacedRouter(router, parts.settings().cluster().expect() > 1, memory, dataPath);
+    return new PacedRouter(
+        router, parts.settings().cluster().expect() > 1, memory, dataPath, () -> isDropped);
   }
 
   private void move(int partition, PartitionAssignment now, PartitionAssignment next) {
@@ -258,6 +260,7 @@ public final class KeyspacePartitions {
 
   /** Deletes the partitions. Returns one actor for each, which stops when its partition is gone. */
   List<ActorRef<?>> drop(ActorContext<?> context) {
+    isDropped = true;
     parts.board().dropped(report);
     agreement.ifPresent(context::stop);
     digestReads.tell(new DigestReads.Drop());

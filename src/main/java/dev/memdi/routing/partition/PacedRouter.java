@@ -12,6 +12,7 @@ import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /**
  * Makes the requests of a leaderless keyspace that read large values wait for {@link ClientMemory}.
@@ -32,12 +33,19 @@ public final class PacedRouter extends PinnedRouter {
   private final boolean isReplicated;
   private final ClientMemory memory;
   private final Executor executor;
+  private final BooleanSupplier isDropped;
 
-  public PacedRouter(Router router, boolean isReplicated, ClientMemory memory, Executor executor) {
+  public PacedRouter(
+      Router router,
+      boolean isReplicated,
+      ClientMemory memory,
+      Executor executor,
+      BooleanSupplier isDropped) {
     this.router = router;
     this.isReplicated = isReplicated;
     this.memory = memory;
     this.executor = executor;
+    this.isDropped = isDropped;
   }
 
   @Override
@@ -95,7 +103,16 @@ public final class PacedRouter extends PinnedRouter {
                         reservation.release();
                         submission.complete(outcome);
                       });
-              executor.execute(() -> retry.sendTo(router));
+              executor.execute(() -> sendUnlessDropped(retry));
             });
+  }
+
+  /** The actors of a dropped keyspace may have stopped, and nothing would free the reservation. */
+  private void sendUnlessDropped(Submission retry) {
+    if (isDropped.getAsBoolean()) {
+      retry.refuse(Refusal.Invalid.noKeyspace(keyspace().name()));
+    } else {
+      retry.sendTo(router);
+    }
   }
 }
