@@ -14,6 +14,9 @@ sealed interface CrowdCall {
   /** Stands for {@code /watch} of HTTP. */
   String WATCH_CHANGES = "CHANGES";
 
+  /** Stands for a scan with values in HTTP, gRPC and the Java client. */
+  String SCAN_VALUES = "PAGE";
+
   /** Returns the commands that create the data that the call reads, under that key or prefix. */
   List<List<String>> preparation(String data, int bytes);
 
@@ -28,6 +31,7 @@ sealed interface CrowdCall {
     NONE(""),
     STRING("SET <data> <value>"),
     EIGHT_STRINGS("SET <data>:<number> <value>"),
+    STRINGS("SET <data>:<number> <value>"),
     KEYS("SET <data>:<number> 1"),
     HASH("HSET <data> <number> <value>"),
     SET("SADD <data> <member>"),
@@ -50,6 +54,7 @@ sealed interface CrowdCall {
         case EIGHT_STRINGS -> 8;
         case KEYS -> Math.clamp(bytes / 40, 1, 100_000);
         case INDEX -> 100;
+        case STRINGS -> Math.clamp(bytes / 100, 1, 1000);
         case HASH, SET, LIST, SORTED_SET, STREAM -> Math.clamp(bytes / 100, 1, 2000);
       };
     }

@@ -201,6 +201,10 @@ final class CrowdClients {
         socket.sendCommand(words);
       } else if (group.call().listens()) {
         socket.sendRequest("GET", "/watch?keyspace=" + keyspace, new byte[0]);
+      } else if (group.call().equals(CrowdGenerator.PAGE)) {
+        String prefix = new String(words.get(1), ISO_8859_1);
+        String target = "/kv?limit=1000&prefix=" + prefix + "&keyspace=" + keyspace;
+        socket.sendRequest("GET", target, new byte[0]);
       } else {
         String target = "/kv/" + new String(words.get(1), ISO_8859_1) + "?keyspace=" + keyspace;
         boolean put = words.size() > 2;

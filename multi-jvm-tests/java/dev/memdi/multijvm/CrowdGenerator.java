@@ -33,6 +33,7 @@ final class CrowdGenerator {
           Data.EIGHT_STRINGS,
           "MGET <data>:0 <data>:1 <data>:2 <data>:3 <data>:4 <data>:5 <data>:6 <data>:7");
   static final Template KEYS = new Template(Data.KEYS, "KEYS <data>:*");
+  static final Template PAGE = new Template(Data.STRINGS, CrowdCall.SCAN_VALUES + " <data>:");
   static final Template PUBLISH = new Template(Data.NONE, "PUBLISH news <value>");
   static final Template SUBSCRIBE = new Template(Data.NONE, "SUBSCRIBE news");
   static final Template SEARCH = new Template(Data.INDEX, "FT.SEARCH <data> tea");
@@ -142,6 +143,9 @@ final class CrowdGenerator {
   }
 
   private CrowdCall call(Protocol protocol, Layout layout) {
+    if (protocol != Protocol.RESP && random.nextInt(5) == 0) {
+      return PAGE;
+    }
     if (protocol == Protocol.HTTP || random.nextInt(protocol == Protocol.RESP ? 6 : 2) == 0) {
       return oneOf(IN_ALL_PROTOCOLS);
     }
@@ -161,7 +165,7 @@ final class CrowdGenerator {
     boolean refusedInScripts =
         call instanceof Row row
             ? row.example().command().isNoScript()
-            : call.toString().startsWith("FT.");
+            : call.toString().startsWith("FT.") || call.equals(PAGE);
     if (protocol != Protocol.HTTP && !layout.isLeaderless() && !refusedInScripts) {
       forms.add(Form.SCRIPT);
     }

@@ -13,6 +13,7 @@ import dev.memdi.api.Key;
 import dev.memdi.grpc.v1.GetRequest;
 import dev.memdi.grpc.v1.KeyValueGrpc;
 import dev.memdi.grpc.v1.RunCommandRequest;
+import dev.memdi.grpc.v1.ScanRequest;
 import dev.memdi.grpc.v1.SetRequest;
 import dev.memdi.multijvm.Crowd.Group;
 import dev.memdi.multijvm.Crowd.Protocol;
@@ -28,6 +29,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -79,6 +81,7 @@ final class CrowdLibraries implements AutoCloseable {
     return switch (nameAndSize(words)) {
       case "SET 3" -> keys.set(Key.utf8(all.get(1).utf8()), all.get(2));
       case "GET 2" -> keys.get(Key.utf8(all.get(1).utf8()));
+      case CrowdCall.SCAN_VALUES + " 2" -> keys.scan(all.get(1), Optional.empty(), 1000);
       default -> keys.call(all);
     };
   }
@@ -110,6 +113,11 @@ final class CrowdLibraries implements AutoCloseable {
       case "GET 2" -> {
         var get = GetRequest.newBuilder().setKey(all.get(1)).setKeyspace(keyspace);
         yield unary(channel, KeyValueGrpc.getGetMethod(), get.build(), reading);
+      }
+      case CrowdCall.SCAN_VALUES + " 2" -> {
+        var scan = ScanRequest.newBuilder().setPrefix(all.get(1)).setLimit(1000);
+        yield unary(
+            channel, KeyValueGrpc.getScanMethod(), scan.setKeyspace(keyspace).build(), reading);
       }
       default -> {
         var run = RunCommandRequest.newBuilder().addAllWords(all).setKeyspace(keyspace);

@@ -4,6 +4,7 @@ import static dev.memdi.multijvm.CrowdGenerator.GET;
 import static dev.memdi.multijvm.CrowdGenerator.HYBRID;
 import static dev.memdi.multijvm.CrowdGenerator.KEYS;
 import static dev.memdi.multijvm.CrowdGenerator.MGET;
+import static dev.memdi.multijvm.CrowdGenerator.PAGE;
 import static dev.memdi.multijvm.CrowdGenerator.PUBLISH;
 import static dev.memdi.multijvm.CrowdGenerator.SEARCH;
 import static dev.memdi.multijvm.CrowdGenerator.SET;
@@ -135,6 +136,12 @@ class CrowdsIT {
                 100,
                 Group.of(60, GET, 1_000_000).in(Form.SCRIPT, 17).times(5)),
             Crowd.of(
+                    Layout.ONE_SHARD_IN_MEMORY,
+                    60,
+                    Group.of(300, PAGE, 2_000_000).over(Protocol.HTTP),
+                    Group.of(30, PAGE, 2_000_000).over(Protocol.GRPC))
+                .atOneNode(),
+            Crowd.of(
                 Layout.LEADERLESS_IN_MEMORY,
                 100,
                 Group.of(1000, GET, 62_000).over(Protocol.HTTP).times(2).thatRead(Reading.NEVER)),
@@ -238,8 +245,10 @@ class CrowdsIT {
   @Order(1)
   @Test
   void readsOfSeveralShardsAndListsOfKeysAreServed() throws Exception {
-    Group[] readers = {Group.of(300, MGET, 3_200_000), Group.of(60, KEYS, 4_000_000)};
-    assertAnswers(THREE_NODES, Crowd.of(Layout.EIGHT_SHARDS_IN_MEMORY, 60, readers), 360, OK);
+    for (Group readers : List.of(Group.of(200, MGET, 3_200_000), Group.of(60, KEYS, 4_000_000))) {
+      Crowd crowd = Crowd.of(Layout.EIGHT_SHARDS_IN_MEMORY, 60, readers);
+      assertAnswers(THREE_NODES, crowd.atOneNode(), readers.clients(), OK);
+    }
 
     Group[] fewer = {Group.of(20, MGET, 10 * MIB), Group.of(40, KEYS, 200_000)};
     assertAnswers(THREE_NODES, Crowd.of(Layout.LEADERLESS_IN_MEMORY, 60, fewer), 60, OK);

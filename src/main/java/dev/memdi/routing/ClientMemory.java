@@ -167,14 +167,26 @@ public final class ClientMemory implements Extension {
    * one does not wait for large ones, which may take turns for minutes.
    */
   public synchronized AnswerSpace reserve(long bytes, Consumer<AnswerSpace> whenGranted) {
-    AnswerSpace reservation =
-        new AnswerSpace(bytes <= pace() / 64 ? ofModerate : ofLarge, bytes, whenGranted);
+    AnswerSpace reservation = new AnswerSpace(laneOf(bytes), bytes, whenGranted);
     reservation.lane.waiting.add(reservation);
     grant();
     if (!reservation.granted && used >= limit()) {
       child.waited();
     }
     return reservation;
+  }
+
+  /** Reserves for an answer that has arrived, and that its connection can't count yet. */
+  public synchronized AnswerSpace keep(long bytes) {
+    AnswerSpace space = new AnswerSpace(laneOf(bytes), bytes, _ -> {});
+    space.lane.reserved += bytes;
+    space.granted = true;
+    grant();
+    return space;
+  }
+
+  private Lane laneOf(long bytes) {
+    return bytes <= pace() / 64 ? ofModerate : ofLarge;
   }
 
   private void grant() {

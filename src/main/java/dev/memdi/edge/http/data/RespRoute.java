@@ -9,10 +9,12 @@ import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.edge.http.route.ShutdownSignal;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
+import dev.memdi.routing.ClientMemory;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.Done;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
@@ -68,7 +70,7 @@ public final class RespRoute {
     }
     int database = context.database();
     ShutdownSignal client = new ShutdownSignal();
-    AtomicLong remainingBytes = new AtomicLong(REPLY_BYTES);
+    Unread unread = new Unread(context.backend().memory().account().reserve(Use.REPLIES));
     Source<ByteString, ?> replies =
         Source.<ByteString>queue(WAITING_REPLIES)
             .watchTermination((BoundedSourceQueue<ByteString> queue, CompletionStage<Done> end) -> {
@@ -78,7 +80,7 @@ public final class RespRoute {
                           keyspace,
                           database,
                           requests,
-                          bytes -> offer(queue, bytes, remainingBytes),
+                          bytes -> unread.offer(queue, bytes),
                           () -> complete(queue))
                       ::close;
               Runnable ofServer = context.backend().ending().whenTriggered(close);
@@ -86,13 +88,14 @@ public final class RespRoute {
               return end.whenCompleteAsync(
                   (_, _) -> {
                     close.run();
+                    unread.close();
                     ofServer.run();
                     ofClient.run();
                   },
                   Thread::startVirtualThread);
             })
             .map(bytes -> {
-              remainingBytes.updateAndGet(left -> left < 0 ? left : left + bytes.size());
+              unread.taken(bytes.size());
               return bytes;
             });
     if (context.flag("heartbeat")) {
@@ -102,16 +105,37 @@ public final class RespRoute {
         .addAttribute(ShutdownSignal.CLIENT, client);
   }
 
-  /** After one piece is refused, all later ones are too: the replies never have a hole. */
-  private static boolean offer(
-      BoundedSourceQueue<ByteString> queue, byte[] bytes, AtomicLong remainingBytes) {
-    boolean taken =
-        remainingBytes.addAndGet(-bytes.length) >= 0
-            && (bytes.length == 0 || queue.offer(ByteString.fromArrayUnsafe(bytes)).isEnqueued());
-    if (!taken) {
-      remainingBytes.set(-1);
+  /** Pays for the replies in the queue. Thread-safe. */
+  private static final class Unread {
+    private final Reservation paid;
+    private boolean isOver;
+
+    Unread(Reservation paid) {
+      this.paid = paid;
     }
-    return taken;
+
+    /** After one piece is refused, all later ones are too: the replies never have a hole. */
+    synchronized boolean offer(BoundedSourceQueue<ByteString> queue, byte[] bytes) {
+      long wanted = paid.bytes() + bytes.length;
+      isOver =
+          isOver
+              || wanted > REPLY_BYTES
+              || (wanted > ClientMemory.SMALL && !paid.child().fits(bytes.length))
+              || (bytes.length > 0 && !queue.offer(ByteString.fromArrayUnsafe(bytes)).isEnqueued());
+      if (!isOver) {
+        paid.set(wanted);
+      }
+      return !isOver;
+    }
+
+    synchronized void taken(int bytes) {
+      paid.set(Math.max(0, paid.bytes() - bytes));
+    }
+
+    synchronized void close() {
+      isOver = true;
+      paid.close();
+    }
   }
 
   private static void complete(BoundedSourceQueue<ByteString> queue) {

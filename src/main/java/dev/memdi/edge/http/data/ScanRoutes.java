@@ -18,12 +18,16 @@ import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
@@ -40,6 +44,10 @@ public final class ScanRoutes {
     /** All keys with their types, and the values of those that have one. */
     ALL
   }
+
+  // The heap of a row without its value, and of a page with values.
+  private static final long ROW_BYTES = 256;
+  private static final long PAGE_BYTES = 4 << 20;
 
   /** A pattern is short, since a match may take the product of its length and the key's. */
   private static final int MAX_PATTERN = 256;
@@ -191,28 +199,56 @@ public final class ScanRoutes {
                 && (match.isEmpty() || match.get().matches(row.name(hidden)));
     boolean needsValues = type.isEmpty() || type.get().isEmpty();
     Show read = show == Show.ALL && !needsValues ? Show.NAMES : show;
-    return read(context, new Operation.Scan(prefix, after, limit), read)
-        .thenComposeAsync(
-            found -> {
-              KeyPage page = found.page();
-              return sizes
-                  .measure(page.rows().stream().filter(isWanted).toList())
-                  .thenApplyAsync(
-                      rows ->
-                          Responses.object(
-                              found.assurance(),
-                              json -> {
-                                write(json, rows, show, hidden, sizes);
-                                if (selects) {
-                                  json.writeNumberField("examined", page.rows().size());
-                                }
-                                if (page.next().isPresent()) {
-                                  writeNext(json, page.next().get().bytes().from(hidden));
-                                }
-                              }),
-                      context.backend().executor());
-            },
-            context.backend().executor());
+    Function<ReadPage, CompletionStage<HttpResponse>> respond =
+        found -> {
+          KeyPage page = found.page();
+          return sizes
+              .measure(page.rows().stream().filter(isWanted).toList())
+              .thenApplyAsync(
+                  rows ->
+                      Responses.object(
+                          found.assurance(),
+                          json -> {
+                            write(json, rows, show, hidden, sizes);
+                            if (selects) {
+                              json.writeNumberField("examined", page.rows().size());
+                            }
+                            if (page.next().isPresent()) {
+                              writeNext(json, page.next().get().bytes().from(hidden));
+                            }
+                          }),
+                  context.backend().executor());
+        };
+    return whenPaid(
+        context,
+        waitingBytes(read, sizes, limit),
+        () ->
+            read(context, new Operation.Scan(prefix, after, limit), read)
+                .thenComposeAsync(respond, context.backend().executor()));
+  }
+
+  /** What a scan holds while it reads the values or the sizes of its keys. */
+  private static long waitingBytes(Show read, KeySizes sizes, int limit) {
+    if (sizes.areWanted()) {
+      return read == Show.NAMES ? ROW_BYTES * limit : PAGE_BYTES;
+    }
+    return read == Show.ALL ? ROW_BYTES * limit : 0;
+  }
+
+  /** A page that waits for a further read counts like the rows of a search. */
+  private static CompletionStage<HttpResponse> whenPaid(
+      RequestContext context, long bytes, Supplier<CompletionStage<HttpResponse>> scan) {
+    if (bytes == 0) {
+      return scan.get();
+    }
+    Reservation paid = context.backend().memory().account().reserve(Use.SEARCHES);
+    CompletableFuture<Void> granted = new CompletableFuture<>();
+    if (paid.growOrWait(bytes, () -> granted.complete(null))) {
+      granted.complete(null);
+    }
+    return granted
+        .thenComposeAsync(_ -> scan.get(), context.backend().executor())
+        .whenComplete((_, _) -> paid.close());
   }
 
   /** The wanted type as a row has it: empty for a string. */

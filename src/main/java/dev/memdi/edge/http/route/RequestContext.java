@@ -12,11 +12,14 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.config.Durations;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
 import dev.memdi.routing.guard.GuardedRouter;
@@ -371,12 +374,26 @@ public record RequestContext(
     public Consumer<Outcome> completing(CompletableFuture<Outcome.Done> done) {
       return outcome -> {
         switch (outcome) {
-          case Outcome.Done d -> done.complete(d);
+          case Outcome.Done d -> {
+            done.complete(d);
+            payWhileEncoded(d.result());
+          }
           case Outcome.Refused r ->
               done.completeExceptionally(new Rejection(node.problem(r.refusal())));
           case Outcome.Unknown u -> done.completeExceptionally(new Rejection(Problem.of(u)));
         }
       };
+    }
+
+    /**
+     * The route has queued the encoding of a result. Further large ones wait until the executor has
+     * got that far, or they would pile up in it. A single value is sent as it is.
+     */
+    private void payWhileEncoded(Result result) {
+      long bytes = result instanceof Result.Found ? 0 : SizeEstimate.of(result);
+      if (bytes > ClientMemory.SMALL) {
+        backend.executor().execute(backend.memory().keep(bytes)::releaseAfterHandover);
+      }
     }
 
     /**
