@@ -27,14 +27,29 @@ final class Compaction {
   /** An entry above this size may be too large for the log by itself. */
   private static final long LARGE_ENTRY = 3 << 20;
 
+  /** So is an entry above this size, if it exceeds the log's share. */
+  private static final long MIN_LARGE_ENTRY = 1 << 20;
+
   /** A member is waited for during that many election timeouts of silence. */
   private static final int PATIENCE = 5;
 
   private long lastLarge; // the index of the last committed large entry
   private long lastAsked; // a snapshot in flight to followers may delay the compaction
+  private boolean isPinned; // by such a snapshot
 
-  void committed(Entry entry) {
-    lastLarge = entry.bytes() > LARGE_ENTRY ? entry.last() : lastLarge;
+  /** {@code share} is the size that the log may have in memory. */
+  void committed(Entry entry, long share) {
+    boolean isLarge = entry.bytes() > Math.clamp(share, MIN_LARGE_ENTRY, LARGE_ENTRY);
+    lastLarge = isLarge ? entry.last() : lastLarge;
+  }
+
+  /** The end of a leader's snapshot allows the compaction that it has delayed. */
+  void observe(Role role) {
+    boolean pins =
+        role instanceof Role.Leader leader
+            && !(leader.snapshot() instanceof Role.SnapshotState.None);
+    lastAsked = isPinned && !pins ? 0 : lastAsked;
+    isPinned = pins;
   }
 
   /**

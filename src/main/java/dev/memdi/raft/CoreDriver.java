@@ -2,6 +2,7 @@ package dev.memdi.raft;
 
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.RaftSettings;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.memory.MemoryAccount;
@@ -377,6 +378,7 @@ final class CoreDriver {
   /** Compacts the log in memory and on disk when it is large, and the history too. */
   private void compact() {
     snapshots.releaseUnless(core);
+    compaction.observe(core.role());
     countMemory();
     CacheBudget.Share usual = budget.share(tableBytes());
     CacheBudget.Share share =
@@ -500,7 +502,7 @@ final class CoreDriver {
     for (Entry entry : core.log().between(passedToStore, commit)) {
       bytes += entry.bytes();
       committed.add(toCommitted(entry));
-      compaction.committed(entry);
+      compaction.committed(entry, environment.caches().share().log().memoryLogBytes());
     }
     passedToStore = Math.max(passedToStore, commit);
     if (!committed.isEmpty()) {
@@ -601,13 +603,15 @@ final class CoreDriver {
   private void send(NodeId to, Message message) {
     addresses
         .peer(to)
-        .ifPresent(peer ->
-            environment
-                .sender()
-                .send(
-                    refs.replicator(peer),
-                    new Replicator.FromPeer(self, to, lineage, message),
-                    MessageSize.of(message)));
+        .ifPresent(peer -> {
+          var whole = new Replicator.FromPeer(self, to, lineage, message);
+          MessageSender sender = environment.sender();
+          if (message instanceof Message.SnapshotChunk) {
+            sender.sendUnlessCongested(refs.replicator(peer), whole, MessageSize.of(message));
+          } else {
+            sender.send(refs.replicator(peer), whole, MessageSize.of(message));
+          }
+        });
   }
 
   // ---- for the replicator's other parts ---------------------------------------------------------

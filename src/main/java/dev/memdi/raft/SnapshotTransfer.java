@@ -31,9 +31,14 @@ final class SnapshotTransfer {
   /** Further chunks are dropped, and the leader sends them again. */
   private static final int MAX_WAITING = 16;
 
+  /** A snapshot with a larger chunk is read one chunk at a time, and only if the node may send. */
+  private static final long LARGE_CHUNK = 1 << 20;
+
   private record Offered(Log.Base base, ShardSnapshot snapshot) {}
 
   private record Reading(NodeId to, long index, int chunk) {}
+
+  private record Request(Reading read, Offered of, Consumer<Bytes> whenRead) {}
 
   /**
    * A chunk that has arrived.
@@ -48,12 +53,14 @@ final class SnapshotTransfer {
   private final Executor worker;
   private final Executor replicator;
   private final Set<Reading> reading = new HashSet<>();
+  private final Queue<Request> requests = new ArrayDeque<>();
   private final Queue<Arrival> waiting = new ArrayDeque<>();
   private final Reservation paid; // for the table that arrives
   private @Nullable Offered offered;
   private @Nullable SnapshotAssembler arriving; // only the worker calls it
   private @Nullable ShardSnapshot assembled;
   private boolean writing;
+  private long building; // the most that the large chunk takes which is being read
 
   /**
    * @param worker may wait for the disk, and runs its tasks in order
@@ -87,15 +94,50 @@ final class SnapshotTransfer {
     if (!reading.add(read)) {
       return;
     }
+    Consumer<Bytes> whenRead =
+        bytes -> {
+          if (!paced || environment.pace().allows(bytes.length())) {
+            sender.accept(chunk.withBytes(bytes));
+          }
+        };
+    requests.add(new Request(read, current, whenRead));
+    readNext();
+  }
+
+  /** The core repeats a chunk that is dropped here. */
+  private void readNext() {
+    while (building == 0 && !requests.isEmpty()) {
+      Request next = requests.remove();
+      long largest = next.of().snapshot().maxChunkBytes();
+      if (largest <= LARGE_CHUNK) {
+        read(next);
+      } else if (environment.sender().beginBuilding(largest)) {
+        building = largest;
+        read(next);
+      } else {
+        reading.remove(next.read());
+      }
+    }
+  }
+
+  private void read(Request request) {
+    boolean isLarge = building > 0;
     worker.execute(() -> {
-      Bytes bytes = current.snapshot().chunk(chunk.chunk());
+      Bytes bytes = request.of().snapshot().chunk(request.read().chunk());
       replicator.execute(() -> {
-        reading.remove(read);
-        if (!paced || environment.pace().allows(bytes.length())) {
-          sender.accept(chunk.withBytes(bytes));
+        reading.remove(request.read());
+        if (isLarge) {
+          endBuilding();
         }
+        request.whenRead().accept(bytes);
+        readNext();
       });
     });
+  }
+
+  private void endBuilding() {
+    environment.sender().endBuilding(building);
+    building = 0;
   }
 
   /** Releases the snapshots that the core does not send or receive any more. */
@@ -124,6 +166,8 @@ final class SnapshotTransfer {
   /** The replica has ended. */
   void close() {
     paid.close();
+    requests.clear();
+    endBuilding();
   }
 
   void receive(Arrival arrival) {
@@ -186,6 +230,8 @@ final class SnapshotTransfer {
 
   private void withdraw() {
     if (offered != null) {
+      requests.forEach(request -> reading.remove(request.read()));
+      requests.clear();
       worker.execute(offered.snapshot()::release); // after the reads that have begun
       offered = null;
     }

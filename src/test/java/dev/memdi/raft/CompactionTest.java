@@ -61,7 +61,7 @@ class CompactionTest {
     Compaction compaction = new Compaction();
     long last = leader.core.commit();
     Log log = leader.core.log();
-    log.between(0, last).forEach(compaction::committed);
+    log.between(0, last).forEach(entry -> compaction.committed(entry, 16 << 20));
 
     assertThat(compaction.neededAfter(leader.core, leader.now, () -> 0)).isEqualTo(last - 1);
     assertThat(compaction.neededAfter(leader.core, leader.now + 60_000_000_000L, () -> 0))
@@ -71,6 +71,21 @@ class CompactionTest {
 
     leader.acknowledged("b");
     assertThat(compaction.neededAfter(leader.core, leader.now, () -> 0)).isGreaterThan(last);
+    assertThat(compaction.due(log.compactTo(last - 1), last, limit(1 << 20)))
+        .contains(new Input.Compact(last));
+  }
+
+  @Test
+  void lastEntryGoesIfItIsFarAboveASmallShare() {
+    Subject leader = Subject.leader("b", "c");
+    leader.propose("x".repeat(5 << 19));
+    leader.persisted().acknowledged("c");
+    leader.acknowledged("b");
+    Compaction compaction = new Compaction();
+    long last = leader.core.commit();
+    Log log = leader.core.log();
+    log.between(0, last).forEach(entry -> compaction.committed(entry, 1 << 20));
+
     assertThat(compaction.due(log.compactTo(last - 1), last, limit(1 << 20)))
         .contains(new Input.Compact(last));
   }

@@ -73,14 +73,28 @@ public final class MessageSender {
     });
   }
 
+  /**
+   * Counts a large message that is about to be built, until {@link #endBuilding}. Returns false if
+   * it must not be built, since many bytes are in flight.
+   */
+  public boolean beginBuilding(long bytes) {
+    boolean fits = !transfers.isCongested();
+    transfers.countBuilding(fits ? bytes : 0);
+    return fits;
+  }
+
+  public void endBuilding(long bytes) {
+    transfers.countBuilding(-bytes);
+  }
+
   /** Whether admission allows replicas to send to the node at that address. */
   public boolean maySendTo(String address) {
     return admitted.test(address);
   }
 
   /**
-   * Sends a reply that its receiver requests again if it is lost. Drops a large one while many
-   * bytes are in flight, since the replies to a slow node would otherwise fill the heap.
+   * Sends a message that is repeated if it is lost. Drops a large one while many bytes are in
+   * flight, since the messages to a slow node would otherwise fill the heap.
    */
   public <T> void sendUnlessCongested(ActorRef<T> to, T message, int sizeEstimate) {
     if (sizeEstimate <= largestOrdinary || !to.path().address().hasGlobalScope()) {

@@ -2,6 +2,7 @@ package dev.memdi.cluster.transport;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.Address;
@@ -27,6 +28,7 @@ public final class Transfers implements Extension {
 
   private final ActorSystem<?> system;
   private final Map<ActorPath, Long> bytesByReceiver = new ConcurrentHashMap<>();
+  private final AtomicLong building = new AtomicLong();
   private volatile @Nullable ActorRef<LargeMessageReceiver.Command> actor;
   private volatile boolean allowed;
   private volatile LongPredicate hasHeapFor = _ -> true;
@@ -85,7 +87,11 @@ public final class Transfers implements Extension {
   /** Whether the outgoing messages take an eighth of the heap. */
   boolean isCongested() {
     long bytes = bytesByReceiver.values().stream().mapToLong(Long::longValue).sum();
-    return bytes > Runtime.getRuntime().maxMemory() / 8;
+    return bytes + building.get() > Runtime.getRuntime().maxMemory() / 8;
+  }
+
+  void countBuilding(long more) {
+    building.addAndGet(more);
   }
 
   void count(ActorRef<?> to, long more) {
