@@ -176,7 +176,9 @@ public final class PublishedTable {
     }
 
     private <T> @Nullable Result many(List<T> parts, Function<T, @Nullable Result> reader) {
-      Result all = Allowance.many(parts, reader, LARGE_ANSWER, bounds.answerBytes());
+      Result all =
+          Allowance.many(
+              parts, reader, Allowance.ANY, Math.min(LARGE_ANSWER, bounds.answerBytes()));
       return all instanceof Result.Many ? all : null;
     }
 

@@ -67,28 +67,29 @@ public final class Allowance {
   }
 
   /**
-   * Reads the parts of an answer, and fails as soon as they exceed the allowance or the limit of
-   * all answers. The size in the refusal assumes that the other parts are alike. Null if a part is.
+   * Reads the parts of an answer, and fails if they exceed the allowance or the limit of all
+   * answers. Above the limit, the size in the refusal is an extrapolation. Null if a part is.
    */
   public static <T> @Nullable Result many(
       List<T> parts, Function<T, @Nullable Result> reader, long allowed, long limit) {
     List<Result> results = new ArrayList<>(parts.size());
     long size = 0;
+    int count = 0;
     for (T part : parts) {
       Result result = reader.apply(part);
       if (result == null) {
         return null;
       }
-      results.add(result);
       size += SizeEstimate.of(result);
-      if (size > Math.min(allowed, limit)) {
-        long all = size * parts.size() / results.size();
+      count++;
+      if (size > limit) {
         return new Result.Failed(
-            size > limit
-                ? new Refusal.TooLarge("the answer", all, limit)
-                : refusal(Math.min(all, limit), allowed));
+            new Refusal.TooLarge("the answer", size * parts.size() / count, limit));
+      }
+      if (size <= allowed) {
+        results.add(result);
       }
     }
-    return new Result.Many(results);
+    return size > allowed ? new Result.Failed(refusal(size, allowed)) : new Result.Many(results);
   }
 }

@@ -70,6 +70,9 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
 
   private static final int USUAL_STEPS = 6;
 
+  /** In place of a shard, for a read that the router splits. */
+  private static final int SEVERAL_SHARDS = -2;
+
   /** Saves each batch the allocation of an {@code AtomicInteger}. */
   private static final AtomicIntegerFieldUpdater<BatchExecution> WAITING =
       AtomicIntegerFieldUpdater.newUpdater(BatchExecution.class, "waiting");
@@ -88,8 +91,10 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
 
   private Runnable whenReady = () -> {};
   private boolean overflowed; // an operation of this round was deferred
+  private boolean hasDeferred; // likewise, of the round before it
   private boolean abandoned; // a client pause has dropped commands, so later ones must not run
   private long unsentBytes; // of the outcomes since the last pause
+  private int readInParts = -1; // a command whose answer is too large for one read
   private int forgotten; // steps
 
   BatchExecution(CommandBatch batch, Outcome[] outcomes, boolean pauses) {
@@ -146,6 +151,7 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
   /** Ends a round. Returns whether the next one starts at once. */
   private boolean endRound() {
     boolean mustPause = pauses && (pausesAfterEachRound() || overflowed);
+    hasDeferred = overflowed;
     if (overflowed || !isCaughtUp()) {
       long bytes = 0;
       while (answered < submitted && outcomes[answered] != null) {
@@ -215,6 +221,10 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
    * reads but does not change are read without a log entry.
    */
   void submitToShards() {
+    if (hasDeferred && readsSeveralPartitions()) {
+      submitAsOneRead();
+      return;
+    }
     int shards = batch.shards();
     int readSteps = batch.readSteps();
     Set<Key> changed = readSteps == 0 || readSteps == steps.size() ? Set.of() : changedKeys();
@@ -244,6 +254,26 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
     }
   }
 
+  /** Whether the first command is like an {@code MGET} in a leaderless keyspace. */
+  private boolean readsSeveralPartitions() {
+    if (!batch.router().keyspace().isLeaderless()) {
+      return false;
+    }
+    int command = batch.commandOf(answered);
+    List<Step> own = steps.subList(batch.beginOf(command), batch.endOf(command));
+    return own.size() > 1
+        && command != readInParts
+        && own.stream().allMatch(Step.Look.class::isInstance);
+  }
+
+  /** Gets one reservation for the first command. Its parts would wait for each other unpaid. */
+  private void submitAsOneRead() {
+    end = batch.endOf(batch.commandOf(answered));
+    ShardSteps group = new ShardSteps(SEVERAL_SHARDS, true);
+    IntStream.range(answered, end).filter(step -> outcomes[step] == null).forEach(group::add);
+    submit(group);
+  }
+
   private static boolean mayRead(Step step, Set<Key> keys) {
     return KeyUses.find(step, (key, use) -> use.isPrefix() || keys.contains(key) ? key : null)
         != null;
@@ -266,14 +296,20 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
       return;
     }
     // only the first command waits for a reservation: later replies would be held behind it
-    boolean divisible = pauses && batch.commands() > 1 && group.reachesBeyond(answered);
+    boolean divisible =
+        group.shard != SEVERAL_SHARDS
+            && ((pauses && batch.commands() > 1 && group.reachesBeyond(answered))
+                || (group.reads && readsSeveralPartitions()));
     boolean coordinated = group.shard == PipelineRounds.COORDINATOR;
     CommandBatch.Options options = batch.options();
     Operation operation = batch.operation(group.steps(), group.shard, group.reads);
-    Consistency read = coordinated ? Consistency.LINEARIZABLE : options.consistencyOf(group.shard);
+    Consistency read =
+        coordinated
+            ? Consistency.LINEARIZABLE
+            : group.shard < 0 ? options.consistency() : options.consistencyOf(group.shard);
     Request request = new Request(operation, ack(), read, options.timeout()).patiently();
     new Submission(request, outcome -> onOutcome(group, outcome))
-        .inShard(coordinated ? Submission.ANY_SHARD : group.shard)
+        .inShard(group.shard < 0 ? Submission.ANY_SHARD : group.shard)
         .with(divisible ? Pacing.SPLIT : Pacing.WAIT)
         .abandonedIf(options.givesUp())
         .sendTo(batch.router());
@@ -289,6 +325,10 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
       }
     } else if (Allowance.excess(outcome) != null
         || (mayBeOfNeighbours(outcome) && group.reachesBeyond(group.numbers[0]))) {
+      overflowed = true;
+    } else if (group.shard == SEVERAL_SHARDS
+        && outcome instanceof Outcome.Refused(Refusal.TooLarge _)) {
+      readInParts = batch.commandOf(answered);
       overflowed = true;
     } else if (outcome instanceof Outcome.Done) {
       answerAll(group, outcome);
