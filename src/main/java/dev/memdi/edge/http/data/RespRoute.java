@@ -120,7 +120,7 @@ public final class RespRoute {
       isOver =
           isOver
               || wanted > REPLY_BYTES
-              || (wanted > ClientMemory.SMALL && !paid.child().fits(bytes.length))
+              || (wanted > ClientMemory.SMALL && paid.isRefused())
               || (bytes.length > 0 && !queue.offer(ByteString.fromArrayUnsafe(bytes)).isEnqueued());
       if (!isOver) {
         paid.set(wanted);

@@ -387,10 +387,14 @@ public record RequestContext(
 
     /**
      * The route has queued the encoding of a result. Further large ones wait until the executor has
-     * got that far, or they would pile up in it. A single value is sent as it is.
+     * got that far, or they would pile up in it. Without waiting reads, none can.
      */
     private void payWhileEncoded(Result result) {
-      long bytes = result instanceof Result.Found ? 0 : SizeEstimate.of(result);
+      boolean isLong =
+          result instanceof Result.Page
+              || result instanceof Result.Many
+              || result instanceof Result.Elements;
+      long bytes = isLong && backend.memory().isTight() ? SizeEstimate.of(result) : 0;
       if (bytes > ClientMemory.SMALL) {
         backend.executor().execute(backend.memory().keep(bytes)::releaseAfterHandover);
       }
