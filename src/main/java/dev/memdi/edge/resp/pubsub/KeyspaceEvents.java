@@ -29,7 +29,8 @@ import java.util.stream.IntStream;
 public final class KeyspaceEvents {
   private static final List<Bytes> KEYSPACE = channels("__keyspace@");
   private static final List<Bytes> KEYEVENT = channels("__keyevent@");
-  private static final Executor LATER = CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS);
+  private static final Executor LATER =
+      CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS, Thread::startVirtualThread);
 
   private final Router router;
   private final ChangePolls polls;
