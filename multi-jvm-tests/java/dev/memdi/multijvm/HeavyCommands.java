@@ -71,7 +71,7 @@ final class HeavyCommands {
 
   /**
    * Returns the trials for a cluster, where each costs several times as much: a forwarded read that
-   * has ended a node, and a script. {@link CrowdsIT} has the largest writes.
+   * has ended a node, and a script. {@link KnownCrowdsIT} has the largest writes.
    *
    * @param stride the soak adds one of that many commands of the table, and the next seed the next
    */
