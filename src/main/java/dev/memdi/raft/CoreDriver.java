@@ -378,6 +378,7 @@ final class CoreDriver {
   /** Compacts the log in memory and on disk when it is large, and the history too. */
   private void compact() {
     snapshots.releaseUnless(core);
+    snapshots.readNext();
     compaction.observe(core.role());
     countMemory();
     CacheBudget.Share usual = budget.share(tableBytes());
@@ -606,8 +607,9 @@ final class CoreDriver {
         .ifPresent(peer -> {
           var whole = new Replicator.FromPeer(self, to, lineage, message);
           MessageSender sender = environment.sender();
-          if (message instanceof Message.SnapshotChunk) {
-            sender.sendUnlessCongested(refs.replicator(peer), whole, MessageSize.of(message));
+          if (message instanceof Message.SnapshotChunk it
+              && snapshots.isLarge(it.bytes().length())) {
+            sender.sendCounted(refs.replicator(peer), whole, MessageSize.of(message));
           } else {
             sender.send(refs.replicator(peer), whole, MessageSize.of(message));
           }

@@ -31,9 +31,6 @@ final class SnapshotTransfer {
   /** Further chunks are dropped, and the leader sends them again. */
   private static final int MAX_WAITING = 16;
 
-  /** A snapshot with a larger chunk is read one chunk at a time, and only if the node may send. */
-  private static final long LARGE_CHUNK = 1 << 20;
-
   private record Offered(Log.Base base, ShardSnapshot snapshot) {}
 
   private record Reading(NodeId to, long index, int chunk) {}
@@ -60,7 +57,8 @@ final class SnapshotTransfer {
   private @Nullable SnapshotAssembler arriving; // only the worker calls it
   private @Nullable ShardSnapshot assembled;
   private boolean writing;
-  private long building; // the most that the large chunk takes which is being read
+  private long building; // counted for the chunk that is being read, if that may be large
+  private long largestRead; // of the offered snapshot
 
   /**
    * @param worker may wait for the disk, and runs its tasks in order
@@ -78,6 +76,7 @@ final class SnapshotTransfer {
   void offer(Log.Base base, ShardSnapshot snapshot) {
     withdraw();
     offered = new Offered(base, snapshot);
+    largestRead = 0;
   }
 
   /**
@@ -104,19 +103,23 @@ final class SnapshotTransfer {
     readNext();
   }
 
-  /** The core repeats a chunk that is dropped here. */
-  private void readNext() {
+  /** Whether the windows of a few shards with such chunks would fill the heap. */
+  boolean isLarge(long chunkBytes) {
+    return chunkBytes > environment.caches().account().rules().heap() / 256;
+  }
+
+  /** Reads chunks that may be large one at a time, and only while few bytes are in flight. */
+  void readNext() {
     while (building == 0 && !requests.isEmpty()) {
-      Request next = requests.remove();
-      long largest = next.of().snapshot().maxChunkBytes();
-      if (largest <= LARGE_CHUNK) {
-        read(next);
-      } else if (environment.sender().beginBuilding(largest)) {
+      long bound = requests.element().of().snapshot().maxChunkBytes();
+      long largest = bound == Long.MAX_VALUE ? largestRead : bound; // an engine has no bound
+      if (isLarge(largest)) {
+        if (!environment.sender().beginBuilding(largest)) {
+          return;
+        }
         building = largest;
-        read(next);
-      } else {
-        reading.remove(next.read());
       }
+      read(requests.remove());
     }
   }
 
@@ -126,6 +129,7 @@ final class SnapshotTransfer {
       Bytes bytes = request.of().snapshot().chunk(request.read().chunk());
       replicator.execute(() -> {
         reading.remove(request.read());
+        largestRead = Math.max(largestRead, bytes.length());
         if (isLarge) {
           endBuilding();
         }

@@ -93,15 +93,24 @@ public final class MessageSender {
   }
 
   /**
-   * Sends a message that is repeated if it is lost. Drops a large one while many bytes are in
-   * flight, since the messages to a slow node would otherwise fill the heap.
+   * Sends a reply that its receiver requests again if it is lost. Drops a large one while many
+   * bytes are in flight, since the replies to a slow node would otherwise fill the heap.
    */
   public <T> void sendUnlessCongested(ActorRef<T> to, T message, int sizeEstimate) {
-    if (sizeEstimate <= largestOrdinary || !to.path().address().hasGlobalScope()) {
-      send(to, message, sizeEstimate);
-    } else if (!transfers.isCongested() && !transfers.send(to, message, sizeEstimate)) {
-      send(to, message, sizeEstimate); // some node can't join fragments
+    if (!isLargeAndRemote(to, sizeEstimate) || !transfers.isCongested()) {
+      sendCounted(to, message, sizeEstimate);
     }
+  }
+
+  /** Sends a large message in fragments if all nodes can join them, so it counts as in flight. */
+  public <T> void sendCounted(ActorRef<T> to, T message, int sizeEstimate) {
+    if (!isLargeAndRemote(to, sizeEstimate) || !transfers.send(to, message, sizeEstimate)) {
+      send(to, message, sizeEstimate);
+    }
+  }
+
+  private boolean isLargeAndRemote(ActorRef<?> to, int sizeEstimate) {
+    return sizeEstimate > largestOrdinary && to.path().address().hasGlobalScope();
   }
 
   /** Sends a message that takes about {@code sizeEstimate} bytes. */

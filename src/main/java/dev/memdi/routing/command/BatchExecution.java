@@ -299,7 +299,7 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
     boolean divisible =
         group.shard != SEVERAL_SHARDS
             && ((pauses && batch.commands() > 1 && group.reachesBeyond(answered))
-                || (group.reads && readsSeveralPartitions()));
+                || (group.reads && !hasDeferred && readsSeveralPartitions()));
     boolean coordinated = group.shard == PipelineRounds.COORDINATOR;
     CommandBatch.Options options = batch.options();
     Operation operation = batch.operation(group.steps(), group.shard, group.reads);
