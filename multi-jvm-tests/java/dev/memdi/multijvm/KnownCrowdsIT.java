@@ -93,6 +93,11 @@ class KnownCrowdsIT extends ServingCrowds {
                     Group.of(30, PAGE, 2_000_000).over(Protocol.GRPC))
                 .atOneNode(),
             Crowd.of(
+                    Layout.LEADERLESS_IN_MEMORY,
+                    55,
+                    Group.of(400, MGET, 500).over(Protocol.GRPC).in(Form.PIPELINE, 50))
+                .atOneNode(),
+            Crowd.of(
                 Layout.LEADERLESS_IN_MEMORY,
                 100,
                 Group.of(1000, GET, 62_000).over(Protocol.HTTP).times(2).thatRead(Reading.NEVER)),

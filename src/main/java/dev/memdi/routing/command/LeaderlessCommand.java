@@ -69,14 +69,25 @@ record LeaderlessCommand(Router router, List<Key> keys, long epochMillis, long s
       Pacing pacing,
       Consumer<Outcome> whenDone) {
     List<Step> steps = plan.steps();
+    // The router splits one read of several values, and pays for the parts that wait.
+    boolean isOneRead = steps.size() > 1 && steps.stream().allMatch(Step.Look.class::isInstance);
     var byShard =
         IntStream.range(0, steps.size())
             .boxed()
-            .collect(Collectors.groupingBy(at -> shardOf(steps.get(at).keys().getFirst())));
+            .collect(
+                Collectors.groupingBy(
+                    at -> isOneRead ? 0 : shardOf(steps.get(at).keys().getFirst())));
+    Router target =
+        isOneRead && router instanceof GuardedRouter guard ? guard.ofCheckedCommands() : router;
     Outcome[] outcomes = new Outcome[steps.size()];
     AtomicInteger waiting = new AtomicInteger(byShard.size());
     for (List<Integer> numbers : byShard.values()) {
-      Request request = options.apply(operation(numbers.stream().map(steps::get).toList()));
+      List<Step> own = numbers.stream().map(steps::get).toList();
+      Request request =
+          options.apply(
+              isOneRead
+                  ? new Operation.GetMany(own.stream().map(CommandBatch::firstKey).toList())
+                  : operation(own));
       Consumer<Outcome> whenPartDone =
           outcome -> {
             for (int i = 0; i < numbers.size(); i++) {
@@ -89,7 +100,7 @@ record LeaderlessCommand(Router router, List<Key> keys, long epochMillis, long s
               whenDone.accept(reply(plan, outcomes));
             }
           };
-      new Submission(request, whenPartDone).with(pacing).sendTo(router);
+      new Submission(request, whenPartDone).with(pacing).sendTo(target);
     }
   }
 

@@ -24,6 +24,11 @@ public record Rpc<Q, R>(MethodDescriptor<Q, R> method, Need needs, Handler<Q, R>
     /** Makes it complete soon, since the node stops. */
     void stopWaiting();
 
+    /** Whether it may wait for another client. That does not change once the handler returns. */
+    default boolean blocks() {
+      return false;
+    }
+
     /** Its call has ended, so no client gets the result. */
     default void abandon() {
       stopWaiting();

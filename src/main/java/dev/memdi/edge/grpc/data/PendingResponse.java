@@ -17,6 +17,7 @@ final class PendingResponse<R> extends CompletableFuture<R>
     implements Consumer<Outcome>, Rpc.Waiting {
   private final Function<Outcome.Done, R> message;
   private Runnable stop = () -> {};
+  private boolean blocks;
   private volatile boolean abandoned;
 
   PendingResponse(Function<Outcome.Done, R> message) {
@@ -25,6 +26,12 @@ final class PendingResponse<R> extends CompletableFuture<R>
 
   void stopsBy(Runnable action) {
     stop = action;
+    blocks = true;
+  }
+
+  @Override
+  public boolean blocks() {
+    return blocks;
   }
 
   @Override

@@ -25,6 +25,12 @@ final class GrpcConnection implements Intake.Source {
   /** The heap of an idle connection. */
   private static final int IDLE_BYTES = 14 << 10;
 
+  /** The heap of a call that executes, beside its messages. */
+  private static final long CALL_BYTES = 8 << 10;
+
+  /** Calls are paid in groups, so a client with few of them never waits for memory. */
+  private static final int PAID_AT_ONCE = 4;
+
   private final Channel channel;
   private final EventLoop loop;
   private final PacedOutput output;
@@ -34,6 +40,7 @@ final class GrpcConnection implements Intake.Source {
   private final Set<ServedCall<?, ?>> calls = new HashSet<>();
   private long requests; // the cost of those of all calls
   private int executing; // calls
+  private int queued; // those that execute and don't block
   private long unsent; // bytes of responses
   private boolean checkScheduled;
   private boolean ended;
@@ -121,9 +128,17 @@ final class GrpcConnection implements Intake.Source {
     return more <= 0 || requests <= Math.max(ofCall, Intake.FREE) || !intake.isFarOverLimit();
   }
 
-  /** A call has begun or ended its execution, which frees memory without further input. */
-  void addExecuting(int calls) {
+  /**
+   * A call has begun or ended its execution, which frees memory without further input.
+   *
+   * @param blocks whether it may wait for another client. It then counts as state.
+   */
+  void addExecuting(int calls, boolean blocks) {
     executing += calls;
+    int before = queued / PAID_AT_ONCE;
+    queued += blocks ? 0 : calls;
+    requests += CALL_BYTES * PAID_AT_ONCE * (queued / PAID_AT_ONCE - before);
+    intake.holds(requests);
     updateReading();
   }
 

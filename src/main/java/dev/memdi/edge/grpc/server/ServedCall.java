@@ -177,10 +177,10 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
   private void execute(Rpc.Unary<Q, R> unary, GrpcCall context, Q request) {
     CompletionStage<R> answer = unary.answer().apply(context, request);
     executing = true;
-    connection.addExecuting(1);
     if (answer instanceof Rpc.Waiting mayWait) {
       waiting = mayWait;
     }
+    connection.addExecuting(1, waiting.blocks());
     if (connection.isDraining()) {
       waiting.stopWaiting();
     }
@@ -193,7 +193,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
       return;
     }
     executing = false;
-    connection.addExecuting(-1);
+    connection.addExecuting(-1, waiting.blocks());
     releaseIfOver();
     settle(response, failure, this::respond);
     end(Status.OK, new Metadata());
