@@ -49,6 +49,9 @@ final class CrowdRun {
       run.serve(maxTime);
       result = "survived";
       return run.answers;
+    } catch (Exception | AssertionError e) {
+      run.notes.add("%.300s".formatted(e).replace('\n', ' '));
+      throw e;
     } finally {
       System.out.printf(
           Locale.ROOT,

@@ -131,23 +131,27 @@ final class CrowdWitness {
   void assertNothingLost(Node node, boolean leaderless) {
     List<String> keys = List.copyOf(acknowledged.keySet());
     List<String> lost = new ArrayList<>();
+    for (int from = 0; from < keys.size(); from += BATCH) {
+      List<String> batch = keys.subList(from, Math.min(from + BATCH, keys.size()));
+      List<WireReply> replies =
+          Await.success("reads to be served", () -> read(node, leaderless, batch));
+      IntStream.range(0, batch.size())
+          .filter(i -> !replies.get(i).text().equals(acknowledged.get(batch.get(i))))
+          .forEach(i -> lost.add(batch.get(i)));
+    }
+    assertThat(lost).as("lost writes, of %d acknowledged ones", keys.size()).isEmpty();
+  }
+
+  /** Has its own connection, since a node closes these while it reaches no leader. */
+  private List<WireReply> read(Node node, boolean leaderless, List<String> keys) {
     try (RawRespClient client = CrowdCluster.client(node, keyspace)) {
       if (leaderless) {
         assertThat(client.call("CLIENT", "READ", "quorum")).isEqualTo("+OK");
       }
-      for (int from = 0; from < keys.size(); from += BATCH) {
-        List<String> batch = keys.subList(from, Math.min(from + BATCH, keys.size()));
-        List<List<String>> reads = batch.stream().map(key -> List.of("GET", key)).toList();
-        List<WireReply> replies =
-            Await.value(
-                "reads to be served",
-                () -> client.pipeline(reads),
-                all -> all.stream().noneMatch(reply -> reply.kind() == '-'));
-        IntStream.range(0, batch.size())
-            .filter(i -> !replies.get(i).text().equals(acknowledged.get(batch.get(i))))
-            .forEach(i -> lost.add(batch.get(i)));
-      }
+      List<WireReply> replies =
+          client.pipeline(keys.stream().map(key -> List.of("GET", key)).toList());
+      assertThat(replies.stream().filter(reply -> reply.kind() == '-')).isEmpty();
+      return replies;
     }
-    assertThat(lost).as("lost writes, of %d acknowledged ones", keys.size()).isEmpty();
   }
 }
