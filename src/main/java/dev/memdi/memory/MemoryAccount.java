@@ -128,6 +128,18 @@ public final class MemoryAccount implements Extension {
   }
 
   /**
+   * Whether the snapshots in transit can't grow by that much. Clients return borrowed memory only
+   * slowly, so it counts as taken.
+   */
+  public boolean lacksMemoryForTable(long missing) {
+    long borrowed = 0;
+    for (Use use : List.of(Use.CONNECTIONS, Use.STATE, Use.REQUESTS)) {
+      borrowed += Math.max(0, child(use).used() - rules.guarantee(use));
+    }
+    return !rules.holdsSnapshots(dataBytes() + borrowed, child(Use.SNAPSHOTS).used() + missing);
+  }
+
+  /**
    * Whether writes must wait for snapshots on disk, because of the old values that these keep
    * alive. A few never stop writes, even if a user has given the data nearly all of the heap.
    */

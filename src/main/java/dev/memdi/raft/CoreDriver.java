@@ -198,7 +198,7 @@ final class CoreDriver {
         arriving > 0
             && message.term() == core.term()
             && tableBytes() > Math.max(arriving / 2, account.rules().data() / 32)
-            && account.lacksMemoryForSnapshots();
+            && account.lacksMemoryForTable(snapshots.missingBytes());
     var action = replacement.on(message, lacksMemory, core.parameters().quorumNanos());
     if (action == TableReplacement.Action.DELETE_REPLICA) {
       logger.warn(

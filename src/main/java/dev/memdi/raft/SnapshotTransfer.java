@@ -56,6 +56,7 @@ final class SnapshotTransfer {
   private @Nullable Offered offered;
   private @Nullable SnapshotAssembler arriving; // only the worker calls it
   private @Nullable ShardSnapshot assembled;
+  private double arrived; // the share of its chunks
   private boolean writing;
   private long building; // counted for the chunk that is being read, if that may be large
   private long largestRead; // of the offered snapshot
@@ -167,6 +168,11 @@ final class SnapshotTransfer {
     return paid.bytes();
   }
 
+  /** An estimate of how much that table will grow; 0 until a quarter of it has arrived. */
+  long missingBytes() {
+    return arrived < 0.25 ? 0 : (long) (paid.bytes() * (1 - arrived) / arrived);
+  }
+
   /** The replica has ended. */
   void close() {
     paid.close();
@@ -215,6 +221,7 @@ final class SnapshotTransfer {
       long bytes = assembler.footprint();
       replicator.execute(() -> {
         paid.set(bytes);
+        arrived = (arrival.chunk().chunk() + 1.0) / arrival.chunk().chunks();
         assembled = whole.orElse(null);
         writing = false;
         arrival.deliver().run();

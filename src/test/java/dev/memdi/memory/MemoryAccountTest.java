@@ -43,6 +43,17 @@ class MemoryAccountTest {
   }
 
   @Test
+  void arrivingTableDoesNotGetWhatClientsHaveBorrowed() {
+    long spare = account.rules().spare(0);
+    account.reserve(Use.SNAPSHOTS).set(spare / 2);
+    assertThat(account.lacksMemoryForTable(spare / 2)).isFalse();
+    assertThat(account.lacksMemoryForTable(spare)).isTrue();
+
+    account.reserve(Use.CONNECTIONS).set(20 * MIB);
+    assertThat(account.lacksMemoryForTable(spare / 2)).isTrue();
+  }
+
+  @Test
   void oneReservationAtATimeMayExceedTheLimit() {
     Reservation first = Accounts.fill(account, Use.REQUESTS);
     Reservation second = waiting("second", 2 * limit);
