@@ -22,7 +22,7 @@ final class OwnReplicaRead {
   private static final Outcome LATE =
       new Outcome.Refused(new Refusal.Unavailable("the replica on this node did not answer"));
 
-  private sealed interface Command {}
+  sealed interface Command {}
 
   private record Answered(Answers all) implements Command {}
 
@@ -47,21 +47,20 @@ final class OwnReplicaRead {
     this.memory = memory;
   }
 
-  static Behavior<Void> create(
+  static Behavior<Command> create(
       ShardSession.ReadOwnReplica question,
       ActorRef<Replicator.Command> replicator,
       ClientMemory memory) {
-    return Behaviors.<Command>withTimers(timers ->
-            Behaviors.setup(context -> {
-              timers.startSingleTimer(new TimeUp(), question.timeout());
-              OwnReplicaRead read = new OwnReplicaRead(context, question, replicator, memory);
-              read.ask();
-              return Behaviors.receive(Command.class)
-                  .onAnyMessage(read::on)
-                  .onSignal(PostStop.class, _ -> read.release())
-                  .build();
-            }))
-        .unsafeCast();
+    return Behaviors.withTimers(timers ->
+        Behaviors.setup(context -> {
+          timers.startSingleTimer(new TimeUp(), question.timeout());
+          OwnReplicaRead read = new OwnReplicaRead(context, question, replicator, memory);
+          read.ask();
+          return Behaviors.receive(Command.class)
+              .onAnyMessage(read::on)
+              .onSignal(PostStop.class, _ -> read.release())
+              .build();
+        }));
   }
 
   private void ask() {

@@ -42,9 +42,10 @@ public record PartMemory(ClientMemory memory, Executor executor, Clock clock) {
     read.accept(
         whole.onOutcome(outcome -> {
           long bytes = parts.release();
+          Outcome failure = parts.failure();
           if (!outcome.equals(DROPPED)) {
             whole.complete(outcome);
-          } else if (parts.failure() instanceof Outcome failure) {
+          } else if (failure != null) {
             whole.complete(failure);
           } else if (whole.pacing() == Pacing.SPLIT) {
             whole.refuse(Allowance.refusal(bytes, ClientMemory.SMALL));
@@ -111,7 +112,8 @@ public record PartMemory(ClientMemory memory, Executor executor, Clock clock) {
     }
 
     synchronized Outcome keepOrDrop(Outcome part) {
-      if (Allowance.excess(part) instanceof Refusal.TooLarge excess) {
+      Refusal.TooLarge excess = Allowance.excess(part);
+      if (excess != null) {
         bytes += excess.size();
         hasDropped = true;
         return DROPPED;
