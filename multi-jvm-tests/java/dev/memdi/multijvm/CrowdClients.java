@@ -85,7 +85,8 @@ final class CrowdClients {
     }
     for (Future<?> client : clients) {
       if (client.state() == Future.State.FAILED) {
-        throw new AssertionError("a client has failed", client.exceptionNow());
+        throw new AssertionError(
+            "a client has failed: " + client.exceptionNow(), client.exceptionNow());
       }
     }
   }

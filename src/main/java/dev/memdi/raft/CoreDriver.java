@@ -199,6 +199,10 @@ final class CoreDriver {
             && message.term() == core.term()
             && tableBytes() > Math.max(arriving / 2, account.rules().data() / 32)
             && account.lacksMemoryForTable(snapshots.missingBytes());
+    if (lacksMemory
+        && account.dataBytes() + arriving + snapshots.missingBytes() > account.rules().total()) {
+      replacement.exceedsHeap();
+    }
     var action = replacement.on(message, lacksMemory, core.parameters().quorumNanos());
     if (action == TableReplacement.Action.DELETE_REPLICA) {
       logger.warn(

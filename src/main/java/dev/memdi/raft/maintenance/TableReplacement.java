@@ -10,7 +10,7 @@ import dev.memdi.raft.core.Message;
  * the snapshot has. But the shard needs that majority to remove the old member. So the follower
  * first stays silent. A leader that keeps sending for several election timeouts has a majority
  * without it. If a later term begins instead, the shard may need the follower, which then loads the
- * snapshot as far as its heap allows.
+ * snapshot if its heap can hold it at all.
  */
 public final class TableReplacement {
   /** What to do with a message of a leader. */
@@ -54,6 +54,11 @@ public final class TableReplacement {
     return message.term() == silentInTerm && sentAt - silentSince > TIMEOUTS * quorumNanos
         ? Action.DELETE_REPLICA
         : Action.IGNORE;
+  }
+
+  /** The snapshot would end the node, which helps no shard that needs this follower. */
+  public void exceedsHeap() {
+    isNeeded = false;
   }
 
   /** The follower has installed a snapshot. */

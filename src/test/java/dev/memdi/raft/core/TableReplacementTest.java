@@ -42,6 +42,17 @@ class TableReplacementTest {
   }
 
   @Test
+  void replicaThatTheShardMayNeedStaysSilentIfTheSnapshotWouldEndItsNode() {
+    assertThat(chunk(2, 0, true)).isEqualTo(IGNORE);
+    assertThat(heartbeat(3, 9000)).isEqualTo(RECEIVE);
+
+    replacement.exceedsHeap();
+
+    assertThat(chunk(3, 20_000, true)).isEqualTo(IGNORE);
+    assertThat(heartbeat(3, 23_001)).isEqualTo(DELETE_REPLICA);
+  }
+
+  @Test
   void replicaThatTheShardMayNeedLoadsTheSnapshot() {
     assertThat(chunk(2, 0, true)).isEqualTo(IGNORE);
     assertThat(heartbeat(3, 9000)).isEqualTo(RECEIVE);
