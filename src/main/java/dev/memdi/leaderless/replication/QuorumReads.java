@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads keys from a quorum, and merges the responses into this replica. It then sends the merged
@@ -70,8 +71,8 @@ public final class QuorumReads {
     }
   }
 
-  /** When a replica's latest large response has arrived, and the number of its read. */
-  private record LargeResponse(long number, long at) {}
+  /** When a replica's latest response of a kind has arrived, and the number of its read. */
+  private record LatestResponse(long number, long at) {}
 
   private final LocalReplica replica;
   private final PartitionNodes nodes;
@@ -84,7 +85,8 @@ public final class QuorumReads {
   private final Map<Long, Reading> readings = new TreeMap<>();
   private final AwaitedWrites awaited;
   private final Map<String, Long> lateAt = new TreeMap<>();
-  private final Map<String, LargeResponse> largeResponses = new TreeMap<>();
+  private final Map<String, LatestResponse> largeResponses = new TreeMap<>();
+  private final Map<String, LatestResponse> responses = new TreeMap<>();
   private final Map<String, ReplicaStatus> statuses = new TreeMap<>();
   private Map<String, Put> answered = Map.of();
   private long last;
@@ -210,16 +212,18 @@ public final class QuorumReads {
   }
 
   /**
-   * Whether the replica is still sending its responses to earlier requests. Large ones go out in
-   * order, so asking again would only lengthen their queue, until it holds little else.
+   * Whether the replica's responses to earlier requests still arrive. Small ones come in order, and
+   * so do large ones. Asking again would only lengthen their queue, until it holds little else.
    */
   private boolean isQueuedAt(String node, Reading reading, long now) {
     Long after = reading.askedAfter.get(node);
-    LargeResponse latest = largeResponses.get(node);
     return after != null
-        && latest != null
-        && latest.number <= after
-        && now - latest.at < ASKS_AGAIN_NANOS;
+        && (isEarlier(responses.get(node), after, now)
+            || isEarlier(largeResponses.get(node), after, now));
+  }
+
+  private static boolean isEarlier(@Nullable LatestResponse latest, long number, long now) {
+    return latest != null && latest.number <= number && now - latest.at < ASKS_AGAIN_NANOS;
   }
 
   /** Another replica asks what this one has. */
@@ -260,8 +264,9 @@ public final class QuorumReads {
    * @param differs whether the merge changed this replica
    */
   public void onResponse(PartitionMessage.ReadResponse response, boolean differs) {
+    responses.put(response.from(), new LatestResponse(response.number(), clock.nanos()));
     if (response.sizeEstimate() > UNRESERVED_BYTES) {
-      largeResponses.put(response.from(), new LargeResponse(response.number(), clock.nanos()));
+      largeResponses.put(response.from(), new LatestResponse(response.number(), clock.nanos()));
     }
     Reading reading = readings.get(response.number());
     if (reading == null
