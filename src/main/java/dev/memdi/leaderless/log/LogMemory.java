@@ -23,6 +23,7 @@ final class LogMemory {
   private boolean isShort;
   private long addedAtBatch;
   private long addedInLog;
+  private long pageBytes; // of a snapshot that is written
   private long removedAtSnapshot;
   private long tableAtSnapshot; // 0 without a snapshot
 
@@ -43,12 +44,15 @@ final class LogMemory {
     addedInLog = addedAtBatch;
   }
 
+  /** A page has at least one whole value, so the latest batch shows how large it may be. */
   void snapshotBegun() {
+    pageBytes = addedAtBatch - addedInLog;
     removedAtSnapshot = table.removedBytes();
     tableAtSnapshot = table.addedBytes() - removedAtSnapshot;
   }
 
   void snapshotEnded() {
+    pageBytes = 0;
     tableAtSnapshot = 0;
   }
 
@@ -56,7 +60,7 @@ final class LogMemory {
   void count(boolean isOpen) {
     addedInLog = isOpen ? addedInLog : table.addedBytes();
     boolean wasShort = isShort;
-    pending.set(COPIES * (table.addedBytes() - addedInLog) / STEP * STEP);
+    pending.set(COPIES * (table.addedBytes() - addedInLog + pageBytes) / STEP * STEP);
     replaced.set(Math.min(table.removedBytes() - removedAtSnapshot, tableAtSnapshot) / STEP * STEP);
     isShort =
         (pending.bytes() > 0 && !pending.child().fits(0))

@@ -32,7 +32,7 @@ public final class PartitionLog {
    *
    * @param replaces the size of the changes before it
    */
-  private record Saving(Batch with, long replaces) {}
+  private record Saving(long ticket, DotSet versionVector, long replaces) {}
 
   /**
    * The maximum number of pages of a full sync that wait for the log of a partition in an engine.
@@ -292,7 +292,7 @@ public final class PartitionLog {
     }
     Chunked.Chunks chunks =
         flusher.isPresent() ? flusher.get().snapshot(state) : new PartitionChunks(state);
-    saving = Optional.of(new Saving(batch, bytes + size));
+    saving = Optional.of(new Saving(batch.ticket(), batch.versionVector(), bytes + size));
     memory.snapshotBegun();
     bytes = 0;
     PartitionEvent head = new PartitionEvent.Forced(complete);
@@ -309,7 +309,7 @@ public final class PartitionLog {
   private void replied(DurableLog.Reply reply) {
     long answered = reply.ticket();
     Optional<Batch> written = writing.filter(batch -> batch.ticket() == answered);
-    Optional<Saving> saved = saving.filter(each -> each.with().ticket() == answered);
+    Optional<Saving> saved = saving.filter(each -> each.ticket() == answered);
     switch (reply) {
       case DurableLog.Done _ when written.isPresent() -> {
         storage.health().writeEnded();
@@ -325,7 +325,7 @@ public final class PartitionLog {
         flusher.filter(_ -> !ending).ifPresent(PartitionFlusher::saved);
         if (mayLack) {
           mayLack = false;
-          onDisk = saved.get().with().versionVector();
+          onDisk = saved.get().versionVector();
         }
       }
       case DurableLog.SnapshotFailed _ when saved.isPresent() -> {

@@ -332,7 +332,10 @@ public final class QuorumReads {
       }
     }
     if (!differ.isEmpty()) {
-      nodes.send(node, replica.replicate(state.statesOf(differ)));
+      Put repair = state.statesOf(differ);
+      if (nodes.takes(node, repair.bytes())) { // or else anti-entropy sends it
+        nodes.send(node, replica.replicate(repair));
+      }
     }
   }
 

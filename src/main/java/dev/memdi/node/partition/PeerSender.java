@@ -25,7 +25,7 @@ final class PeerSender<M> {
 
   void send(String address, M message, int sizeEstimate) {
     if (sender.maySendTo(address)) {
-      sender.send(actorAt(address), message, sizeEstimate);
+      sender.sendCounted(actorAt(address), message, sizeEstimate);
     }
   }
 

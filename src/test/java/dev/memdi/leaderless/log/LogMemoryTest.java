@@ -69,6 +69,20 @@ class LogMemoryTest {
   }
 
   @Test
+  void snapshotCountsAPageAsLargeAsTheBatchBeforeIt() {
+    write(10);
+    memory.batchBegun();
+    memory.snapshotBegun();
+    memory.batchWritten();
+    memory.count(true);
+    assertThat(used(Use.REPLICATION)).isBetween(29L * VALUE, 31L * VALUE);
+
+    memory.snapshotEnded();
+    memory.count(true);
+    assertThat(used(Use.REPLICATION)).isZero();
+  }
+
+  @Test
   void writesWaitOnlyForMemoryThatTheirOwnLogWillFree() {
     Reservation others = Accounts.fill(account, Use.REPLICATION);
     memory.count(true);
