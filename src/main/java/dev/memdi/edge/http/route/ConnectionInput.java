@@ -89,6 +89,10 @@ public final class ConnectionInput implements Intake.Source {
     channel.eventLoop().execute(resume);
   }
 
+  public boolean expectsBody() {
+    return expected != NO_BODY;
+  }
+
   void bodyEnded() {
     expected = NO_BODY;
   }
@@ -114,7 +118,7 @@ public final class ConnectionInput implements Intake.Source {
   }
 
   private boolean lacksInput() {
-    return expected != NO_BODY || !working.getAsBoolean();
+    return expectsBody() || !working.getAsBoolean();
   }
 
   @Override

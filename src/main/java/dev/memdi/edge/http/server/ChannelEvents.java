@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
 import java.util.Objects;
@@ -35,9 +36,6 @@ final class ChannelEvents extends ChannelDuplexHandler {
    * it would run before the bytes that have arrived are read.
    */
   private static final int CHECKS = 4;
-
-  /** With TLS, the rest of a record may follow after reading has paused. */
-  private static final int MAX_UNASKED = 32 << 10;
 
   private final AtomicInteger waiting = new AtomicInteger();
   private final AtomicLong waitingBytes = new AtomicLong();
@@ -140,6 +138,10 @@ final class ChannelEvents extends ChannelDuplexHandler {
     }
   }
 
+  void partTaken(int length) {
+    waitingBytes.addAndGet(-length);
+  }
+
   private void updateReading() {
     Channel reading = Objects.requireNonNull(channel);
     if (reading.isActive() && !outputClosed) {
@@ -163,22 +165,26 @@ final class ChannelEvents extends ChannelDuplexHandler {
     idleChecks = 0;
     ByteBuf bytes = (ByteBuf) message;
     try {
-      if (!outputClosed) {
+      unasked = context.channel().config().isAutoRead() ? 0 : unasked + bytes.readableBytes();
+      if (!outputClosed && unasked > maxUnasked(context) && input.isOverdrawn()) {
+        close(); // Netty reads all that a closed socket has left
+      } else if (!outputClosed) {
         byte[] copy = new byte[bytes.readableBytes()];
         bytes.readBytes(copy);
         waiting.incrementAndGet();
         waitingBytes.addAndGet(copy.length);
         input.received(copy.length);
-        unasked = context.channel().config().isAutoRead() ? 0 : unasked + copy.length;
         read.accept(ByteString.fromArrayUnsafe(copy));
         updateReading();
-        if (unasked > MAX_UNASKED && input.isOverdrawn()) {
-          close(); // Netty reads all that a closed socket has left
-        }
       }
     } finally {
       bytes.release();
     }
+  }
+
+  /** With TLS, the rest of a record may follow after reading has paused. */
+  private static int maxUnasked(ChannelHandlerContext context) {
+    return context.pipeline().get(SslHandler.class) == null ? 0 : 32 << 10;
   }
 
   @Override

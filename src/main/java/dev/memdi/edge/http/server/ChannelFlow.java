@@ -35,6 +35,9 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
   /** The pieces of larger output are not joined. */
   private static final int MAX_COPIED = 256 << 10;
 
+  private static final int PARSED_AT_ONCE = 4;
+  private static final int MAX_SEARCHED = 2 << 10;
+
   private final Inlet<ByteString> in = Inlet.create("Channel.in");
   private final Outlet<ByteString> out = Outlet.create("Channel.out");
   private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
@@ -78,6 +81,25 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
     List<ByteBuffer> pieces = new ArrayList<>();
     bytes.getByteBuffers().forEach(pieces::add);
     return Unpooled.wrappedBuffer(pieces.toArray(ByteBuffer[]::new));
+  }
+
+  /**
+   * Returns 0 unless the bytes begin with many requests. Pekko parses all that it gets at once, and
+   * a short request then takes ten times its size. The part ends within an empty line, so that no
+   * {@link RequestLine} takes a body for a request.
+   */
+  private static int lengthOfFewRequests(ByteString bytes) {
+    int end = Math.min(bytes.size(), MAX_SEARCHED);
+    int emptyLines = 0;
+    for (int at = 0, lineEnd = -3; at < end; at++) {
+      if (bytes.apply(at) == '\n') {
+        if (at - lineEnd <= 2 && ++emptyLines == PARSED_AT_ONCE) {
+          return at;
+        }
+        lineEnd = at;
+      }
+    }
+    return 0;
   }
 
   @Override
@@ -170,8 +192,13 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
     }
 
     private void take() {
-      if (channel.isWritable() && !hasBeenPulled(in) && !isClosed(in)) {
+      if (hasBeenPulled(in) || isClosed(in)) {
+        return;
+      }
+      if (channel.isWritable()) {
         pull(in);
+      } else if (closed) {
+        completeStage(); // the responses behind this one would stay in the heap
       }
     }
 
@@ -188,7 +215,12 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
 
     private void pushWaiting() {
       ByteString next = waiting.poll();
-      if (next != null) {
+      int length = next == null || input.expectsBody() ? 0 : lengthOfFewRequests(next);
+      if (next != null && length > 0) {
+        waiting.addFirst(next.drop(length));
+        push(out, next.take(length));
+        events.partTaken(length);
+      } else if (next != null) {
         push(out, next);
         events.taken(next);
         endIfInputIsRead();
@@ -204,6 +236,7 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
       closed = true;
       scheduleOnce("linger", times.linger());
       endIfInputIsRead();
+      take();
     }
 
     private void endIfInputIsRead() {

@@ -6,6 +6,7 @@ import dev.memdi.edge.http.route.ConnectionInput;
 import dev.memdi.edge.listen.ProtocolCheck;
 import dev.memdi.edge.output.PacedOutput;
 import dev.memdi.routing.ClientMemory;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.Optional;
@@ -101,7 +102,8 @@ public final class ConnectionStreams {
             pipelining);
     var input =
         new ConnectionInput(memory.account(), channel, pipeline::isWorking, output::closeStalled);
-    pipeline.paidBy(input);
+    pipeline.paidBy(
+        input, task -> channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> task.run()));
     channel.closeFuture().addListener(_ -> pipeline.afterWork(input::close));
     Flow.fromGraph(
             new ChannelFlow(channel, times, pipeline::isWorking, input, pipeline::finalBytes))

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.http.javadsl.model.HttpProtocols;
@@ -39,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, HttpResponse>> {
   private static final Connection CLOSE = Connection.create("close");
 
+  /** No request begins until the socket has taken a response above this size. */
+  private static final int SMALL_RESPONSE = 4 << 10;
+
   private final Inlet<HttpRequest> in = Inlet.create("RequestPipeline.in");
   private final Outlet<HttpResponse> out = Outlet.create("RequestPipeline.out");
   private final FlowShape<HttpRequest, HttpResponse> shape = FlowShape.of(in, out);
@@ -46,6 +50,7 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
   private final BooleanSupplier closing;
   private final int max;
   private @Nullable ConnectionInput input;
+  private Consumer<Runnable> afterOutput = Runnable::run;
   private @Nullable Logic logic;
   private volatile @Nullable CompletableFuture<HttpResponse> nextAnswer;
 
@@ -76,8 +81,14 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
     return logic;
   }
 
-  /** Call it before the stream runs. */
-  void paidBy(ConnectionInput connection) {
+  /**
+   * Call it before the stream runs.
+   *
+   * @param afterOutput runs a task once the socket has taken all output so far. Only that is paid
+   *     for, and no response that waits in the stream.
+   */
+  void paidBy(ConnectionInput connection, Consumer<Runnable> afterOutput) {
+    this.afterOutput = afterOutput;
     input = connection;
   }
 
@@ -125,8 +136,11 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
     private final AsyncCallback<Done> settle = createAsyncCallback(done -> settle());
     private final AsyncCallback<Done> giveUp = createAsyncCallback(done -> giveUp());
     private final AsyncCallback<Done> answered = createAsyncCallback(done -> proceed());
+    private final AsyncCallback<Done> pushed = createAsyncCallback(done -> awaitOutput());
+    private final AsyncCallback<Done> written = createAsyncCallback(done -> written());
     private final Deque<CompletableFuture<HttpResponse>> open = new ArrayDeque<>();
     private final ShutdownSignal gone = new ShutdownSignal(); // for requests that wait
+    private int unwritten; // responses that are not small
     private boolean ending;
     private boolean settled; // no more requests can arrive
     private boolean last; // the last response was sent
@@ -209,7 +223,10 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
         last = true;
         unasked = kept;
         complete(out); // after the responses that are in flight
-      } else if (!last && open.size() < (isClosing() ? 1 : max) && !hasBeenPulled(in)) {
+      } else if (!last
+          && unwritten == 0
+          && open.size() < (isClosing() ? 1 : max)
+          && !hasBeenPulled(in)) {
         tryPull(in);
       }
     }
@@ -221,9 +238,22 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
         kept &= chunks || !response.entity().isChunked();
         client = response.getAttribute(ShutdownSignal.CLIENT);
         push(out, last ? response.addHeader(CLOSE) : response);
+        if (response.entity().getContentLengthOption().orElse(0) > SMALL_RESPONSE) {
+          unwritten++;
+          pushed.invoke(Done.getInstance()); // runs when the stream has passed it on, if it can
+        }
       } catch (CompletionException e) {
         failStage(e);
       }
+    }
+
+    private void awaitOutput() {
+      afterOutput.accept(() -> written.invoke(Done.getInstance()));
+    }
+
+    private void written() {
+      unwritten--;
+      proceed();
     }
 
     private boolean isClosing() {

@@ -115,6 +115,7 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
     public void postStop() {
       over.forEach(Runnable::run);
       watching.accept(-1);
+      feed.discard();
     }
 
     @Override

@@ -316,6 +316,38 @@ class ChannelFlowTest {
     isClosed();
   }
 
+  @Test
+  void streamEndsWithItsConnectionAlthoughInputWaitsBehindAResponse() throws Exception {
+    var over =
+        connect(
+            PATIENT,
+            "",
+            ChannelFlowTest::hurry,
+            Flow.fromSinkAndSourceMat(
+                Sink.<ByteString>never(),
+                Source.repeat(bytes("response")).watchTermination(Keep.right()),
+                Keep.right()));
+    assertThat(over.toCompletableFuture().get(20, TimeUnit.SECONDS)).isEqualTo(Done.getInstance());
+  }
+
+  @Test
+  void pipelinedRequestsReachTheParserInSmallParts() throws Exception {
+    String all = "GET /kv/a HTTP/1.1\r\nHost: a\r\n\r\n".repeat(100);
+    var heard =
+        connect(
+            PATIENT,
+            "",
+            channel -> channel.pipeline().fireChannelRead(Unpooled.copiedBuffer(all, UTF_8)),
+            listener());
+    StringBuilder joined = new StringBuilder();
+    while (joined.length() < all.length()) {
+      String part = next(heard).orElseThrow().utf8String();
+      assertThat(part).hasSizeLessThan(200);
+      joined.append(part);
+    }
+    assertThat(joined).hasToString(all);
+  }
+
   private static ByteString bytes(String text) {
     return ByteString.fromString(text);
   }
