@@ -5,6 +5,8 @@ import dev.memdi.access.Origin;
 import dev.memdi.edge.grpc.call.CallFailure;
 import dev.memdi.edge.output.PacedOutput;
 import dev.memdi.memory.Intake;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import dev.memdi.tls.ClientTls;
 import io.grpc.Attributes;
 import io.grpc.Status;
@@ -31,10 +33,17 @@ final class GrpcConnection implements Intake.Source {
   /** Calls are paid in groups, so a client with few of them never waits for memory. */
   private static final int PAID_AT_ONCE = 4;
 
+  /** The heap of an open call, which may wait for its request or block. */
+  private static final long OPEN_CALL_BYTES = 4 << 10;
+
+  /** A connection may always have this many open calls. */
+  private static final int FEW_CALLS = 16;
+
   private final Channel channel;
   private final EventLoop loop;
   private final PacedOutput output;
   private final Intake intake;
+  private final Reservation ofCalls;
   private final HeaderAuthentication<GrpcBackend.Guarded> callers;
   private final BooleanSupplier draining;
   private final Set<ServedCall<?, ?>> calls = new HashSet<>();
@@ -51,6 +60,7 @@ final class GrpcConnection implements Intake.Source {
     this.draining = draining;
     this.output = PacedOutput.of(channel, "gRPC", IDLE_BYTES, backend.memory());
     this.intake = new Intake(backend.memory().account(), loop, this);
+    this.ofCalls = backend.memory().account().reserve(Use.STATE);
     channel.closeFuture().addListener(_ -> intake.close());
     channel.pipeline().addFirst(new Pause()).addLast(output);
     this.callers =
@@ -166,13 +176,25 @@ final class GrpcConnection implements Intake.Source {
     return calls.size();
   }
 
-  void add(ServedCall<?, ?> call) {
+  /** Returns false if the call must be refused. Flow control does not delay the start of a call. */
+  boolean add(ServedCall<?, ?> call) {
     calls.add(call);
+    countCalls();
     scheduleCheck();
+    boolean fits = calls.size() <= FEW_CALLS || !ofCalls.isCrowdedOut();
+    if (!fits) {
+      ofCalls.child().refused();
+    }
+    return fits;
+  }
+
+  private void countCalls() {
+    ofCalls.set(OPEN_CALL_BYTES * FEW_CALLS * (calls.size() / FEW_CALLS));
   }
 
   void remove(ServedCall<?, ?> call) {
     calls.remove(call);
+    countCalls();
   }
 
   /** One timer serves all calls, and a connection without calls has none. */

@@ -68,9 +68,12 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
   }
 
   ServedCall<Q, R> start(Metadata headers) {
-    connection.add(this);
+    boolean fits = connection.add(this);
     bytes.limit(connection, rpc.needs() == Need.NOTHING, this::fail);
     call.request(Integer.MAX_VALUE); // bytes that waited in the transport would not be counted
+    if (!fits) {
+      fail(CallFailure.of(new Refusal.Busy("the memory for open calls")));
+    }
     attempt(() -> authenticate(headers));
     return this;
   }
