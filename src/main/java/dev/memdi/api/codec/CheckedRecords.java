@@ -30,7 +30,7 @@ public final class CheckedRecords {
     out.putInt(payload.length());
     out.putRaw(payload.array(), 0, payload.length());
     out.putInt(checksum(number, out.array(), payload.array(), payload.length()));
-    return out.toBytes();
+    return Bytes.wrap(out.array()); // it is exactly full
   }
 
   private static int checksum(long number, byte[] head, byte[] payload, int length) {

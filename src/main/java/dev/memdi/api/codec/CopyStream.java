@@ -142,7 +142,7 @@ public final class CopyStream {
 
   /** Encodes the entries of a page. Backup files use the same format. */
   public static Bytes pageBytes(List<Result.Entry> entries) {
-    ByteWriter out = new ByteWriter();
+    ByteWriter out = ByteWriter.inPieces(64);
     ResultCodec.write(new Result.Page(entries, false), out);
     return out.toBytes();
   }

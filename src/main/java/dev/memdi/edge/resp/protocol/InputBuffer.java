@@ -44,16 +44,17 @@ final class InputBuffer {
   }
 
   /**
-   * Moves the bytes to the start if half of the array is free; otherwise to an array twice as large
-   * as needed.
+   * Moves the bytes to the start if half of the array is free; otherwise to an array that is larger
+   * than needed: by as much again, and by a quarter once that would waste megabytes.
    */
   private void makeSpace(int length) {
     int kept = length();
     long needed = (long) kept + length;
+    long spare = Math.max(Math.min(needed, 4 << 20), needed / 4);
     byte[] target =
         !lent && needed <= array.length / 2
             ? array
-            : new byte[(int) Math.min(2 * needed, MAX_ARRAY)];
+            : new byte[(int) Math.min(needed + spare, MAX_ARRAY)];
     System.arraycopy(array, from, target, 0, kept);
     array = target;
     lent = false;
