@@ -30,6 +30,7 @@ final class CrowdCluster {
           "snapshots",
           "searches",
           "conditions",
+          "scripts",
           "tracking",
           "anonymous");
 

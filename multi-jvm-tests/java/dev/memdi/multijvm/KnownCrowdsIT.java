@@ -102,6 +102,23 @@ class KnownCrowdsIT extends ServingCrowds {
                 100,
                 Group.of(1000, GET, 62_000).over(Protocol.HTTP).times(2).thatRead(Reading.NEVER)),
             Crowd.of(
+                    Layout.ONE_SHARD_IN_MEMORY,
+                    95,
+                    Group.of(1500, GET, 16_000)
+                        .over(Protocol.HTTP)
+                        .in(Form.PIPELINE, 40)
+                        .times(20)
+                        .thatRead(Reading.NEVER))
+                .atOneNode(),
+            Crowd.of(
+                    Layout.ONE_SHARD_IN_MEMORY,
+                    100,
+                    Group.of(22, new Template(Data.LIST, "SORT <data> ALPHA"), 12_000_000)
+                        .in(Form.PIPELINE, 4)
+                        .thatRead(Reading.SLOWLY),
+                    Group.of(10, GET, 16_777_000).in(Form.SCRIPT, 6).times(2))
+                .with(Crowd.Event.PAUSED_FOLLOWER),
+            Crowd.of(
                     Layout.LEADERLESS_ON_DISK,
                     55,
                     Group.of(87, getex, 1_000_000).times(8),

@@ -4,6 +4,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.MessageCopies;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 
 /**
  * Limits the size of a commit while it is built. The commit must fit in a message, and the heap
@@ -26,13 +27,20 @@ final class CommitSize {
     }
   }
 
+  private static final Refusal NO_MEMORY = new Refusal.Busy("this node's memory for large commits");
+
   private final long message;
+  private final long neverBusy;
+  private final LongPredicate affords;
   private final long alwaysAllowed;
   private final WriteBounds bounds;
   private final long freeBytes;
   private long bytes;
 
-  CommitSize(CoordinatorLimits limits, WriteBounds bounds, long freeBytes) {
+  /** {@code affords} tells whether other clients leave that much of the heap at the moment. */
+  CommitSize(CoordinatorLimits limits, WriteBounds bounds, long freeBytes, LongPredicate affords) {
+    this.affords = affords;
+    this.neverBusy = 2 * limits.batchBytes(); // small requests can fill a batch together
     this.message = limits.messageBytes(bounds);
     // covers the largest value of memdi 0.2, and the amended answers of the previous batch
     this.alwaysAllowed = (limits.operationBytes() + limits.batchBytes()) / 2;
@@ -53,6 +61,9 @@ final class CommitSize {
     Optional<Refusal> refusal = MessageCopies.refusal(bounds, size, freeBytes, MessageCopies.COUNT);
     if (size > alwaysAllowed && refusal.isPresent()) {
       throw new Exceeded(refusal.get());
+    }
+    if (size > neverBusy && !affords.test(MessageCopies.AT_ONCE * size)) {
+      throw new Exceeded(NO_MEMORY);
     }
   }
 }

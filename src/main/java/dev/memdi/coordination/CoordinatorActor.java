@@ -13,6 +13,7 @@ import dev.memdi.api.resharding.RetirementHook;
 import dev.memdi.api.resharding.RetirementResult;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.Scripts;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.raft.environment.ReplicaListener;
@@ -134,6 +135,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
   private final int home;
   private final Setup setup;
   private final TimerScheduler<Command> timers;
+  private final MemoryAccount account;
   private final Host host = new Host();
   private @Nullable TransactionCoordinator coordinator;
   private final Queue<Command> stash = new ArrayDeque<>();
@@ -155,6 +157,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     this.timers = timers;
     this.home = home;
     this.setup = setup;
+    this.account = MemoryAccount.of(context.getSystem());
   }
 
   /**
@@ -433,6 +436,11 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     }
 
     @Override
+    public boolean affords(long bytes, long commandLimit) {
+      return account.affords(bytes, commandLimit);
+    }
+
+    @Override
     public long freeBytes() {
       return setup.memory.freeBytes();
     }
@@ -461,6 +469,11 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     @Override
     public void answer(Map<WaitingExec, Outcome> outcomes) {
       setup.scripts.whenShared(() -> send(outcomes));
+    }
+
+    @Override
+    public boolean ignores(ActorRef<Answers> edge, long allowance) {
+      return setup.delivery.ignores(edge, allowance);
     }
 
     private void send(Map<WaitingExec, Outcome> outcomes) {

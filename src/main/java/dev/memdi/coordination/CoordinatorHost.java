@@ -1,5 +1,6 @@
 package dev.memdi.coordination;
 
+import dev.memdi.api.Answers;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.raft.environment.CoordinatorEvent;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * The services that a {@link TransactionCoordinator} needs from its node. Shard numbers are
@@ -57,6 +59,11 @@ interface CoordinatorHost {
     return 0;
   }
 
+  /** See {@link dev.memdi.memory.MemoryRules#affords}. */
+  default boolean affords(long bytes, long commandLimit) {
+    return true;
+  }
+
   /** Whether all nodes have {@code Feature.PIPELINED_COMMITS}. */
   default boolean mayPipeline() {
     return false;
@@ -75,6 +82,11 @@ interface CoordinatorHost {
 
   /** Sends the outcomes of requests to their edges. */
   void answer(Map<WaitingExec, Outcome> outcomes);
+
+  /** See {@link dev.memdi.store.AnswerDelivery#ignores}. */
+  default boolean ignores(ActorRef<Answers> edge, long allowance) {
+    return false;
+  }
 
   long millis();
 

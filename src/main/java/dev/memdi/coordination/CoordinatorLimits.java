@@ -83,8 +83,8 @@ public record CoordinatorLimits(long operationBytes, Duration patience) {
     return Math.min(operationBytes, memoryBytes(bounds) / shards);
   }
 
-  /** The maximum total size of the queued requests. */
+  /** The maximum total size of the queued requests. Only their edges pay for them. */
   long queueBytes() {
-    return 2 * operationBytes;
+    return Math.min(2 * operationBytes, Runtime.getRuntime().maxMemory() / 16);
   }
 }

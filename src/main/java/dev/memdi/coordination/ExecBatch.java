@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.ClientSession;
 import dev.memdi.api.Key;
 import dev.memdi.api.OperationSize;
+import dev.memdi.api.WriteBounds;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
@@ -83,9 +84,13 @@ final class ExecBatch implements Batch {
     // A script's messages must be published before its answer, which a follower can't ensure.
     long edge =
         preparation.participants().isEmpty() && run.afterCommit().isEmpty() ? remoteEdge() : 0;
+    WriteBounds bounds = preparation.requests().getLast().bounds;
     var size =
         new CommitSize(
-            context.limits(), preparation.requests().getLast().bounds, context.host().freeBytes());
+            context.limits(),
+            bounds,
+            context.host().freeBytes(),
+            copies -> context.host().affords(copies, context.limits().memoryBytes(bounds)));
     Proposal proposal;
     Map<Integer, List<ShardEffects.KeyWrite>> writes;
     try {

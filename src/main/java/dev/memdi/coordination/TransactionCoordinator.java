@@ -106,7 +106,8 @@ final class TransactionCoordinator {
   private void enqueue(Burst burst, long arrivedMillis, ActorRef<Answers> replyTo) {
     for (BurstDecoder writes = new BurstDecoder(burst); writes.hasNext(); ) {
       if (writes.next() instanceof LoggedCommand.Client write
-          && write.write() instanceof Operation.Exec exec) {
+          && write.write() instanceof Operation.Exec exec
+          && !context.host().ignores(replyTo, write.allowance())) {
         var request = new WaitingExec(write, exec, replyTo, arrivedMillis);
         queue.add(request);
         suspectsStaleLock |= request.control instanceof ControlRequest.DropStaleLocks;

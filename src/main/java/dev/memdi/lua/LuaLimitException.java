@@ -8,6 +8,8 @@ public final class LuaLimitException extends RuntimeException {
   public enum Kind {
     STEPS,
     MEMORY,
+    /** The run is within its limit, but the host has no memory for it now. */
+    UNPAID,
     SIZE,
     DEPTH
   }

@@ -51,6 +51,8 @@ public final class LuaState {
   private long laterSteps;
   private Runnable watcher = () -> {};
   private long bytes;
+  private long paidFor; // at most the limit
+  private LongUnaryOperator payer = _ -> Long.MAX_VALUE;
   private LongUnaryOperator sizeOfText = LongUnaryOperator.identity();
   private long retained;
   private int counts;
@@ -216,7 +218,7 @@ public final class LuaState {
 
   /** Charges for memory, and for the work to fill it. Call it before the allocation. */
   public void allocate(long size) {
-    if (size > limits.bytes() - bytes) {
+    if (size > paidFor - bytes && (size > limits.bytes() - bytes || !payFor(bytes + size))) {
       forgetGarbage(size);
     }
     bytes += size;
@@ -245,6 +247,23 @@ public final class LuaState {
           LuaLimitException.Kind.MEMORY,
           "the script needs more than " + limits.bytes() + " bytes of memory: keep less at once");
     }
+    if (!payFor(Math.min(limits.bytes(), bytes + wanted + bytes / 32))) {
+      throw new LuaLimitException(
+          LuaLimitException.Kind.UNPAID, "no memory is free for the script");
+    }
+  }
+
+  /** Names who is asked for the bytes that the run needs, and returns those that it may use. */
+  public void payBy(LongUnaryOperator newPayer) {
+    payer = newPayer;
+    paidFor = 0;
+  }
+
+  private boolean payFor(long needed) {
+    if (needed > paidFor) {
+      paidFor = Math.min(limits.bytes(), payer.applyAsLong(needed));
+    }
+    return needed <= paidFor;
   }
 
   public void allocateString(long length) {

@@ -83,8 +83,14 @@ public final class MemoryAccount implements Extension {
     if (unused == 0) {
       return length;
     }
-    long free = rules.total() - dataBytes() - children.stream().mapToLong(ChildAccount::used).sum();
+    long others = children.stream().mapToLong(ChildAccount::used).sum() - child(Use.SCRIPTS).used();
+    long free = rules.total() - dataBytes() - others;
     return length + (long) (unused * Math.clamp(2 - (double) free / limit, 0, 1));
+  }
+
+  /** See {@link MemoryRules#affords}. */
+  public boolean affords(long more, long commandLimit) {
+    return rules.affords(more, commandLimit, dataBytes(), use -> child(use).used());
   }
 
   /** Names the source of the data's size, which must be thread-safe. */

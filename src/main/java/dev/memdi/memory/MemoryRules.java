@@ -39,7 +39,7 @@ public record MemoryRules(long heap, long data, long clientMemory) {
       case LOGS, REPLICATION -> reserve / 8;
       case REQUESTS, REPLIES -> reserve / 16;
       case ANONYMOUS -> reserve / 32;
-      case SNAPSHOTS, CONDITIONS -> 0;
+      case SNAPSHOTS, CONDITIONS, SCRIPTS -> 0;
       case SEARCHES, TRACKING, STATE, CONNECTIONS -> reserve / 64;
     };
   }
@@ -48,7 +48,7 @@ public record MemoryRules(long heap, long data, long clientMemory) {
   private static double share(Use use) {
     return switch (use) {
       case ANONYMOUS -> 0;
-      case LOGS, TRACKING, SEARCHES, REPLIES, CONDITIONS -> 1 / 4.0;
+      case LOGS, TRACKING, SEARCHES, REPLIES, CONDITIONS, SCRIPTS -> 1 / 4.0;
       case REQUESTS -> 1 / 3.0;
       case REPLICATION, STATE -> 3 / 4.0;
       case CONNECTIONS, SNAPSHOTS -> 7 / 8.0;
@@ -59,7 +59,8 @@ public record MemoryRules(long heap, long data, long clientMemory) {
     return switch (use) {
       case REPLIES, STATE -> clientMemory;
       case SEARCHES, ANONYMOUS -> clientMemory / 4;
-      case LOGS, TRACKING, REQUESTS, CONDITIONS, REPLICATION, CONNECTIONS, SNAPSHOTS -> NO_CAP;
+      case LOGS, TRACKING, REQUESTS, CONDITIONS, SCRIPTS, REPLICATION, CONNECTIONS, SNAPSHOTS ->
+          NO_CAP;
     };
   }
 
@@ -80,6 +81,20 @@ public record MemoryRules(long heap, long data, long clientMemory) {
   /** Snapshots can't wait, so they may take all {@link #spare} memory. */
   public boolean holdsSnapshots(long dataBytes, long snapshots) {
     return snapshots <= spare(dataBytes);
+  }
+
+  /**
+   * Whether one large piece of work may take that much more. A turn alone would let it exceed the
+   * total. Logs yield to it, and replies have copies on their way. On an idle node it may always
+   * reach the limit for commands, whatever a user has configured.
+   */
+  public boolean affords(long more, long commandLimit, long dataBytes, ToLongFunction<Use> held) {
+    long all = more + held.applyAsLong(Use.REPLIES);
+    for (Use use : USES) {
+      all += use == Use.LOGS ? 0 : held.applyAsLong(use);
+    }
+    return all
+        <= Math.max(total() - dataBytes - guarantee(Use.LOGS), commandLimit + commandLimit / 8);
   }
 
   /**

@@ -15,6 +15,8 @@ public enum Use {
   REQUESTS("large requests wait in their sockets"),
   /** The copies that a leaderless keyspace makes of the values of conditional writes. */
   CONDITIONS("conditional writes of large values take turns"),
+  /** The Lua heap of the scripts that run. */
+  SCRIPTS("large scripts take turns, or are refused"),
   /** Writes that are not applied or not on disk yet. */
   REPLICATION("writes wait for their shards"),
   /** Tables that arrive, and the old values that a backup keeps alive. Neither can wait. */

@@ -181,7 +181,11 @@ public final class LuaScripts {
     own = keys.isOnEventLoop() ? own.withStackBytes(STACK_OF_ANY_THREAD) : own;
     LuaState lua = StandardLibrary.newState(globals, own);
     long limit = own.bytes();
-    lua.countTextsBy(length -> host.sizeOfText(length, limit));
+    lua.countTextsBy(length -> host.account().sizeInCommand(length, limit));
+    ScriptMemory memory = new ScriptMemory(host.account(), limit);
+    if (!keys.isOnEventLoop()) { // where it must not wait, and has too few steps to need much
+      lua.payBy(memory::growTo);
+    }
     long maxBytes = bounds.isEmpty() ? replyBytes : bounds.get().operation();
     ScriptRun run = new ScriptRun(lua, request, keys, this, maxBytes);
     var id = new LongScripts.Request(keyspace, request.epochMillis(), request.seed());
@@ -189,7 +193,7 @@ public final class LuaScripts {
       keys.lapEnded();
       longScripts.check(id, lua.stepsUsed());
     });
-    try {
+    try (memory) {
       ReplyValue reply;
       try {
         Object result = body.run(run);
@@ -211,7 +215,9 @@ public final class LuaScripts {
       return new Outcome.Refused(e.refusal);
     } catch (LuaLimitException e) {
       return new Outcome.Refused(
-          Refusal.Invalid.ofCommand("ERR " + advice(e) + OwnRefusals.SCRIPT_LIMIT));
+          e.kind() == LuaLimitException.Kind.UNPAID
+              ? ScriptMemory.FULL
+              : Refusal.Invalid.ofCommand("ERR " + advice(e) + OwnRefusals.SCRIPT_LIMIT));
     } finally {
       keys.countSteps(lua.stepsUsed());
       longScripts.ended(id, lua.stepsUsed());
@@ -224,7 +230,7 @@ public final class LuaScripts {
         + switch (e.kind()) {
           case STEPS -> ", or raise memdi.scripts.max-steps";
           case MEMORY -> ", or raise memdi.limits.command-memory";
-          case SIZE, DEPTH -> "";
+          case UNPAID, SIZE, DEPTH -> "";
         };
   }
 }

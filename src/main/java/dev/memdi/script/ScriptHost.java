@@ -7,6 +7,7 @@ import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandInfo;
 import dev.memdi.command.Subscribed;
 import dev.memdi.command.scan.Cursors;
+import dev.memdi.memory.MemoryAccount;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,10 +24,7 @@ public interface ScriptHost {
 
   Cursors cursors();
 
-  /** What a text of that length counts towards the memory of a script with that limit. */
-  default long sizeOfText(long length, long limit) {
-    return length;
-  }
+  MemoryAccount account();
 
   /** The refusal of a step that is over a limit of the node, such as the length of keys. */
   Optional<Refusal> refuse(Step step);

@@ -29,6 +29,11 @@ public final class AnswerBatcher {
     this.delivery = delivery;
   }
 
+  /** See {@link AnswerDelivery#ignores}. */
+  boolean ignores(ActorRef<Answers> requester, long allowance) {
+    return delivery.ignores(requester, allowance);
+  }
+
   public void add(ActorRef<Answers> requester, long sequence, Outcome outcome) {
     if (!requester.equals(last)) {
       last = requester;

@@ -100,7 +100,9 @@ final class ReadExecutor {
   }
 
   private boolean isNeedless(ActorRef<Answers> replyTo, NumberedRead one) {
-    return searches.isRunning(replyTo, one) || needless.contains(replyTo, one);
+    return searches.isRunning(replyTo, one)
+        || needless.contains(replyTo, one)
+        || replies.ignores(replyTo, Allowance.of(one.sequence()));
   }
 
   private boolean isLocked(Operation.Read read) {

@@ -21,7 +21,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("api"),
           row("durable.compression"),
           row("lua"),
-          row("script", "api", "access", "command", "lua", "rdb", "search"),
+          row("script", "api", "access", "command", "lua", "memory", "rdb", "search"),
           row("engine"),
           row("rdb", "api"),
           row("document", "api"),
@@ -139,7 +139,7 @@ record PackageImports(String name, List<String> mayImport) {
               "routing"),
           row("durable", "api", "config", "durable.compression"),
           row("store", "command", "engine", "table", "api", "config", "search"),
-          row("coordination", "api", "command", "raft", "routing", "store", "table"),
+          row("coordination", "api", "command", "memory", "raft", "routing", "store", "table"),
           row(
               "resharding.copy",
               "api",

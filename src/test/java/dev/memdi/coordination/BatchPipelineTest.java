@@ -3,6 +3,7 @@ package dev.memdi.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.memdi.api.Answers;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
@@ -40,6 +41,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +65,7 @@ class BatchPipelineTest implements CoordinatorHost {
   private final Map<Long, Outcome> answers = new TreeMap<>();
   private final List<Runnable> timers = new ArrayList<>();
   private boolean upgraded = true;
+  private boolean sendsHugeAnswer;
   private long sessions;
   private long millis;
   private int pipelined;
@@ -93,6 +96,22 @@ class BatchPipelineTest implements CoordinatorHost {
 
     assertThat(inFlight).isEmpty();
     assertThat(numbers()).containsExactly(1L, 2L, 2L);
+  }
+
+  @Test
+  void requestIsIgnoredWhileItsEdgeGetsAHugeAnswer() {
+    sendsHugeAnswer = true;
+    add("incr a");
+    sendsHugeAnswer = false;
+    add("incr a");
+    deliverAll();
+
+    assertThat(numbers()).containsExactly(1L);
+  }
+
+  @Override
+  public boolean ignores(ActorRef<Answers> edge, long allowance) {
+    return sendsHugeAnswer;
   }
 
   @Test

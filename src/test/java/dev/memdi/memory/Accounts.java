@@ -9,7 +9,13 @@ public final class Accounts {
   /** The children that hold nothing on an idle node. */
   public static final Set<Use> TRANSIENT =
       Set.of(
-          Use.REQUESTS, Use.REPLIES, Use.SEARCHES, Use.CONDITIONS, Use.REPLICATION, Use.SNAPSHOTS);
+          Use.REQUESTS,
+          Use.REPLIES,
+          Use.SEARCHES,
+          Use.CONDITIONS,
+          Use.SCRIPTS,
+          Use.REPLICATION,
+          Use.SNAPSHOTS);
 
   private static final long HEAP = 64L << 30;
 

@@ -16,6 +16,8 @@ import dev.memdi.command.scan.Cursors;
 import dev.memdi.edge.resp.StandardCommands;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.lua.LuaLimits;
+import dev.memdi.memory.Accounts;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreRules;
 import dev.memdi.table.MemoryTable;
@@ -47,6 +49,7 @@ final class ScriptedShard implements UnlimitedKeys, LoneHost {
   int version = 2;
 
   private final int stackBytes;
+  private final MemoryAccount account = Accounts.ample();
   private final StateMachine state =
       new StateMachine(0, 1 << 16, StoreRules.SOUND, new MemoryTable());
 
@@ -118,6 +121,11 @@ final class ScriptedShard implements UnlimitedKeys, LoneHost {
   @Override
   public Optional<? extends CommandInfo> command(List<Bytes> arguments) {
     return StandardCommands.table().find(arguments);
+  }
+
+  @Override
+  public MemoryAccount account() {
+    return account;
   }
 
   @Override

@@ -18,6 +18,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.LoggedCommand.Expire;
 import dev.memdi.store.capacity.KeyspaceUse;
 import java.time.Duration;
@@ -58,6 +59,35 @@ class StoreTest {
     other.expectMessage(
         new Answers(TestShard.SHARD, List.of(new Answers.Answer(8, written(3, false, quorum)))));
     assertThat(store.heard).containsExactly("applied 1 to 4");
+  }
+
+  @Test
+  void readIsIgnoredWhileThereIsNoMemoryForItsAllowance() {
+    AnswerDelivery delivery =
+        new AnswerDelivery() {
+          @Override
+          public <T> void deliver(ActorRef<T> to, T message, int sizeEstimate) {
+            to.tell(message);
+          }
+
+          @Override
+          public boolean ignores(ActorRef<?> requester, long allowance) {
+            return allowance > 1 << 20;
+          }
+        };
+    TestStore leader =
+        new TestStore(
+                StoreRules.SOUND,
+                StoreBounds.DEFAULT,
+                Optional.empty(),
+                KeyspaceUse.unlimited(),
+                delivery)
+            .lead(0);
+
+    leader.read(Allowance.with(1, 2 << 20), GET_A, 0);
+    assertThat(leader.answers()).isEmpty();
+    leader.read(Allowance.with(1, 1 << 20), GET_A, 0);
+    assertThat(leader.answers()).hasSize(1);
   }
 
   /** On another event loop, the requester's next write may follow its answer at once. */

@@ -37,11 +37,6 @@ record NodeScriptHost(
     AtomicLong shared)
     implements ScriptHost {
   @Override
-  public long sizeOfText(long length, long limit) {
-    return account.sizeInCommand(length, limit);
-  }
-
-  @Override
   public Optional<? extends CommandInfo> command(List<Bytes> arguments) {
     return StandardCommands.table().find(arguments);
   }

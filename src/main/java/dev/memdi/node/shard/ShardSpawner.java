@@ -231,7 +231,7 @@ public final class ShardSpawner {
         new KeyspaceScripts(lua.in(keyspace.name()), keyspace.shards()),
         parts.storeRules(),
         parts.clock(),
-        sender::send,
+        new SentAnswers(sender, MemoryAccount.of(context.getSystem())),
         context
             .getSystem()
             .dispatchers()
@@ -382,7 +382,7 @@ public final class ShardSpawner {
           bounds,
           engine,
           proposer,
-          sender::send,
+          new SentAnswers(sender, MemoryAccount.of(context.getSystem())),
           session,
           publishedTable,
           indexes.host(keyspace, shard, engine.isPresent(), board),

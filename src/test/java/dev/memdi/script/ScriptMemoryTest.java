@@ -1,0 +1,52 @@
+package dev.memdi.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.memory.Accounts;
+import dev.memdi.memory.ChildAccount;
+import dev.memdi.memory.MemoryRules;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
+import dev.memdi.testing.Await;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class ScriptMemoryTest {
+  private static final String KEEPS_8_MB =
+      "local t = {} for i = 1, 80 do t[i] = string.rep('x', 100000) end return #t";
+  private static final String DROPS_8_MB =
+      "local s for i = 1, 80 do s = string.rep('x', 100000) end return #s";
+
+  private final ScriptedShard shard = new ScriptedShard();
+  private final ChildAccount scripts = shard.account().child(Use.SCRIPTS);
+
+  @Test
+  void largeScriptWaitsForItsTurnAndSmallOnesDoNot() {
+    Reservation other = Accounts.fill(shard.account(), Use.SCRIPTS);
+
+    assertThat(shard.eval("return 1")).isEqualTo(":1");
+    var large =
+        CompletableFuture.supplyAsync(() -> shard.eval(KEEPS_8_MB), Thread::startVirtualThread);
+    Await.that("the script to wait", () -> scripts.waits() > 0);
+    other.close();
+
+    assertThat(large.join()).isEqualTo(":80");
+    assertThat(scripts.used()).isZero();
+  }
+
+  @Test
+  void scriptIsRefusedOnlyWhileOthersHoldTheHeapThatItKeeps() {
+    Reservation others = shard.account().reserve(Use.STATE);
+    MemoryRules rules = shard.account().rules();
+    others.set(rules.total() - rules.guarantee(Use.LOGS) - (4 << 20));
+
+    assertThat(shard.eval("pcall(function() " + KEEPS_8_MB + " end)"))
+        .startsWith("refused BUSY")
+        .contains("memory for scripts");
+    assertThat(shard.eval(DROPS_8_MB)).isEqualTo(":100000");
+    assertThat(scripts.used()).isZero();
+
+    others.close();
+    assertThat(shard.eval(KEEPS_8_MB)).isEqualTo(":80");
+  }
+}
