@@ -167,6 +167,7 @@ final class ChannelEvents extends ChannelDuplexHandler {
     try {
       unasked = context.channel().config().isAutoRead() ? 0 : unasked + bytes.readableBytes();
       if (!outputClosed && unasked > maxUnasked(context) && input.isOverdrawn()) {
+        outputClosed = true; // so that no input follows the gap
         close(); // Netty reads all that a closed socket has left
       } else if (!outputClosed) {
         byte[] copy = new byte[bytes.readableBytes()];

@@ -102,8 +102,7 @@ public final class ConnectionStreams {
             pipelining);
     var input =
         new ConnectionInput(memory.account(), channel, pipeline::isWorking, output::closeStalled);
-    pipeline.paidBy(
-        input, task -> channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> task.run()));
+    pipeline.paidBy(input, task -> afterOutput(channel, output, task));
     channel.closeFuture().addListener(_ -> pipeline.afterWork(input::close));
     Flow.fromGraph(
             new ChannelFlow(channel, times, pipeline::isWorking, input, pipeline::finalBytes))
@@ -116,5 +115,14 @@ public final class ConnectionStreams {
         .withAttributes(ActorAttributes.dispatcher(Settings.DATA_PATH))
         .run(materializer);
     return pipeline;
+  }
+
+  /** A lone client need not wait, since it may read only after it has sent all requests. */
+  private void afterOutput(Channel channel, PacedOutput output, Runnable task) {
+    if (memory.used() > 0 && memory.used() - output.heapBytes() > memory.limit() / 8) {
+      var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> task.run());
+    } else {
+      task.run();
+    }
   }
 }

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, HttpResponse>> {
   private static final Connection CLOSE = Connection.create("close");
 
-  /** No request begins until the socket has taken a response above this size. */
+  /** After a response above this size, the next request may have to wait for the socket. */
   private static final int SMALL_RESPONSE = 4 << 10;
 
   private final Inlet<HttpRequest> in = Inlet.create("RequestPipeline.in");
@@ -84,7 +84,7 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
   /**
    * Call it before the stream runs.
    *
-   * @param afterOutput runs a task once the socket has taken all output so far. Only that is paid
+   * @param afterOutput runs a task once the connection may have further output. Only that is paid
    *     for, and no response that waits in the stream.
    */
   void paidBy(ConnectionInput connection, Consumer<Runnable> afterOutput) {
