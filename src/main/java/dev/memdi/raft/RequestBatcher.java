@@ -66,7 +66,9 @@ final class RequestBatcher {
     if (isStalled()
         || !writes.add(
             write,
-            mayOffer ? followers.of(write.burst(), core()) : null,
+            mayOffer || writes.getsHugeAnswers(write.replyTo())
+                ? followers.of(write.burst(), core())
+                : null,
             pendingBytes() + pressure.entries.bytes(),
             environment.clock().nanos())) {
       return false;

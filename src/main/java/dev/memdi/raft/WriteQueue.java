@@ -51,6 +51,8 @@ final class WriteQueue {
   /** A larger entry saves little more, and takes too long for other shards to wait for it. */
   private static final long FULL_BYTES = 32 << 10;
 
+  private static final long HUGE_ANSWERS = Runtime.getRuntime().maxMemory() / 64;
+
   private final int shard;
   private final long limit;
   private final MessageSender sender;
@@ -250,13 +252,25 @@ final class WriteQueue {
     List<Optional<ActorRef<Answers>>> edges = new ArrayList<>(bursts);
     for (Requester one : waited) {
       NodeId follower = one.follower();
-      boolean answers = follower != null && core.commitsByItself(follower, entry.last());
+      boolean answers =
+          follower != null
+              && (core.commitsByItself(follower, entry.last())
+                  || one.edge().filter(this::getsHugeAnswers).isPresent());
       if (answers && one.commitAt() != 0) {
         table.followerAnswers(one.commitAt());
       }
       edges.add(answers && one.commitAt() == 0 ? Optional.empty() : one.edge());
     }
     return edges;
+  }
+
+  /**
+   * Whether only its follower should answer an edge. That is faster, so the edge would send the
+   * next write before the leader's copy of a huge answer has arrived, and those copies would pile
+   * up.
+   */
+  boolean getsHugeAnswers(ActorRef<Answers> edge) {
+    return sender.bytesInFlight(edge) > HUGE_ANSWERS;
   }
 
   /**
