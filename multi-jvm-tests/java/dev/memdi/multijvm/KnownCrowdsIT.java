@@ -119,6 +119,14 @@ class KnownCrowdsIT extends ServingCrowds {
                     Group.of(10, GET, 16_777_000).in(Form.SCRIPT, 6).times(2))
                 .with(Crowd.Event.PAUSED_FOLLOWER),
             Crowd.of(
+                Layout.ONE_SHARD_IN_MEMORY,
+                95,
+                Group.of(
+                        64,
+                        new Template(Data.SORTED_SET, "ZRANGE <data> 0 -1 WITHSCORES"),
+                        1_000_000)
+                    .in(Form.MULTI, 16)),
+            Crowd.of(
                     Layout.LEADERLESS_ON_DISK,
                     55,
                     Group.of(87, getex, 1_000_000).times(8),

@@ -4,7 +4,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.MessageCopies;
 import java.util.Optional;
-import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 
 /**
  * Limits the size of a commit while it is built. The commit must fit in a message, and the heap
@@ -27,20 +27,22 @@ final class CommitSize {
     }
   }
 
-  private static final Refusal NO_MEMORY = new Refusal.Busy("this node's memory for large commits");
+  /** The message and its entry, their two decoded forms, the values, and their cells. */
+  private static final int COPIES = 6;
 
   private final long message;
-  private final long neverBusy;
-  private final LongPredicate affords;
+  private final long alwaysFits;
+  private final LongSupplier affordable;
   private final long alwaysAllowed;
   private final WriteBounds bounds;
   private final long freeBytes;
   private long bytes;
 
-  /** {@code affords} tells whether other clients leave that much of the heap at the moment. */
-  CommitSize(CoordinatorLimits limits, WriteBounds bounds, long freeBytes, LongPredicate affords) {
-    this.affords = affords;
-    this.neverBusy = 2 * limits.batchBytes(); // small requests can fill a batch together
+  /** {@code affordable} tells how much of the heap other clients leave at the moment. */
+  CommitSize(
+      CoordinatorLimits limits, WriteBounds bounds, long freeBytes, LongSupplier affordable) {
+    this.affordable = affordable;
+    this.alwaysFits = 2 * limits.batchBytes(); // small requests can fill a batch together
     this.message = limits.messageBytes(bounds);
     // covers the largest value of memdi 0.2, and the amended answers of the previous batch
     this.alwaysAllowed = (limits.operationBytes() + limits.batchBytes()) / 2;
@@ -62,8 +64,10 @@ final class CommitSize {
     if (size > alwaysAllowed && refusal.isPresent()) {
       throw new Exceeded(refusal.get());
     }
-    if (size > neverBusy && !affords.test(MessageCopies.AT_ONCE * size)) {
-      throw new Exceeded(NO_MEMORY);
+    long heap = size > alwaysFits ? affordable.getAsLong() : Long.MAX_VALUE;
+    if (COPIES * size > heap) { // not Busy: edges would retry it, and keep the memory that it lacks
+      throw new Exceeded(
+          new Refusal.TooLarge(Refusal.TooLarge.MEMORY, COPIES * size, Math.max(0, heap)));
     }
   }
 }

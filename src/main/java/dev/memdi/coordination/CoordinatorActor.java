@@ -436,8 +436,8 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     }
 
     @Override
-    public boolean affords(long bytes, long commandLimit) {
-      return account.affords(bytes, commandLimit);
+    public long affordable() {
+      return account.affordable();
     }
 
     @Override
@@ -472,8 +472,8 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     }
 
     @Override
-    public boolean ignores(ActorRef<Answers> edge, long allowance) {
-      return setup.delivery.ignores(edge, allowance);
+    public boolean ignores(ActorRef<Answers> edge, long sequence, long allowance) {
+      return setup.delivery.ignores(edge, sequence, allowance);
     }
 
     private void send(Map<WaitingExec, Outcome> outcomes) {

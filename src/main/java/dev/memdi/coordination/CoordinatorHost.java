@@ -59,9 +59,9 @@ interface CoordinatorHost {
     return 0;
   }
 
-  /** See {@link dev.memdi.memory.MemoryRules#affords}. */
-  default boolean affords(long bytes, long commandLimit) {
-    return true;
+  /** See {@link dev.memdi.memory.MemoryRules#affordable}. */
+  default long affordable() {
+    return Long.MAX_VALUE / 2;
   }
 
   /** Whether all nodes have {@code Feature.PIPELINED_COMMITS}. */
@@ -84,7 +84,7 @@ interface CoordinatorHost {
   void answer(Map<WaitingExec, Outcome> outcomes);
 
   /** See {@link dev.memdi.store.AnswerDelivery#ignores}. */
-  default boolean ignores(ActorRef<Answers> edge, long allowance) {
+  default boolean ignores(ActorRef<Answers> edge, long sequence, long allowance) {
     return false;
   }
 

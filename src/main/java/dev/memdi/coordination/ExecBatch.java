@@ -4,7 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.ClientSession;
 import dev.memdi.api.Key;
 import dev.memdi.api.OperationSize;
-import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
@@ -84,13 +84,7 @@ final class ExecBatch implements Batch {
     // A script's messages must be published before its answer, which a follower can't ensure.
     long edge =
         preparation.participants().isEmpty() && run.afterCommit().isEmpty() ? remoteEdge() : 0;
-    WriteBounds bounds = preparation.requests().getLast().bounds;
-    var size =
-        new CommitSize(
-            context.limits(),
-            bounds,
-            context.host().freeBytes(),
-            copies -> context.host().affords(copies, context.limits().memoryBytes(bounds)));
+    CommitSize size = commitSize();
     Proposal proposal;
     Map<Integer, List<ShardEffects.KeyWrite>> writes;
     try {
@@ -123,6 +117,18 @@ final class ExecBatch implements Batch {
           writes.getOrDefault(context.home(), List.of()));
     }
     return proposal;
+  }
+
+  /** An edge on this node has paid for the copies of a large request, and reserved it twice. */
+  private CommitSize commitSize() {
+    WaitingExec last = preparation.requests().getLast();
+    long paid =
+        last.replyTo.path().address().hasLocalScope()
+            ? (MessageCopies.AT_ONCE + 4L) * last.bytes
+            : 0;
+    CoordinatorHost host = context.host();
+    return new CommitSize(
+        context.limits(), last.bounds, host.freeBytes(), () -> host.affordable() + paid);
   }
 
   /** The incarnation of the first other node whose own session has a request here, or 0. */

@@ -107,7 +107,7 @@ final class TransactionCoordinator {
     for (BurstDecoder writes = new BurstDecoder(burst); writes.hasNext(); ) {
       if (writes.next() instanceof LoggedCommand.Client write
           && write.write() instanceof Operation.Exec exec
-          && !context.host().ignores(replyTo, write.allowance())) {
+          && !context.host().ignores(replyTo, write.sequence(), write.allowance())) {
         var request = new WaitingExec(write, exec, replyTo, arrivedMillis);
         queue.add(request);
         suspectsStaleLock |= request.control instanceof ControlRequest.DropStaleLocks;
@@ -354,7 +354,7 @@ final class TransactionCoordinator {
         messenger.later(CoordinatorLimits.RETRY_DELAY, this::failed);
         return;
       }
-      CommitMessage.Commit commit = proposal.commit();
+      CommitMessage.Commit commit = proposal.commit().forDecision();
       LongConsumer whenApplied =
           index ->
               context.host().offLoopIf(batch.completesOffLoop(), () -> committed(commit, index));

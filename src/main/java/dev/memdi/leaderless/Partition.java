@@ -98,6 +98,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   record Tick() implements Local {}
 
   private static final int EXPIRED_AT_ONCE = 500;
+  private static final long LARGE_MERGE = Runtime.getRuntime().maxMemory() / 64;
   private static final long PAGE_BYTES = 4 << 20;
   private static final Duration TICK = Duration.ofMillis(500);
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -311,7 +312,8 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
       nodesChanged();
     }
     switch (nodes.expand(message)) {
-      case PartitionMessage.Replicate states when isOverloaded() && !parts.table().isInEngine() ->
+      case PartitionMessage.Replicate states
+          when (isOverloaded() && !parts.table().isInEngine()) || lacksHeapFor(states.put()) ->
           onStatus(states); // it may acknowledge this replica's own writes
       case PartitionMessage.Replicate _, PartitionMessage.SyncDigest _, PartitionMessage.SyncPage _
           when isOverloaded() -> {} // anti-entropy resends them
@@ -341,6 +343,8 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
         reads.onRequest(read);
         return this; // nothing has changed
       }
+      case PartitionMessage.ReadResponse response
+          when lacksHeapFor(response.put()) -> {} // the read asks again
       case PartitionMessage.ReadResponse response -> {
         Put news = response.put().newsFor(replica.state());
         replica.merge(news);
@@ -357,6 +361,17 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
       case PartitionMessage.WatchResponse _ -> {} // for an earlier process, which held no data
     }
     return stepped();
+  }
+
+  /** A merge decodes its rows, and then builds new cells with the values of both sides. */
+  private boolean lacksHeapFor(Put put) {
+    long bytes = put.bytes();
+    if (bytes <= LARGE_MERGE) {
+      return false;
+    }
+    long copies = 2 * (bytes + replica.valueBytes(put.items().stream().map(Put.Item::key)));
+    long awaited = Math.min(copies, 16 * LARGE_MERGE); // an idle node merges whatever it gets
+    return awaited > MemoryAccount.of(getContext().getSystem()).affordable();
   }
 
   private boolean isOverloaded() {

@@ -2,11 +2,12 @@ package dev.memdi.lua;
 
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the memory that a run can still reach. It is needed only when the run has allocated as
- * much as its limit, and lets a script continue whose allocations were mostly garbage.
+ * Counts the memory that a run can still reach. That lets a script continue whose allocations were
+ * mostly garbage, and its host pay for less.
  */
 final class LiveBytes {
   static final int STRING = 40;
@@ -27,18 +28,20 @@ final class LiveBytes {
 
   private final LuaState lua;
   private final int mark;
+  private final LongConsumer charge;
   private final ArrayDeque<Object> pending = new ArrayDeque<>();
   private final IdentityHashMap<Object, Boolean> seen = new IdentityHashMap<>();
   private long bytes;
 
-  private LiveBytes(LuaState lua, int mark) {
+  private LiveBytes(LuaState lua, int mark, LongConsumer charge) {
+    this.charge = charge;
     this.lua = lua;
     this.mark = mark;
   }
 
-  /** Each count needs a new mark. */
-  static long count(LuaState lua, int mark) {
-    LiveBytes live = new LiveBytes(lua, mark);
+  /** Each count needs a new mark. {@code charge} gets the steps of its work. */
+  static long count(LuaState lua, int mark, LongConsumer charge) {
+    LiveBytes live = new LiveBytes(lua, mark, charge);
     live.reach(lua.globals);
     live.reach(lua.held);
     for (Activation call = lua.running; call != null; call = call.caller) {
@@ -73,7 +76,7 @@ final class LiveBytes {
     } else if (value instanceof LuaFrame.Upvalue upvalue) {
       reach(upvalue.value);
     } else if (value instanceof Object[] values) {
-      lua.step(1 + values.length);
+      charge.accept(1 + values.length);
       bytes += (long) VALUE * values.length;
       for (Object each : values) {
         reach(each);
@@ -82,7 +85,7 @@ final class LiveBytes {
   }
 
   private void scan(Object object) {
-    lua.step(4);
+    charge.accept(4);
     if (object instanceof LuaTable table) {
       bytes += TABLE + (long) (ENTRY - 2 * VALUE) * table.hashCapacity();
       reach(table.array);
@@ -103,7 +106,7 @@ final class LiveBytes {
   }
 
   private boolean isNew(Object object) {
-    lua.step(16);
+    charge.accept(16);
     return seen.put(object, true) == null;
   }
 }

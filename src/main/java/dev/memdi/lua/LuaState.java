@@ -23,6 +23,8 @@ public final class LuaState {
   /** The steps between two calls of the {@link #watch}er. They take about 10 ms. */
   public static final long STEPS_PER_LAP = 1_000_000;
 
+  private static final long GARBAGE_PER_REVIEW = 3 << 20;
+
   private static final int LEVELS_OF_BUILTIN = 12;
 
   /** A level of nested data can take over 1 KB, when the JVM has inlined a codec's calls. */
@@ -52,6 +54,7 @@ public final class LuaState {
   private Runnable watcher = () -> {};
   private long bytes;
   private long paidFor; // at most the limit
+  private long reviewAt = Long.MAX_VALUE; // the bytes at which the payer learns of the garbage
   private LongUnaryOperator payer = _ -> Long.MAX_VALUE;
   private LongUnaryOperator sizeOfText = LongUnaryOperator.identity();
   private long retained;
@@ -233,12 +236,16 @@ public final class LuaState {
     if (needsRecount) {
       needsRecount = false;
       forgetGarbage(0);
+    } else if (bytes > reviewAt) {
+      bytes = retained + LiveBytes.count(this, ++counts, _ -> {}); // the script has no need of it
+      reviewAt = 2 * bytes + GARBAGE_PER_REVIEW;
+      paidFor = Math.min(limits.bytes(), payer.applyAsLong(bytes));
     }
   }
 
   private void forgetGarbage(long wanted) {
     if (wanted <= limits.bytes() && !needsRecount) {
-      bytes = retained + LiveBytes.count(this, ++counts);
+      bytes = retained + LiveBytes.count(this, ++counts, this::step);
       needsRecount = wanted > 0;
     }
     // without this reserve, a run at its limit would count again for each allocation
@@ -257,6 +264,7 @@ public final class LuaState {
   public void payBy(LongUnaryOperator newPayer) {
     payer = newPayer;
     paidFor = 0;
+    reviewAt = GARBAGE_PER_REVIEW;
   }
 
   private boolean payFor(long needed) {

@@ -39,6 +39,7 @@ public final class MemoryAccount implements Extension {
   private final HeapGuard guard = new HeapGuard();
   private final AtomicBoolean checking = new AtomicBoolean();
   private volatile MemoryRules rules;
+  private volatile long commandLimit;
   private volatile LongSupplier data = () -> 0;
 
   /** {@code timer} runs a task after a delay. */
@@ -58,6 +59,7 @@ public final class MemoryAccount implements Extension {
     account.rules =
         new MemoryRules(
             account.rules.heap(), settings.limits().memory(), settings.node().clientMemory());
+    account.commandLimit = settings.limits().commandMemory();
     return account;
   }
 
@@ -88,9 +90,9 @@ public final class MemoryAccount implements Extension {
     return length + (long) (unused * Math.clamp(2 - (double) free / limit, 0, 1));
   }
 
-  /** See {@link MemoryRules#affords}. */
-  public boolean affords(long more, long commandLimit) {
-    return rules.affords(more, commandLimit, dataBytes(), use -> child(use).used());
+  /** See {@link MemoryRules#affordable}. */
+  public long affordable() {
+    return rules.affordable(commandLimit, dataBytes(), use -> child(use).used());
   }
 
   /** Names the source of the data's size, which must be thread-safe. */

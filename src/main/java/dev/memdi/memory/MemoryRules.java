@@ -84,17 +84,17 @@ public record MemoryRules(long heap, long data, long clientMemory) {
   }
 
   /**
-   * Whether one large piece of work may take that much more. A turn alone would let it exceed the
-   * total. Logs yield to it, and replies have copies on their way. On an idle node it may always
-   * reach the limit for commands, whatever a user has configured.
+   * What one large piece of work may still take, since a turn alone would let it exceed the total.
+   * Logs yield to it. Replies count twice, since a shard may be building the next ones. On an idle
+   * node it may always reach the limit for commands, whatever a user has configured.
    */
-  public boolean affords(long more, long commandLimit, long dataBytes, ToLongFunction<Use> held) {
-    long all = more + held.applyAsLong(Use.REPLIES);
+  public long affordable(long commandLimit, long dataBytes, ToLongFunction<Use> held) {
+    long free =
+        Math.max(total() - dataBytes - guarantee(Use.LOGS), commandLimit + commandLimit / 8);
     for (Use use : USES) {
-      all += use == Use.LOGS ? 0 : held.applyAsLong(use);
+      free -= use == Use.LOGS ? 0 : held.applyAsLong(use);
     }
-    return all
-        <= Math.max(total() - dataBytes - guarantee(Use.LOGS), commandLimit + commandLimit / 8);
+    return free - held.applyAsLong(Use.REPLIES);
   }
 
   /**

@@ -182,9 +182,9 @@ public final class LuaScripts {
     LuaState lua = StandardLibrary.newState(globals, own);
     long limit = own.bytes();
     lua.countTextsBy(length -> host.account().sizeInCommand(length, limit));
-    ScriptMemory memory = new ScriptMemory(host.account(), limit);
+    ScriptMemory memory = new ScriptMemory(host.account(), request);
     if (!keys.isOnEventLoop()) { // where it must not wait, and has too few steps to need much
-      lua.payBy(memory::growTo);
+      lua.payBy(memory::resize);
     }
     long maxBytes = bounds.isEmpty() ? replyBytes : bounds.get().operation();
     ScriptRun run = new ScriptRun(lua, request, keys, this, maxBytes);

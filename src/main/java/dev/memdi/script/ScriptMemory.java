@@ -1,6 +1,9 @@
 package dev.memdi.script;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.codec.MessageCopies;
+import dev.memdi.command.OwnRefusals;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
@@ -11,35 +14,64 @@ import org.jspecify.annotations.Nullable;
 
 /** Pays for the Lua heap of one run. Large runs take turns, so its thread may have to wait. */
 final class ScriptMemory implements AutoCloseable {
-  static final Refusal FULL = new Refusal.Busy("this node's memory for scripts");
+  /** Edges would retry a {@link Refusal.Busy}, and keep the memory that the script lacks. */
+  static final Refusal FULL =
+      Refusal.Invalid.ofCommand(
+          "BUSY this node's memory for scripts is full: try again later"
+              + OwnRefusals.SCRIPT_LIMIT);
 
-  /** A reservation grows by this much, and a run that needs less has none. */
-  static final long STEP = 1 << 20;
+  /** A run that needs less has no reservation. */
+  private static final long UNPAID = 4 << 20;
+
+  private static final long STEP = 1 << 20;
 
   /** The run that has the turn may be paused, and need this thread to continue. */
   private static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
   private final MemoryAccount account;
-  private final long limit;
+  private final ScriptRequest request;
   private @Nullable Reservation paid;
+  private boolean hasWaitedInVain;
 
-  ScriptMemory(MemoryAccount account, long limit) {
+  ScriptMemory(MemoryAccount account, ScriptRequest request) {
     this.account = account;
-    this.limit = limit;
+    this.request = request;
   }
 
   /** Returns the bytes that the run may use. They are fewer than it needs if the heap is taken. */
-  long growTo(long needed) {
-    if (needed <= STEP) {
-      return STEP;
+  long resize(long needed) {
+    if (needed <= UNPAID) {
+      close();
+      return UNPAID;
     }
     paid = paid == null ? account.reserve(Use.SCRIPTS) : paid;
     long before = paid.bytes();
-    if (!growOrWait(paid, needed + STEP) || !account.affords(0, limit)) {
+    if (needed <= before) {
+      paid.set(Math.min(before, needed + STEP));
+    } else if (!grow(paid, needed + STEP)
+        || account.affordable() + ownCopies() < nextCopy(needed - before)) {
       paid.set(before);
       paid.child().refused();
     }
-    return Math.max(STEP, paid.bytes());
+    return Math.max(UNPAID, paid.bytes());
+  }
+
+  /** A command's reply is in the heap before the run copies it, and the next may be as large. */
+  private static long nextCopy(long growth) {
+    return Math.min(growth, 16 << 20);
+  }
+
+  /** An edge has already paid for the copies of large arguments. */
+  private long ownCopies() {
+    return MessageCopies.AT_ONCE * request.args().stream().mapToLong(Bytes::length).sum();
+  }
+
+  private boolean grow(Reservation paid, long bytes) {
+    if (hasWaitedInVain) {
+      return paid.tryGrowTo(bytes);
+    }
+    hasWaitedInVain = !growOrWait(paid, bytes);
+    return !hasWaitedInVain;
   }
 
   private static boolean growOrWait(Reservation paid, long bytes) {

@@ -1,8 +1,10 @@
 package dev.memdi.store;
 
 import dev.memdi.api.Answers;
+import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.SizeEstimate;
+import dev.memdi.api.codec.Allowance;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,8 +32,9 @@ public final class AnswerBatcher {
   }
 
   /** See {@link AnswerDelivery#ignores}. */
-  boolean ignores(ActorRef<Answers> requester, long allowance) {
-    return delivery.ignores(requester, allowance);
+  boolean ignores(ActorRef<Answers> requester, NumberedRead read) {
+    long number = read.sequence();
+    return delivery.ignores(requester, Allowance.without(number), Allowance.of(number));
   }
 
   public void add(ActorRef<Answers> requester, long sequence, Outcome outcome) {

@@ -12,10 +12,10 @@ public interface AnswerDelivery {
   <T> void deliver(ActorRef<T> to, T message, int sizeEstimate);
 
   /**
-   * Whether this node has no memory for an answer of that {@link Allowance} now. The request is
-   * then ignored, and its edge retries it.
+   * Whether to ignore a request with that {@link Allowance}, since its answer or other huge ones
+   * are on their way to the requester. An edge retries it if necessary.
    */
-  default boolean ignores(ActorRef<?> requester, long allowance) {
+  default boolean ignores(ActorRef<?> requester, long sequence, long allowance) {
     return false;
   }
 

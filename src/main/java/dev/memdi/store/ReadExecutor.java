@@ -102,7 +102,7 @@ final class ReadExecutor {
   private boolean isNeedless(ActorRef<Answers> replyTo, NumberedRead one) {
     return searches.isRunning(replyTo, one)
         || needless.contains(replyTo, one)
-        || replies.ignores(replyTo, Allowance.of(one.sequence()));
+        || replies.ignores(replyTo, one);
   }
 
   private boolean isLocked(Operation.Read read) {

@@ -5,7 +5,9 @@ import dev.memdi.api.CollectionType;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,15 @@ public final class StoredValue {
   /** Creates the entry for {@code key} with what was written as its value. */
   public static StoredValue of(Bytes key, ByteWriter value, long revision, long deadline) {
     return new StoredValue(Cell.pack(key.array(), value.array(), value.size(), revision, deadline));
+  }
+
+  /** Creates the entry for {@code key} with the joined pieces as its value. */
+  public static StoredValue of(Bytes key, List<ByteBuffer> pieces, long revision, long deadline) {
+    int length = pieces.stream().mapToInt(ByteBuffer::remaining).sum();
+    byte[] cell = Cell.blank(key.length(), length, revision, deadline);
+    ByteBuffer rest = ByteBuffer.wrap(cell).position(Cell.keyAt(cell)).put(key.array());
+    pieces.forEach(rest::put);
+    return new StoredValue(cell);
   }
 
   /** Creates the entry for the set at that position of a run. */

@@ -110,7 +110,7 @@ class BatchPipelineTest implements CoordinatorHost {
   }
 
   @Override
-  public boolean ignores(ActorRef<Answers> edge, long allowance) {
+  public boolean ignores(ActorRef<Answers> edge, long sequence, long allowance) {
     return sendsHugeAnswer;
   }
 

@@ -13,7 +13,8 @@ class CommitSizeTest {
   void partsOfACommitMustFitIntoOneMessage() {
     WriteBounds bounds = new WriteBounds(1000, 10_000, 1 << 30, WriteBounds.Room.FREE);
     CommitSize size =
-        new CommitSize(new CoordinatorLimits(10_000, Duration.ofSeconds(1)), bounds, 0, _ -> true);
+        new CommitSize(
+            new CoordinatorLimits(10_000, Duration.ofSeconds(1)), bounds, 0, () -> 1 << 30);
     size.add(10_000);
 
     assertThatThrownBy(() -> size.add(1)).isInstanceOf(CommitSize.Exceeded.class);
@@ -23,12 +24,12 @@ class CommitSizeTest {
   void onlyLargeCommitsAreRefusedWhileOthersHoldTheHeap() {
     WriteBounds bounds = new WriteBounds(1000, 16_000, 1 << 30, WriteBounds.Room.FREE);
     CommitSize size =
-        new CommitSize(new CoordinatorLimits(16_000, Duration.ofSeconds(1)), bounds, 0, _ -> false);
+        new CommitSize(new CoordinatorLimits(16_000, Duration.ofSeconds(1)), bounds, 0, () -> 0);
     size.add(2000);
 
     assertThatThrownBy(() -> size.add(1))
         .isInstanceOfSatisfying(
             CommitSize.Exceeded.class,
-            e -> assertThat(e.refusal()).isInstanceOf(Refusal.Busy.class));
+            e -> assertThat(e.refusal()).isInstanceOf(Refusal.TooLarge.class));
   }
 }

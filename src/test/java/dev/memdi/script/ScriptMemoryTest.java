@@ -21,10 +21,11 @@ class ScriptMemoryTest {
   private final ChildAccount scripts = shard.account().child(Use.SCRIPTS);
 
   @Test
-  void largeScriptWaitsForItsTurnAndSmallOnesDoNot() {
+  void scriptWaitsForItsTurnOnlyIfItKeepsMuch() {
     Reservation other = Accounts.fill(shard.account(), Use.SCRIPTS);
 
-    assertThat(shard.eval("return 1")).isEqualTo(":1");
+    assertThat(shard.eval(DROPS_8_MB)).isEqualTo(":100000");
+    assertThat(scripts.waits()).isZero();
     var large =
         CompletableFuture.supplyAsync(() -> shard.eval(KEEPS_8_MB), Thread::startVirtualThread);
     Await.that("the script to wait", () -> scripts.waits() > 0);

@@ -62,7 +62,7 @@ class StoreTest {
   }
 
   @Test
-  void readIsIgnoredWhileThereIsNoMemoryForItsAllowance() {
+  void readGetsNoAnswerWhileItsDeliveryIgnoresIt() {
     AnswerDelivery delivery =
         new AnswerDelivery() {
           @Override
@@ -71,7 +71,7 @@ class StoreTest {
           }
 
           @Override
-          public boolean ignores(ActorRef<?> requester, long allowance) {
+          public boolean ignores(ActorRef<?> requester, long sequence, long allowance) {
             return allowance > 1 << 20;
           }
         };

@@ -1,6 +1,7 @@
 package dev.memdi.cluster.transport;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.memory.Reservation;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -25,11 +26,13 @@ final class FragmentSender {
   /** Further messages to one actor are dropped, as in the queue of Pekko's remoting. */
   private static final int MAX_QUEUED = 256;
 
-  record Send(ActorRef<?> to, Object message, int sizeEstimate)
+  /** {@code paid} is closed when the message has arrived or is dropped. */
+  record Send(ActorRef<?> to, Object message, int sizeEstimate, Reservation paid)
       implements LargeMessageReceiver.Command {}
 
   private static final class Transfer {
     final int sizeEstimate;
+    final Reservation paid;
     final Deque<Send> queued; // behind this one
     final Deque<ByteBuffer> unsent = new ArrayDeque<>();
     final Deque<Fragment.Data> unconfirmed = new ArrayDeque<>();
@@ -39,9 +42,10 @@ final class FragmentSender {
     int round = 1;
     int silentTicks;
 
-    Transfer(Fragment.Header header, int sizeEstimate, Deque<Send> queued) {
+    Transfer(Fragment.Header header, Send send, Deque<Send> queued) {
       this.header = header;
-      this.sizeEstimate = sizeEstimate;
+      this.sizeEstimate = send.sizeEstimate;
+      this.paid = send.paid;
       this.queued = queued;
     }
   }
@@ -75,13 +79,18 @@ final class FragmentSender {
     } else if (queued.size() < MAX_QUEUED) {
       queued.add(send);
     } else {
-      host.count(send.to, -send.sizeEstimate);
+      drop(send);
     }
+  }
+
+  private void drop(Send send) {
+    host.count(send.to, -send.sizeEstimate);
+    send.paid.close();
   }
 
   private void begin(Send send, Deque<Send> queued) {
     var header = new Fragment.Header(++lastId, self, send.to, 0, "", 0);
-    Transfer transfer = new Transfer(header, send.sizeEstimate, queued);
+    Transfer transfer = new Transfer(header, send, queued);
     queues.put(send.to.path(), queued);
     byId.put(header.id(), transfer);
     probe(transfer); // the receiver's node learns at once that its answer is coming
@@ -148,7 +157,7 @@ final class FragmentSender {
   void tick() {
     for (Transfer transfer : List.copyOf(byId.values())) {
       if (++transfer.silentTicks > SILENT_TICKS) {
-        transfer.queued.forEach(send -> host.count(send.to, -send.sizeEstimate));
+        transfer.queued.forEach(this::drop);
         transfer.queued.clear();
         end(transfer);
       } else if (transfer.silentTicks > 1) {
@@ -165,6 +174,7 @@ final class FragmentSender {
   private void end(Transfer transfer) {
     byId.remove(transfer.header.id());
     host.count(transfer.header.to(), -transfer.sizeEstimate);
+    transfer.paid.close();
     if (transfer.queued.isEmpty()) {
       queues.remove(transfer.header.to().path());
     } else {

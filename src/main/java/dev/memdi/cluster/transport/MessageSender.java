@@ -1,5 +1,6 @@
 package dev.memdi.cluster.transport;
 
+import dev.memdi.api.Answers;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
@@ -104,7 +105,8 @@ public final class MessageSender {
 
   /** Sends a large message in fragments if all nodes can join them, so it counts as in flight. */
   public <T> void sendCounted(ActorRef<T> to, T message, int sizeEstimate) {
-    if (!isLargeAndRemote(to, sizeEstimate) || !transfers.send(to, message, sizeEstimate)) {
+    if (!isLargeAndRemote(to, sizeEstimate)
+        || !transfers.send(to, message, sizeEstimate, /* isCopy= */ true)) {
       send(to, message, sizeEstimate);
     }
   }
@@ -120,7 +122,7 @@ public final class MessageSender {
     if (remote && sizeEstimate > largestOrdinary) {
       boolean inFragments = // also if it would overtake another large message
           sizeEstimate > FragmentSender.WINDOW * largestOrdinary || bytesInFlight(to) > 0;
-      if (!(inFragments && transfers.send(to, message, sizeEstimate))
+      if (!(inFragments && transfers.send(to, message, sizeEstimate, message instanceof Answers))
           && !relays.send(to, message, sizeEstimate, true)) {
         LargeMessageReceiver.at(node, resolver)
             .tell(new LargeMessageReceiver.LargeMessage<>(to, message));

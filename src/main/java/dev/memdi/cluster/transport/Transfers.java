@@ -1,5 +1,8 @@
 package dev.memdi.cluster.transport;
 
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -59,14 +62,20 @@ public final class Transfers implements Extension {
     actor = started;
   }
 
-  /** Returns false if the message must be sent whole. */
-  <T> boolean send(ActorRef<T> to, T message, int sizeEstimate) {
+  /**
+   * Returns false if the message must be sent whole.
+   *
+   * @param isCopy whether nothing else pays for the message, as a log does for its entries
+   */
+  <T> boolean send(ActorRef<T> to, T message, int sizeEstimate, boolean isCopy) {
     ActorRef<LargeMessageReceiver.Command> sender = actor;
     if (sender == null || !allowed) {
       return false;
     }
     count(to, sizeEstimate);
-    sender.tell(new FragmentSender.Send(to, message, sizeEstimate));
+    Reservation paid = MemoryAccount.of(system).reserve(Use.REPLIES);
+    paid.set(isCopy ? sizeEstimate : 0);
+    sender.tell(new FragmentSender.Send(to, message, sizeEstimate, paid));
     return true;
   }
 

@@ -12,6 +12,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.leaderless.core.Decisions;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.ProposedWrites;
@@ -67,6 +68,9 @@ public final class ConditionalWrites {
   /** A round has a value in its read, its dry run, its decision, and the messages of these. */
   private static final int COPIES = 12;
 
+  private static final Outcome NO_MEMORY =
+      new Outcome.Refused(new Refusal.Busy("the coordinator's memory for large replies"));
+
   private final LocalReplica replica;
   private final WriteFanOut fanOut;
   private final Clock clock;
@@ -86,7 +90,6 @@ public final class ConditionalWrites {
   private final Deque<ConditionalRequest> queue = new ArrayDeque<>();
   private final List<ConditionalRequest> round = new ArrayList<>();
   private Optional<DecisionLog.Known> known = Optional.empty();
-  private boolean isKnownLarge; // so it is read again after a pause
   private boolean awaitsSecret; // the round proceeds when a quorum has it
   private boolean deciding; // the sequencer may have accepted the writes of the round
 
@@ -158,6 +161,8 @@ public final class ConditionalWrites {
     long copies = bytes > QuorumReads.UNRESERVED_BYTES ? COPIES * MemoryAccount.sizeOf(bytes) : 0;
     if (paid.growOrWait(copies, () -> thread.execute(this::attempt))) {
       attempt();
+    } else {
+      forgetLargeDecision();
     }
   }
 
@@ -357,7 +362,7 @@ public final class ConditionalWrites {
     int run = 0;
     for (long bytes = 0; run < round.size() && bytes < ROUND_BYTES; run++) {
       ConditionalRequest request = round.get(run);
-      request.effect(dryRun.run(request.write(), request.allowance()));
+      request.effect(run(dryRun, request));
       bytes += SizeEstimate.of(request.effect().outcome());
     }
     postponeAfter(run);
@@ -370,6 +375,18 @@ public final class ConditionalWrites {
     } else {
       awaitsSecret = true;
     }
+  }
+
+  /** An edge reserves only its own copy of an answer. This node builds and encodes another. */
+  private DryRun.Effect run(DryRun dryRun, ConditionalRequest request) {
+    if (request.allowance() != Allowance.ANY) {
+      return dryRun.run(request.write(), request.allowance());
+    }
+    long affordable = Math.max(4 * ROUND_BYTES, account.affordable() + paid.bytes());
+    DryRun.Effect effect = dryRun.run(request.write(), affordable);
+    return Allowance.excess(effect.outcome()) == null
+        ? effect
+        : new DryRun.Effect(NO_MEMORY, false);
   }
 
   /** Nothing changes, but what was seen may be old. */
@@ -404,7 +421,6 @@ public final class ConditionalWrites {
             round.forEach(each -> ElementNeeds.edits(each.write()).forEach(state.table()::explain));
             apply(proposal);
             fanOut.sendDecided(proposal);
-            isKnownLarge = proposal.bytes() > QuorumReads.UNRESERVED_BYTES;
             finish(proposal.brings());
           } else {
             attempt();
@@ -469,10 +485,18 @@ public final class ConditionalWrites {
       attempt();
     }
     queue.removeIf(ConditionalRequest::isOver);
-    if (isKnownLarge && isEmpty() && known.filter(last -> unheldBytes(last) > 0).isEmpty()) {
-      isKnownLarge = false;
-      known = Optional.empty();
+    if (isEmpty()) {
+      forgetLargeDecision();
     }
     next();
+  }
+
+  /** Nothing pays for it between rounds, and the next one can read it again. */
+  private void forgetLargeDecision() {
+    known =
+        known.filter(last ->
+            last.decisions().writes().stream().mapToLong(Put::bytes).sum()
+                    <= QuorumReads.UNRESERVED_BYTES
+                || unheldBytes(last) > 0);
   }
 }

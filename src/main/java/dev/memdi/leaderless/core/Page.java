@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * All keys of a range, as one step of a full sync.
@@ -152,7 +153,11 @@ public record Page(
 
   /** The approximate size in a message. */
   public long bytes() {
-    return Put.bytes(items);
+    Stream<Key> ends = Stream.concat(after.stream(), last.stream());
+    return Put.bytes(items)
+        + Stream.concat(ends, open.stream().map(Range::last))
+            .mapToLong(key -> key.bytes().length())
+            .sum();
   }
 
   public boolean holds(Key key) {

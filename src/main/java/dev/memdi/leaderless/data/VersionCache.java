@@ -33,7 +33,7 @@ final class VersionCache {
 
   /** This is what the table has of the key now. */
   void put(Key key, List<Version> versions) {
-    int bytes = 0;
+    int bytes = key.bytes().length(); // which contains the name of an element
     for (Version version : versions) {
       bytes += version.value().length();
     }

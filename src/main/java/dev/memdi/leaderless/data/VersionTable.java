@@ -45,6 +45,9 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
   /** The usual upper bound for the size of a version, without its value. */
   private static final int BYTES_BESIDE = 48;
 
+  /** Larger values go into their cell without a buffer between. */
+  private static final int COPIED_ONCE = 1 << 20;
+
   private final Optional<ReplicaStores> stores;
   private final Listener listener;
   private final PublishedKeys published;
@@ -125,6 +128,13 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
     return versions;
   }
 
+  @Override
+  public long size(Key key) {
+    return cache.get(key) == null
+        ? bytesOf(rows.cells().get(key.bytes().array()))
+        : KeyTable.super.size(key);
+  }
+
   static List<Version> versions(@Nullable StoredValue stored) {
     try {
       return stored == null ? List.of() : StatesCodec.readVersions(stored.reader());
@@ -185,11 +195,15 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
     for (Version version : versions) {
       values += version.value().length();
     }
-    ByteWriter out = new ByteWriter(values + BYTES_BESIDE * (versions.size() + 1));
+    int beside = BYTES_BESIDE * (versions.size() + 1);
+    boolean isLarge = values > COPIED_ONCE;
+    ByteWriter out = isLarge ? ByteWriter.inPieces(beside) : new ByteWriter(values + beside);
     StatesCodec.write(versions, out);
     long deadline = VisibleVersions.deadline(versions);
     int size = TableKeys.isSecret(key) ? 0 : TableKeys.length(key) + values;
-    return StoredValue.of(key.bytes(), out, size, deadline);
+    return isLarge
+        ? StoredValue.of(key.bytes(), out.pieces(), size, deadline)
+        : StoredValue.of(key.bytes(), out, size, deadline);
   }
 
   static boolean isCancelled(List<Version> versions) {

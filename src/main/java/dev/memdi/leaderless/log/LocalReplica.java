@@ -110,9 +110,7 @@ public final class LocalReplica {
 
   /** The size of all values in these rows. */
   public long valueBytes(Stream<Key> rows) {
-    return rows.flatMap(row -> state.table().get(row).stream())
-        .mapToLong(version -> version.value().length())
-        .sum();
+    return rows.mapToLong(state.table()::size).sum();
   }
 
   public OtherReplicas others() {

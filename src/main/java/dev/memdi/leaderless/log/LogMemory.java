@@ -44,9 +44,9 @@ final class LogMemory {
     addedInLog = addedAtBatch;
   }
 
-  /** A page has at least one whole value, so the latest batch shows how large it may be. */
-  void snapshotBegun() {
-    pageBytes = addedAtBatch - addedInLog;
+  /** A page has at least one whole value, so the latest changes show how large it may be. */
+  void snapshotBegun(long largestChange) {
+    pageBytes = largestChange;
     removedAtSnapshot = table.removedBytes();
     tableAtSnapshot = table.addedBytes() - removedAtSnapshot;
   }

@@ -293,7 +293,7 @@ public final class PartitionLog {
     Chunked.Chunks chunks =
         flusher.isPresent() ? flusher.get().snapshot(state) : new PartitionChunks(state);
     saving = Optional.of(new Saving(batch.ticket(), batch.versionVector(), bytes + size));
-    memory.snapshotBegun();
+    memory.snapshotBegun(batch.changes().stream().mapToLong(StoredChange::bytes).max().orElse(0));
     bytes = 0;
     PartitionEvent head = new PartitionEvent.Forced(complete);
     Chunked snapshot = new Chunked(head, chunks);

@@ -35,7 +35,8 @@ public sealed interface PartitionMessage extends PartitionCommand {
         switch (this) {
           case Replicate states -> states.put().bytes();
           case SyncPage sync -> sync.page().bytes();
-          case SyncDigest digest -> 8L * digest.digest().hashes().size();
+          case SyncDigest digest ->
+              8L * digest.digest().hashes().size() + digest.digest().page().bytes();
           case SyncRequest wanted -> 8L * wanted.hashes().size();
           case Forwarded forwarded -> OperationSize.of(forwarded.request().operation());
           case Answered answered -> SizeEstimate.of(answered.outcome());

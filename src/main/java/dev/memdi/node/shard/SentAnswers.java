@@ -1,35 +1,55 @@
 package dev.memdi.node.shard;
 
+import dev.memdi.api.Answers;
 import dev.memdi.api.codec.Allowance;
-import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.memory.MemoryAccount;
-import dev.memdi.memory.Use;
 import dev.memdi.store.AnswerDelivery;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Delivers the answers of stores and coordinators over the node's transport. */
-record SentAnswers(MessageSender sender, MemoryAccount account) implements AnswerDelivery {
+/**
+ * Delivers the answers of a store or of coordinators, and keeps huge ones from piling up. An edge
+ * asks for one at a time, but knows nothing of this node's memory. Thread-safe.
+ */
+final class SentAnswers implements AnswerDelivery {
+  private final AnswerDelivery transport;
+  private final ToLongFunction<ActorRef<?>> bytesInFlight;
+  private final MemoryAccount account;
+  private final long hugeBytes;
+  private final Map<ActorRef<?>, List<Long>> latestHuge = new ConcurrentHashMap<>(); // sequences
+
+  SentAnswers(
+      AnswerDelivery transport, ToLongFunction<ActorRef<?>> bytesInFlight, MemoryAccount account) {
+    this.transport = transport;
+    this.bytesInFlight = bytesInFlight;
+    this.account = account;
+    this.hugeBytes =
+        account.rules().heap() / 40; // an edge reserves for several answers only up to this sum
+  }
+
   @Override
   public <T> void deliver(ActorRef<T> to, T message, int sizeEstimate) {
-    sender.send(to, message, sizeEstimate);
+    transport.deliver(to, message, sizeEstimate);
+    if (sizeEstimate > hugeBytes && message instanceof Answers sent) {
+      latestHuge.put(
+          to, sent.answers().stream().map(it -> Allowance.without(it.sequence())).toList());
+      latestHuge.keySet().removeIf(edge -> bytesInFlight.applyAsLong(edge) == 0);
+    }
   }
 
+  /** The next request may overtake the receipt for the previous answer, so one is tolerated. */
   @Override
-  public boolean ignores(ActorRef<?> requester, long allowance) {
-    return isHuge(allowance, account) && lacksMemory(sender.bytesInFlight(requester), account);
-  }
-
-  /** An edge reserves memory for several answers only up to this sum. */
-  static boolean isHuge(long bytes, MemoryAccount account) {
-    return bytes > account.rules().heap() / 40 && bytes != Allowance.ANY;
-  }
-
-  /**
-   * While a huge answer is on its way, a request for another is a duplicate, or follows a timeout.
-   * Their answers would pile up here. A huge script leaves no space for their copies.
-   */
-  static boolean lacksMemory(long inFlight, MemoryAccount account) {
-    return isHuge(inFlight, account)
-        || account.child(Use.SCRIPTS).used() > account.rules().total() / 6;
+  public boolean ignores(ActorRef<?> requester, long sequence, long allowance) {
+    if (allowance <= hugeBytes || allowance == Allowance.ANY) {
+      return false;
+    }
+    long inFlight = bytesInFlight.applyAsLong(requester);
+    return inFlight > allowance
+        || (requester.path().address().hasGlobalScope() && allowance > account.affordable())
+        || (inFlight > hugeBytes
+            && latestHuge.getOrDefault(requester, List.of()).contains(sequence));
   }
 }

@@ -12,7 +12,9 @@ import dev.memdi.config.Settings;
 import dev.memdi.coordination.CoordinatorActor;
 import dev.memdi.coordination.CoordinatorLimits;
 import dev.memdi.durable.DurableLog;
+import dev.memdi.memory.ChildAccount;
 import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Use;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.raft.DirectReads;
@@ -110,7 +112,8 @@ public final class ShardSpawner {
                 caches.account(),
                 new AtomicLong()));
     ClientMemory memory = ClientMemory.of(context.getSystem(), parts.settings());
-    memory.besideData(parts.memory()::freeBytes);
+    ChildAccount snapshots = memory.account().child(Use.SNAPSHOTS);
+    memory.besideData(() -> Math.max(0, parts.memory().freeBytes() - snapshots.used()));
     this.partMemory = new PartMemory(memory, context.getExecutionContext(), parts.clock());
     this.peers = channels.peers();
     peers.serve(
@@ -216,6 +219,11 @@ public final class ShardSpawner {
     use.evictBy(() -> parts.live().eviction(keyspace));
   }
 
+  private SentAnswers answers() {
+    return new SentAnswers(
+        sender::send, sender::bytesInFlight, MemoryAccount.of(context.getSystem()));
+  }
+
   private CoordinatorActor.Setup coordinators(Keyspace keyspace, List<NodeSession> sessions) {
     Duration timeout = parts.settings().requests().timeout();
     return new CoordinatorActor.Setup(
@@ -231,7 +239,7 @@ public final class ShardSpawner {
         new KeyspaceScripts(lua.in(keyspace.name()), keyspace.shards()),
         parts.storeRules(),
         parts.clock(),
-        new SentAnswers(sender, MemoryAccount.of(context.getSystem())),
+        answers(),
         context
             .getSystem()
             .dispatchers()
@@ -382,7 +390,7 @@ public final class ShardSpawner {
           bounds,
           engine,
           proposer,
-          new SentAnswers(sender, MemoryAccount.of(context.getSystem())),
+          answers(),
           session,
           publishedTable,
           indexes.host(keyspace, shard, engine.isPresent(), board),

@@ -89,6 +89,11 @@ public sealed interface CommitMessage {
       return new CommitDecision(id, index, others, answers(/* provisional= */ true));
     }
 
+    /** Omits the effects that the coordinator no longer needs once the commit is encoded. */
+    public Commit forDecision() {
+      return new Commit(id, checks, decisionAt(0).effects(), answers, amended, edge, predecessors);
+    }
+
     /** The answers that still lack their revisions, or the others. */
     public List<BatchAnswer> answers(boolean provisional) {
       List<BatchAnswer> chosen = new ArrayList<>();

@@ -2,6 +2,10 @@ package dev.memdi.cluster.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.memory.Accounts;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,6 +25,7 @@ class FragmentsTest {
 
   private final ActorRef<?> one = TestInbox.create("one").getRef();
   private final ActorRef<?> other = TestInbox.create("other").getRef();
+  private final MemoryAccount account = Accounts.ample();
   private final Random random = new Random(1);
   private final Deque<Fragment> network = new ArrayDeque<>();
   private final List<byte[]> delivered = new ArrayList<>();
@@ -74,7 +79,9 @@ class FragmentsTest {
     byte[] message = new byte[length];
     random.nextBytes(message);
     inFlight += length;
-    sender.add(new FragmentSender.Send(to, message, length));
+    Reservation paid = account.reserve(Use.REPLIES);
+    paid.set(length);
+    sender.add(new FragmentSender.Send(to, message, length, paid));
     return message;
   }
 
@@ -96,6 +103,7 @@ class FragmentsTest {
     }
     assertThat(sender.isIdle() && receiver.isIdle()).as("both ends are idle").isTrue();
     assertThat(inFlight).isZero();
+    assertThat(account.child(Use.REPLIES).used()).isZero();
     assertThat(receiver.heldBytes()).isZero();
   }
 

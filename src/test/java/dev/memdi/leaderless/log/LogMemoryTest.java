@@ -55,7 +55,7 @@ class LogMemoryTest {
   @Test
   void snapshotCountsTheReplacedValuesUpToItsTable() {
     write(10);
-    memory.snapshotBegun();
+    memory.snapshotBegun(0);
     write(4);
     assertThat(used(Use.SNAPSHOTS)).isBetween(3L * VALUE, 4L * VALUE);
 
@@ -69,10 +69,10 @@ class LogMemoryTest {
   }
 
   @Test
-  void snapshotCountsAPageAsLargeAsTheBatchBeforeIt() {
+  void snapshotCountsItsPageUntilItEnds() {
     write(10);
     memory.batchBegun();
-    memory.snapshotBegun();
+    memory.snapshotBegun(10L * VALUE);
     memory.batchWritten();
     memory.count(true);
     assertThat(used(Use.REPLICATION)).isBetween(29L * VALUE, 31L * VALUE);

@@ -2,29 +2,52 @@ package dev.memdi.node.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Answers;
+import dev.memdi.api.Outcome;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.MemoryRules;
-import dev.memdi.memory.Use;
+import dev.memdi.store.AnswerDelivery;
+import java.util.List;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 
 class SentAnswersTest {
-  private final MemoryAccount account =
-      new MemoryAccount(new MemoryRules(256 << 20, 112 << 20, MemoryRules.NO_CAP), (_, _) -> {});
+  private static final int SIZE = 12 << 20;
+  private static final long ALLOWANCE = 16 << 20;
 
-  @Test
-  void onlyAnswersThatTakeTurnsAtTheirEdgeAreHuge() {
-    assertThat(SentAnswers.isHuge(16 << 20, account)).isTrue();
-    assertThat(SentAnswers.isHuge(4 << 20, account)).isFalse();
-    assertThat(SentAnswers.isHuge(Allowance.ANY, account)).isFalse();
+  private final ActorRef<Answers> edge = TestInbox.<Answers>create().getRef();
+  private long inFlight;
+  private final SentAnswers answers =
+      new SentAnswers(
+          AnswerDelivery.DIRECT,
+          _ -> inFlight,
+          new MemoryAccount(
+              new MemoryRules(256 << 20, 112 << 20, MemoryRules.NO_CAP), (_, _) -> {}));
+
+  private void send(long sequence) {
+    inFlight += SIZE;
+    var answer = new Answers.Answer(Allowance.with(sequence, ALLOWANCE), new Outcome.Unknown(""));
+    answers.deliver(edge, new Answers(0, List.of(answer)), SIZE);
   }
 
   @Test
-  void hugeAnswerWaitsForAnotherOneAndForAHugeScript() {
-    assertThat(SentAnswers.lacksMemory(4 << 20, account)).isFalse();
-    assertThat(SentAnswers.lacksMemory(16 << 20, account)).isTrue();
+  void retryIsIgnoredOnlyWhileItsAnswerIsInFlight() {
+    send(1);
+    assertThat(answers.ignores(edge, 1, ALLOWANCE)).isTrue();
+    assertThat(answers.ignores(edge, 2, ALLOWANCE)).isFalse();
 
-    account.reserve(Use.SCRIPTS).set(60 << 20);
-    assertThat(SentAnswers.lacksMemory(0, account)).isTrue();
+    inFlight = 0;
+    assertThat(answers.ignores(edge, 1, ALLOWANCE)).isFalse();
+  }
+
+  @Test
+  void noThirdHugeAnswerIsBuiltButSmallOnesAre() {
+    send(1);
+    send(2);
+
+    assertThat(answers.ignores(edge, 3, ALLOWANCE)).isTrue();
+    assertThat(answers.ignores(edge, 3, 1 << 20)).isFalse();
   }
 }

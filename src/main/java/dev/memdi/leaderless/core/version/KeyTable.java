@@ -104,6 +104,11 @@ public interface KeyTable {
     return false;
   }
 
+  /** About the size of a row's values. It copies no large one. */
+  default long size(Key key) {
+    return get(key).stream().mapToLong(version -> version.value().length()).sum();
+  }
+
   /** The number of keys that show at the time 0, if that is known without a scan. */
   default OptionalLong shownKeys() {
     return OptionalLong.empty();

@@ -50,7 +50,7 @@ import java.util.function.Consumer;
  */
 record MessageExecutor(Client client, RespBackend backend, long messageBytes, RequestTally tally) {
   /** The memory of a started request, besides its own bytes. */
-  private static final int OVERHEAD = 64;
+  private static final int OVERHEAD = 256;
 
   /** The memory of a poll for changes until it has an answer. */
   private static final int OPEN_POLL = 512;
@@ -60,7 +60,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
 
   /** Pops are missing, since a guard would make the workers of one queue take turns. */
   private static final Set<String> COPYING =
-      Set.of("getdel", "getex", "getset", "hgetdel", "hgetex", "setrange");
+      Set.of("getdel", "getex", "getset", "hgetdel", "hgetex", "setrange", "sort");
 
   void execute(ClientMessage message) {
     answers().owe();
