@@ -61,8 +61,8 @@ final class CrowdClients {
    */
   void run(List<Node> nodes, Duration minTime, Duration maxTime) throws Exception {
     List<Future<?>> clients = new ArrayList<>();
-    try (threads;
-        libraries) {
+    try (libraries; // closes last, or a client could open a channel that stays
+        threads) {
       try {
         for (int i = 0; i < crowd.groups().size(); i++) {
           Group group = crowd.groups().get(i);
@@ -123,7 +123,7 @@ final class CrowdClients {
   private void useLibrary(Group group, Node node, int number, List<byte[]> words)
       throws InterruptedException, ExecutionException {
     awaitOthers();
-    for (int round = 0; round < group.rounds(); round++) {
+    for (int round = 0; round < group.rounds() && !leaving; round++) {
       List<CompletableFuture<String>> calls =
           IntStream.range(0, requests(group))
               .mapToObj(_ -> libraries.call(group, node, number, words))

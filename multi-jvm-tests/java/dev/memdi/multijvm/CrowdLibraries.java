@@ -145,7 +145,12 @@ final class CrowdLibraries implements AutoCloseable {
     switch (reading) {
       case FAST -> call.request(1);
       case SLOWLY ->
-          CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS).execute(() -> call.request(1));
+          CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS)
+              .execute(() -> {
+                if (!answer.isDone()) {
+                  call.request(1);
+                }
+              });
       case NEVER -> {}
     }
     return answer;

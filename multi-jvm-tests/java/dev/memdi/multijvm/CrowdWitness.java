@@ -41,23 +41,26 @@ final class CrowdWitness {
   void fill(Node node, int percent) throws IOException {
     long missing = CrowdCluster.limitBytes(node) * percent / 100 - CrowdCluster.dataBytes(node);
     long values = percent == 100 ? Long.MAX_VALUE : missing / FILL.length();
-    try (RawRespClient client = CrowdCluster.client(node, keyspace)) {
-      boolean full = false;
-      for (int failed = 0; !full && acknowledged.size() < values; fillKeys += BATCH) {
-        List<String> errors = writeFill(client, fillKeys);
-        full = errors.stream().anyMatch(error -> error.startsWith("OOM"));
-        failed = errors.size() == BATCH ? failed + 1 : 0;
-        assertThat(failed).as("failed batches of the fill in a row: %s", errors).isLessThan(10);
-      }
+    for (boolean full = false; !full && acknowledged.size() < values; fillKeys += BATCH) {
+      full = Await.success("the fill to be written", () -> writeFill(node, fillKeys));
     }
   }
 
   /** Overwrites the fill with that many bytes. The logs grow, and the data hardly do. */
   void rewrite(Node node, long bytes) {
+    for (int i = 0; i < bytes / FILL.length(); i += BATCH) {
+      int first = i % Math.max(BATCH, fillKeys);
+      var _ = Await.success("the fill to be rewritten", () -> writeFill(node, first));
+    }
+  }
+
+  /** Returns whether the node is full. A node closes its connections while it reaches no leader. */
+  private boolean writeFill(Node node, int first) {
     try (RawRespClient client = CrowdCluster.client(node, keyspace)) {
-      for (int i = 0; i < bytes / FILL.length(); i += BATCH) {
-        var _ = writeFill(client, i % Math.max(BATCH, fillKeys));
-      }
+      List<String> errors = writeFill(client, first);
+      boolean full = errors.stream().anyMatch(error -> error.startsWith("OOM"));
+      assertThat(full || errors.size() < BATCH).as("a write of the fill: %s", errors).isTrue();
+      return full;
     }
   }
 
