@@ -11,12 +11,16 @@ import org.apache.pekko.stream.stage.AsyncCallback;
 import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Streams the bytes of a shard's snapshot. It requests a page only when the client reads, so it
  * holds at most one. If the snapshot is lost, the stream fails and the response stays incomplete.
  */
 final class SnapshotSource extends GraphStage<SourceShape<ByteString>> {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotSource.class);
+
   private final Outlet<ByteString> out = Outlet.create("SnapshotSource.out");
   private final SourceShape<ByteString> shape = SourceShape.of(out);
   private final ShardCopy copy;
@@ -69,9 +73,11 @@ final class SnapshotSource extends GraphStage<SourceShape<ByteString>> {
 
     private void arrived(ShardCopy.Next next) {
       switch (next) {
-        case ShardCopy.Next.Lost(String why) ->
-            failStage(
-                new IOException("the snapshot of shard " + head.shard() + " ends early: " + why));
+        case ShardCopy.Next.Lost(String why) -> {
+          String message = "the snapshot of shard " + head.shard() + " ends early: " + why;
+          LOG.warn("a backup has failed, since {}", message);
+          failStage(new IOException(message));
+        }
         case ShardCopy.Next.Page page -> {
           ByteString bytes = ByteString.emptyByteString();
           if (!page.entries().isEmpty()) {
