@@ -520,11 +520,7 @@ final class CoreDriver {
   private CommittedEntry toCommitted(Entry entry) {
     return switch (entry.payload()) {
       case Payload.Commands commands ->
-          new CommittedEntry(
-              entry.first(),
-              entry.stamp(),
-              commands.bursts(),
-              writes.takeRequesters(entry, commands.bursts().size(), core));
+          writes.takeRequesters(entry, entry.stamp(), commands.bursts(), core);
       case Payload.Skip _ -> CommittedEntry.skip(entry.first(), entry.last(), entry.stamp());
       case Payload.NoOp _, Payload.Reconfigure _ ->
           CommittedEntry.empty(entry.first(), entry.stamp());

@@ -66,9 +66,8 @@ final class RequestBatcher {
     if (isStalled()
         || !writes.add(
             write,
-            mayOffer || writes.getsHugeAnswers(write.replyTo())
-                ? followers.of(write.burst(), core())
-                : null,
+            followers.of(write.burst(), core()),
+            mayOffer,
             pendingBytes() + pressure.entries.bytes(),
             environment.clock().nanos())) {
       return false;

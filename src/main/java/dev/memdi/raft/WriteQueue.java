@@ -17,6 +17,7 @@ import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Payload;
 import dev.memdi.raft.environment.GroupCommit;
+import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.transaction.TransactionCodec;
 import java.util.ArrayDeque;
@@ -35,8 +36,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes that are not in the log yet, and the edges that wait for an answer to those that are. */
 final class WriteQueue {
+  /** {@code follower} is on the edge's node. It may commit the burst by itself if it is offered. */
   private record Waiting(
-      Burst burst, Optional<Replicator.Write> write, @Nullable NodeId asked, long since) {}
+      Burst burst,
+      Optional<Replicator.Write> write,
+      @Nullable NodeId follower,
+      boolean isOffered,
+      long since) {
+    @Nullable NodeId asked() {
+      return isOffered ? follower : null;
+    }
+  }
 
   /**
    * The edge that waits for a burst, and the follower on its node, if that can answer all the
@@ -50,8 +60,6 @@ final class WriteQueue {
 
   /** A larger entry saves little more, and takes too long for other shards to wait for it. */
   private static final long FULL_BYTES = 32 << 10;
-
-  private static final long HUGE_ANSWERS = Runtime.getRuntime().maxMemory() / 64;
 
   private final int shard;
   private final long limit;
@@ -83,7 +91,8 @@ final class WriteQueue {
    * locked until that is applied. So may a burst that would never fit. Smaller ones then have the
    * limit beside it.
    */
-  boolean add(Replicator.Write write, @Nullable NodeId asked, long pending, long now) {
+  boolean add(
+      Replicator.Write write, @Nullable NodeId follower, boolean mayOffer, long pending, long now) {
     int bytes = write.burst().bytes().length();
     boolean mayExceed =
         bytes > limit || BurstContent.of(write.burst()) == BurstContent.COORDINATION;
@@ -93,7 +102,7 @@ final class WriteQueue {
       return false;
     }
     oversized = bytes > limit ? bytes : oversized;
-    waiting.add(new Waiting(write.burst(), Optional.of(write), asked, now));
+    waiting.add(new Waiting(write.burst(), Optional.of(write), follower, mayOffer, now));
     waitingBytes += bytes;
     waitingWrites += write.burst().count();
     ackedByLeader += write.ackLeader().size();
@@ -101,7 +110,7 @@ final class WriteQueue {
   }
 
   void addOwn(Burst burst, long now) {
-    waiting.add(new Waiting(burst, Optional.empty(), null, now));
+    waiting.add(new Waiting(burst, Optional.empty(), null, false, now));
     waitingBytes += burst.bytes().length();
     waitingWrites += burst.count();
   }
@@ -175,7 +184,7 @@ final class WriteQueue {
       waitingWrites -= burst.count();
       ackedByLeader -= next.write().isPresent() ? next.write().get().ackLeader().size() : 0;
       boolean ofCoordinator = BurstContent.of(burst) == BurstContent.COORDINATION;
-      NodeId follower = !ofCoordinator && mayBeLocked() ? null : next.asked();
+      NodeId follower = !ofCoordinator && mayBeLocked() ? null : next.follower();
       replies.add(
           new Requester(
               next.write().map(Replicator.Write::replyTo), follower, ofCoordinator ? index : 0));
@@ -241,36 +250,27 @@ final class WriteQueue {
     sender.send(write.replyTo(), all, MessageSize.of(all));
   }
 
-  /**
-   * Returns the edges that this replica must answer for the bursts of an entry, and removes them.
-   */
-  List<Optional<ActorRef<Answers>>> takeRequesters(Entry entry, int bursts, RaftCore core) {
+  /** Returns an entry with the edges that this replica must answer, and removes them. */
+  CommittedEntry takeRequesters(Entry entry, long stampMillis, List<Burst> bursts, RaftCore core) {
     List<Requester> waited = requesters.isEmpty() ? null : requesters.remove(entry.first());
     if (waited == null) {
-      return core.isLeader() ? Collections.nCopies(bursts, Optional.empty()) : List.of();
+      int count = core.isLeader() ? bursts.size() : 0;
+      return new CommittedEntry(
+          entry.first(), stampMillis, bursts, Collections.nCopies(count, Optional.empty()));
     }
-    List<Optional<ActorRef<Answers>>> edges = new ArrayList<>(bursts);
+    List<Optional<ActorRef<Answers>>> edges = new ArrayList<>(bursts.size());
+    long answeredTwice = 0;
     for (Requester one : waited) {
       NodeId follower = one.follower();
-      boolean answers =
-          follower != null
-              && (core.commitsByItself(follower, entry.last())
-                  || one.edge().filter(this::getsHugeAnswers).isPresent());
+      boolean answers = follower != null && core.commitsByItself(follower, entry.last());
       if (answers && one.commitAt() != 0) {
         table.followerAnswers(one.commitAt());
+      } else if (!answers && follower != null && one.commitAt() == 0 && core.keepsUp(follower)) {
+        answeredTwice |= CommittedEntry.bitOf(edges.size());
       }
       edges.add(answers && one.commitAt() == 0 ? Optional.empty() : one.edge());
     }
-    return edges;
-  }
-
-  /**
-   * Whether only its follower should answer an edge. That is faster, so the edge would send the
-   * next write before the leader's copy of a huge answer has arrived, and those copies would pile
-   * up.
-   */
-  boolean getsHugeAnswers(ActorRef<Answers> edge) {
-    return sender.bytesInFlight(edge) > HUGE_ANSWERS;
+    return new CommittedEntry(entry.first(), stampMillis, bursts, edges, 0, answeredTwice);
   }
 
   /**

@@ -12,13 +12,17 @@ import org.apache.pekko.actor.typed.ActorRef;
  * and {@code skipped} more. {@code stampMillis} is the shard time that the leader gave it. {@code
  * requesters} has the requester of each burst; it is empty where no edge waits for any of them, as
  * on a follower.
+ *
+ * @param answeredTwice has the {@link #bitOf} each burst that a follower on its edge's node will
+ *     soon answer too
  */
 public record CommittedEntry(
     long firstIndex,
     long stampMillis,
     List<Burst> bursts,
     List<Optional<ActorRef<Answers>>> requesters,
-    long skipped) {
+    long skipped,
+    long answeredTwice) {
   public CommittedEntry {
     bursts = List.copyOf(bursts);
     requesters = List.copyOf(requesters);
@@ -37,13 +41,13 @@ public record CommittedEntry(
       long stampMillis,
       List<Burst> bursts,
       List<Optional<ActorRef<Answers>>> requesters) {
-    this(firstIndex, stampMillis, bursts, requesters, 0);
+    this(firstIndex, stampMillis, bursts, requesters, 0, 0);
   }
 
   /** An entry without changes that takes all these indices. */
   public static CommittedEntry skip(long firstIndex, long lastIndex, long stampMillis) {
     return new CommittedEntry(
-        firstIndex, stampMillis, List.of(), List.of(), lastIndex - firstIndex);
+        firstIndex, stampMillis, List.of(), List.of(), lastIndex - firstIndex, 0);
   }
 
   /** An entry without requesters on this node. */
@@ -54,6 +58,11 @@ public record CommittedEntry(
   /** An entry without changes that takes one index. */
   public static CommittedEntry empty(long index, long stampMillis) {
     return of(index, stampMillis, List.of());
+  }
+
+  /** Returns 0 for the later bursts of a long entry. */
+  public static long bitOf(int burst) {
+    return burst < Long.SIZE ? 1L << burst : 0;
   }
 
   long bytes() {

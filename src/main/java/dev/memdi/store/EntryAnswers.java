@@ -3,6 +3,7 @@ package dev.memdi.store;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.store.transaction.BatchAnswer;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * has no outcome yet, and is proposed again once that lock has ended.
  */
 final class EntryAnswers implements StateMachine.OutcomeListener {
+  private static final long HUGE_ANSWER = 1 << 20;
+
   private final int shard;
   private final StateMachine state;
   private final AnswerBatcher replies;
@@ -80,9 +83,19 @@ final class EntryAnswers implements StateMachine.OutcomeListener {
   public void answered(int burst, long sequence, Outcome outcome) {
     if (isLocal(burst)) {
       forSession.add(new Answers.Answer(sequence, outcome));
-    } else {
+    } else if (!isLeftToFollower(burst, outcome)) {
       requester(burst).ifPresent(requester -> replies.add(requester, sequence, outcome));
     }
+  }
+
+  /**
+   * The follower has a huge answer sooner. Its edge would then send the next write while this copy
+   * is still on its way, and such copies would pile up here.
+   */
+  private boolean isLeftToFollower(int burst, Outcome outcome) {
+    return entry != null
+        && (entry.answeredTwice() & CommittedEntry.bitOf(burst)) != 0
+        && SizeEstimate.of(outcome) > HUGE_ANSWER;
   }
 
   @Override

@@ -18,6 +18,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.LoggedCommand.Expire;
 import dev.memdi.store.capacity.KeyspaceUse;
@@ -88,6 +89,30 @@ class StoreTest {
     assertThat(leader.answers()).isEmpty();
     leader.read(Allowance.with(1, 1 << 20), GET_A, 0);
     assertThat(leader.answers()).hasSize(1);
+  }
+
+  @Test
+  void leaderSendsNoHugeAnswerThatAFollowerGivesToo() {
+    String huge = "x".repeat(600_000);
+    store.apply(0, set("a", huge));
+    var look = new Step.Look(key("a"));
+    Burst small = TestShard.burst(2, 1, 1, set("b", "1"));
+    Burst large = TestShard.burst(2, 1, 2, new Operation.Steps(List.of(), List.of(look, look)));
+    var _ = store.answers();
+
+    for (long answeredTwice : new long[] {0b11, 0}) {
+      var edge = store.edge.getRef();
+      CommittedEntry plain = store.entry(0, List.of(small, large), List.of(edge, edge));
+      var entry =
+          new CommittedEntry(
+              plain.firstIndex(), 0, plain.bursts(), plain.requesters(), 0, answeredTwice);
+      store.tell(new Store.Apply(List.of(entry)));
+
+      assertThat(store.answers())
+          .hasSize(answeredTwice == 0 ? 2 : 1)
+          .first()
+          .isEqualTo("1 Written");
+    }
   }
 
   /** On another event loop, the requester's next write may follow its answer at once. */

@@ -28,6 +28,7 @@ public record RaftCore(
     long answeredLeaderAt,
     ShardClock clock,
     TailState tailState) {
+  private static final int MAX_LAG = 256;
 
   /** A time that no monotonic clock shows. */
   public static final long NEVER = Long.MIN_VALUE;
@@ -135,6 +136,12 @@ public record RaftCore(
   public boolean commitsByItself(NodeId follower, long index) {
     Progress progress = role instanceof Role.Leader leader ? leader.peers().get(follower) : null;
     return progress != null && Math.min(progress.match(), progress.offered()) >= index;
+  }
+
+  /** Whether this replica leads, and that follower lacks at most the latest few writes. */
+  public boolean keepsUp(NodeId follower) {
+    Progress progress = role instanceof Role.Leader leader ? leader.peers().get(follower) : null;
+    return progress != null && progress.match() >= Math.max(log.baseIndex(), commit() - MAX_LAG);
   }
 
   /** Whether this replica needs to know that its log is durable up to that index. */
