@@ -65,9 +65,11 @@ final class CommitSize {
       throw new Exceeded(refusal.get());
     }
     long heap = size > alwaysFits ? affordable.getAsLong() : Long.MAX_VALUE;
-    if (COPIES * size > heap) { // not Busy: edges would retry it, and keep the memory that it lacks
-      throw new Exceeded(
-          new Refusal.TooLarge(Refusal.TooLarge.MEMORY, COPIES * size, Math.max(0, heap)));
+    // An idle node has over a fifth more than the limit, which must do for a value of memdi 0.2.
+    long copies =
+        Math.clamp(bounds.memory() + bounds.memory() / 5, (COPIES - 1) * size, COPIES * size);
+    if (copies > heap) { // not Busy: edges would retry it, and keep the memory that it lacks
+      throw new Exceeded(new Refusal.TooLarge(Refusal.TooLarge.MEMORY, copies, Math.max(0, heap)));
     }
   }
 }

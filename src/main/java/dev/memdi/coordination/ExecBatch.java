@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.ClientSession;
 import dev.memdi.api.Key;
 import dev.memdi.api.OperationSize;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.store.transaction.BatchAnswer;
@@ -125,6 +126,7 @@ final class ExecBatch implements Batch {
     long paid =
         last.replyTo.path().address().hasLocalScope()
             ? (MessageCopies.AT_ONCE + 4L) * last.bytes
+                + (last.allowance == Allowance.ANY ? 0 : last.allowance)
             : 0;
     CoordinatorHost host = context.host();
     return new CommitSize(

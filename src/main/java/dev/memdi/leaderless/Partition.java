@@ -343,10 +343,11 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
         reads.onRequest(read);
         return this; // nothing has changed
       }
-      case PartitionMessage.ReadResponse response
-          when lacksHeapFor(response.put()) -> {} // the read asks again
       case PartitionMessage.ReadResponse response -> {
         Put news = response.put().newsFor(replica.state());
+        if (lacksHeapFor(news)) {
+          return stepped(); // the read asks again
+        }
         replica.merge(news);
         if (reads.isNews(response)) {
           onStatus(response);

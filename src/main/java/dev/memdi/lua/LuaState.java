@@ -237,7 +237,8 @@ public final class LuaState {
       needsRecount = false;
       forgetGarbage(0);
     } else if (bytes > reviewAt) {
-      bytes = retained + LiveBytes.count(this, ++counts, _ -> {}); // the script has no need of it
+      // A review must not end a run: it costs no steps, and a count may overrate short strings.
+      bytes = Math.min(bytes, retained + LiveBytes.count(this, ++counts, _ -> {}));
       reviewAt = 2 * bytes + GARBAGE_PER_REVIEW;
       paidFor = Math.min(limits.bytes(), payer.applyAsLong(bytes));
     }

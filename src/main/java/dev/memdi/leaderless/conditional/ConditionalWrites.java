@@ -162,7 +162,7 @@ public final class ConditionalWrites {
     if (paid.growOrWait(copies, () -> thread.execute(this::attempt))) {
       attempt();
     } else {
-      forgetLargeDecision();
+      forgetHeldWrites();
     }
   }
 
@@ -486,17 +486,20 @@ public final class ConditionalWrites {
     }
     queue.removeIf(ConditionalRequest::isOver);
     if (isEmpty()) {
-      forgetLargeDecision();
+      forgetHeldWrites();
     }
     next();
   }
 
-  /** Nothing pays for it between rounds, and the next one can read it again. */
-  private void forgetLargeDecision() {
+  /** Nothing pays for them between rounds, and the next decision would omit them anyway. */
+  private void forgetHeldWrites() {
     known =
-        known.filter(last ->
+        known.map(last ->
             last.decisions().writes().stream().mapToLong(Put::bytes).sum()
-                    <= QuorumReads.UNRESERVED_BYTES
-                || unheldBytes(last) > 0);
+                        > QuorumReads.UNRESERVED_BYTES
+                    && unheldBytes(last) == 0
+                ? new DecisionLog.Known(
+                    last.revision(), new Decisions(last.decisions().lastStamp(), List.of()))
+                : last);
   }
 }

@@ -48,7 +48,7 @@ final class SentAnswers implements AnswerDelivery {
     }
     long inFlight = bytesInFlight.applyAsLong(requester);
     return inFlight > allowance
-        || (requester.path().address().hasGlobalScope() && allowance > account.affordable())
+        || (requester.path().address().hasGlobalScope() && allowance / 2 > account.affordable())
         || (inFlight > hugeBytes
             && latestHuge.getOrDefault(requester, List.of()).contains(sequence));
   }
