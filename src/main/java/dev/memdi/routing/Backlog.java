@@ -58,6 +58,11 @@ final class Backlog {
       return core.add(submission.onOutcome(this), clock.nanos());
     }
 
+    boolean isAbandoned() {
+      return clock.nanos() - arrivedAt >= request.timeout().toNanos()
+          && submission.givesUp().getAsBoolean();
+    }
+
     boolean waitsAfter(Refusal refusal) {
       long now = clock.nanos();
       long timeout = request.timeout().toNanos();
@@ -142,6 +147,10 @@ final class Backlog {
   boolean admit() {
     boolean any = false;
     while (!waiting.isEmpty() && clock.nanos() - pausedUntil >= 0) {
+      if (waiting.getFirst().isAbandoned()) {
+        dequeue().submission.refuse(Freeze.PAUSED);
+        continue;
+      }
       Optional<Refusal> refusal = waiting.getFirst().sendWithinWindow();
       if (refusal.filter(waiting.getFirst()::waitsAfter).isPresent()) {
         break;

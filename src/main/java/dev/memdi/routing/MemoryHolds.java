@@ -2,6 +2,7 @@ package dev.memdi.routing;
 
 import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.api.codec.Freeze;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -39,12 +40,23 @@ record MemoryHolds(
     // Earlier writes may have filled the heap meanwhile. Only a parked write is safe to refuse.
     Optional<Refusal> refusal =
         requests.isParked(pending) ? window.refuseCopies(pending) : Optional.empty();
-    if (refusal.isPresent()) {
+    if (isAbandoned(pending, now)) {
+      requests.refuse(pending, Freeze.PAUSED);
+    } else if (refusal.isPresent()) {
       requests.refuse(pending, refusal.get());
     } else {
       requests.release(pending, Hold.CLIENT_MEMORY);
       pending.restartTimeout(now);
     }
+  }
+
+  /**
+   * Large requests take turns, so those of clients that have left would delay others for minutes.
+   */
+  private boolean isAbandoned(PendingOperation pending, long now) {
+    return pending.isPastDeadline(now)
+        && (requests.isParked(pending) || !pending.isWrite())
+        && pending.submission().givesUp().getAsBoolean();
   }
 
   /**

@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
  *
  * @param shard the shard of all its keys if the sender has checked that, or else {@link #ANY_SHARD}
  * @param givesUp whether the client has left. It is called on any thread while a client pause holds
- *     the request, which is then refused and does not run after the pause.
+ *     the request, or once it has waited for its timeout without being sent. It is then refused.
  * @param whenBusy runs whenever the shard reports that long work delays the request
  * @param whenDone receives the outcome, exactly once
  */

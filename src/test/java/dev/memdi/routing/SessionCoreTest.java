@@ -253,6 +253,44 @@ class SessionCoreTest {
     assertThat(core.isEmpty()).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, 9000, true", "true, 100, false", "false, 9000, false"})
+  void writeThatWaitsForMemoryIsDroppedOnlyLateAndWithoutItsClient(
+      boolean isGone, long millis, boolean isDropped) {
+    seeCluster(ClusterView.Node.LATEST);
+    List<Outcome> outcomes = new ArrayList<>();
+    Submission pop =
+        new Submission(pop(), outcomes::add).with(Pacing.WAIT).abandonedIf(() -> isGone);
+    assertThat(core.add(pop, 0)).isEmpty();
+    answer(1, new Outcome.Refused(Allowance.refusal(100_000, onlySentWrite().allowance())));
+
+    core.granted(granted.getFirst(), millis * MILLI);
+
+    assertThat(outcomes).hasSize(isDropped ? 1 : 0).allMatch(Freeze::isPaused);
+    assertThat(core.isEmpty()).isEqualTo(isDropped);
+    assertThat(memory.used()).isEqualTo(isDropped ? 0 : 100_000);
+  }
+
+  @Test
+  void backlogDropsOnlyLateRequestsOfClientsThatHaveLeft() {
+    seeCluster(ClusterView.Node.LATEST);
+    ManualClock clock = new ManualClock();
+    Backlog backlog = new Backlog(core, memory.account(), clock);
+    Request small = pop().patiently();
+    backlog.add(
+        new Submission(
+            small.of(new Operation.Get(new Key(Bytes.wrap(new byte[2 << 20])))), _ -> {}));
+    List<Outcome> outcomes = new ArrayList<>();
+    backlog.add(new Submission(small, outcomes::add).abandonedIf(() -> true));
+
+    var _ = backlog.admit();
+    assertThat(outcomes).isEmpty();
+
+    clock.advance(small.timeout());
+    var _ = backlog.admit();
+    assertThat(outcomes).containsExactly(new Outcome.Refused(Freeze.PAUSED));
+  }
+
   @Test
   void withdrawnPopDoesNotWaitForMemory() {
     seeCluster(ClusterView.Node.LATEST);

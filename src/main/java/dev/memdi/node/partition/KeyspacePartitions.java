@@ -214,7 +214,12 @@ public final class KeyspacePartitions {
     Router router =
         new LeaderlessRouter(now, shardRouter(now.view()), report.sizes::sum, reads, digestReads);
     return new PacedRouter(
-        router, parts.settings().cluster().expect() > 1, memory, dataPath, () -> isDropped);
+        router,
+        parts.settings().cluster().expect() > 1,
+        memory,
+        dataPath,
+        () -> isDropped,
+        parts.clock());
   }
 
   private void move(int partition, PartitionAssignment now, PartitionAssignment next) {

@@ -1,11 +1,13 @@
 package dev.memdi.routing.partition;
 
+import dev.memdi.api.Clock;
 import dev.memdi.api.Operation;
 import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Pacing;
 import dev.memdi.routing.PinnedRouter;
@@ -34,13 +36,16 @@ public final class PacedRouter extends PinnedRouter {
   private final ClientMemory memory;
   private final Executor executor;
   private final BooleanSupplier isDropped;
+  private final Clock clock;
 
   public PacedRouter(
       Router router,
       boolean isReplicated,
       ClientMemory memory,
       Executor executor,
-      BooleanSupplier isDropped) {
+      BooleanSupplier isDropped,
+      Clock clock) {
+    this.clock = clock;
     this.router = router;
     this.isReplicated = isReplicated;
     this.memory = memory;
@@ -92,6 +97,7 @@ public final class PacedRouter extends PinnedRouter {
   }
 
   private void reserveAndRetry(Submission submission, long size) {
+    long deadline = clock.nanos() + submission.request().timeout().toNanos();
     var _ =
         memory.reserve(
             size,
@@ -103,14 +109,16 @@ public final class PacedRouter extends PinnedRouter {
                         reservation.release();
                         submission.complete(outcome);
                       });
-              executor.execute(() -> sendUnlessDropped(retry));
+              executor.execute(() -> sendUnlessDropped(retry, deadline));
             });
   }
 
   /** The actors of a dropped keyspace may have stopped, and nothing would free the reservation. */
-  private void sendUnlessDropped(Submission retry) {
+  private void sendUnlessDropped(Submission retry, long deadline) {
     if (isDropped.getAsBoolean()) {
       retry.refuse(Refusal.Invalid.noKeyspace(keyspace().name()));
+    } else if (clock.nanos() - deadline >= 0 && retry.givesUp().getAsBoolean()) {
+      retry.refuse(Freeze.PAUSED);
     } else {
       retry.sendTo(router);
     }

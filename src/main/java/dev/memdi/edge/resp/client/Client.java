@@ -188,9 +188,9 @@ public final class Client {
   }
 
   /**
-   * Is called while a pause holds a command of this client, which then counts as blocked. As in
-   * Redis, a paused client that has closed its output gets no replies. The connection closes, so
-   * that its later commands do not run without the dropped one. Thread-safe.
+   * Is called while a pause or a long wait holds a command of this client, which then counts as
+   * blocked. As in Redis, a paused client that has closed its output gets no replies. The
+   * connection closes, so that its later commands do not run without the dropped one. Thread-safe.
    */
   public boolean closeIfGone() {
     stats.setPaused(true);
