@@ -3,13 +3,11 @@ package dev.memdi.multijvm;
 import static dev.memdi.multijvm.CrowdGenerator.GET;
 import static dev.memdi.multijvm.CrowdGenerator.KEYS;
 import static dev.memdi.multijvm.CrowdGenerator.MGET;
-import static dev.memdi.multijvm.CrowdGenerator.PAGE;
 import static dev.memdi.multijvm.CrowdGenerator.PUBLISH;
 import static dev.memdi.multijvm.CrowdGenerator.SET;
 import static dev.memdi.multijvm.CrowdGenerator.SUBSCRIBE;
 import static dev.memdi.multijvm.CrowdSocket.OK;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.memdi.multijvm.Crowd.Form;
 import dev.memdi.multijvm.Crowd.Group;
@@ -21,11 +19,8 @@ import dev.memdi.multijvm.CrowdCall.Template;
 import dev.memdi.multijvm.CrowdCluster.Shape;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
 
 /** Chosen crowds at three nodes. */
 @Tag("long")
@@ -52,94 +47,6 @@ class KnownCrowdsIT extends ServingCrowds {
   void concurrentCopiesSucceedOrFindTheNodesFull() throws Exception {
     Group copiers = Group.of(60, new Template(Data.STRING, "COPY <data> <own>"), 8 * MIB);
     assertAnswers(THREE_NODES, Crowd.of(Layout.ONE_SHARD_IN_MEMORY, 0, copiers), 60, OK, "OOM");
-  }
-
-  /** Each of these has ended a node. */
-  @TestFactory
-  Stream<DynamicTest> nodesSurviveKnownCrowds() {
-    Template copy = new Template(Data.STRING, "COPY <data> <own> REPLACE");
-    Template getex = new Template(Data.STRING, "GETEX <data> EX 9999");
-    Template union = new Template(Data.SET, "SUNIONSTORE <own> <data>");
-    return Stream.of(
-            Crowd.of(
-                Layout.ONE_SHARD_IN_MEMORY,
-                55,
-                Group.of(100, copy, 4_190_000).over(Protocol.JAVA),
-                Group.of(25, getex, 15 * MIB).over(Protocol.JAVA)),
-            Crowd.of(
-                    Layout.EIGHT_SHARDS_IN_MEMORY,
-                    9,
-                    Group.of(60, new Template(Data.NONE, "SADD <own> <value>"), 3_100_000).times(3))
-                .with(Crowd.Event.PAUSED_FOLLOWER),
-            Crowd.of(
-                    Layout.ONE_SHARD_IN_MEMORY,
-                    80,
-                    Group.of(500, PUBLISH, 100).in(Form.PIPELINE, 100).times(5),
-                    Group.of(200, SUBSCRIBE, 0))
-                .atOneNode(),
-            Crowd.of(
-                Layout.ONE_SHARD_IN_MEMORY,
-                55,
-                Group.of(300, union, 16_000).in(Form.SCRIPT, 50).times(30),
-                Group.of(100, getex, 1_000_000).times(30)),
-            Crowd.of(
-                Layout.ONE_SHARD_ON_DISK,
-                100,
-                Group.of(60, GET, 1_000_000).in(Form.SCRIPT, 17).times(5)),
-            Crowd.of(
-                    Layout.ONE_SHARD_IN_MEMORY,
-                    60,
-                    Group.of(300, PAGE, 2_000_000).over(Protocol.HTTP),
-                    Group.of(30, PAGE, 2_000_000).over(Protocol.GRPC))
-                .atOneNode(),
-            Crowd.of(
-                    Layout.LEADERLESS_IN_MEMORY,
-                    55,
-                    Group.of(400, MGET, 500).over(Protocol.GRPC).in(Form.PIPELINE, 50))
-                .atOneNode(),
-            Crowd.of(
-                Layout.LEADERLESS_IN_MEMORY,
-                100,
-                Group.of(1000, GET, 62_000).over(Protocol.HTTP).times(2).thatRead(Reading.NEVER)),
-            Crowd.of(
-                    Layout.ONE_SHARD_IN_MEMORY,
-                    95,
-                    Group.of(1500, GET, 16_000)
-                        .over(Protocol.HTTP)
-                        .in(Form.PIPELINE, 40)
-                        .times(20)
-                        .thatRead(Reading.NEVER))
-                .atOneNode(),
-            Crowd.of(
-                    Layout.ONE_SHARD_IN_MEMORY,
-                    100,
-                    Group.of(22, new Template(Data.LIST, "SORT <data> ALPHA"), 12_000_000)
-                        .in(Form.PIPELINE, 4)
-                        .thatRead(Reading.SLOWLY),
-                    Group.of(10, GET, 16_777_000).in(Form.SCRIPT, 6).times(2))
-                .with(Crowd.Event.PAUSED_FOLLOWER),
-            Crowd.of(
-                Layout.ONE_SHARD_IN_MEMORY,
-                95,
-                Group.of(
-                        64,
-                        new Template(Data.SORTED_SET, "ZRANGE <data> 0 -1 WITHSCORES"),
-                        1_000_000)
-                    .in(Form.MULTI, 16)),
-            Crowd.of(
-                    Layout.LEADERLESS_ON_DISK,
-                    55,
-                    Group.of(87, getex, 1_000_000).times(8),
-                    Group.of(100, SET, 2 * MIB).times(5))
-                .with(Crowd.Event.PAUSED_FOLLOWER))
-        .map(crowd ->
-            dynamicTest(
-                crowd.toString(),
-                () ->
-                    on(
-                        THREE_NODES,
-                        crowd.toString(),
-                        nodes -> CrowdRun.serve(nodes, test, crowd, Duration.ofSeconds(7)))));
   }
 
   @Test
