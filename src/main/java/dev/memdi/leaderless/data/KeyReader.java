@@ -221,6 +221,7 @@ public final class KeyReader {
     visit(
         scan.prefix(),
         scan.after(),
+        values,
         (key, version) -> {
           if (values && version.isHeader()) {
             return true;
@@ -270,6 +271,7 @@ public final class KeyReader {
     visit(
         prefix,
         Optional.empty(),
+        /* values= */ false,
         (key, version) -> {
           count[0]++;
           return true;
@@ -281,14 +283,12 @@ public final class KeyReader {
     boolean visit(Key key, Version version);
   }
 
-  private void visit(Bytes prefix, Optional<Key> after, Visitor visitor) {
+  private void visit(Bytes prefix, Optional<Key> after, boolean values, Visitor visitor) {
     long now = clock.epochMillis();
     Optional<Key> inside = after.filter(key -> key.bytes().compareTo(prefix) >= 0);
     Bytes rows = TableKeys.of(prefix);
     KeyTable.View contents = table.contents();
-    contents.scan(
-        inside.map(TableKeys::of).map(Key::bytes).orElse(rows),
-        inside.isEmpty(),
+    KeyTable.Visitor ofRows =
         (row, versions) -> {
           if (!row.bytes().startsWith(rows) || TableKeys.isElement(row)) {
             return false;
@@ -298,6 +298,12 @@ public final class KeyReader {
               .findFirst()
               .map(shown -> visitor.visit(key, shown))
               .orElse(true);
-        });
+        };
+    Bytes from = inside.map(TableKeys::of).map(Key::bytes).orElse(rows);
+    if (values) {
+      contents.scan(from, inside.isEmpty(), ofRows);
+    } else {
+      contents.scanKeys(from, inside.isEmpty(), ofRows);
+    }
   }
 }

@@ -2,6 +2,7 @@ package dev.memdi.leaderless.data;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.engine.EngineException;
@@ -136,8 +137,13 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
   }
 
   static List<Version> versions(@Nullable StoredValue stored) {
+    return stored == null ? List.of() : versions(stored, StatesCodec::readVersions);
+  }
+
+  private static List<Version> versions(
+      StoredValue stored, Function<ByteReader, List<Version>> codec) {
     try {
-      return stored == null ? List.of() : StatesCodec.readVersions(stored.reader());
+      return codec.apply(stored.reader());
     } catch (MalformedBytesException e) {
       throw EngineException.damage("the versions of a key are unreadable: " + e.getMessage(), e);
     }
@@ -329,6 +335,16 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
     public void scan(Bytes from, boolean inclusive, Visitor visitor) {
       cells.scan(
           inclusive ? from.array() : OrderedCells.after(from.array()), null, decoding(visitor));
+    }
+
+    @Override
+    public void scanKeys(Bytes from, boolean inclusive, Visitor visitor) {
+      cells.scan(
+          inclusive ? from.array() : OrderedCells.after(from.array()),
+          null,
+          stored ->
+              visitor.visit(
+                  new Key(stored.key()), versions(stored, StatesCodec::readWithoutValues)));
     }
 
     @Override

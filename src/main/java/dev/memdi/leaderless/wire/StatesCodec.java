@@ -96,4 +96,9 @@ public final class StatesCodec {
   public static List<Version> readVersions(ByteReader in) {
     return new VersionsCodec().read(in);
   }
+
+  /** Like {@link #readVersions}, but each value is empty. */
+  public static List<Version> readWithoutValues(ByteReader in) {
+    return new VersionsCodec().withoutValues().read(in);
+  }
 }

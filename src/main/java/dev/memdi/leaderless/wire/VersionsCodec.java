@@ -1,5 +1,6 @@
 package dev.memdi.leaderless.wire;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
@@ -34,6 +35,13 @@ final class VersionsCodec {
 
   private long writer;
   private long stamp;
+  private boolean skipsValues;
+
+  /** Makes it read each value as empty, without a copy. */
+  VersionsCodec withoutValues() {
+    skipsValues = true;
+    return this;
+  }
 
   void write(List<Version> versions, ByteWriter out) {
     out.putVarint(versions.size());
@@ -99,11 +107,19 @@ final class VersionsCodec {
     stamp += in.takeSigned();
     long deadline = (flags & EXPIRES) == 0 ? Version.NO_DEADLINE : in.takeSigned();
     return switch (flags & CONTENT) {
-      case VALUE -> new Version(dot, stamp, deadline, in.takeBytes());
+      case VALUE -> new Version(dot, stamp, deadline, readValue(in));
       case COUNTER -> new Version(dot, stamp, deadline, readCounter(in));
       case HEADER -> new Version(dot, stamp, deadline, readHeader(in));
       default -> throw new MalformedBytesException("unknown kind of version");
     };
+  }
+
+  private Bytes readValue(ByteReader in) {
+    if (!skipsValues) {
+      return in.takeBytes();
+    }
+    var _ = in.takeReader();
+    return Bytes.EMPTY;
   }
 
   private static Header readHeader(ByteReader in) {

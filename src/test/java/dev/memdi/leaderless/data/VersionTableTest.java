@@ -49,6 +49,18 @@ class VersionTableTest {
     return contents;
   }
 
+  @Test
+  void scanOfKeysCopiesNoValue() {
+    VersionTable table = SharedTable.of(new PublishedKeys());
+    Dot dot = new Dot(1, 1);
+    table.put(Key.utf8("k"), List.of(new Version(dot, 2, 3, Bytes.utf8("value"))));
+    List<Version> seen = new ArrayList<>();
+
+    table.contents().scanKeys(Bytes.EMPTY, true, (_, versions) -> seen.addAll(versions));
+
+    assertThat(seen).containsExactly(new Version(dot, 2, 3, Bytes.EMPTY));
+  }
+
   private static long[] keysAndBytes(KeyTable table) {
     long[] sum = new long[2];
     table

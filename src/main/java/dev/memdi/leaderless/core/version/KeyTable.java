@@ -29,6 +29,11 @@ public interface KeyTable {
     /** Visits the keys from {@code from} on, until the visitor has enough. */
     void scan(Bytes from, boolean inclusive, Visitor visitor);
 
+    /** Like {@link #scan(Bytes, boolean, Visitor)}, but values may be empty, which saves copies. */
+    default void scanKeys(Bytes from, boolean inclusive, Visitor visitor) {
+      scan(from, inclusive, visitor);
+    }
+
     /** Visits the keys after {@code after}, or all, until the visitor has enough. */
     default void scan(Optional<Key> after, Visitor visitor) {
       scan(after.map(Key::bytes).orElse(Bytes.EMPTY), after.isEmpty(), visitor);
