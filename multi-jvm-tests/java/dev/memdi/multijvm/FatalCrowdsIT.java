@@ -114,7 +114,9 @@ class FatalCrowdsIT extends ServingCrowds {
 
   private static Stream<Crowd> leaderlessCrowds() {
     Template getex = new Template(Data.STRING, "GETEX <data> EX 9999");
+    Template scan = new Template(Data.KEYS, "SCAN 0 COUNT 1000");
     return Stream.of(
+        Crowd.of(Layout.LEADERLESS_IN_MEMORY, 90, Group.of(600, scan, 2700).in(Form.MULTI, 33)),
         Crowd.of(
                 Layout.LEADERLESS_IN_MEMORY,
                 55,

@@ -29,7 +29,7 @@ public final class SearchClaim {
   }
 
   /** Completes on the worker when {@link #tryAdd} will succeed for that many bytes. */
-  synchronized CompletableFuture<Void> await(long more, Executor worker) {
+  public synchronized CompletableFuture<Void> await(long more, Executor worker) {
     CompletableFuture<Void> granted = new CompletableFuture<>();
     Runnable resume = () -> worker.execute(() -> granted.complete(null));
     if (closed || paid.growOrWait(bytes + more, resume)) {

@@ -11,6 +11,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.OwnRefusals;
@@ -23,10 +24,12 @@ import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.WireRequest;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.ExecRouting;
 import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Submission;
 import dev.memdi.routing.command.CommandBatch;
+import dev.memdi.routing.search.SearchClaim;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -49,8 +52,12 @@ public final class TransactionRun {
   private static final Set<String> PAID_RESULTS = Set.of("ft.search", "ft.hybrid");
 
   private static final Plan UNPLANNED = Plan.now(Reply.NULL);
+  private static final Plan.Later ABANDONED =
+      new Plan.Later(
+          whenDone -> whenDone.accept(Reply.error(CommandException.line(Freeze.PAUSED))));
   private static final int MAX_PLANNED_REPORTS = 16;
   private static final long MAX_REPORTED = 4 << 20;
+  private static final long MAX_ENCODED = 4 << 20;
   private static final String TOO_MANY_REPORTS =
       "ERR not executed: earlier server commands of this transaction have replied with over 4 MiB";
   private static final String NO_MEMORY_FOR_REPORTS =
@@ -62,6 +69,7 @@ public final class TransactionRun {
   private final RespBackend backend;
   private final List<Plan> plans = new ArrayList<>(); // by command; each becomes its reply
   private final BatchRecord record;
+  private final long begunAt;
   private long reported; // bytes in the replies to reports
   private boolean lacksMemory; // for further reports
   private long listed; // bytes in the replies to reads of all keys
@@ -71,6 +79,7 @@ public final class TransactionRun {
     this.watched = client.watched();
     this.client = client;
     this.backend = backend;
+    this.begunAt = backend.clock().nanos();
     this.record = new BatchRecord(backend, client, calls.size());
     int reports = 0;
     for (Call call : calls) {
@@ -173,7 +182,26 @@ public final class TransactionRun {
     }
   }
 
+  /** Transactions that hold many keys take turns. Late ones list no more for a client that left. */
   private Plan await(int command, Plan.Later later, Supplier<Plan> rest) {
+    if (listed <= ClientMemory.SMALL || !isUnpaidList(calls.get(command))) {
+      return run(command, later, rest);
+    }
+    SearchClaim claim = client.searches(backend.memory().account());
+    return Plan.<Boolean>after(
+        granted -> {
+          var _ =
+              claim.await(ClientMemory.SMALL, client.thread()).thenRun(() -> granted.accept(true));
+        },
+        _ -> run(command, isAbandoned() ? ABANDONED : later, rest));
+  }
+
+  private boolean isAbandoned() {
+    return backend.clock().nanos() - begunAt >= client.options().timeout().toNanos()
+        && client.closeIfGone();
+  }
+
+  private Plan run(int command, Plan.Later later, Supplier<Plan> rest) {
     return Plan.after(
         later.work(),
         reply -> {
@@ -182,27 +210,33 @@ public final class TransactionRun {
         });
   }
 
+  private static boolean isUnpaidList(Call call) {
+    return call.command().readsAllKeys() && !PAID_RESULTS.contains(call.command().name());
+  }
+
   /** Each reply fits the connection's limit, but many of {@code KEYS} would exhaust the heap. */
   private Reply bounded(Reply reply, Call call) {
     if (!call.command().readsAllKeys()) {
       return reply;
     }
-    long bytes = listed + size(reply);
+    ReplyWriter encoded = encode(reply);
+    long bytes = listed + encoded.length();
     Optional<Refusal> refusal = tooLarge(bytes);
     if (refusal.isPresent()) {
       return Reply.error(CommandException.line(refusal.get()));
     }
-    if (!PAID_RESULTS.contains(call.command().name())) {
-      var _ = client.searches(backend.memory().account()).add(bytes - listed);
-    }
     listed = bytes;
-    return reply;
+    if (!isUnpaidList(call) || reply instanceof Reply.Failure) {
+      return reply;
+    }
+    var _ = client.searches(backend.memory().account()).add(encoded.length());
+    return encoded.length() > MAX_ENCODED ? reply : encoded.toReply();
   }
 
-  private long size(Reply reply) {
+  private ReplyWriter encode(Reply reply) {
     ReplyWriter out = new ReplyWriter(client.version());
     reply.write(out);
-    return out.length();
+    return out;
   }
 
   private Optional<Refusal> tooLarge(long bytes) {
@@ -296,7 +330,7 @@ public final class TransactionRun {
         case Plan.Now(var reply) -> {
           replies.add(Errors.replyOrError(reply));
           if (calls.get(i).command().isReport()) {
-            countReport(size(replies.getLast()));
+            countReport(encode(replies.getLast()).length());
           }
         }
         case Plan.Later later -> {

@@ -6,7 +6,9 @@ import dev.memdi.api.SizeEstimate;
 import dev.memdi.edge.output.PacedOutput;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.util.concurrent.FastThreadLocal;
@@ -42,6 +44,7 @@ public final class ReplyWriter {
   private static final int MAX_AT_ONCE = 4 << 20;
 
   private static final int FEW_ITEMS = 8;
+  private static final ByteBufAllocator ON_HEAP = new UnpooledByteBufAllocator(false, true);
   private static final byte[] NONE = {};
 
   /** The array of the thread's last batch, which is still in the processor's cache. */
@@ -137,6 +140,12 @@ public final class ReplyWriter {
       }
     }
     return all.writeBytes(array, 0, length);
+  }
+
+  /** What was written, as a reply for the same version. Many small values take less heap so. */
+  public Reply toReply() {
+    byte[] bytes = ByteBufUtil.getBytes(toBuffer(ON_HEAP));
+    return out -> out.put(bytes);
   }
 
   /** Empties this writer into a connection that has a {@code PacedOutput}. */
