@@ -104,6 +104,11 @@ public final class Reservation {
     return isWaiting() && child.leave(this);
   }
 
+  /** Keeps its memory, but lets another reservation have the turn. */
+  public void endTurn() {
+    shrinkAndLeave(bytes());
+  }
+
   /** Frees all its memory. It can be used again. */
   public void close() {
     shrinkAndLeave(0);

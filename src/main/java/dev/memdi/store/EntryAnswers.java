@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * has no outcome yet, and is proposed again once that lock has ended.
  */
 final class EntryAnswers implements StateMachine.OutcomeListener {
-  private static final long HUGE_ANSWER = 1 << 20;
+  /** A smaller one would arrive long before the heartbeat that tells a follower of the commit. */
+  private static final long HUGE_ANSWER = 3 << 20;
 
   private final int shard;
   private final StateMachine state;

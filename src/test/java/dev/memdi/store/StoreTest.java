@@ -24,6 +24,7 @@ import dev.memdi.api.codec.LoggedCommand.Expire;
 import dev.memdi.store.capacity.KeyspaceUse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -95,9 +96,10 @@ class StoreTest {
   void leaderSendsNoHugeAnswerThatAFollowerGivesToo() {
     String huge = "x".repeat(600_000);
     store.apply(0, set("a", huge));
-    var look = new Step.Look(key("a"));
+    Step look = new Step.Look(key("a"));
     Burst small = TestShard.burst(2, 1, 1, set("b", "1"));
-    Burst large = TestShard.burst(2, 1, 2, new Operation.Steps(List.of(), List.of(look, look)));
+    Burst large =
+        TestShard.burst(2, 1, 2, new Operation.Steps(List.of(), Collections.nCopies(6, look)));
     var _ = store.answers();
 
     for (long answeredTwice : new long[] {0b11, 0}) {

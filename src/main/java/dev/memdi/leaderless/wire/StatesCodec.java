@@ -97,7 +97,7 @@ public final class StatesCodec {
     return new VersionsCodec().read(in);
   }
 
-  /** Like {@link #readVersions}, but each value is empty. */
+  /** Like {@link #readVersions}, but long values are empty. */
   public static List<Version> readWithoutValues(ByteReader in) {
     return new VersionsCodec().withoutValues().read(in);
   }

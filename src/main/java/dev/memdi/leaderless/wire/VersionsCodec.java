@@ -33,11 +33,13 @@ final class VersionsCodec {
   private static final int EXPIRES = 4;
   private static final int SAME_WRITER = 8;
 
+  private static final int LONGEST_NUMBER = 20;
+
   private long writer;
   private long stamp;
   private boolean skipsValues;
 
-  /** Makes it read each value as empty, without a copy. */
+  /** Makes it read long values as empty, without a copy. A number may be part of a counter. */
   VersionsCodec withoutValues() {
     skipsValues = true;
     return this;
@@ -118,8 +120,8 @@ final class VersionsCodec {
     if (!skipsValues) {
       return in.takeBytes();
     }
-    var _ = in.takeReader();
-    return Bytes.EMPTY;
+    ByteReader value = in.takeReader();
+    return value.remaining() <= LONGEST_NUMBER ? value.takeRest() : Bytes.EMPTY;
   }
 
   private static Header readHeader(ByteReader in) {

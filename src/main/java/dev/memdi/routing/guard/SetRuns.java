@@ -178,7 +178,7 @@ public final class SetRuns {
       return pipelines.stream().anyMatch(pipeline -> pipeline.givesUp.getAsBoolean());
     }
 
-    void submitEach(List<SetRun> writes) {
+    void submitEach(List<SetRun> writes, Outcome ofAll) {
       int place = 0;
       for (int i = 0; i < writes.size(); i++) {
         Pipeline pipeline = pipelines.get(i);
@@ -186,18 +186,22 @@ public final class SetRuns {
         part.pipelines.add(pipeline);
         pipeline.runs = pipeline.runs.clone();
         pipeline.runs[shard] = part;
-        part.submit(writes.get(i));
+        if (Freeze.isPaused(ofAll) && pipeline.givesUp.getAsBoolean()) {
+          part.end(writes.get(i), ofAll); // it would follow what its client has written since
+        } else {
+          part.submit(writes.get(i));
+        }
         place += writes.get(i).keys().size();
       }
     }
 
     void end(SetRun run, Outcome ofAll) {
       if (ofAll instanceof Outcome.Done done && done.result().equals(SetRun.LOCKED)) {
-        submitEach(run.split()); // the shard has answered, so the timeout begins again
+        submitEach(run.split(), ofAll); // the shard has answered, so the timeout begins again
         return;
       }
       if (Freeze.isPaused(ofAll) && pipelines.size() > 1) {
-        submitEach(run.split()); // the clients that have not left keep waiting
+        submitEach(run.split(), ofAll); // the clients that have not left keep waiting
         return;
       }
       outcome = ofAll;

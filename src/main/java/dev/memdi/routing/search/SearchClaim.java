@@ -53,6 +53,11 @@ public final class SearchClaim {
     return more <= 0 || isSmall || !paid.isRefused();
   }
 
+  /** See {@link Reservation#endTurn}. */
+  public void endTurn() {
+    paid.endTurn();
+  }
+
   /** The command has its reply. */
   public synchronized void close() {
     closed = true;

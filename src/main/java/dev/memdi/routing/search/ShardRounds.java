@@ -249,7 +249,7 @@ final class ShardRounds {
       new Submission(request.patiently(), outcome -> add(shard, outcome).run())
           .inShard(shard)
           .with(pacing)
-          .abandonedIf(options.givesUp())
+          .abandonedIf(() -> !complete.isDone() && options.givesUp().getAsBoolean())
           .sendTo(pinned);
     }
 

@@ -20,6 +20,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.SetRun;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.Arguments;
 import dev.memdi.config.Settings;
 import dev.memdi.routing.PinnedRouter;
@@ -204,6 +205,33 @@ class PlainSetsTest {
         .flatMap(outcomes -> outcomes)
         .map(Outcome.Done.class::isInstance)
         .containsExactly(true, true, false, true);
+  }
+
+  @Test
+  void droppedRunIsSentAgainOnlyForClientsThatHaveNotLeft() {
+    Outcome dropped = new Outcome.Refused(Freeze.PAUSED);
+    scripted = dropped;
+    PlainSets sets = new PlainSets(new byte[2], 2);
+    sets.add(0, 1, 1, 1);
+    sets.add(0, 1, 1, 1);
+    assertThat(submit(FixedAccess.NO_AUDIT, Ack.QUORUM)).isTrue();
+    assertThat(
+            runs.submit(
+                guard(FixedAccess.NO_AUDIT),
+                0,
+                sets,
+                Ack.QUORUM,
+                TIMEOUT,
+                () -> true,
+                answers::add))
+        .isTrue();
+    loop.tasks.remove().run();
+
+    scripted = new Outcome.Done(new Result.Counted(1), new Assurance.Acknowledged(Ack.QUORUM));
+    loop.runAll();
+
+    assertThat(sent).map(run -> run.keys().size()).containsExactly(3, 1);
+    assertThat(answers).containsExactlyInAnyOrder(List.of(dropped, dropped), List.of());
   }
 
   @Test

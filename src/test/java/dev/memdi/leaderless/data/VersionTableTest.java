@@ -50,10 +50,10 @@ class VersionTableTest {
   }
 
   @Test
-  void scanOfKeysCopiesNoValue() {
+  void scanOfKeysCopiesNoLongValue() {
     VersionTable table = SharedTable.of(new PublishedKeys());
     Dot dot = new Dot(1, 1);
-    table.put(Key.utf8("k"), List.of(new Version(dot, 2, 3, Bytes.utf8("value"))));
+    table.put(Key.utf8("k"), List.of(new Version(dot, 2, 3, Bytes.wrap(new byte[100]))));
     List<Version> seen = new ArrayList<>();
 
     table.contents().scanKeys(Bytes.EMPTY, true, (_, versions) -> seen.addAll(versions));

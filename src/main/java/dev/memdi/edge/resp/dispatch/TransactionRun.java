@@ -266,6 +266,9 @@ public final class TransactionRun {
       Key any = keys.isEmpty() ? new Key(Bytes.EMPTY) : keys.getFirst(); // scripts may have no key
       checks = List.of(new Operation.Check(any, Condition.ALWAYS));
     }
+    if (listed > ClientMemory.SMALL) { // the write may wait for a pause
+      client.searches(backend.memory().account()).endTurn();
+    }
     Operation.Steps all = new Operation.Steps(checks, steps);
     boolean coordinated =
         client.router().has(Feature.TRANSACTIONS) && ExecRouting.isNeededFor(all, client.router());
