@@ -33,7 +33,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
  * lock, so they may only schedule their work.
  */
 public final class ClientMemory implements Extension {
-  /** A client that holds less is not counted, and a smaller answer never waits. */
+  /** A client that holds less is not counted, and a smaller answer waits only among thousands. */
   public static final int SMALL = 16 << 10;
 
   /** A client is slow if it moves less than {@link #PROGRESS} bytes in this many checks. */
@@ -160,6 +160,11 @@ public final class ClientMemory implements Extension {
   /** The largest answer without a reservation, if this many reads or writes are pending. */
   public long allowance(int requests) {
     return Math.max(SMALL, (tight ? 4 * SMALL : pace() / 32) / Math.max(1, requests));
+  }
+
+  /** Like {@link #allowance}, but thousands of small answers must not fill the heap either. */
+  long allowanceOfReads(int reads) {
+    return Math.min(allowance(reads), Math.max(SMALL / 16, pace() / 8 / Math.max(1, reads)));
   }
 
   /**

@@ -137,7 +137,7 @@ final class PendingRequests {
   /** Marks the due reads of that consistency as in flight, and returns them. */
   Optional<ReadBurst> takeReads(Consistency consistency, ClientMemory memory, long now) {
     List<NumberedRead> taken = new ArrayList<>();
-    long allowance = memory.allowance(reads.size());
+    long allowance = memory.allowanceOfReads(reads.size());
     for (PendingOperation read : reads.values()) {
       if (read.isDue() && read.request().consistency() == consistency) {
         long number = Allowance.with(read.sequence(), read.allowance(allowance));

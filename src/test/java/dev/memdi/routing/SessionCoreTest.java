@@ -292,6 +292,17 @@ class SessionCoreTest {
   }
 
   @Test
+  void thousandsOfReadsInFlightAllowOnlyTinyAnswers() {
+    Request get = pop().of(new Operation.Get(Key.utf8("k")));
+    for (int i = 0; i < 2000; i++) {
+      assertThat(core.add(new Submission(get, _ -> {}), 0)).isEmpty();
+    }
+
+    assertThat(core.takeReads(Consistency.LINEARIZABLE, 0).orElseThrow().reads())
+        .allMatch(read -> Allowance.of(read.sequence()) == 1 << 10);
+  }
+
+  @Test
   void withdrawnPopDoesNotWaitForMemory() {
     seeCluster(ClusterView.Node.LATEST);
     List<Outcome> outcomes = new ArrayList<>();
