@@ -123,6 +123,10 @@ final class RequestBatcher {
     }
   }
 
+  boolean hasQueuedWrites() {
+    return !writes.isEmpty();
+  }
+
   boolean takesWrites() {
     return core().isLeader() && !MaintenancePlan.isTransferring(core());
   }

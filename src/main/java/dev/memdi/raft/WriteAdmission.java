@@ -4,6 +4,7 @@ import dev.memdi.api.Answers;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.BurstContent;
+import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.raft.RejectedBurst.Reason;
 import dev.memdi.raft.core.RaftCore;
@@ -34,6 +35,8 @@ final class WriteAdmission {
   /** The disks get that long for a large entry, after it has arrived: 20 MB/s. */
   private static final long NANOS_PER_STORED_BYTE = 50;
 
+  private static final long QUEUED = -1;
+
   /** A write that waits for eviction, or for the store to apply the index {@code awaited}. */
   private record Delayed(Replicator.Write write, long since, long awaited) {}
 
@@ -51,6 +54,7 @@ final class WriteAdmission {
   private long appliedAtRejection = -1;
   private long movedAt; // when a rejection first saw that index
   private long largeMovedAt; // when large entries were last in transit, or absent
+  private long lastCopy; // no earlier than the index of the last copy, or QUEUED
   private boolean readmitting;
   private boolean isRecovering; // until the first write: the node may be fuller than it has counted
   private boolean evicted; // whether the policy did so at the last heartbeat
@@ -94,7 +98,7 @@ final class WriteAdmission {
         core.isLeader() && (isRecovering || isCapacityLimited()) ? lastPossiblyCommitted() : 0;
     int bytes = write.burst().bytes().length();
     if (delayed.isEmpty()
-        && !memory.delays(bytes)
+        && !lacksMemoryFor(write)
         && !isRecovering
         && !eviction.policy().evicts()
         && table.appliedIndex() >= awaited) {
@@ -112,11 +116,32 @@ final class WriteAdmission {
     } else {
       delayed.add(new Delayed(write, now, awaited));
       memory.delayed.add(bytes);
-      if (memory.delays(bytes)) {
+      if (lacksMemoryFor(write)) {
         memory.waited();
       }
       admitDelayed();
     }
+  }
+
+  private boolean lacksMemoryFor(Replicator.Write write) {
+    return memory.delays(write.burst().bytes().length()) || (awaitsCopy() && mayCopy(write));
+  }
+
+  /**
+   * Whether a write may add much more data than it brings, with little memory left. Each edge sends
+   * one such write at a time, but together they could pass the limit by far.
+   */
+  private boolean mayCopy(Replicator.Write write) {
+    return memory.isHuge(BurstDecoder.lastAllowance(write.burst()))
+        && environment.memory().hasLittleCapacity(shard);
+  }
+
+  private boolean awaitsCopy() {
+    long lastIndex = driver.core().log().lastIndex();
+    if (lastCopy == QUEUED && !batcher.hasQueuedWrites()) {
+      lastCopy = lastIndex;
+    }
+    return lastCopy == QUEUED || table.appliedIndex() < Math.min(lastCopy, lastIndex);
   }
 
   /**
@@ -157,7 +182,7 @@ final class WriteAdmission {
     while (!delayed.isEmpty() && !mustWait(delayed.element(), admission)) {
       Replicator.Write write = delayed.element().write;
       int bytes = write.burst().bytes().length();
-      boolean lacksMemory = batcher.takesWrites() && memory.delays(bytes);
+      boolean lacksMemory = batcher.takesWrites() && lacksMemoryFor(write);
       // A huge write of another node waits there, since that node has a copy anyway.
       boolean returns = memory.isHuge(bytes) && write.replyTo().path().address().hasGlobalScope();
       if (lacksMemory && !returns && !batcher.isTooLong(2 * (now - delayed.element().since))) {
@@ -244,6 +269,7 @@ final class WriteAdmission {
       environment.coordinator().arrived(write.burst(), shardTime, write.replyTo());
     } else if (batcher.write(write, !isCapacityLimited())) {
       requests.add(write.burst().count());
+      lastCopy = mayCopy(write) ? QUEUED : lastCopy;
     } else {
       rejectAsBusy(write);
     }

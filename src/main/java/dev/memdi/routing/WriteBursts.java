@@ -84,12 +84,15 @@ record WriteBursts(BurstEncoder encoder, int burstBytes, LongSupplier numbers) {
     long number = 0;
     long floor = ownFloor;
     BurstContent content = BurstContent.PLAIN;
+    boolean endsBurst = false; // a leader sees only the last write's reservation
     for (Map.Entry<Long, PendingOperation> write : group.writes()) {
       PendingOperation pending = write.getValue();
       BurstContent before = content;
       content = BurstContent.of(pending.operation());
       if (encoder.count() > 0
-          && (content != before || encoder.sizeInBytes() + pending.bytes() > burstBytes)) {
+          && (endsBurst
+              || content != before
+              || encoder.sizeInBytes() + pending.bytes() > burstBytes)) {
         bursts.add(finish(number, sequences, floor, group.ackLeader()));
         sequences = new ArrayList<>();
       }
@@ -118,6 +121,7 @@ record WriteBursts(BurstEncoder encoder, int burstBytes, LongSupplier numbers) {
         encoder.add(write.getKey(), operation, pending.allowance(allowance));
         sequences.add(write.getKey());
       }
+      endsBurst = pending.reservedBytes() > 0;
       pending.sent(number, now);
     }
     if (encoder.count() > 0) {

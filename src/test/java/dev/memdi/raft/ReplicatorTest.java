@@ -266,11 +266,43 @@ class ReplicatorTest {
             new Replicator.Write(1, burst, List.of(77L), replicator.anyone(), replicator.anyone()));
 
     assertThat(only(Answers.class, heard)).isEmpty();
-    assertThat(only(Store.Apply.class, heard))
-        .flatExtracting(Store.Apply::entries)
-        .flatExtracting(CommittedEntry::bursts)
+    assertThat(appliedBursts(heard))
         .containsExactly(BurstEncoder.without(WriteBounds.Room.FULL, burst))
         .doesNotContain(burst);
+  }
+
+  /** Each edge reserves memory for one copy at a time, but knows nothing of the other edges. */
+  @Test
+  void nearlyFullLeaderJudgesACopyOnlyAfterItHasAppliedTheLastOne() {
+    LoneReplicator replicator = replicator(ALONE);
+    replicator.lead();
+    StateMachines.publishApplied(replicator.table, 1);
+    replicator.memory.share(0).heldBy(true, _ -> false);
+    replicator.memory.share(0).changed(replicator.memory.limit() / 4 * 3);
+    Replicator.Write first = reservedWrite(replicator, 1);
+    Replicator.Write second = reservedWrite(replicator, 2);
+
+    assertThat(appliedBursts(replicator.tell(first, second))).containsExactly(first.burst());
+
+    replicator.memory.share(0).changed(replicator.memory.limit() / 4 + 3);
+    StateMachines.publishApplied(replicator.table, 2);
+    assertThat(appliedBursts(replicator.tell(new Replicator.Readmit())))
+        .containsExactly(BurstEncoder.without(WriteBounds.Room.FULL, second.burst()));
+  }
+
+  private static Replicator.Write reservedWrite(LoneReplicator replicator, long edge) {
+    BurstEncoder writes = new BurstEncoder(edge, new WriteBounds(5, 6));
+    writes.markWhole();
+    writes.add(1, Operation.Set.of(Key.utf8("k"), Bytes.utf8("v")), 1L << 40);
+    return new Replicator.Write(
+        edge, writes.build(1), List.of(), replicator.anyone(), replicator.anyone());
+  }
+
+  private static List<Burst> appliedBursts(List<Object> heard) {
+    return only(Store.Apply.class, heard).stream()
+        .flatMap(apply -> apply.entries().stream())
+        .flatMap(entry -> entry.bursts().stream())
+        .toList();
   }
 
   @Test
@@ -288,9 +320,7 @@ class ReplicatorTest {
 
     replicator.memory.share(0).changed(replicator.memory.limit() / 4 * 3 + 3);
     replicator.memory.unsizedIndexesChanged(-1);
-    assertThat(only(Store.Apply.class, replicator.tell(new Replicator.Readmit())))
-        .flatExtracting(Store.Apply::entries)
-        .flatExtracting(CommittedEntry::bursts)
+    assertThat(appliedBursts(replicator.tell(new Replicator.Readmit())))
         .containsExactly(BurstEncoder.without(WriteBounds.Room.FULL, write.burst()));
   }
 

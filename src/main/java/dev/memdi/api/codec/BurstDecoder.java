@@ -30,7 +30,7 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
     int first = in.takeByte();
     int version = first & ~BurstEncoder.NEARLY_FULL;
     int latest = BurstEncoder.WHOLE_VERSION + BurstEncoder.WITH_MEMORY;
-    this.whole = version == BurstEncoder.WHOLE_VERSION || version == latest;
+    this.whole = isWhole(version);
     if (version < BurstEncoder.VERSION || version > latest) {
       throw new MalformedBytesException(
           "the burst has format version %d; this node reads versions up to %d"
@@ -51,6 +51,19 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
     this.floor = client ? in.takeLong() : 0;
     this.bounds = bounded ? readBounds(in, first, room(kind)) : WriteBounds.WIDEST;
     this.left = burst.count();
+  }
+
+  private static boolean isWhole(int version) {
+    return version == BurstEncoder.WHOLE_VERSION
+        || version == BurstEncoder.WHOLE_VERSION + BurstEncoder.WITH_MEMORY;
+  }
+
+  /** The {@link Allowance} of a burst's last write, or 0 if it has none. Nothing is decoded. */
+  public static long lastAllowance(Burst burst) {
+    Bytes bytes = burst.bytes();
+    int exponent =
+        isWhole(bytes.at(0) & ~BurstEncoder.NEARLY_FULL) ? bytes.at(bytes.length() - 1) : 0;
+    return exponent == 0 ? 0 : Allowance.ofExponent(exponent);
   }
 
   private static WriteBounds.Room room(int kind) {
