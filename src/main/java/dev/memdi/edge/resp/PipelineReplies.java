@@ -83,6 +83,7 @@ final class PipelineReplies {
   private @Nullable BatchExecution paused; // continues when the client has read its replies
   private long heldBytes; // of the outcomes that wait behind a deferred command
   private @Nullable ReplyWriter deferred; // the messages that follow the replies of the batch
+  private long sentAt; // when the batch began to wait for its outcomes
   private long earlyBytes; // of the replies that the batch has sent already
 
   PipelineReplies(
@@ -168,6 +169,7 @@ final class PipelineReplies {
       flushSoon();
     }
     unanswered = commands;
+    sentAt = backend.clock().nanos();
   }
 
   /** Ends a batch, or sends the replies that it has at a pause. */
@@ -177,6 +179,9 @@ final class PipelineReplies {
       pops.skip(unsent);
       unsent.clear();
       execution.forgetAnswered(); // the client has gone, but its writes must have no holes
+      if (backend.clock().nanos() - sentAt >= client.options().timeout().toNanos()) {
+        execution.abandon(); // large commands take turns, and would delay others for minutes
+      }
       execution.resume();
       return;
     }

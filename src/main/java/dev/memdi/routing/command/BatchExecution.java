@@ -92,7 +92,7 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
   private Runnable whenReady = () -> {};
   private boolean overflowed; // an operation of this round was deferred
   private boolean hasDeferred; // likewise, of the round before it
-  private boolean abandoned; // a client pause has dropped commands, so later ones must not run
+  private boolean abandoned; // commands were dropped, so later ones must not run
   private long unsentBytes; // of the outcomes since the last pause
   private int readInParts = -1; // a command whose answer is too large for one read
   private int forgotten; // steps
@@ -111,7 +111,7 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
   /** Whether all submitted steps have outcomes after a round that has deferred no operation. */
   abstract boolean isCaughtUp();
 
-  /** If not, only deferred operations and large outcomes cause a pause. */
+  /** If not, it pauses only while it is divided, and for large outcomes. */
   abstract boolean pausesAfterEachRound();
 
   /** The ack for the writes of this round. */
@@ -150,7 +150,8 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
 
   /** Ends a round. Returns whether the next one starts at once. */
   private boolean endRound() {
-    boolean mustPause = pauses && (pausesAfterEachRound() || overflowed);
+    boolean mustPause =
+        pauses && (pausesAfterEachRound() || overflowed || window < batch.commands());
     hasDeferred = overflowed;
     if (overflowed || !isCaughtUp()) {
       long bytes = 0;
@@ -178,6 +179,11 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
   /** Whether the batch needs a further round, which {@link #resume} starts. */
   public boolean isPaused() {
     return answered < steps.size();
+  }
+
+  /** Refuses all commands that are not sent yet. Valid only while the batch is paused. */
+  public void abandon() {
+    abandoned = true;
   }
 
   /** Whether a write has no outcome yet. Valid only while the batch is paused. */

@@ -1,5 +1,6 @@
 package dev.memdi.edge.resp;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Memdi;
@@ -8,18 +9,24 @@ import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.Submission;
+import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -191,6 +198,57 @@ class PipelineOrderTest {
       assertThat(client.call("MGET", job, queue)).isEqualTo("[4, 5]");
       assertThat(client.call("TTL", queue)).isEqualTo(":-1");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1ms, 1", "1m, 99"})
+  void dividedPipelineOfAClientThatHasGoneEndsAfterItsTimeout(String timeout, int executed)
+      throws Exception {
+    CompletableFuture<Void> gone = new CompletableFuture<>();
+    AtomicInteger singles = new AtomicInteger();
+    Router dividing =
+        new PinnedRouter() {
+          @Override
+          protected Router delegate() {
+            return router;
+          }
+
+          @Override
+          public void submit(Submission submission) {
+            if (!(submission.operation() instanceof Operation.Write write)) {
+              super.submit(submission);
+            } else if (write instanceof Operation.Steps all && all.steps().size() > 1) {
+              submission.refuse(new Refusal.TooLarge("the batch", 2, 1));
+            } else {
+              singles.incrementAndGet();
+              var _ = gone.thenRun(() -> submission.sendTo(router));
+            }
+          }
+        };
+    String settings = "memdi.requests.timeout = " + timeout;
+    int port = RespNode.serve(node, settings, new Routers(List.of(dividing)), FixedAccess.OPEN);
+    try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      client.getOutputStream().write("INCR %s\r\n".formatted(job).repeat(99).getBytes(UTF_8));
+      Await.success("the first command", () -> assertThat(singles).hasValue(1));
+      client.setSoLinger(true, 0); // a reset
+    }
+    try (RawRespClient observer = new RawRespClient(port)) {
+      AtomicInteger own = new AtomicInteger();
+      Await.success(
+          "the reset",
+          () -> {
+            own.incrementAndGet();
+            return assertThat(observer.call("CLIENT", "LIST")).hasLineCount(1);
+          });
+      gone.complete(null);
+
+      Await.success(
+          "the end of the pipeline",
+          () ->
+              assertThat(observer.call("INFO", "stats"))
+                  .contains("total_commands_processed:" + (99 + own.getAndIncrement())));
+    }
+    assertThat(singles).hasValue(executed);
   }
 
   private RawRespClient connect(Router other) {
