@@ -56,7 +56,7 @@ final class SnapshotTransfer {
   private @Nullable Offered offered;
   private @Nullable SnapshotAssembler arriving; // only the worker calls it
   private @Nullable ShardSnapshot assembled;
-  private long missingBytes;
+  private TableGrowth growth = TableGrowth.NONE;
   private boolean writing;
   private long building; // counted for the chunk that is being read, if that may be large
   private long largestRead; // of the offered snapshot
@@ -170,17 +170,7 @@ final class SnapshotTransfer {
 
   /** An estimate of how much that table will grow; 0 until a quarter of it has arrived. */
   long missingBytes() {
-    return paid.bytes() == 0 ? 0 : missingBytes;
-  }
-
-  /**
-   * Extrapolates from all chunks so far, or from the last one if that is smaller. A large value is
-   * a chunk of its own, and says nothing about the keys behind it.
-   */
-  static long estimateMissing(int arrivedChunks, int chunks, long bytes, long ofLastChunk) {
-    return arrivedChunks < chunks / 4.0
-        ? 0
-        : (chunks - arrivedChunks) * Math.clamp(ofLastChunk, 0, bytes / arrivedChunks);
+    return paid.bytes() == 0 ? 0 : growth.missingBytes();
   }
 
   /** The replica has ended. */
@@ -230,9 +220,7 @@ final class SnapshotTransfer {
           assembler.isComplete() ? Optional.of(assembler.snapshot()) : Optional.empty();
       long bytes = assembler.footprint();
       replicator.execute(() -> {
-        Message.SnapshotChunk last = arrival.chunk();
-        missingBytes =
-            estimateMissing(last.chunk() + 1, last.chunks(), bytes, bytes - paid.bytes());
+        growth = growth.after(arrival.chunk().chunk(), arrival.chunk().chunks(), bytes);
         paid.set(bytes);
         assembled = whole.orElse(null);
         writing = false;

@@ -111,7 +111,7 @@ final class WriteAdmission {
     } else if (!delayed.isEmpty()
         && (memory.delayed.bytes() + bytes > environment.raft().pendingBytes()
             || memory.delayed.child().isOverdrawn()
-            || batcher.isTooLong(now - delayed.element().since))) {
+            || (batcher.isTooLong(now - delayed.element().since) && !isCopying()))) {
       write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.Busy()));
     } else {
       delayed.add(new Delayed(write, now, awaited));
@@ -124,7 +124,11 @@ final class WriteAdmission {
   }
 
   private boolean lacksMemoryFor(Replicator.Write write) {
-    return memory.delays(write.burst().bytes().length()) || (awaitsCopy() && mayCopy(write));
+    return memory.delays(write.burst().bytes().length()) || waitsForCopy(write);
+  }
+
+  private boolean waitsForCopy(Replicator.Write write) {
+    return isCopying() && mayCopy(write);
   }
 
   /**
@@ -136,7 +140,7 @@ final class WriteAdmission {
         && environment.memory().hasLittleCapacity(shard);
   }
 
-  private boolean awaitsCopy() {
+  private boolean isCopying() {
     long lastIndex = driver.core().log().lastIndex();
     if (lastCopy == QUEUED && !batcher.hasQueuedWrites()) {
       lastCopy = lastIndex;
@@ -182,10 +186,11 @@ final class WriteAdmission {
     while (!delayed.isEmpty() && !mustWait(delayed.element(), admission)) {
       Replicator.Write write = delayed.element().write;
       int bytes = write.burst().bytes().length();
-      boolean lacksMemory = batcher.takesWrites() && lacksMemoryFor(write);
+      boolean lacksMemory = batcher.takesWrites() && memory.delays(bytes);
       // A huge write of another node waits there, since that node has a copy anyway.
       boolean returns = memory.isHuge(bytes) && write.replyTo().path().address().hasGlobalScope();
-      if (lacksMemory && !returns && !batcher.isTooLong(2 * (now - delayed.element().since))) {
+      if ((lacksMemory && !returns && !batcher.isTooLong(2 * (now - delayed.element().since)))
+          || (batcher.takesWrites() && waitsForCopy(write))) {
         admission = Admission.WAIT;
         break;
       }

@@ -181,9 +181,11 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
     return answered < steps.size();
   }
 
-  /** Refuses all commands that are not sent yet. Valid only while the batch is paused. */
+  /** At a pause, refuses the remaining commands, unless a later write has overtaken them. */
   public void abandon() {
-    abandoned = true;
+    abandoned |=
+        IntStream.range(answered, submitted)
+            .allMatch(step -> outcomes[step] == null || CommandBatch.isRead(steps.get(step)));
   }
 
   /** Whether a write has no outcome yet. Valid only while the batch is paused. */
