@@ -39,6 +39,13 @@ class RequestBoundsTest {
   }
 
   @Test
+  void blockingCommandMayFillMostOfARequestWithItsKeys() {
+    String keys = (" {bounds}" + "k".repeat(1000)).repeat(3800);
+
+    assertThat(client.call(("BLPOP" + keys + " 0.001").split(" "))).isEqualTo("nil");
+  }
+
+  @Test
   void leaderlessWriteMustFitIntoTheQueueOfAPartition() {
     client.call("CLIENT", "KEYSPACE", "carts");
 

@@ -92,9 +92,10 @@ final class Retention {
   private static void chargeKeys(Call call) {
     long freeMemory = call.backend().memory().memoryForRequests();
     if (call.command().has(Command.Flag.BLOCKING)) {
-      long bytes =
-          call.keys().stream().mapToLong(key -> BLOCKED_KEY_BYTES + 2L * key.length()).sum();
-      call.client().memory().charge(bytes, true, call.backend().live().limits().message());
+      long names = call.keys().stream().mapToLong(key -> 2L * key.length()).sum();
+      long bytes = (long) BLOCKED_KEY_BYTES * call.keys().size() + names;
+      // The limit for requests already bounds the names.
+      call.client().memory().charge(bytes, true, call.backend().live().limits().message() + names);
     } else if ((long) KEY_BYTES * call.size() > freeMemory) {
       long bytes = (long) KEY_BYTES * call.keys().size();
       if (bytes > freeMemory) {
