@@ -1,12 +1,9 @@
 package dev.memdi.multijvm;
 
 import static dev.memdi.multijvm.CrowdGenerator.GET;
-import static dev.memdi.multijvm.CrowdGenerator.MGET;
 import static dev.memdi.multijvm.CrowdGenerator.PAGE;
 import static dev.memdi.multijvm.CrowdGenerator.PUBLISH;
-import static dev.memdi.multijvm.CrowdGenerator.SET;
 import static dev.memdi.multijvm.CrowdGenerator.SUBSCRIBE;
-import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.memdi.multijvm.Crowd.Form;
 import dev.memdi.multijvm.Crowd.Group;
@@ -15,33 +12,20 @@ import dev.memdi.multijvm.Crowd.Protocol;
 import dev.memdi.multijvm.Crowd.Reading;
 import dev.memdi.multijvm.CrowdCall.Data;
 import dev.memdi.multijvm.CrowdCall.Template;
-import dev.memdi.multijvm.CrowdCluster.Shape;
-import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/** Crowds that have ended one of three nodes. */
+/** Crowds that have ended one of three nodes, in keyspaces with leaders. */
 @Tag("long")
 class FatalCrowdsIT extends ServingCrowds {
-  private static final Shape THREE_NODES = new Shape(3, HEAP_MIB, true);
-
   @TestFactory
   Stream<DynamicTest> nodesSurvive() {
-    return Stream.of(crowdsWithLeaders(), crowdsWithHugeMessages(), leaderlessCrowds())
-        .flatMap(crowds -> crowds)
-        .map(crowd ->
-            dynamicTest(
-                crowd.toString(),
-                () ->
-                    on(
-                        THREE_NODES,
-                        crowd.toString(),
-                        nodes -> CrowdRun.serve(nodes, test, crowd, Duration.ofSeconds(7)))));
+    return survive(Stream.concat(smallMessages(), hugeMessages()));
   }
 
-  private static Stream<Crowd> crowdsWithLeaders() {
+  private static Stream<Crowd> smallMessages() {
     Template copy = new Template(Data.STRING, "COPY <data> <own> REPLACE");
     Template getex = new Template(Data.STRING, "GETEX <data> EX 9999");
     Template union = new Template(Data.SET, "SUNIONSTORE <own> <data>");
@@ -88,8 +72,14 @@ class FatalCrowdsIT extends ServingCrowds {
             .atOneNode());
   }
 
-  private static Stream<Crowd> crowdsWithHugeMessages() {
+  private static Stream<Crowd> hugeMessages() {
     return Stream.of(
+        Crowd.of(
+            Layout.EIGHT_SHARDS_ON_DISK,
+            62,
+            Group.of(1000, new Template(Data.NONE, "SET <own> <value>"), 1_048_571)
+                .times(23)
+                .thatRead(Reading.NEVER)),
         Crowd.of(
                 Layout.ONE_SHARD_IN_MEMORY,
                 100,
@@ -110,31 +100,5 @@ class FatalCrowdsIT extends ServingCrowds {
                 .in(Form.SCRIPT, 16)
                 .times(5),
             Group.of(200, GET, 1_000_000).times(20)));
-  }
-
-  private static Stream<Crowd> leaderlessCrowds() {
-    Template getex = new Template(Data.STRING, "GETEX <data> EX 9999");
-    Template scan = new Template(Data.KEYS, "SCAN 0 COUNT 1000");
-    return Stream.of(
-        Crowd.of(Layout.LEADERLESS_IN_MEMORY, 90, Group.of(600, scan, 2700).in(Form.MULTI, 33)),
-        Crowd.of(
-                Layout.LEADERLESS_IN_MEMORY,
-                55,
-                Group.of(400, MGET, 500).over(Protocol.GRPC).in(Form.PIPELINE, 50))
-            .atOneNode(),
-        Crowd.of(
-            Layout.LEADERLESS_IN_MEMORY,
-            100,
-            Group.of(1000, GET, 62_000).over(Protocol.HTTP).times(2).thatRead(Reading.NEVER)),
-        Crowd.of(
-                Layout.LEADERLESS_ON_DISK,
-                55,
-                Group.of(87, getex, 1_000_000).times(8),
-                Group.of(100, SET, 2 * MIB).times(5))
-            .with(Crowd.Event.PAUSED_FOLLOWER),
-        Crowd.of(
-            Layout.LEADERLESS_IN_MEMORY,
-            100,
-            Group.of(30, new Template(Data.HASH, "HGETALL <data>"), 1_000_000).in(Form.MULTI, 30)));
   }
 }

@@ -6,8 +6,10 @@ import dev.memdi.multijvm.CrowdCluster.Shape;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
@@ -37,6 +39,18 @@ abstract class ServingCrowds {
   @AfterAll
   static void stopNodes() throws IOException {
     stop(false);
+  }
+
+  /** Tests in which three nodes may refuse any request of a crowd. */
+  final Stream<DynamicTest> survive(Stream<Crowd> crowds) {
+    return crowds.map(crowd ->
+        DynamicTest.dynamicTest(
+            crowd.toString(),
+            () ->
+                on(
+                    new Shape(3, HEAP_MIB, true),
+                    crowd.toString(),
+                    nodes -> CrowdRun.serve(nodes, test, crowd, Duration.ofSeconds(7)))));
   }
 
   final void assertAnswers(Shape shape, Crowd crowd, int count, String... kinds) throws Exception {

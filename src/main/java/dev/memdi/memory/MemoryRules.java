@@ -50,7 +50,8 @@ public record MemoryRules(long heap, long data, long clientMemory) {
       case ANONYMOUS -> 0;
       case LOGS, TRACKING, SEARCHES, REPLIES, CONDITIONS, SCRIPTS -> 1 / 4.0;
       case REQUESTS -> 1 / 3.0;
-      case REPLICATION, STATE -> 3 / 4.0;
+      case REPLICATION -> 1 / 2.0;
+      case STATE -> 3 / 4.0;
       case CONNECTIONS, SNAPSHOTS -> 7 / 8.0;
     };
   }

@@ -418,6 +418,7 @@ final class CoreDriver {
         writes.bytes() + Math.max(pressure.entries.allBytes(), unwritten()),
         actors.publishedTable().keptBytes());
     boolean saves = log.isPresent() && log.get().holdsView();
+    pressure.memory.countSnapshotHead(saves ? log.get().headCopiesBytes() : 0);
     pressure.memory.countViews(saves, snapshots.isOffering(), tableBytes());
   }
 

@@ -24,6 +24,7 @@ final class ReplicaMemory {
 
   private final Reservation cached;
   private final Reservation pending;
+  private final Reservation head; // of the snapshot that is being saved
   private final OldValues exported;
   private final OldValues viewed; // by a snapshot that is saved or sent
   private final MemoryAccount account;
@@ -63,6 +64,7 @@ final class ReplicaMemory {
     this.delayed = account.reserve(Use.REQUESTS);
     this.cached = account.reserve(Use.LOGS);
     this.pending = account.reserve(Use.REPLICATION);
+    this.head = account.reserve(Use.SNAPSHOTS);
     this.exported = new OldValues(account.reserve(Use.SNAPSHOTS));
     this.viewed = new OldValues(account.reserve(Use.SNAPSHOTS));
     this.account = account;
@@ -112,6 +114,12 @@ final class ReplicaMemory {
     return !fits && (yields || pending.bytes() > 0 || !pending.takeTurn());
   }
 
+  /** Whether a leader may delay a further burst. If not, its edge keeps it and retries. */
+  boolean canDelay(long bytes) {
+    long size = MemoryAccount.sizeOf(bytes);
+    return delayed.bytes() + size <= account.rules().total() / 128 || delayed.child().fits(size);
+  }
+
   boolean isHuge(long bytes) {
     return bytes > account.rules().total() / 64;
   }
@@ -135,6 +143,10 @@ final class ReplicaMemory {
     } else {
       viewed.close();
     }
+  }
+
+  void countSnapshotHead(long copiedBytes) {
+    head.set(steps((double) copiedBytes));
   }
 
   /** Whether writes must wait for the end of a snapshot on disk, which frees its old values. */
@@ -162,6 +174,7 @@ final class ReplicaMemory {
   void close() {
     exported.close();
     viewed.close();
+    head.close();
     delayed.close();
     cached.close();
     pending.close();

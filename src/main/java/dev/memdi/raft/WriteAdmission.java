@@ -6,6 +6,7 @@ import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.raft.RejectedBurst.Reason;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.environment.ReplicaEnvironment;
@@ -110,12 +111,12 @@ final class WriteAdmission {
       admit(marked(write, eviction.admission(0, now)));
     } else if (!delayed.isEmpty()
         && (memory.delayed.bytes() + bytes > environment.raft().pendingBytes()
-            || memory.delayed.child().isOverdrawn()
+            || !memory.canDelay(bytes)
             || (batcher.isTooLong(now - delayed.element().since) && !isCopying()))) {
       write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.Busy()));
     } else {
       delayed.add(new Delayed(write, now, awaited));
-      memory.delayed.add(bytes);
+      memory.delayed.add(MemoryAccount.sizeOf(bytes));
       if (lacksMemoryFor(write)) {
         memory.waited();
       }
@@ -195,7 +196,7 @@ final class WriteAdmission {
         break;
       }
       delayed.remove();
-      memory.delayed.add(-bytes);
+      memory.delayed.add(-MemoryAccount.sizeOf(bytes));
       isRecovering &= !batcher.takesWrites();
       if (lacksMemory) { // before its edge times out, with an unknown outcome
         movedAt = now;

@@ -67,7 +67,7 @@ class MemoryRulesTest {
     "256, 112, LOGS,          0, REQUESTS,     25",
     "256, 112, CONNECTIONS,  50, REQUESTS,      9",
     "256, 112, SNAPSHOTS,   112, REQUESTS,      6",
-    "256, 112, REQUESTS,     25, REPLICATION,  41",
+    "256, 112, REQUESTS,     25, REPLICATION,  32",
     "256, 112, LOGS,          0, LOGS,         27",
     "256, 112, REPLICATION,  42, LOGS,         20",
     "256,   0, LOGS,          0, ANONYMOUS,     3",

@@ -68,6 +68,9 @@ public final class ConditionalWrites {
   /** A round has a value in its read, its dry run, its decision, and the messages of these. */
   private static final int COPIES = 12;
 
+  /** A step such as {@code GETEX} also keeps a value for its undo. Each may take twice its size. */
+  private static final int COPIES_OF_ANSWER = 5;
+
   private static final Outcome NO_MEMORY =
       new Outcome.Refused(new Refusal.Busy("the coordinator's memory for large replies"));
 
@@ -382,7 +385,8 @@ public final class ConditionalWrites {
     if (request.allowance() != Allowance.ANY) {
       return dryRun.run(request.write(), request.allowance());
     }
-    long affordable = Math.max(4 * ROUND_BYTES, account.affordable() + paid.bytes());
+    int copies = storesNoValue(request.write()) ? 1 : COPIES_OF_ANSWER;
+    long affordable = Math.max(4 * ROUND_BYTES, (account.affordable() + paid.bytes()) / copies);
     DryRun.Effect effect = dryRun.run(request.write(), affordable);
     return Allowance.excess(effect.outcome()) == null
         ? effect

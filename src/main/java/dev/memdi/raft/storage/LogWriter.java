@@ -7,6 +7,7 @@ import dev.memdi.config.RaftSettings;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.durable.journal.RetainedSegments;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
 import dev.memdi.raft.core.RaftCore;
@@ -38,6 +39,8 @@ public final class LogWriter {
   private static final long LARGE_TAIL = 4 << 20;
 
   private static final int MAX_TAILS = 8;
+  private static final long SMALL_TAIL = 256 << 10;
+  private static final int TAIL_COPIES = 3;
 
   private record Chunks(ShardSnapshot snapshot) implements Chunked.Chunks {
     @Override
@@ -66,6 +69,7 @@ public final class LogWriter {
   private final CacheBudget caches;
   private RaftCore core;
   private long open = -1; // the ticket of the latest write
+  private long headCopiesBytes;
   private boolean exposed;
   private boolean capturing;
   private boolean stopping;
@@ -203,6 +207,11 @@ public final class LogWriter {
     return onDisk.isSaving();
   }
 
+  /** The heap for the entries that the latest snapshot repeats, while it is being saved. */
+  public long headCopiesBytes() {
+    return headCopiesBytes;
+  }
+
   /**
    * Whether the log needs a snapshot of the applied state. If so, the log then waits for it. That
    * is the case if the log is large, or if it {@linkplain #rewritesOld is old} and can't be written
@@ -228,14 +237,19 @@ public final class LogWriter {
   /**
    * A snapshot's head repeats the entries after its index, and saving it copies them three times.
    * So the snapshot waits until large entries are applied, unless the log has grown far beyond
-   * them. A flush of a storage engine and the snapshot at a stop can't wait.
+   * them. It also waits while the node lacks memory for the copies, which slows down writes too. A
+   * flush of a storage engine and the snapshot at a stop can't wait.
    */
   private boolean copiesLargeEntries(Log entries, long index) {
     long tail = entries.bytesAfter(Math.clamp(index, entries.baseIndex(), entries.lastIndex()));
     return flusher.isEmpty()
         && !stopping
-        && tail > LARGE_TAIL
-        && !writeAhead.isSnapshotDue(MAX_TAILS * tail, Long.MAX_VALUE);
+        && ((tail > LARGE_TAIL && !writeAhead.isSnapshotDue(MAX_TAILS * tail, Long.MAX_VALUE))
+            || (tail > SMALL_TAIL && copiesOf(tail) > caches.account().affordable() / 2));
+  }
+
+  private static long copiesOf(long tail) {
+    return TAIL_COPIES * MemoryAccount.sizeOf(tail);
   }
 
   /**
@@ -295,6 +309,7 @@ public final class LogWriter {
     DurableState head =
         core.rules().kept(DurableState.of(created, core, snapshot.index(), exposed));
     onDisk.begun(head.log().baseIndex());
+    headCopiesBytes = copiesOf(head.log().bytes());
     return new Chunked(head, new Chunks(snapshot.forDisk()));
   }
 
