@@ -28,6 +28,7 @@ final class ReplicaMemory {
   private final OldValues exported;
   private final OldValues viewed; // by a snapshot that is saved or sent
   private final MemoryAccount account;
+  private final LogFootprint footprint = new LogFootprint(MemoryAccount::sizeOf);
   private long applied;
   private boolean isSaving;
 
@@ -75,8 +76,7 @@ final class ReplicaMemory {
    * @param waiting those that wait for the log, the disk or the store
    */
   void count(Log log, long unfinished, long waiting, long keptByStore) {
-    long entry = Math.max(1, log.bytes() / Math.max(1, log.entryCount()));
-    double inHeap = (double) MemoryAccount.sizeOf(entry) / entry;
+    double inHeap = footprint.perByte(log);
     cached.set(steps(inHeap * (log.bytes() - unfinished) + keptByStore));
     pending.set(steps(inHeap * (unfinished + waiting)));
     if (pending.bytes() == 0) {
