@@ -17,7 +17,8 @@ public final class CommandException extends RuntimeException {
   /** A part of the error of a command that has a bug. */
   public static final String INTERNAL = "failed with an internal error";
 
-  private static final String UNKNOWN = "UNKNOWN ";
+  /** The start of the error for a write that may have been done. */
+  public static final String UNKNOWN = "UNKNOWN ";
 
   private final transient @Nullable Refusal refusal;
 

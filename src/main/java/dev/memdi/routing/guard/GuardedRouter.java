@@ -363,11 +363,10 @@ public final class GuardedRouter extends NodeRouter {
   @Override
   public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
     User user = caller.user();
-    boolean allowed = user.grants().allows(Verb.OPERATE);
-    record("copy-shard", shard, allowed);
-    if (allowed) {
-      router.copy(shard, opening -> whenDone.accept(guarded(opening)));
+    if (user.grants().allows(Verb.OPERATE)) {
+      openAudited(shard, opening -> whenDone.accept(guarded(opening)));
     } else {
+      record("copy-shard", shard, false);
       whenDone.accept(new ShardCopy.Opening.Refused(user.denied(Verb.OPERATE, "")));
     }
   }
@@ -380,9 +379,20 @@ public final class GuardedRouter extends NodeRouter {
     if (checksCommands) {
       copy(shard, whenDone);
     } else {
-      record("copy-shard", shard, true);
-      router.copy(shard, whenDone);
+      openAudited(shard, whenDone);
     }
+  }
+
+  private void openAudited(int shard, Consumer<ShardCopy.Opening> whenDone) {
+    Caller now = caller.asOfNow();
+    router.copy(
+        shard,
+        opening -> {
+          boolean isOpen = opening instanceof ShardCopy.Opening.Opened;
+          AuditLog.Outcome outcome = isOpen ? AuditLog.Outcome.DONE : AuditLog.Outcome.FAILED;
+          audit.record(now, "copy-shard", keyspace().name() + "/" + shard, outcome);
+          whenDone.accept(opening);
+        });
   }
 
   /** Each snapshot is audited when it is first read. Those of a restore point never are. */

@@ -66,6 +66,13 @@ class ScriptAuditTest {
           .endsWith("changed nothing");
       assertThat(actions()).isEmpty();
 
+      client.call("BF.RESERVE full 0.001 1 NONSCALING".split(" "));
+      client.call("BF.ADD", "full", "first");
+      assertThat(actions()).hasSize(2);
+      assertThat(client.call("BF.ADD", "full", "second")).startsWith("-ERR non scaling");
+      assertThat(client.call("EVAL", ANY, "0", "BF.ADD", "full", "second")).startsWith("-ERR");
+      assertThat(actions()).as("writes that replied with an error").isEmpty();
+
       client.call("HELLO", "3");
       assertThat(client.call("CLIENT", "TRACKING", "on"))
           .isEqualTo("+OK"); // adds a report of reads

@@ -65,6 +65,7 @@ class GuardedRouterTest {
   private final List<String> recorded = new ArrayList<>();
   private final List<IndexRequest.Body> askedOfIndexes = new ArrayList<>();
   private boolean includesWrites;
+  private boolean hasLeader = true;
   private int level = ClusterView.Node.LATEST;
   private Step.Script.Allowed ofScript;
   private Limits limits = limits(1024, 1024);
@@ -76,6 +77,16 @@ class GuardedRouterTest {
             @Override
             public int level() {
               return level;
+            }
+
+            @Override
+            public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
+              if (hasLeader) {
+                super.copy(shard, whenDone);
+              } else {
+                whenDone.accept(
+                    new ShardCopy.Opening.Refused(new Refusal.Unavailable("no leader")));
+              }
             }
 
             @Override
@@ -301,6 +312,16 @@ class GuardedRouterTest {
     assertThat(answers.getLast()).isInstanceOf(ShardCopy.Next.Lost.class);
     assertThat(recorded)
         .containsExactly("copy-shard default/0 DENIED", "copy-shard default/0 DONE");
+  }
+
+  @Test
+  void snapshotThatIsRefusedIsAuditedAsFailed() {
+    user = user("operate");
+    hasLeader = false;
+
+    router.copy(0, _ -> {});
+
+    assertThat(recorded).containsExactly("copy-shard default/0 FAILED");
   }
 
   @Test

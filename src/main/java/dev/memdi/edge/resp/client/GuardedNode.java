@@ -30,7 +30,6 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.ReservedChannels;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.command.scan.Glob;
-import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.NodeRouter;
@@ -42,6 +41,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -308,19 +308,18 @@ public final class GuardedNode {
   }
 
   /** Throws {@link CommandException} unless the user has what a command needs. */
-  public void check(String command, Need need, List<Bytes> arguments) {
+  public void check(String command, Need need) {
     if (!allows(command, need)) {
       throw denied(command, need);
     }
-    if (need == Need.OPERATE || need == Need.MANAGE) {
-      audit.record(caller, command, target(command, arguments), AuditLog.Outcome.DONE);
-    }
   }
 
-  /** The first argument of an operator's command. The arguments after it may be secret. */
-  private static String target(String command, List<Bytes> arguments) {
-    int first = command.contains("|") ? 2 : 1; // after the name of a subcommand
-    return arguments.size() > first ? WireRequest.shortened(arguments.get(first)) : "";
+  /**
+   * Returns a callback that writes the outcome of a command, which begins now, to the audit log.
+   */
+  public Consumer<AuditLog.Outcome> auditOf(String command, String target) {
+    Caller now = caller.asOfNow();
+    return outcome -> audit.record(now, command, target, outcome);
   }
 
   private CommandException denied(String command, Need need) {

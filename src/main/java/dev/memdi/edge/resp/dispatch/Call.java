@@ -135,6 +135,6 @@ public record Call(
     if (command.needs() == Need.NOTHING && backend.sentinels().isOpen()) {
       return; // a user may do there all that a stranger may
     }
-    client.node().check(command.name(), command.needs(), words);
+    client.node().check(command.name(), command.needs());
   }
 }

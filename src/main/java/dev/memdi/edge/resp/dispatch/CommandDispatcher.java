@@ -85,37 +85,52 @@ public final class CommandDispatcher {
       }
       Call call = new Call(command, request.words(), client, backend);
       call.checkPermissions();
-      client.stateChanges().check(command.name());
-      if (client.isSubscribed()
-          && client.version() == 2
-          && !WHILE_SUBSCRIBED.contains(command.name())) {
-        throw new CommandException(
-            ("ERR Can't execute '%s': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET"
-                    + " are allowed in this context")
-                .formatted(command.name()));
+      try {
+        checkState(call);
+        Retention.charge(call, request);
+        return queued
+            ? queue(call)
+            : AuditedCommand.follow(call, followed(call, command.action().plan(call)));
+      } catch (RuntimeException e) {
+        AuditedCommand.refused(call);
+        throw e;
       }
-      if (backend.outages().affect(client)
-          && !backend.sentinels().isOwnPort()
-          && (!command.has(Command.Flag.LOADING) || NOT_IN_OUTAGES.contains(command.name()))) {
-        throw Outages.loading();
-      }
-      // SUNSUBSCRIBE is never redirected, since the subscription is on this node
-      if (backend.redirection().isOn() && !command.name().equals("sunsubscribe")) {
-        backend.redirection().check(call.keys(), client, command.has(Command.Flag.READONLY));
-      }
-      if (backend.isReplicaPort() && call.writesOutsideScripts()) {
-        throw CommandException.readOnly();
-      }
-      if (call.lacksReplicas()) {
-        throw CommandException.noReplicas();
-      }
-      Retention.charge(call, request);
-      return queued ? queue(call) : followed(call, command.action().plan(call));
     } catch (CommandException e) {
       return refuse(found, request, client, e, e.line());
     } catch (RuntimeException e) {
       LOG.error("the command {} failed with an internal error", request.name(), e);
       return refuse(found, request, client, e, Errors.INTERNAL);
+    }
+  }
+
+  /** Throws if the state of the connection or the node rules the command out. */
+  private static void checkState(Call call) {
+    Command command = call.command();
+    Client client = call.client();
+    RespBackend backend = call.backend();
+    client.stateChanges().check(command.name());
+    if (client.isSubscribed()
+        && client.version() == 2
+        && !WHILE_SUBSCRIBED.contains(command.name())) {
+      throw new CommandException(
+          ("ERR Can't execute '%s': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET"
+                  + " are allowed in this context")
+              .formatted(command.name()));
+    }
+    if (backend.outages().affect(client)
+        && !backend.sentinels().isOwnPort()
+        && (!command.has(Command.Flag.LOADING) || NOT_IN_OUTAGES.contains(command.name()))) {
+      throw Outages.loading();
+    }
+    // SUNSUBSCRIBE is never redirected, since the subscription is on this node
+    if (backend.redirection().isOn() && !command.name().equals("sunsubscribe")) {
+      backend.redirection().check(call.keys(), client, command.has(Command.Flag.READONLY));
+    }
+    if (backend.isReplicaPort() && call.writesOutsideScripts()) {
+      throw CommandException.readOnly();
+    }
+    if (call.lacksReplicas()) {
+      throw CommandException.noReplicas();
     }
   }
 

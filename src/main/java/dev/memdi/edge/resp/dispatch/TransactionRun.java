@@ -128,11 +128,17 @@ public final class TransactionRun {
   }
 
   private static Plan plan(Call call) {
+    boolean isPermitted = false; // a denial has a line of its own in the audit log
     try {
       call.checkPermissions(); // the user may have changed since
+      isPermitted = true;
       Plan plan = CommandDispatcher.followed(call, CommandDispatcher.planIfAllowed(call));
-      return CommandDispatcher.tracked(plan, Optional.of(call.command()), call.client());
+      return CommandDispatcher.tracked(
+          AuditedCommand.follow(call, plan), Optional.of(call.command()), call.client());
     } catch (CommandException e) {
+      if (isPermitted) {
+        AuditedCommand.refused(call);
+      }
       if (OwnRefusals.contains(e.refusal())) {
         throw Errors.aborted(e.refusal());
       }

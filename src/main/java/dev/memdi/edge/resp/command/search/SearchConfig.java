@@ -54,7 +54,7 @@ final class SearchConfig {
               + ": FT.CONFIG GET * lists those of memdi");
     }
     if (row.scope() != SettingRow.Scope.NO_EFFECT) { // it changes the results of all keyspaces
-      call.client().node().check("config|set", Need.OPERATE, List.of());
+      call.client().node().check("config|set", Need.OPERATE);
     }
     List<Bytes> words =
         List.of(call.argument(0), call.argument(1), Bytes.utf8(row.name()), call.argument(3));

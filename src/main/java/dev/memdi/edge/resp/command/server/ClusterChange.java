@@ -2,6 +2,7 @@ package dev.memdi.edge.resp.command.server;
 
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.edge.resp.dispatch.AuditedCommand;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.ClusterLimits;
@@ -41,7 +42,7 @@ record ClusterChange(Call call, Feature feature, AdminCommand command) {
       }
     } else if (feature.isIn(call.router().level())) {
       Verdict unknown =
-          new Verdict.Impossible("the cluster has not confirmed it: check it, or retry it");
+          new Verdict.Impossible(AuditedCommand.NOT_CONFIRMED + ": check it, or retry it");
       var _ =
           call.client()
               .node()

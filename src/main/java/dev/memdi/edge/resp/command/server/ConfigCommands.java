@@ -169,7 +169,7 @@ public final class ConfigCommands {
    * it.
    */
   private static Plan requirePassword(Call call) {
-    call.client().node().check("acl|setuser", Need.MANAGE, List.of());
+    call.client().node().check("acl|setuser", Need.MANAGE);
     List<String> rules =
         call.argument(3).isEmpty()
             ? List.of("nopass")

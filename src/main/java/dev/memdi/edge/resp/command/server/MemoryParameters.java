@@ -5,6 +5,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Quota;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.config.SettingTable;
+import dev.memdi.edge.resp.dispatch.AuditedCommand;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.routing.Administration.Verdict;
 import java.util.Locale;
@@ -42,7 +43,7 @@ final class MemoryParameters {
           answer.whenComplete((verdict, _) -> {
             switch (verdict) {
               case null ->
-                  whenFailed.accept("the cluster has not confirmed it: check it with CONFIG GET");
+                  whenFailed.accept(AuditedCommand.NOT_CONFIRMED + ": check it with CONFIG GET");
               case Verdict.Accepted _ -> await(MAX_POLLS, whenFailed, next);
               case Verdict.NotFound(String why) -> whenFailed.accept(why);
               case Verdict.Impossible(String why) -> whenFailed.accept(why);

@@ -1,0 +1,101 @@
+package dev.memdi.edge.resp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.testing.LogLines;
+import dev.memdi.testing.SharesClusters;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Each audited command has one line, with the outcome that its client got. */
+@Tag("cluster")
+@SharesClusters
+@ResourceLock("memdi.audit")
+class AuditOutcomesTest {
+  private final LogLines audit = new LogLines("memdi.audit");
+  private final RawRespClient client = RespNode.sharedOne().raw(0);
+
+  /** The logger also gets the lines of other tests. */
+  @BeforeEach
+  void authenticate() {
+    client.call("ACL SETUSER auditor on >word ~* +@all".split(" "));
+    assertThat(client.call("AUTH", "auditor", "word")).isEqualTo("+OK");
+  }
+
+  @AfterEach
+  void close() {
+    client.call("RESET");
+    client.call("ACL", "DELUSER", "auditor");
+    client.close();
+    audit.close();
+  }
+
+  /** The lines of these commands, each as its action, target and outcome. */
+  private List<String> linesOf(String... commands) {
+    audit.lines().clear();
+    for (String command : commands) {
+      client.call(command.split(" "));
+    }
+    return audit.lines().stream()
+        .filter(line -> line.contains("\"user\":\"auditor\""))
+        .map(line -> line.replaceAll(".*\"action\":|\"\\w+\":|[\"}]", ""))
+        .toList();
+  }
+
+  @Test
+  void refusedCommandsHaveFailed() {
+    assertThat(
+            linesOf(
+                "ACL SETUSER typo nonsense",
+                "CONFIG SET nonsense 1",
+                "ACL DELUSER default",
+                "CLIENT KILL 127.0.0.1:1",
+                "BGSAVE now",
+                "FT.CONFIG SET nonsense 1"))
+        .containsExactly(
+            "acl|setuser,typo,failed",
+            "config|set,nonsense,failed",
+            "acl|deluser,default,failed",
+            "client|kill,127.0.0.1:1,failed",
+            "bgsave,now,failed",
+            "ft.config|set,nonsense,failed");
+  }
+
+  @Test
+  void executedCommandsAreDone() {
+    assertThat(linesOf("ACL SAVE", "CLIENT UNBLOCK 0", "SLOWLOG RESET", "PING"))
+        .containsExactly("acl|save,,done", "client|unblock,0,done", "slowlog|reset,,done");
+  }
+
+  @Test
+  void queuedCommandsHaveALineOnlyWhenTheyRun() {
+    assertThat(linesOf("MULTI", "ACL SAVE", "DISCARD")).isEmpty();
+    assertThat(linesOf("MULTI", "ACL SAVE", "SAVE", "EXEC")).containsExactly("save,,failed");
+    assertThat(linesOf("WATCH audited", "SET audited 1", "MULTI", "ACL SAVE", "EXEC")).isEmpty();
+    assertThat(linesOf("MULTI", "CLIENT UNBLOCK x", "ACL SAVE", "DEL audited", "EXEC"))
+        .containsExactly("client|unblock,x,failed", "acl|save,,done");
+    assertThat(linesOf("MULTI", "ACL SAVE", "CONFIG SET nonsense 1", "EXEC"))
+        .as("a refusal that discards the transaction")
+        .containsExactly("config|set,nonsense,failed");
+  }
+
+  @Test
+  void refusedChangesOfScriptsAndIndexesHaveFailed() {
+    for (String command :
+        List.of(
+            "FUNCTION LOAD nonsense",
+            "FUNCTION DELETE nonsense",
+            "FUNCTION RESTORE nonsense",
+            "FUNCTION KILL",
+            "FT.DROPINDEX nonsense",
+            "FT.ALIASDEL nonsense")) {
+      assertThat(linesOf(command)).as(command).singleElement().asString().endsWith(",failed");
+    }
+    assertThat(linesOf("MULTI", "FUNCTION DELETE nonsense", "EXEC"))
+        .containsExactly("function|delete,default,failed");
+  }
+}
