@@ -3,6 +3,14 @@
 
 export MEMDI_COMMAND="$0" # memdi prints commands with this name
 
+# Java 27 renames one of the options, and no longer needs another. The file is for Java 25 and 26.
+options="@$home/conf/jvm.options"
+later=
+if grep -Eqs '^JAVA_VERSION="(2[7-9]|[3-9][0-9])' "$java_home/release"; then
+  options=
+  later=$(sed 's/#.*//; s/InitiatingHeapOccupancyPercent/G1IHOP/; /-ReduceBulkZeroing/d' "$home/conf/jvm.options")
+fi
+
 # With one CPU or less than 2 GB, Java 25 and 26 choose the serial collector. Its pauses on a large node are
 # longer than the election timeout, so a node gets G1. The JVM does not start with two collectors, so nothing
 # is added if the user's options may name one. -XX:+AlwaysActAsServerClassMachine would need no such check, but
@@ -49,4 +57,4 @@ esac
 
 set -f # no file name expansion in MEMDI_JAVA_OPTS
 # shellcheck disable=SC2086 # split into words on purpose
-exec "$java_home/bin/java" "@$home/conf/jvm.options" $pages $trim $warnings $collector $MEMDI_JAVA_OPTS "$@"
+exec "$java_home/bin/java" ${options:+"$options"} $later $pages $trim $warnings $collector $MEMDI_JAVA_OPTS "$@"

@@ -64,6 +64,33 @@ class LauncherTest {
         .contains("/memdi.jar:/my jars/*|dev.memdi.Main|");
   }
 
+  @Test
+  void everyScriptChoosesItsOptionsByTheVersionOfJava() throws Exception {
+    Files.copy(
+        Path.of("conf/jvm.options"),
+        Files.createDirectories(home.resolve("conf")).resolve("jvm.options"));
+    Files.createDirectories(home.resolve("lib"));
+    program("../lib/find-java", "echo " + home);
+    for (String version : List.of("25.0.3", "26", "27", "29.0.1", "31-ea")) {
+      Files.writeString(home.resolve("release"), "JAVA_VERSION=\"%s\"\n".formatted(version));
+      String java = "set -f; echo $JDK_JAVA_OPTIONS $*";
+      String launcher = launched("JDK_JAVA_OPTIONS=", java, "node");
+      String image = ShellPage.run("PATH=%s/bin:$PATH conf/container-start node".formatted(home));
+      ShellPage.run("src/packaging/start-cache " + home);
+      String cache = Files.readString(home.resolve("memdi-rehearsal.log"));
+
+      for (String options : List.of(launcher, image, cache)) {
+        if (version.compareTo("27") < 0) {
+          assertThat(options).containsPattern("@\\S*conf/jvm.options ").doesNotContain("G1IHOP");
+        } else {
+          assertThat(options)
+              .contains("-XX:-G1UseAdaptiveIHOP -XX:G1IHOP=85", "com.typesafe.config.*::*,100")
+              .doesNotContain("@", "#", "Occupancy", "ServerClassMachine", "ReduceBulkZeroing");
+        }
+      }
+    }
+  }
+
   private String optionsOfJava(String chosen, String command) throws Exception {
     String others = "JDK_JAVA_OPTIONS= JAVA_TOOL_OPTIONS= _JAVA_OPTIONS=";
     return launched("MEMDI_JAVA_OPTS=\"%s\" %s".formatted(chosen, others), "echo $*", command);
