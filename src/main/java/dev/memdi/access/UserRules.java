@@ -152,8 +152,8 @@ public final class UserRules {
             .forEach(this::apply);
         commands.clear();
       }
-      // memdi has no selectors, and always validates the payload of RESTORE
-      case "", "sanitize-payload", "skip-sanitize-payload", "clearselectors" -> {}
+      // memdi has no selectors or rules for databases, and always validates the payload of RESTORE
+      case "", "sanitize-payload", "skip-sanitize-payload", "clearselectors", "alldbs" -> {}
       default -> applyWithArgument(rule, lower);
     }
   }

@@ -48,7 +48,7 @@ public record ClusterView(List<Node> nodes, Reach reach) {
       boolean holdsData,
       Optional<Long> commandMemory) {
     /** The feature level of this version. */
-    public static final int LATEST = 10;
+    public static final int LATEST = 11;
 
     // The feature levels of memdi 0.2.0. Later features get no constant here.
     public static final int COLLECTIONS = 1;

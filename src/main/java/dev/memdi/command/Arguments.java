@@ -110,6 +110,11 @@ public final class Arguments {
     return context.has(Feature.COLLECTIONS) ? new Step.OnStrings(step) : step;
   }
 
+  /** Whether the words of {@link DataCommand#newOptions} have their meaning for this command. */
+  public boolean hasNewOptions() {
+    return Feature.COMMAND_OPTIONS.isIn(context.level()) && context.has(Feature.COMMAND_OPTIONS);
+  }
+
   public long integer(int at) {
     return Numbers.integer(argument(at)).orElseThrow(CommandException::notAnInteger);
   }

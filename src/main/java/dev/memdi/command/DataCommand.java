@@ -131,6 +131,12 @@ public record DataCommand(
     return new DataCommand(name, arity, action, summary, keys, traits, waits, other);
   }
 
+  /** A command with one of these words runs as before until {@link Arguments#hasNewOptions}. */
+  public DataCommand newOptions(String... words) {
+    Action marked = NewOptions.around(action, List.of(words));
+    return new DataCommand(name, arity, marked, summary, keys, traits, waits, feature);
+  }
+
   public boolean has(Trait trait) {
     return traits.contains(trait);
   }

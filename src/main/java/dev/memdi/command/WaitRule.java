@@ -19,6 +19,11 @@ public interface WaitRule {
     return true;
   }
 
+  /** The pause after which a waiting call tries again although no key has changed; 0 for never. */
+  default long retryMillis(List<Bytes> arguments) {
+    return 0;
+  }
+
   /** Whether a waiting call fails when its key is deleted or gets another type. */
   default boolean needsKey() {
     return false;

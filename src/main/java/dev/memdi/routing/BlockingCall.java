@@ -229,6 +229,11 @@ public final class BlockingCall {
     return command.waits().kind(step.call().words());
   }
 
+  /** The pause between attempts while no key changes; 0 if there are none. */
+  long retryMillis() {
+    return command.waits().retryMillis(step.call().words());
+  }
+
   /** Builds a further attempt. It is linearizable, since it must see the change that woke it. */
   Request retry(List<Bytes> arguments, long epochMillis) {
     CommandCall first = step.call();

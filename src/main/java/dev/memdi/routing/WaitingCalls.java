@@ -109,6 +109,9 @@ final class WaitingCalls {
     }
   }
 
+  /** The key of a timer. One that outlives its call ends at its next run. */
+  private record RetryTimer(Waiter waiter) {}
+
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final long MAX_TIMER_MILLIS = Duration.ofDays(1).toMillis();
   private static final int MAX_IN_FLIGHT = 1024;
@@ -175,6 +178,7 @@ final class WaitingCalls {
     waiter.assurance = earlier.assurance();
     waiter.queues.keySet().forEach(queue -> queue.tried = true);
     waiting.increment();
+    retryByTime(waiter);
     if (earlier.blocked().timeoutMillis() > 0) {
       timeOutAfter(waiter, earlier.blocked().timeoutMillis());
     }
@@ -436,9 +440,23 @@ final class WaitingCalls {
     if (isFirst) {
       waiting.increment();
       waiter.call.beginsToWait();
+      retryByTime(waiter);
       if (blocked.timeoutMillis() > 0) {
         timeOutAfter(waiter, blocked.timeoutMillis());
       }
+    }
+  }
+
+  private void retryByTime(Waiter waiter) {
+    long millis = waiter.call.retryMillis();
+    if (millis > 0 && waiters.containsKey(waiter.call)) {
+      host.schedule(
+          new RetryTimer(waiter),
+          Duration.ofMillis(millis),
+          () -> {
+            attempt(waiter);
+            retryByTime(waiter);
+          });
     }
   }
 

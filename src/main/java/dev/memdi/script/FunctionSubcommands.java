@@ -121,7 +121,7 @@ record FunctionSubcommands(LuaScripts lua, FunctionTexts texts, ScriptKeys keys)
       throw new CommandException(
           "ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
     }
-    List<Bytes> dumped = textsOf(in.argument(2));
+    List<Bytes> dumped = textsOf(in.argument(2), FunctionTexts.maxLibraries(keys));
     if (policy.equals("FLUSH")) {
       texts.flush(keys);
     }
@@ -135,12 +135,12 @@ record FunctionSubcommands(LuaScripts lua, FunctionTexts texts, ScriptKeys keys)
     return ReplyValue.OK;
   }
 
-  private List<Bytes> textsOf(Bytes dump) {
+  static List<Bytes> textsOf(Bytes dump, int max) {
     if (!RdbReader.isIntact(dump)) {
       throw new CommandException("ERR DUMP payload version or checksum are wrong");
     }
     try {
-      return RdbReader.libraries(dump, FunctionTexts.maxLibraries(keys));
+      return RdbReader.libraries(dump, max);
     } catch (IOException bad) {
       throw CommandException.badData(String.valueOf(bad.getMessage()));
     }

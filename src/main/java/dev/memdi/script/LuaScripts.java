@@ -36,7 +36,7 @@ public final class LuaScripts {
       Math.min(4 << 20, Runtime.getRuntime().maxMemory() / 256);
 
   private static final int BYTES_OF_ENTRY = 128;
-  private static final int STACK_OF_ANY_THREAD = 1 << 20;
+  static final int STACK_OF_ANY_THREAD = 1 << 20;
 
   private static final ThreadLocal<MessageDigest> SHA_1 = ThreadLocal.withInitial(Digests::sha1);
 

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The table {@code redis}, and the globals that have it. */
+/** The table {@code redis}, which Valkey calls {@code server}, and the globals that have it. */
 final class RedisLibrary {
   static final String VERSION = "7.4.0";
 
@@ -30,12 +30,13 @@ final class RedisLibrary {
           "KEYS",
           "ARGV");
   static final LuaTable OF_FUNCTIONS = globals(running());
-  static final LuaTable OF_LOADING =
-      new LuaLibrary()
-          .value(
-              "redis",
-              always().function("register_function", FunctionRegistry::register).buildStrict())
-          .build();
+  private static final LuaTable LOADING =
+      always().function("register_function", FunctionRegistry::register).buildStrict();
+  static final LuaTable OF_LOADING = named(new LuaLibrary(), LOADING).build();
+
+  /** What a library finds on a node of memdi 0.5 or before. */
+  static final LuaTable OF_LOADING_WITHOUT_SERVER =
+      new LuaLibrary().value("redis", LOADING).build();
 
   private static final String BAD_ARGUMENTS = "ERR wrong number or type of arguments";
 
@@ -43,12 +44,15 @@ final class RedisLibrary {
 
   /** Each run sets the globals {@code ofRun}. They get a place now, so its copy need not grow. */
   private static LuaTable globals(LuaLibrary redis, String... ofRun) {
-    LuaLibrary all =
-        ExtensionLibraries.addTo(StandardLibrary.globals()).value("redis", redis.build());
+    LuaLibrary all = named(ExtensionLibraries.addTo(StandardLibrary.globals()), redis.build());
     for (String name : ofRun) {
       all = all.value(name, false);
     }
     return all.build();
+  }
+
+  private static LuaLibrary named(LuaLibrary globals, LuaTable redis) {
+    return globals.value("redis", redis).value("server", redis);
   }
 
   private static LuaLibrary always() {

@@ -113,7 +113,7 @@ class UserRulesTest {
 
   @Test
   void skipSanitizePayloadIsAcceptedAndNotStored() {
-    assertThat(rules("on skip-sanitize-payload").rules()).containsExactly("on");
+    assertThat(rules("on alldbs skip-sanitize-payload").rules()).containsExactly("on");
   }
 
   @Test

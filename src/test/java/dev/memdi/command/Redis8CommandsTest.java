@@ -65,6 +65,43 @@ class Redis8CommandsTest extends HttpEdgeFixture {
   }
 
   @Test
+  void serverIsASecondNameOfRedis() {
+    try (RespNode node = RespNode.sharedOne();
+        RawRespClient client = node.raw(0)) {
+      assertThat(client.call("EVAL", "return server == redis and server.call('PING')", "0"))
+          .isEqualTo("+PONG");
+      String code =
+          "server.register_function('of_valkey', function() return server.call('PING') end)";
+      assertThat(client.call("FUNCTION", "LOAD", "#!lua name=valkey\n" + code)).isEqualTo("valkey");
+      assertThat(client.call("FCALL", "of_valkey", "0")).isEqualTo("+PONG");
+      assertThat(client.call("FUNCTION", "DELETE", "valkey")).isEqualTo("+OK");
+    }
+  }
+
+  @Test
+  void blockedReaderClaimsAnEntryThatBecomesIdle() {
+    try (RespNode node = RespNode.sharedOne();
+        RawRespClient client = node.raw(0)) {
+      SETUP.forEach(line -> client.call(line.split(" ")));
+
+      assertThat(
+              client.call("XREADGROUP GROUP g d COUNT 1 BLOCK 0 CLAIM 300 STREAMS s >".split(" ")))
+          .matches("\\[\\[s, \\[\\[1-0, \\[f, v], :\\d+, :1]]]]");
+    }
+  }
+
+  @Test
+  void conditionOnACollectionIsOfTheWrongType() {
+    try (RespNode node = RespNode.sharedOne();
+        RawRespClient client = node.raw(0)) {
+      SETUP.forEach(line -> client.call(line.split(" ")));
+
+      assertThat(client.call("SET", "s", "new", "IFEQ", "a")).startsWith("-WRONGTYPE");
+      assertThat(client.call("DELIFEQ", "s", "a")).startsWith("-WRONGTYPE");
+    }
+  }
+
+  @Test
   void expiredFieldIsAbsentAndLeavesNoTtl() {
     PlainShard shard = new PlainShard();
     shard.run("HSET h kept 1");

@@ -62,7 +62,7 @@ class Redis8ComparisonTest extends RandomComparison {
         case 1 -> arguments.set(at, any(random, "x", "-1", "FIELDS", "IDS", "9223372036854775807"));
         default ->
             arguments.add(
-                any(random, "x", "EX", "KEEPTTL", "PERSIST", "FNX", "XX", "ACKED", "FIELDS"));
+                any(random, "x", "EX", "KEEPTTL", "PERSIST", "FNX", "FXX", "ACKED", "FIELDS"));
       }
     }
     return arguments;
@@ -115,8 +115,15 @@ class Redis8ComparisonTest extends RandomComparison {
             random,
             any(random, "", "KEEPREF", "delref", "ACKED", "ACKED"),
             counted(random, "IDS", recent));
-    return switch (random.nextInt(14)) {
+    String trimming =
+        anyOrder(
+            random,
+            any(random, "KEEPREF", "delref", "ACKED", "ACKED"),
+            any(random, "MAXLEN 1", "MAXLEN 3", "MINID " + recent[0]));
+    return switch (random.nextInt(16)) {
       case 0, 1, 2 -> "XADD s " + ++entries + " f v";
+      case 14 -> "XADD s" + trimming + " " + ++entries + " f v";
+      case 15 -> "XTRIM " + key + trimming;
       case 3 -> "XGROUP CREATE s" + group + " 0";
       case 4, 5, 6 -> "XREADGROUP GROUP" + group + any(random, " c", " d") + " STREAMS s >";
       case 7, 8 -> "XDELEX " + key + rest;

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.DoubleStream;
+import org.jspecify.annotations.Nullable;
 
 /** One search for the members in an area: {@code GEOSEARCH}, {@code GEORADIUS} and their kin. */
 final class GeoSearch {
@@ -24,6 +25,7 @@ final class GeoSearch {
   private static final int DISTANCE_WORK = 1;
 
   private static final int DETAILS_WORK = 2;
+  private static final int VERTICES_PER_UNIT_OF_WORK = 32;
 
   private final Arguments in;
   private final Keys keys;
@@ -32,6 +34,7 @@ final class GeoSearch {
   private Place centre = new Place(0, 0);
   private String from = ""; // the option that gave the centre
   private String by = ""; // the option that gave the size
+  private @Nullable Polygon polygon;
   private double halfWidth;
   private double halfHeight;
   private double metersPerUnit = 1;
@@ -130,6 +133,11 @@ final class GeoSearch {
       by = Arguments.exclusive(option, by);
       return option.equals("BYBOX") ? byBox(at + 1) : byRadius(at + 1);
     }
+    if (option.equals("BYPOLYGON") && left >= 2 && in.hasNewOptions()) {
+      from = Arguments.exclusive(option, from);
+      by = Arguments.exclusive(option, by);
+      return byPolygon(at + 1);
+    }
     return option(at);
   }
 
@@ -192,6 +200,20 @@ final class GeoSearch {
     return at + 3;
   }
 
+  private int byPolygon(int at) {
+    long size = in.integer(at, 0, Integer.MAX_VALUE, "ERR invalid number of vertices");
+    if (size < 3 || at + 2 * size >= in.size()) {
+      throw new CommandException("ERR GEOSEARCH BYPOLYGON must have at least 3 vertices");
+    }
+    List<Place> vertices = new ArrayList<>();
+    while (vertices.size() < size) {
+      vertices.add(Place.parse(in, at + 1 + 2 * vertices.size()));
+    }
+    polygon = new Polygon(vertices);
+    centre = polygon.centroid();
+    return at + 1 + 2 * vertices.size();
+  }
+
   private boolean hasDetails() {
     return withDistance || withScore || withPlace;
   }
@@ -235,7 +257,7 @@ final class GeoSearch {
   private double[] find(long max) {
     SearchArea area = new SearchArea(centre, by.equals("BYBOX"), halfWidth, halfHeight);
     DoubleStream.Builder distances = DoubleStream.builder();
-    for (SearchArea.Cells cells : area.cells()) {
+    for (SearchArea.Cells cells : polygon == null ? area.cells() : polygon.cells()) {
       if (hits.size() == max) {
         break;
       }
@@ -244,7 +266,7 @@ final class GeoSearch {
           (double) cells.max(),
           each -> {
             keys.spend(DISTANCE_WORK);
-            double meters = area.metersTo(Place.of(each.score()));
+            double meters = metersTo(area, Place.of(each.score()));
             if (!Double.isNaN(meters)) {
               hits.add(each);
               distances.add(meters);
@@ -253,6 +275,15 @@ final class GeoSearch {
           });
     }
     return distances.build().toArray();
+  }
+
+  /** NaN for a place outside. */
+  private double metersTo(SearchArea area, Place place) {
+    if (polygon == null) {
+      return area.metersTo(place);
+    }
+    keys.spend(polygon.vertices().size() / VERTICES_PER_UNIT_OF_WORK);
+    return polygon.contains(place) ? centre.metersTo(place) : Double.NaN;
   }
 
   private ReplyValue reply(Scored hit, double meters) {

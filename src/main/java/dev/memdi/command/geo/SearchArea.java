@@ -57,6 +57,20 @@ record SearchArea(Place centre, boolean isBox, double halfWidth, double halfHeig
     double height = StrictMath.toDegrees(halfHeight / EARTH_RADIUS_METERS) + MARGIN;
     Band rows = Band.of(centre.latitude() - height, centre.latitude() + height, MAX_LATITUDE);
     List<Band> columns = columns(longitudes(Math.abs(centre.latitude()) + height) + MARGIN);
+    return cells(rows, columns, centre);
+  }
+
+  /** The cells of the smallest rectangle in degrees that has these places. */
+  static List<Cells> cellsAround(List<Place> places) {
+    var rows = places.stream().mapToDouble(Place::latitude).summaryStatistics();
+    var columns = places.stream().mapToDouble(Place::longitude).summaryStatistics();
+    return cells(
+        Band.of(rows.getMin() - MARGIN, rows.getMax() + MARGIN, MAX_LATITUDE),
+        List.of(Band.of(columns.getMin() - MARGIN, columns.getMax() + MARGIN, MAX_LONGITUDE)),
+        places.getFirst());
+  }
+
+  private static List<Cells> cells(Band rows, List<Band> columns, Place centre) {
     int shift = 1; // the bounds of smaller cells at 180 degrees do not fit into a double
     while (rows.count(shift) * count(columns, shift) > MAX_CELLS) {
       shift++;

@@ -38,7 +38,8 @@ final class FieldValueCommands {
                     "hsetex",
                     -6,
                     FieldValueCommands::set,
-                    "Sets fields and their TTLs; FNX, FXX, EX, PX, EXAT, PXAT, KEEPTTL")
+                    "Sets fields and their TTLs; NX, XX, FNX, FXX, EX, PX, EXAT, PXAT, KEEPTTL")
+                .newOptions("NX", "XX")
                 .denyOom())
         .map(row -> row.fast().since(Feature.REDIS_8))
         .toList();
@@ -98,6 +99,9 @@ final class FieldValueCommands {
   private static ReplyValue set(Arguments in, Keys keys) {
     Options options = new Options(in, keys, true);
     CollectionView hash = keys.collection(in.key(1), CollectionType.HASH);
+    if (options.keyCondition.equals(hash.exists() ? "NX" : "XX")) {
+      return ReplyValue.integer(0);
+    }
     List<Bytes> pairs = options.items;
     List<Bytes> fields =
         IntStream.range(0, pairs.size() / 2).mapToObj(i -> pairs.get(2 * i)).toList();
@@ -128,6 +132,7 @@ final class FieldValueCommands {
     List<Bytes> items = List.of();
 
     String condition = "";
+    String keyCondition = "";
     @Nullable Deadline deadline;
 
     /** Without a deadline, the option is {@code PERSIST} or {@code KEEPTTL}. */
@@ -154,6 +159,8 @@ final class FieldValueCommands {
         } else if (sets && (option.equals("FNX") || option.equals("FXX"))) {
           check(condition.isEmpty(), "Only one of FXX or FNX arguments can be specified");
           condition = option;
+        } else if (sets && (option.equals("NX") || option.equals("XX")) && in.hasNewOptions()) {
+          keyCondition = Arguments.exclusive(option, keyCondition);
         } else {
           throw new CommandException("ERR unknown argument: " + in.argument(at - 1));
         }

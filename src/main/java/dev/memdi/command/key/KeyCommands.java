@@ -75,6 +75,7 @@ public final class KeyCommands {
                 3,
                 KeyCommands::delifeq,
                 "DELIFEQ key value: deletes a key if it holds the value")
+            .newOptions("DELIFEQ")
             .fast());
   }
 
@@ -202,6 +203,6 @@ public final class KeyCommands {
 
   private static StepPlan delifeq(Arguments in) {
     Step step = new Step.Make(new Operation.Delete(in.key(1), new Condition.Holds(in.argument(2))));
-    return StepPlan.one(step, StepAnswers::oneIfHeld);
+    return StepPlan.one(in.hasNewOptions() ? in.onString(step) : step, StepAnswers::oneIfHeld);
   }
 }

@@ -54,12 +54,14 @@ final class ScoreAlgebra {
   private enum Aggregation {
     SUM,
     MIN,
-    MAX;
+    MAX,
+    /** The sum of the weights. */
+    COUNT;
 
     /** An undefined sum is 0. An undefined {@code next} is neither less nor greater. */
     double of(double score, double next) {
       return switch (this) {
-        case SUM -> orZero(score + next);
+        case SUM, COUNT -> orZero(score + next);
         case MIN -> next < score ? next : score;
         case MAX -> next > score ? next : score;
       };
@@ -99,6 +101,9 @@ final class ScoreAlgebra {
     while (at < in.size()) {
       at = option(in, at, output);
     }
+    if (aggregation == Aggregation.COUNT) {
+      sources.replaceAll(it -> new Source(it.members, false, it.size, it.weight));
+    }
     if (operator != Operator.DIFFERENCE) {
       // Redis adds scores from the smallest source on, and the order decides how a sum is rounded.
       sources.sort(Comparator.comparingLong(Source::size));
@@ -125,6 +130,9 @@ final class ScoreAlgebra {
     }
     if (option.equals("AGGREGATE") && combines) {
       aggregation = in.choice(at + 1, Aggregation.values(), CommandException::syntax);
+      if (aggregation == Aggregation.COUNT && !in.hasNewOptions()) {
+        throw CommandException.syntax();
+      }
       return at + 2;
     }
     if (option.equals("LIMIT") && output == Output.COUNT) {

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code XDELEX} and {@code XACKDEL}, which delete entries with regard to consumer groups. */
 final class EntryDeletion {
+  static final List<String> POLICIES = List.of("KEEPREF", "DELREF", "ACKED");
+
   // The replies for one ID.
   private static final int NOT_FOUND = -1;
   private static final int DELETED = 1;
@@ -46,7 +48,7 @@ final class EntryDeletion {
     stream = new StreamView(keys, in.key(1));
     for (int at = from; at < in.size(); ) {
       String option = in.option(at++);
-      if (policy.isEmpty() && List.of("KEEPREF", "DELREF", "ACKED").contains(option)) {
+      if (policy.isEmpty() && POLICIES.contains(option)) {
         policy = option;
       } else if (option.equals("IDS") && at < in.size()) {
         long count =

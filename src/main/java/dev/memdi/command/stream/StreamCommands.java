@@ -20,13 +20,15 @@ public final class StreamCommands {
 
   /** All commands on streams, those of consumer groups included. */
   public static List<DataCommand> rows() {
+    String[] policies = EntryDeletion.POLICIES.toArray(String[]::new);
     List<DataCommand> own =
         List.of(
             write(
                     "xadd",
                     -5,
                     StreamCommands::add,
-                    "Appends an entry to a stream; NOMKSTREAM, MAXLEN, MINID, LIMIT")
+                    "Appends an entry to a stream; NOMKSTREAM, MAXLEN, MINID, LIMIT, KEEPREF, DELREF, ACKED")
+                .newOptions(policies)
                 .denyOom()
                 .fast(),
             read("xlen", 2, StreamCommands::length, "Counts the entries of a stream").fast(),
@@ -42,10 +44,11 @@ public final class StreamCommands {
                 "Returns the entries between two IDs, the newest first; COUNT"),
             write("xdel", -3, StreamCommands::delete, "Deletes entries of a stream").fast(),
             write(
-                "xtrim",
-                -4,
-                StreamCommands::trim,
-                "Deletes the oldest entries of a stream; MAXLEN, MINID, LIMIT"),
+                    "xtrim",
+                    -4,
+                    StreamCommands::trim,
+                    "Deletes the oldest entries of a stream; MAXLEN, MINID, LIMIT, KEEPREF, DELREF, ACKED")
+                .newOptions(policies),
             write(
                     "xsetid",
                     -3,

@@ -17,6 +17,7 @@ import dev.memdi.rdb.Piece;
 import dev.memdi.rdb.StreamId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 
 /** Builds a stream from pieces of the RDB format, for {@code RESTORE} and imports. */
 public final class StreamPieces {
@@ -24,7 +25,7 @@ public final class StreamPieces {
    * The format names the consumers after the pending entries, so this one has them until then. It
    * keeps those that Redis' {@code XNACK} has taken from their consumer.
    */
-  private static final Bytes UNOWNED = Bytes.utf8("memdi:unowned");
+  public static final Bytes UNOWNED = Bytes.utf8("memdi:unowned");
 
   private final Keys keys;
   private final StreamView stream;
@@ -40,7 +41,8 @@ public final class StreamPieces {
             "xrestore",
             -5,
             StreamPieces::restore,
-            "Restores the COUNTERS, PENDING entries or a CONSUMER of a stream, for memdi import")
+            "Restores the COUNTERS, PENDING entries, a CONSUMER or a NACK of a stream, for memdi import")
+        .newOptions("NACK")
         .denyOom()
         .since(Feature.DUMPS);
   }
@@ -70,7 +72,7 @@ public final class StreamPieces {
         group.store();
       }
       case Piece.Pending(var name, var deliveries) -> {
-        ConsumerGroup group = group(name);
+        ConsumerGroup group = group(stream, name);
         for (Piece.Delivery each : deliveries) {
           check(group.pending(inner(each.id())) == null, "an entry is pending twice");
           group.assign(inner(each.id()), group.obtain(UNOWNED), each.time(), each.count());
@@ -87,7 +89,7 @@ public final class StreamPieces {
   }
 
   private void addConsumer(Piece.Consumer piece) {
-    ConsumerGroup group = group(piece.group());
+    ConsumerGroup group = group(stream, piece.group());
     Consumer unowned = group.consumer(UNOWNED);
     Consumer consumer = group.obtain(piece.name());
     consumer.seenAt = piece.seenAt();
@@ -106,7 +108,7 @@ public final class StreamPieces {
     group.store();
   }
 
-  private ConsumerGroup group(Bytes name) {
+  private static ConsumerGroup group(StreamView stream, Bytes name) {
     ConsumerGroup group = ConsumerGroup.find(stream, name);
     if (group == null) {
       throw new CommandException("NOGROUP No such consumer group '%s'".formatted(name));
@@ -115,6 +117,9 @@ public final class StreamPieces {
   }
 
   private static ReplyValue restore(Arguments in, Keys keys) {
+    if (in.option(2).equals("NACK") && in.hasNewOptions()) {
+      return release(in, keys);
+    }
     Piece piece =
         switch (in.option(2)) {
           case "COUNTERS" -> new Piece.Counters(id(in, 3), in.count(4), id(in, 5));
@@ -138,6 +143,44 @@ public final class StreamPieces {
     StreamPieces pieces = new StreamPieces(keys, key, keys.collection(key, CollectionType.STREAM));
     pieces.add(piece);
     pieces.stream.changed(piece instanceof Piece.Counters ? Cause.XSETID : Cause.XGROUP_PROGRESS);
+    return ReplyValue.OK;
+  }
+
+  /** Replays {@code XNACK}, whose arguments follow: the entries get no owner, and become idle. */
+  private static ReplyValue release(Arguments in, Keys keys) {
+    LongUnaryOperator count =
+        switch (in.option(4)) {
+          case "SILENT" -> before -> Math.max(0, before - 1);
+          case "FAIL" -> before -> before;
+          case "FATAL" -> _ -> Long.MAX_VALUE;
+          default -> throw CommandException.syntax();
+        };
+    List<EntryId> ids = new ArrayList<>();
+    boolean isForced = false;
+    for (int at = 5; at < in.size(); ) {
+      switch (in.option(at++)) {
+        case "FORCE" -> isForced = true;
+        case "RETRYCOUNT" -> {
+          long given = in.count(at++);
+          count = _ -> given;
+        }
+        case "IDS" -> {
+          for (long left = in.count(at++); left > 0; left--) {
+            ids.add(EntryId.of(in.argument(at++)));
+          }
+        }
+        default -> throw CommandException.syntax();
+      }
+    }
+    ConsumerGroup group = group(new StreamView(keys, in.key(1)), in.argument(3));
+    for (EntryId id : ids) {
+      Pending pending = group.pending(id);
+      if (pending != null || (isForced && group.stream().get(id) != null)) {
+        long before = pending == null ? 0 : pending.deliveries();
+        group.assign(id, group.obtain(UNOWNED), 0, count.applyAsLong(before));
+      }
+    }
+    group.changed(Cause.XGROUP_PROGRESS);
     return ReplyValue.OK;
   }
 

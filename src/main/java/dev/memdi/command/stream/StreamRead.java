@@ -11,9 +11,12 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
+import dev.memdi.command.Numbers;
 import dev.memdi.command.WaitRule;
 import dev.memdi.command.stream.ConsumerGroup.Consumer;
+import dev.memdi.command.stream.ConsumerGroup.Pending;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** One run of {@code XREAD} or {@code XREADGROUP}. */
 final class StreamRead {
   private static final long NO_BLOCK = -1;
+  private static final long NO_CLAIM = -1;
 
   private final Arguments in;
   private final Keys keys;
@@ -31,6 +35,7 @@ final class StreamRead {
   private final List<ReplyValue> found = new ArrayList<>(); // keys and their entries in turn
   private long count = Long.MAX_VALUE;
   private long timeout = NO_BLOCK;
+  private long minIdle = NO_CLAIM;
   private boolean needsAck = true;
   private int groupAt; // the consumer follows the group
   private int keysAt;
@@ -58,7 +63,8 @@ final class StreamRead {
                 "xreadgroup",
                 -7,
                 (in, keys) -> new StreamRead(in, keys, true).readInGroup(),
-                "Delivers new or pending entries to a consumer of a group; COUNT, BLOCK, NOACK")
+                "Delivers new or pending entries to a consumer of a group; COUNT, BLOCK, CLAIM, NOACK")
+            .newOptions("CLAIM")
             .keys(KeySpec.movable(arguments -> findKeys(arguments, KeySpec.Access.READ_WRITE)))
             .blocking(new StreamWait(true)));
   }
@@ -84,7 +90,19 @@ final class StreamRead {
     @Override
     public Object kind(List<Bytes> arguments) {
       // without a group, each reader has its own position
-      return isOfGroup ? argumentsAfter("GROUP", arguments) : ALONE.kind(arguments);
+      return isOfGroup
+          ? List.of(argumentsAfter("GROUP", arguments), argumentsAfter("CLAIM", arguments))
+          : ALONE.kind(arguments);
+    }
+
+    /** A pending entry becomes idle without a change of its key. */
+    @Override
+    public long retryMillis(List<Bytes> arguments) {
+      return argumentsAfter("CLAIM", isOfGroup ? arguments : List.of()).stream()
+          .flatMap(idle -> Numbers.integer(idle).stream())
+          .mapToLong(idle -> Math.clamp(idle, 100, 1000))
+          .min()
+          .orElse(0);
     }
 
     @Override
@@ -144,6 +162,10 @@ final class StreamRead {
         groupAt = at + 1;
         yield at + 3;
       }
+      case "CLAIM" -> {
+        minIdle = minIdle(at + 1);
+        yield at + 2;
+      }
       case "NOACK" -> {
         checkIsOfGroup("NOACK");
         needsAck = false;
@@ -173,6 +195,19 @@ final class StreamRead {
     }
     if (millis > Long.MAX_VALUE - in.epochMillis()) {
       throw new CommandException("ERR timeout is out of range");
+    }
+    return millis;
+  }
+
+  private long minIdle(int at) {
+    if (isOfGroup && !in.hasNewOptions()) {
+      throw CommandException.syntax();
+    }
+    checkIsOfGroup("CLAIM");
+    String error = "ERR min-idle-time is not an integer or out of range";
+    long millis = in.integer(at, Long.MIN_VALUE, Long.MAX_VALUE, error);
+    if (millis < 0) {
+      throw new CommandException("ERR min-idle-time must be a positive integer");
     }
     return millis;
   }
@@ -236,6 +271,7 @@ final class StreamRead {
       Consumer consumer = group.seen(in.argument(groupAt + 1), in.epochMillis());
       EntryBatch batch = new EntryBatch(keys, count, streams);
       if (after == null) {
+        claimIdle(group, consumer, batch);
         deliverNew(group, consumer, batch);
       } else if (!after.equals(EntryId.MAX)) {
         deliverAgain(group, consumer, after.next(), batch);
@@ -271,6 +307,26 @@ final class StreamRead {
     return EntryId.is(argument, '>') ? null : EntryId.of(argument);
   }
 
+  /** Takes the entries that have been idle longest. Deleted ones stay pending, as in Redis. */
+  private void claimIdle(ConsumerGroup group, Consumer consumer, EntryBatch batch) {
+    if (minIdle == NO_CLAIM) {
+      return;
+    }
+    long now = in.epochMillis();
+    List<Pending> idle = new ArrayList<>();
+    group.scanPending(null, EntryId.MIN, EntryId.MAX, it -> it.idle(now) < minIdle || idle.add(it));
+    idle.sort(Comparator.comparingLong(Pending::deliveredAt));
+    for (int at = 0; at < idle.size() && batch.room() > 0; at++) {
+      Pending it = idle.get(at);
+      Element entry = group.stream().get(it.id());
+      if (entry != null) {
+        batch.add(reply(group.stream(), entry, it.idle(now), it.deliveries()));
+        group.assign(it.id(), consumer, now, Math.min(it.deliveries(), Long.MAX_VALUE - 1) + 1);
+        consumer.activeAt = now;
+      }
+    }
+  }
+
   private void deliverNew(ConsumerGroup group, Consumer consumer, EntryBatch batch) {
     for (EntryId id : collect(group.stream(), group.lastDelivered(), batch)) {
       group.advanceTo(id);
@@ -299,20 +355,29 @@ final class StreamRead {
   }
 
   /** Fills a batch with the entries after an ID, and returns their IDs. */
-  private static List<EntryId> collect(StreamView stream, EntryId after, EntryBatch batch) {
+  private List<EntryId> collect(StreamView stream, EntryId after, EntryBatch batch) {
     List<EntryId> ids = new ArrayList<>();
-    if (stream.header.last.isAfter(after)) {
+    if (stream.header.last.isAfter(after) && batch.room() > 0) {
       stream.scan(
           after.next(),
           EntryId.MAX,
           false,
           entry -> {
             ids.add(StreamView.idOf(entry));
-            batch.add(stream.reply(entry));
+            batch.add(minIdle == NO_CLAIM ? stream.reply(entry) : reply(stream, entry, 0, 0));
             return batch.room() > 0;
           });
     }
     return ids;
+  }
+
+  /** An entry in the form of {@code CLAIM}. */
+  private static ReplyValue reply(StreamView stream, Element entry, long idle, long deliveries) {
+    return ReplyValue.array(
+        StreamView.idOf(entry).reply(),
+        ReplyValue.array(stream.fields(entry)),
+        ReplyValue.integer(idle),
+        ReplyValue.integer(deliveries));
   }
 
   private void answer(int keyAt, EntryBatch batch) {

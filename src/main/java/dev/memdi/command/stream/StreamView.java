@@ -118,11 +118,17 @@ final class StreamView {
   }
 
   boolean delete(EntryId id) {
+    boolean existed = trim(id);
+    if (existed && id.isAfter(header.highestDeleted)) {
+      header.highestDeleted = id;
+    }
+    return existed;
+  }
+
+  /** Removes one entry. As in Redis, trimming leaves the highest deleted ID as it is. */
+  boolean trim(EntryId id) {
     if (entries.remove(id.packed()) == null) {
       return false;
-    }
-    if (id.isAfter(header.highestDeleted)) {
-      header.highestDeleted = id;
     }
     removed(1, id.equals(header.first) ? firstFrom(id.packed()) : header.first);
     return true;

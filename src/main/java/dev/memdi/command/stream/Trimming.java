@@ -2,9 +2,11 @@ package dev.memdi.command.stream;
 
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The options {@code MAXLEN}, {@code MINID} and {@code LIMIT} of one command. */
+/** The options {@code MAXLEN}, {@code MINID} and {@code LIMIT} of one command, and its policy. */
 final class Trimming {
   /** With {@code ~}, entries go in whole blocks, as they do with Redis' default settings. */
   static final int BLOCK = 100;
@@ -16,13 +18,18 @@ final class Trimming {
   private @Nullable EntryId minId;
   private long limit = ABSENT;
   private boolean isApproximate;
+  private String policy = "";
 
   /** Reads an option. Returns the position after it, or {@code at} if there is none. */
   int read(Arguments in, int at) {
+    String option = in.option(at);
+    if (policy.isEmpty() && EntryDeletion.POLICIES.contains(option) && in.hasNewOptions()) {
+      policy = option;
+      return at + 1;
+    }
     if (at + 1 >= in.size()) {
       return at;
     }
-    String option = in.option(at);
     if (option.equals("LIMIT")) {
       limit = notNegative(in, at + 1, option);
       return at + 2;
@@ -79,20 +86,72 @@ final class Trimming {
     if (!isWanted()) {
       return 0;
     }
-    if (minId != null && !isApproximate) {
+    boolean keepsReferences = policy.isEmpty() || policy.equals("KEEPREF");
+    if (minId != null && !isApproximate && keepsReferences) {
       return stream.removeBefore(minId);
     }
     long count = minId == null ? stream.header.length - maxLength : stream.countBefore(minId);
     if (isApproximate && limit != 0) {
       count = Math.min(count, limit == ABSENT ? DEFAULT_LIMIT : limit);
     }
-    if (isApproximate && count > 0 && count < stream.header.length) {
+    if (isApproximate && keepsReferences && count > 0 && count < stream.header.length) {
       count -= Math.floorMod(stream.header.added - stream.header.length + count, BLOCK);
     }
     if (count <= 0) {
       return 0;
     }
+    if (policy.equals("ACKED")) {
+      return removeAcknowledged(stream, count);
+    } else if (policy.equals("DELREF")) {
+      acknowledgeFirst(stream, count);
+    }
     stream.removeFirst(count);
     return count;
+  }
+
+  private static void acknowledgeFirst(StreamView stream, long count) {
+    EntryId last = StreamView.idOf(stream.part(StreamView.ENTRIES).at(count - 1));
+    for (ConsumerGroup group : ConsumerGroup.all(stream)) {
+      List<EntryId> ids = new ArrayList<>();
+      group.scanPending(null, stream.header.first, last, pending -> ids.add(pending.id()));
+      ids.stream().filter(id -> stream.get(id) != null).forEach(group::acknowledge);
+      group.store();
+    }
+  }
+
+  /** Removes at most {@code max} entries, and steps over those that are pending. */
+  private long removeAcknowledged(StreamView stream, long max) {
+    List<ConsumerGroup> groups = ConsumerGroup.all(stream);
+    EntryId end = EntryId.MAX; // the last ID that all groups have delivered
+    EntryId firstPending = EntryId.MAX;
+    for (ConsumerGroup group : groups) {
+      end = end.isAfter(group.lastDelivered()) ? group.lastDelivered() : end;
+      ConsumerGroup.Pending first = group.firstPending(stream.header.first, false);
+      firstPending = first != null && firstPending.isAfter(first.id()) ? first.id() : firstPending;
+    }
+    // The entries before the first pending one go at once, however many they are.
+    long leading =
+        Math.min(max, stream.countBefore(firstPending.isAfter(end) ? end.next() : firstPending));
+    List<EntryId> later = new ArrayList<>();
+    if (leading < max && end.isAfter(firstPending)) {
+      stream.scan(
+          firstPending,
+          end,
+          false,
+          entry -> {
+            EntryId id = StreamView.idOf(entry);
+            if (minId != null && !minId.isAfter(id)) {
+              return false;
+            } else if (groups.stream().allMatch(group -> group.pending(id) == null)) {
+              later.add(id);
+            }
+            return leading + later.size() < max;
+          });
+    }
+    if (leading > 0) {
+      stream.removeFirst(leading);
+    }
+    later.forEach(stream::trim);
+    return leading + later.size();
   }
 }

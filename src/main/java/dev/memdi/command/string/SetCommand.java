@@ -99,6 +99,9 @@ final class SetCommand {
       return new StepPlan(
           List.of(new Step.Look(key), timed(in.onString(set))), StepAnswers::previousValue);
     }
+    if (condition instanceof Condition.Holds && in.hasNewOptions()) {
+      set = in.onString(set);
+    }
     return StepPlan.one(timed(set), answers -> answers.held(0) ? ReplyValue.OK : ReplyValue.NULL);
   }
 
