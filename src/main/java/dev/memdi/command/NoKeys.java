@@ -13,70 +13,75 @@ import org.jspecify.annotations.Nullable;
 /**
  * The keys of a request that names none. Its command only runs to find the error in its arguments.
  */
-final class NoKeys implements Keys {
+sealed class NoKeys implements Keys permits DryRun {
+  /** Ends the command when it uses a key. */
+  CommandException stop() {
+    return CommandException.syntax();
+  }
+
   @Override
   public @Nullable CollectionType collectionType(Key key) {
-    throw CommandException.syntax();
+    throw stop();
   }
 
   @Override
   public boolean exists(Key key) {
-    throw CommandException.syntax();
+    throw stop();
   }
 
   @Override
   public long shardTime() {
-    throw CommandException.syntax();
+    throw stop();
   }
 
   @Override
   public @Nullable Bytes string(Key key) {
-    throw CommandException.syntax();
+    throw stop();
   }
 
   @Override
   public void setString(Key key, Bytes value, boolean keepsTtl, Cause cause) {
-    throw CommandException.syntax();
+    throw stop();
   }
 
   @Override
   public @Nullable StringView stringView(Key key) {
-    throw CommandException.syntax();
+    throw stop();
   }
 
   @Override
   public void editString(Key key, int length, List<StringView.Patch> patches, Cause cause) {
-    throw CommandException.syntax();
+    throw stop();
   }
 
   @Override
   public void checkLength(Key key, long length) {
-    throw CommandException.syntax();
+    throw stop();
   }
 
   @Override
   public boolean delete(Key key) {
-    throw CommandException.syntax();
+    throw stop();
   }
 
   @Override
   public CollectionView collection(Key key, CollectionType type) {
-    throw CommandException.syntax();
+    throw stop();
   }
 
   @Override
   public CollectionView replacement(Key key, CollectionType type) {
-    throw CommandException.syntax();
+    throw stop();
   }
 
   @Override
   public ReplyValue block(long timeoutMillis, List<Bytes> retry) {
-    throw CommandException.syntax();
+    throw stop();
   }
 
   @Override
   public Outcome run(Step step) {
-    throw CommandException.syntax();
+    throw stop();
   }
 
   @Override

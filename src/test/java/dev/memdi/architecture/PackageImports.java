@@ -189,6 +189,7 @@ record PackageImports(String name, List<String> mayImport) {
               "admin.json",
               "access", // the file of users, which nodes read and the command writes
               "command", // an import finds the keys of commands
+              "script", // and loads libraries before it deletes anything
               "edge.resp", // and checks the rules of users against its table
               "document",
               "raft", // the archiver receives pages of logs

@@ -61,6 +61,8 @@ final class CommandReplay implements RdbListener {
   private int selected;
   private boolean holds;
   private boolean hasHeld;
+  private boolean hasDatabases;
+  private boolean hasSlots; // a cluster of Valkey 9 has databases too
   private long keys;
   private long writes;
   private long clientWrites;
@@ -83,6 +85,11 @@ final class CommandReplay implements RdbListener {
 
   long keys() {
     return keys;
+  }
+
+  /** Whether the data proves that its server was no node of a cluster. */
+  boolean isOfSingleServer() {
+    return hasDatabases && !hasSlots;
   }
 
   /** The number of commands that changed data. */
@@ -124,6 +131,7 @@ final class CommandReplay implements RdbListener {
     switch (name.utf8()) {
       case "lua" -> add(0, arguments("SCRIPT", "LOAD", value));
       case ActiveTimes.FIELD -> activeTimes.add(value);
+      case "slot-info" -> hasSlots = true;
       case "repl-stream-db" -> selected = (int) number(value);
       default -> {}
     }
@@ -147,6 +155,7 @@ final class CommandReplay implements RdbListener {
               .formatted(ImportProblems.key(next.database(), next.name())));
     }
     keys++;
+    hasDatabases |= next.database() != 0;
     key = next;
     isNew = true;
     needsTtl = key.expiresAt() != RdbKey.NEVER;
@@ -261,6 +270,7 @@ final class CommandReplay implements RdbListener {
       return;
     }
     writes++;
+    hasDatabases |= selected != 0;
     if (DELETIONS.contains(name)) {
       deletions++;
     } else if (!CACHING.contains(name)) {
@@ -302,6 +312,9 @@ final class CommandReplay implements RdbListener {
         keys = before; // it counts as a command
       }
       case "XADD", "XTRIM" -> changeStream(in);
+      case "XNACK" ->
+          add(selected, arguments("XRESTORE", in.get(1), "NACK", in.subList(2, in.size())));
+      case "XCFGSET", "XIDMPRECORD" -> {} // memdi does not keep the state of XADD … IDMP
       default -> {
         if (!OF_OTHER_TYPES.matcher(name).matches()) {
           add(selected, in);
@@ -377,15 +390,14 @@ final class CommandReplay implements RdbListener {
     add(selected, arguments("HSETEX", in.get(1), ttl, in.subList(at, in.size())));
   }
 
-  /** Since Redis 8.2 trimming may name what happens to pending entries. memdi always keeps them. */
+  /** Leaves out the options that change nothing in a replay. */
   private void changeStream(List<Bytes> in) {
     List<Bytes> rest = new ArrayList<>(in);
     int at = 2;
     for (boolean isOption = true; isOption && at < rest.size(); ) {
       switch (upper(rest.get(at))) {
-        case "DELREF", "ACKED" -> throw cannotReplay(in, "memdi has no option " + rest.get(at));
         case "KEEPREF" -> rest.remove(at);
-        case "NOMKSTREAM" -> at++;
+        case "NOMKSTREAM", "DELREF", "ACKED" -> at++;
         // Redis has made the trimming exact, and has found that the entry is no duplicate.
         case "LIMIT", "IDMPAUTO" -> rest.subList(at, at + 2).clear();
         case "IDMP" -> rest.subList(at, at + 3).clear();

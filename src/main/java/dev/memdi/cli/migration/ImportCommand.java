@@ -285,6 +285,7 @@ public final class ImportCommand extends Subcommand {
               .formatted(path));
     }
     ImportedKeyspace target = target(name, KeyScope.ALL, progress);
+    ClusterProbes probes = probes(KeyScope.ALL, checked.isOfSingleServer());
     target.begin();
     CommandReplay replay = new CommandReplay(target, KeyScope.ALL, checked.writes() > 0);
     var _ = files.read(replay, "importing", progress);
@@ -292,6 +293,7 @@ public final class ImportCommand extends Subcommand {
       target.startExpiry();
     }
     target.end();
+    probes.afterImport(progress::print);
     print("imported %s into keyspace %s".formatted(amount(replay), keyspace));
   }
 
@@ -318,12 +320,29 @@ public final class ImportCommand extends Subcommand {
                 Runtime.getRuntime().halt(exitCode.join());
               }
             }));
+    ClusterProbes probes = probes(scope, !topology.isCluster());
+    String amount =
+        servers.run(target(marker, scope, progress), untilIdle.map(Duration::ofSeconds));
+    if (!topology.isCluster()) {
+      probes.afterImport(progress::print);
+    }
     print(
         "imported %s into keyspace %s. Clients can switch to memdi %s"
             .formatted(
-                servers.run(target(marker, scope, progress), untilIdle.map(Duration::ofSeconds)),
+                amount,
                 keyspace,
                 servers.follows() ? "now" : "if none has written since the import began"));
+  }
+
+  /**
+   * @param isSingle false if the source may be a node of a Redis Cluster
+   */
+  private ClusterProbes probes(KeyScope scope, boolean isSingle) throws IOException {
+    NodeClient node = at.nodes().client();
+    boolean isEmpty = !replace && !intoExisting && scope.equals(KeyScope.ALL);
+    return isSingle
+        ? ClusterProbes.before(node, keyspace, isEmpty)
+        : new ClusterProbes(node, false);
   }
 
   /** Asks the cluster for its limits. {@code --check} also works without a cluster. */

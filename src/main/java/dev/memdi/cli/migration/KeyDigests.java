@@ -5,6 +5,7 @@ import static dev.memdi.rdb.PieceCommands.arguments;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.jdk.Digests;
 import dev.memdi.command.hyperloglog.HyperLogLog;
+import dev.memdi.command.stream.StreamPieces;
 import dev.memdi.document.DocumentBudget;
 import dev.memdi.document.DocumentException;
 import dev.memdi.document.JsonText;
@@ -92,6 +93,7 @@ final class KeyDigests implements RdbListener {
       case Piece.Group group -> element("group", group.name(), group.lastDelivered());
       case Piece.Pending(var group, var all) ->
           all.forEach(it -> element("pending", group, it.id()));
+      case Piece.Consumer it when it.name().equals(StreamPieces.UNOWNED) -> {} // only memdi has it
       case Piece.Consumer it ->
           it.owned().forEach(id -> element("owner", it.group(), it.name(), id));
     }

@@ -13,6 +13,10 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.DryRun;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.config.Limits;
 import dev.memdi.document.DocumentException;
@@ -20,16 +24,22 @@ import dev.memdi.document.JsonPath;
 import dev.memdi.document.JsonText;
 import dev.memdi.rdb.Piece;
 import dev.memdi.rdb.RdbKey;
+import dev.memdi.script.ScriptCheck;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A target that writes nothing, and finds the keys and values that memdi would refuse. */
+/**
+ * A target that writes nothing, and finds the keys, values, commands and scripts that memdi would
+ * refuse.
+ */
 final class LimitCheck implements ImportTarget {
   private static final int MAX_TRACKED = 10_000;
 
@@ -40,6 +50,7 @@ final class LimitCheck implements ImportTarget {
   private final List<Room> rooms;
   private final UnsupportedKeys unsupported;
   private final ImportProblems findings = new ImportProblems();
+  private final ImportProblems unfit = new ImportProblems(); // commands and scripts
   private final long begun = System.currentTimeMillis();
   private final SequencedMap<Key, Long> lengths = new LinkedHashMap<>(); // at least, of strings
   private final Map<Key, Long> refused = new HashMap<>(); // with their largest values
@@ -62,11 +73,14 @@ final class LimitCheck implements ImportTarget {
 
   @Override
   public void add(Step step) {
-    if (step instanceof Step.Script) {
+    if (step instanceof Step.Script script) {
       lengths.clear();
+      checkScript(script.words());
     } else if (step instanceof Step.Call(CommandCall call, _)) {
       requireFeature(Feature.ofCommand(call.level()));
-      checkJson(call);
+      if (checkJson(call)) {
+        checkArguments(call);
+      }
     }
     for (Key key : step.keys()) {
       long before = Objects.requireNonNullElse(lengths.remove(key), 0L);
@@ -150,12 +164,47 @@ final class LimitCheck implements ImportTarget {
     }
   }
 
-  /** Redis accepts paths and texts that memdi does not. */
-  private void checkJson(CommandCall call) {
+  private void checkScript(List<Bytes> in) {
+    try {
+      ScriptCheck.run(in, Feature.COMMAND_OPTIONS.isIn(limits.level()));
+    } catch (CommandException e) {
+      String start =
+          in.stream()
+              .limit(4)
+              .map(it ->
+                  Bytes.utf8(it.utf8().replaceFirst("(?s)^(.{0,60}?)\\n.*|^(.{60}).*", "$1$2")))
+              .map(Bytes::toString)
+              .collect(Collectors.joining(" "));
+      unfit.add("%s: %s".formatted(start, e.line()));
+    }
+  }
+
+  private void checkArguments(CommandCall call) {
+    errorOf(call, limits.level())
+        .ifPresent(error -> {
+          if (errorOf(call, ClusterView.Node.LATEST).isEmpty()) {
+            requireFeature(Feature.COMMAND_OPTIONS);
+          }
+          unfit.add(
+              "%s of %s: %s"
+                  .formatted(
+                      call.words().getFirst(), ImportProblems.key(call.keys().getFirst()), error));
+        });
+  }
+
+  private Optional<String> errorOf(CommandCall call, int level) {
+    DataCommand command = DataCommands.of(call.words());
+    return DryRun.errorOf(
+        command,
+        command.step(call.words(), call.database(), begun, 0, it -> it.isIn(level)).call());
+  }
+
+  /** Redis accepts paths and texts that memdi does not. Returns false after a finding. */
+  private boolean checkJson(CommandCall call) {
     List<Bytes> in = call.words();
     String name = CommandReplay.upper(in.getFirst());
     if (!name.startsWith("JSON.")) {
-      return;
+      return true;
     }
     for (int at : call.keyPositions()) {
       List<Bytes> texts =
@@ -178,8 +227,10 @@ final class LimitCheck implements ImportTarget {
         findings.add(
             "%s needs a %s that memdi refuses: %s"
                 .formatted(ImportProblems.key(call.key(at)), name, e.getMessage()));
+        return false;
       }
     }
+    return true;
   }
 
   private long track(Key key, long length) {
@@ -193,6 +244,9 @@ final class LimitCheck implements ImportTarget {
   /** Throws if memdi would refuse a key, or has no free memory for all. */
   void requireFit() {
     unsupported.report(UNREADABLE);
+    unfit.requireNone(
+        "the source has commands or scripts that memdi refuses",
+        "Nothing was changed. Change or delete such a library. If only a logged command is at fault, import a new snapshot");
     refused.forEach((key, size) -> {
       Bytes name = Database.name(key);
       findings.add(

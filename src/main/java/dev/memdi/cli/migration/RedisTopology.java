@@ -134,6 +134,10 @@ record RedisTopology(Map<Server, KeyScope> servers, Optional<Sentinel> sentinel)
     return primaries;
   }
 
+  boolean isCluster() {
+    return servers.values().stream().anyMatch(scope -> scope.slots().isPresent());
+  }
+
   /** Throws if keys have moved to another server. */
   void requireUnchanged() {
     servers.forEach((server, scope) -> {

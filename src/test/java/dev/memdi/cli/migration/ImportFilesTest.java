@@ -14,6 +14,7 @@ import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.migration.ImportedKeyspace.Existing;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -145,7 +146,55 @@ class ImportFilesTest {
     contents.assertSameAs(
         new ServerContents(contents.values(), Map.of("0/h/a", LATER, "0/h/b", LATER + 1)));
     assertThat(memdi.call("XLEN", "s")).isEqualTo(":1");
-    assertThat(refused("--check", aof("XTRIM s DELREF MAXLEN 0"))).contains("no option DELREF");
+  }
+
+  @Test
+  void streamCommandsOfRedis8AreReplayed() throws IOException {
+    imported(
+        aof(
+            """
+            XADD s 1-1 a 1; XADD s 2-1 a 1; XADD s 3-1 a 1; XADD s 4-1 a 1; XADD s 5-1 a 1
+            XCFGSET s IDMP-DURATION 10; XIDMPRECORD s p i 1-1; XGROUP CREATE s g 5-1
+            XCLAIM s g c 0 2-1 3-1 4-1 5-1 RETRYCOUNT 3 FORCE JUSTID
+            XADD s ACKED MAXLEN = 1 LIMIT 100 6-1 a 1; XTRIM s MINID = 3-1 DELREF
+            XNACK s g SILENT IDS 2 3-1 9-9; XNACK s g FATAL IDS 1 4-1
+            XNACK s g FAIL RETRYCOUNT 7 IDS 1 5-1; XNACK s g FAIL IDS 2 6-1 9-9 FORCE\
+            """));
+
+    assertThat(memdi.call("XLEN", "s")).isEqualTo(":4");
+    assertThat(
+            memdi.call("XPENDING", "s", "g", "-", "+", "9").replaceAll("memdi:unowned, :\\d+", ""))
+        .isEqualTo("[[3-1, , :2], [4-1, , :%d], [5-1, , :7], [6-1, , :0]]", Long.MAX_VALUE);
+  }
+
+  @Test
+  void unknownOptionIsFoundBeforeAnyKeyIsDeleted() throws IOException {
+    assertThat(memdi.call("SET", "old", "1")).isEqualTo("+OK");
+
+    assertThat(refused("--replace", aof("ZADD z 1 a; ZUNIONSTORE u 1 z AGGREGATE MEDIAN")))
+        .contains("ZUNIONSTORE", "'u'", "syntax error");
+    assertThat(ServerContents.of(memdi).values()).containsOnlyKeys("0/old");
+  }
+
+  @Test
+  void singleServerTurnsClusterCommandsOffOnlyInAnUnusedCluster() throws Exception {
+    String advice = "memdi set memdi.node.resp.cluster-commands off";
+    try (var fresh =
+        new ServedCluster(1, "memdi.keyspaces = [{name = default}, {name = b, shards = 1}]")) {
+      // A node of a Redis Cluster may have written this file.
+      assertThat(fresh.run(new ImportCommand(), aof("SET k v")).err()).contains(advice);
+      Path single = aof("SELECT 1; SET setting v");
+      assertThat(fresh.run(new ImportCommand(), "--keyspace", "b", single).err()).contains(advice);
+      assertThat(fresh.run(new ImportCommand(), "--replace", single).err()).contains(advice);
+      assertThat(fresh.resp.call("CLUSTER", "INFO")).contains("cluster_state");
+
+      for (String line : List.of("FLUSHALL", "CLIENT KEYSPACE b", "FLUSHALL")) {
+        assertThat(fresh.resp.call(line.split(" "))).isEqualTo("+OK");
+      }
+      assertThat(fresh.run(new ImportCommand(), single).err()).contains("turned CLUSTER off");
+      Await.that(
+          "CLUSTER is off", () -> fresh.resp.call("CLUSTER", "INFO").contains("support disabled"));
+    }
   }
 
   @Test

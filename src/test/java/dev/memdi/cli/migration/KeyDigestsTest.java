@@ -6,8 +6,10 @@ import dev.memdi.api.Bytes;
 import dev.memdi.rdb.ModuleType;
 import dev.memdi.rdb.Piece;
 import dev.memdi.rdb.RdbKey;
+import dev.memdi.rdb.StreamId;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -33,11 +35,25 @@ class KeyDigestsTest {
     assertThat(digest(one) == digest(other)).isEqualTo(areEqual);
   }
 
+  @Test
+  void entryOfXnackEqualsOneWithoutAnOwner() {
+    Bytes group = Bytes.utf8("g");
+    StreamId id = new StreamId(1, 1);
+    Piece pending = new Piece.Pending(group, List.of(new Piece.Delivery(id, 0, 1)));
+    Piece owner = new Piece.Consumer(group, Bytes.utf8("memdi:unowned"), 0, 0, List.of(id));
+
+    assertThat(digest("stream", pending, owner)).isEqualTo(digest("stream", pending));
+  }
+
   private static long digest(String text) {
+    return digest("ReJSON-RL", new Piece.ModuleValue(ModuleType.JSON, Bytes.utf8(text)));
+  }
+
+  private static long digest(String type, Piece... pieces) {
     List<KeyDigests.Digest> all = new ArrayList<>();
     KeyDigests digests = new KeyDigests(KeyScope.ALL, false, all::add);
-    digests.key(new RdbKey(0, Bytes.EMPTY, "ReJSON-RL", RdbKey.NEVER));
-    digests.piece(new Piece.ModuleValue(ModuleType.JSON, Bytes.utf8(text)));
+    digests.key(new RdbKey(0, Bytes.EMPTY, type, RdbKey.NEVER));
+    List.of(pieces).forEach(digests::piece);
     digests.endOfKey();
     return all.getFirst().value();
   }

@@ -78,6 +78,64 @@ class LimitCheckTest {
         .hasMessageContainingAll("search indexes", "upgrade all nodes");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ZUNIONSTORE u 1 z AGGREGATE MEDIAN",
+        "ZADD z SOON 1 a",
+        "BITOP NAND d a b",
+        "GEOSEARCHSTORE d g FROMLONLAT 1 1 BYPATH 1 1 1",
+        "SORT l SHUFFLE STORE d",
+        "XDELEX s ALLREF IDS 1 1-1",
+        "XAUTOCLAIM s g c 0 1-1 GENTLY",
+        "XGROUP CREATE s g 0 LAZY",
+        "JSON.SET k $ 1 FPHA FP16",
+        "COPY a b DEEP",
+        "EVAL return( 0",
+        "SCRIPT LOAD return(",
+        "FUNCTION RESTORE garbage",
+        "FUNCTION LOAD #!js"
+      })
+  void commandThatMemdiWouldRefuseFailsTheCheck(String command) {
+    assertThatThrownBy(() -> check(LimitCheck.defaults(), aof(command)))
+        .hasMessageContainingAll(command.split(" ", 0)[0], "Nothing was changed");
+  }
+
+  /** They need keys that the check does not have. */
+  @Test
+  void validCallsOfAllWriteCommandsPass() throws IOException {
+    for (String line :
+        Files.readAllLines(Path.of("src/test/resources/dev/memdi/store/calls.txt"))) {
+      if (!line.matches(".*( 0x| BF\\.).*")) {
+        check(LimitCheck.defaults(), aof(line.substring(line.indexOf(' ') + 1)));
+      }
+    }
+  }
+
+  private static byte[] library(String code) {
+    byte[] text = Bytes.utf8("#!lua name=l\n" + code).array();
+    return rdb("f5 %04x %s".formatted(0x4000 + text.length, HexFormat.of().formatHex(text)));
+  }
+
+  @Test
+  void libraryOfASnapshotIsLoaded() {
+    assertThatThrownBy(() -> check(LimitCheck.defaults(), library("other.register()")))
+        .hasMessageContainingAll("name=l", "'other'", "Nothing was changed");
+  }
+
+  @Test
+  void newOptionsAndLibrariesOfValkeyNeedUpgradedNodes() throws IOException {
+    for (byte[] file :
+        List.of(
+            aof("ZUNIONSTORE u 1 z AGGREGATE COUNT"),
+            library("server.register_function('f', function() end)"))) {
+      check(LimitCheck.defaults(), file);
+      assertThatThrownBy(() -> check(new ImportLimitsJson(100, 100, 10), file))
+          .hasMessageContainingAll("upgrade all nodes", "Nothing was changed");
+    }
+    check(new ImportLimitsJson(100, 100, 10), aof("XADD s KEEPREF MAXLEN 1 1-1 ACKED v"));
+  }
+
   @Test
   void optionsAndOmittedPathsPass() throws IOException {
     check(
