@@ -47,18 +47,24 @@ public final class AccessControl implements Access, AutoCloseable {
    *
    * @param commands is asked only if a user has rules for commands
    * @param patience how long a request waits for the users
+   * @param adminSecret the secret that the operator has given each node for the first user
    */
-  public record Cluster(UserFeed feed, Supplier<List<RuledCommand>> commands, Duration patience) {
+  public record Cluster(
+      UserFeed feed,
+      Supplier<List<RuledCommand>> commands,
+      Duration patience,
+      Supplier<Optional<String>> adminSecret) {
     /** For a process that is in no cluster. */
     public static Cluster none() {
       UserFeed feed = new UserFeed();
       feed.follow(new TreeMap<>());
-      return new Cluster(feed, List::of, Duration.ZERO);
+      return new Cluster(feed, List::of, Duration.ZERO, Optional::empty);
     }
   }
 
   private final Cluster cluster;
   private final UserSource file;
+  private final FileDigests digests;
   private final JoinedUsers users;
   private final AuditTrail audit;
   private final AddressLimits limits;
@@ -98,7 +104,9 @@ public final class AccessControl implements Access, AutoCloseable {
     this.file = UserSource.open(settings);
     this.users = new JoinedUsers(file::current, cluster.feed()::users, cluster.commands());
     cluster.feed().listen(users::join);
-    cluster.feed().fileChanged(file.current().digest());
+    this.digests =
+        new FileDigests(cluster.feed(), file::current, cluster.adminSecret().get(), hashing);
+    digests.publish();
     this.passwords = new PasswordChecker(hashing);
     this.limits = new AddressLimits(clock, timer);
     this.limitsOfOthers = new AddressLimits(clock, timer);
@@ -121,9 +129,10 @@ public final class AccessControl implements Access, AutoCloseable {
    */
   public void tick() {
     if (file.reloadIfChanged()) {
-      cluster.feed().fileChanged(file.current().digest());
+      digests.publish();
     }
     audit.flush();
+    digests.resalt();
   }
 
   @Override
@@ -323,7 +332,7 @@ public final class AccessControl implements Access, AutoCloseable {
   @Override
   public Optional<String> reload() {
     Optional<String> problem = file.reload();
-    cluster.feed().fileChanged(file.current().digest());
+    digests.publish();
     return problem;
   }
 

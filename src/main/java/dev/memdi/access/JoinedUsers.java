@@ -11,12 +11,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Joins the users of a node's file with those of the cluster. The file wins, so that an operator
  * with a shell on the machine always gets in. Thread-safe.
  */
 final class JoinedUsers {
+  private static final Logger LOG = LoggerFactory.getLogger(JoinedUsers.class);
+
   private final Supplier<UserList> file;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
@@ -153,6 +157,10 @@ final class JoinedUsers {
     Account before = ruled.get(name);
     if (before != null && before.ruled().orElseThrow().stored().equals(stored)) {
       return before;
+    }
+    List<String> restoring = ChangedCategories.restoring(stored);
+    if (!restoring.isEmpty()) {
+      LOG.warn("{}", ChangedCategories.warning(List.of(name), restoring));
     }
     UserRules rules = UserRules.of(stored.rules());
     return new Account(

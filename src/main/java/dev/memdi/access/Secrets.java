@@ -15,7 +15,7 @@ import javax.crypto.spec.SecretKeySpec;
 /** Generates secrets, and computes the hashes that are stored of them. */
 public final class Secrets {
   /** OWASP's recommendation for PBKDF2 with HMAC-SHA256. */
-  private static final int ROUNDS = 600_000;
+  static final int ROUNDS = 600_000;
 
   /** The longest secret in bytes. A longer one is rejected without hashing. */
   public static final int MAX_BYTES = 1_024;

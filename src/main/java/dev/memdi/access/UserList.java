@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /** The users of a node at one time: those of its file, and perhaps those of the cluster. */
 final class UserList {
@@ -130,11 +131,17 @@ final class UserList {
 
   /** Equal for lists with the same users, permissions and secrets; empty if there are no users. */
   String digest() {
+    return digest(UnaryOperator.identity());
+  }
+
+  /** The digest of this list after a replacement of its secrets. */
+  String digest(UnaryOperator<StoredSecret> replace) {
     StringBuilder all = new StringBuilder();
     for (Account account : accounts.values()) {
       all.append(account.user().name())
           .append(account.user().grants().list().stream().map(Grant::toString).sorted().toList())
-          .append(account.secrets().stream().map(StoredSecret::text).sorted().toList());
+          .append(
+              account.secrets().stream().map(replace).map(StoredSecret::text).sorted().toList());
     }
     byte[] hash = Secrets.sha256(Bytes.utf8(all.toString())).array();
     return isEmpty() ? "" : HexFormat.of().formatHex(hash, 0, Integer.BYTES);

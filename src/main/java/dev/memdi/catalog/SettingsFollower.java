@@ -91,6 +91,7 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
     switch (command) {
       case CatalogChanged(ClusterCatalog changed) -> {
         catalog = changed;
+        settings.users().setCatalogId(catalog.entry(ClusterCatalog.CLUSTER).field("id"));
         CreatedKeyspaces all = catalog.keyspaces();
         List<Keyspace> created =
             all.inOrder().stream()
@@ -125,9 +126,7 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
   private void tellOwn() {
     SortedMap<String, String> differing = new TreeMap<>(settings.differing());
     differing.keySet().retainAll(SettingEntries.values(catalog).keySet());
-    if (!settings.users().fileDigest().isEmpty()) {
-      differing.put(SettingEntries.FILE_OF_USERS, settings.users().fileDigest());
-    }
+    differing.putAll(SettingEntries.fieldsOf(settings.users().fileDigests()));
     if (catalog.isKnown() && !catalog.entry(own).fields().equals(differing)) {
       isWriting = true;
       var self = getContext().getSelf();

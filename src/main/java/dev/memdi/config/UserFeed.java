@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Carries the cluster's users from the catalog to a node's access control, and a digest of the
+ * Carries the cluster's users from the catalog to a node's access control, and digests of the
  * node's file of users back. Thread-safe.
  */
 public final class UserFeed {
@@ -15,10 +15,16 @@ public final class UserFeed {
    *
    * @param id tells it from earlier users of the same name
    * @param rules as in {@code ACL SETUSER}, with hashes in place of passwords
+   * @param knowsCategories whether the rules are known to be meant for today's categories of
+   *     commands; memdi 0.5 and earlier don't record that
    */
-  public record Stored(String id, List<String> rules) {
+  public record Stored(String id, List<String> rules, boolean knowsCategories) {
     public Stored {
       rules = List.copyOf(rules);
+    }
+
+    public Stored(String id, List<String> rules) {
+      this(id, rules, true);
     }
 
     /** Leaves out the hashes. */
@@ -28,9 +34,21 @@ public final class UserFeed {
     }
   }
 
+  /**
+   * The digests of a node's file of users. Files are equal if either digest is. Both are empty if
+   * the node has no file, or has yet to compute them.
+   *
+   * @param resalted as if the admin's password had the salt of the cluster; empty if the node does
+   *     not know that password
+   */
+  public record Digests(String exact, String resalted) {
+    public static final Digests NONE = new Digests("", "");
+  }
+
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile Optional<SortedMap<String, Stored>> users = Optional.empty();
-  private volatile String fileDigest = "";
+  private volatile Digests fileDigests = Digests.NONE;
+  private volatile String catalogId = "";
 
   /** The users by name; empty until this node knows them. */
   public Optional<SortedMap<String, Stored>> users() {
@@ -52,13 +70,21 @@ public final class UserFeed {
     }
   }
 
-  /** Empty if the node has no file of users. */
-  public String fileDigest() {
-    return fileDigest;
+  /** A random text that all nodes of the cluster share; empty until this node knows it. */
+  public String catalogId() {
+    return catalogId;
   }
 
-  public void fileChanged(String digest) {
-    fileDigest = digest;
+  public void setCatalogId(String id) {
+    catalogId = id;
+  }
+
+  public Digests fileDigests() {
+    return fileDigests;
+  }
+
+  public void fileChanged(Digests digests) {
+    fileDigests = digests;
     listeners.forEach(Runnable::run);
   }
 

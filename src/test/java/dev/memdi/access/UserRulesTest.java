@@ -14,6 +14,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -83,7 +84,7 @@ class UserRulesTest {
   @Test
   void nodeIsClosedUntilItKnowsTheUsers() {
     UserFeed feed = new UserFeed();
-    var cluster = new AccessControl.Cluster(feed, List::of, Duration.ZERO);
+    var cluster = new AccessControl.Cluster(feed, List::of, Duration.ZERO, Optional::empty);
     var settings = new AccessSettings("", false, "", false, false);
     Origin origin = new Origin("http", "192.0.2.1");
     try (var access =

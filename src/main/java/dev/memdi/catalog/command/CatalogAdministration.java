@@ -3,6 +3,7 @@ package dev.memdi.catalog.command;
 import static dev.memdi.catalog.command.CatalogClient.answer;
 import static dev.memdi.catalog.command.CatalogClient.impossible;
 
+import dev.memdi.access.ChangedCategories;
 import dev.memdi.admin.CommandExecutor;
 import dev.memdi.api.CatalogState;
 import dev.memdi.api.Clock;
@@ -426,6 +427,7 @@ public final class CatalogAdministration implements CommandExecutor {
     return administration
         .health(replicas)
         .thenApply(this::withFilesOfUsers)
+        .thenApply(health -> withWarnings(health, ChangedCategories.warnings(parts.live().users())))
         .thenCombine(reshardingWarnings(), CatalogAdministration::withWarnings)
         .thenCombine(freezes().warnings(), CatalogAdministration::withWarnings);
   }

@@ -2,6 +2,7 @@ package dev.memdi.catalog.command;
 
 import static dev.memdi.catalog.command.CatalogClient.impossible;
 
+import dev.memdi.access.ChangedCategories;
 import dev.memdi.access.UserRules;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Key;
@@ -66,13 +67,16 @@ record UserChanges(
       return impossible(UserRules.NO_ROOM);
     }
     String id = before == null ? clock.epochMillis() + "/" + catalog.age() : before.id();
+    // a new password, or a script that repeats its old rules, must not end the warning
+    boolean knowsCategories = before == null || ChangedCategories.restoring(before).isEmpty();
+    var user = new UserFeed.Stored(id, rules, knowsCategories);
     Key key = UserEntries.keyOf(name);
     boolean isAsAtFirst =
         name.equals(UserRules.DEFAULT) && rules.equals(UserRules.initial(name).rules());
     return write(
             isAsAtFirst
                 ? new Operation.Delete(key, catalog.unchanged(key))
-                : catalog.setIfUnchanged(key, UserEntries.entry(new UserFeed.Stored(id, rules))),
+                : catalog.setIfUnchanged(key, UserEntries.entry(user)),
             "user %s is %s".formatted(name, before == null ? "added" : "changed"),
             () -> change(command))
         .whenComplete((_, _) -> growthInFlight.addAndGet(-growth));

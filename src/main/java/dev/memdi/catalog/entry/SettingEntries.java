@@ -2,6 +2,7 @@ package dev.memdi.catalog.entry;
 
 import dev.memdi.api.ClusterSetting;
 import dev.memdi.api.Key;
+import dev.memdi.config.UserFeed;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -21,8 +22,10 @@ import java.util.TreeMap;
 public final class SettingEntries {
   public static final String SETTING = "setting/";
 
-  /** In the entry of a node: the digest of its file of users. */
-  public static final String FILE_OF_USERS = "users-digest";
+  /** In the entry of a node: the digests of its file of users. */
+  private static final String FILE_OF_USERS = "users-digest";
+
+  private static final String RESALTED_FILE = "users-resalted-digest";
 
   private static final String OF_NODE = "own-settings/";
   private static final String VALUE = "value";
@@ -65,16 +68,34 @@ public final class SettingEntries {
     return settings;
   }
 
+  /** The fields in the entry of a node that describe its file of users. */
+  public static Map<String, String> fieldsOf(UserFeed.Digests digests) {
+    Map<String, String> fields = new TreeMap<>();
+    fields.put(FILE_OF_USERS, digests.exact());
+    fields.put(RESALTED_FILE, digests.resalted());
+    fields.values().removeIf(String::isEmpty);
+    return fields;
+  }
+
   /** The nodes with a file of users. Those with equal files are in one list. */
   public static Collection<List<String>> byFileOfUsers(ClusterCatalog catalog) {
-    Map<String, List<String>> groups = new LinkedHashMap<>();
+    Map<String, String> exact = new TreeMap<>(); // by node
+    Map<String, String> resalted = new TreeMap<>(); // by exact digest, so copies of a file share it
     catalog
         .named(OF_NODE)
         .forEach((node, entry) -> {
           if (!entry.field(FILE_OF_USERS).isEmpty() && NodeEntries.isIn(catalog.node(node))) {
-            groups.computeIfAbsent(entry.field(FILE_OF_USERS), _ -> new ArrayList<>()).add(node);
+            exact.put(node, entry.field(FILE_OF_USERS));
+            if (!entry.field(RESALTED_FILE).isEmpty()) {
+              resalted.put(entry.field(FILE_OF_USERS), entry.field(RESALTED_FILE));
+            }
           }
         });
+    Map<String, List<String>> groups = new LinkedHashMap<>();
+    exact.forEach((node, digest) ->
+        groups
+            .computeIfAbsent(resalted.getOrDefault(digest, digest), _ -> new ArrayList<>())
+            .add(node));
     return groups.values();
   }
 }

@@ -9,11 +9,14 @@ import java.util.TreeMap;
  * The users of the cluster in the catalog. The rules are in lines, and have only hashes.
  *
  * <pre>
- *   user/shop   id=1798563670000  rules=on\n#5e88…\n~orders:*\n+@all
+ *   user/shop   id=1798563670000  categories=0.5  rules=on\n#5e88…\n~orders:*\n+@all
  * </pre>
  */
 public final class UserEntries {
   public static final String USER = "user/";
+
+  /** Names the release whose categories of commands the rules are meant for, if that is known. */
+  private static final String CATEGORIES = "categories";
 
   private UserEntries() {}
 
@@ -22,7 +25,9 @@ public final class UserEntries {
   }
 
   public static CatalogEntry entry(UserFeed.Stored user) {
-    return CatalogEntry.EMPTY.with("id", user.id()).with("rules", String.join("\n", user.rules()));
+    CatalogEntry entry =
+        CatalogEntry.EMPTY.with("id", user.id()).with("rules", String.join("\n", user.rules()));
+    return user.knowsCategories() ? entry.with(CATEGORIES, "0.5") : entry;
   }
 
   /** The users by name. */
@@ -33,7 +38,10 @@ public final class UserEntries {
         .forEach((name, entry) ->
             users.put(
                 name,
-                new UserFeed.Stored(entry.field("id"), entry.field("rules").lines().toList())));
+                new UserFeed.Stored(
+                    entry.field("id"),
+                    entry.field("rules").lines().toList(),
+                    !entry.field(CATEGORIES).isEmpty())));
     return users;
   }
 }

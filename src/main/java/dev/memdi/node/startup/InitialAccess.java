@@ -88,7 +88,7 @@ public final class InitialAccess {
     return Optional.of(config.withValue(FILE, ConfigValueFactory.fromAnyRef("")));
   }
 
-  private static Optional<String> secret(Map<String, String> environment) {
+  static Optional<String> secret(Map<String, String> environment) {
     return Optional.ofNullable(environment.get(SECRET)).filter(secret -> !secret.isEmpty());
   }
 

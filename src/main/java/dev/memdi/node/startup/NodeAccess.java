@@ -40,7 +40,10 @@ public final class NodeAccess {
       ActorSystem<?> system, LiveSettings live, Clock clock, MeterRegistry meters) {
     var cluster =
         new AccessControl.Cluster(
-            live.users(), () -> StandardCommands.table().ruled(), live.get().requests().timeout());
+            live.users(),
+            () -> StandardCommands.table().ruled(),
+            live.get().requests().timeout(),
+            () -> InitialAccess.secret(System.getenv()));
     return open(system, live.get(), clock, meters, cluster);
   }
 

@@ -26,6 +26,7 @@ import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.catalog.rebuild.Generations;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.config.UserFeed;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Primary;
 import dev.memdi.routing.Routers;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.Test;
 class CatalogAdministrationTest {
   private final TestInbox<Generations.Command> generations = TestInbox.create();
   private final OneShardRouter router = new OneShardRouter();
+  private final LiveSettings live = LiveSettings.of(ConfigFactory.empty());
 
   @BeforeEach
   void theCatalogKnowsTheReceiver() {
@@ -73,7 +75,7 @@ class CatalogAdministrationTest {
             TestInbox.<CatalogWriter.Command>create().getRef(),
             router,
             new Routers(List.of()),
-            LiveSettings.of(ConfigFactory.empty()),
+            live,
             Settings.from(ConfigFactory.empty()).cluster(),
             () -> level,
             new EngineSupport() {},
@@ -99,6 +101,16 @@ class CatalogAdministrationTest {
       command.get().toCompletableFuture().join();
       assertThat(router.lastTimeout()).isBetween(Duration.ofSeconds(30), Duration.ofSeconds(60));
     }
+  }
+
+  @Test
+  void healthNamesUsersWhosePermissionsAnUpgradeHasChanged() {
+    var reader = new UserFeed.Stored("1", List.of("on", "~*", "+@all", "-@write"), false);
+    live.users().follow(new TreeMap<>(Map.of("reader", reader)));
+
+    assertThat(
+            administration(CatalogClients.AHEAD).health(1).toCompletableFuture().join().warnings())
+        .anyMatch(it -> it.contains("memdi user set reader -- -ft.aliasadd -ft.aliasdel"));
   }
 
   @Test

@@ -3,10 +3,12 @@ package dev.memdi.catalog.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.MachineClock;
+import dev.memdi.access.ChangedCategories;
 import dev.memdi.access.UserRules;
 import dev.memdi.api.CatalogState;
 import dev.memdi.api.Operation;
 import dev.memdi.api.admin.AdminCommand.ChangeUser;
+import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.UserEntries;
 import dev.memdi.config.UserFeed;
@@ -55,6 +57,31 @@ class UserChangesTest {
       var set = Operation.Set.of(UserEntries.keyOf("old" + i), entry);
       router.submit(ClusterCatalog.request(set, TIMEOUT), _ -> {});
     }
+  }
+
+  private List<String> restoring(String name) {
+    var client = CatalogClients.of(router, CatalogClients.AHEAD, TIMEOUT);
+    ClusterCatalog catalog = client.read(UserEntries.USER).toCompletableFuture().join();
+    return ChangedCategories.restoring(UserEntries.all(catalog).get(name));
+  }
+
+  @Test
+  void userOfAnEarlierReleaseIsNamedUntilItsRulesDecideEachChangedCommand() {
+    var entry = CatalogEntry.EMPTY.with("id", "1").with("rules", "on\n~*\n+@read").toBytes();
+    var set = Operation.Set.of(UserEntries.keyOf("old"), entry);
+    router.submit(ClusterCatalog.request(set, TIMEOUT), _ -> {});
+
+    change("new", List.of("on", "~*", "+@read"));
+    change("old", List.of(">other", "+@read"));
+    assertThat(restoring("new")).isEmpty();
+    assertThat(restoring("old")).containsExactly("+ft._list", "+ft.info");
+
+    change("old", List.of("+ft.info"));
+    assertThat(restoring("old")).containsExactly("+ft._list");
+    change("old", List.of("-ft._list"));
+    assertThat(restoring("old")).isEmpty();
+    change("old", List.of("+@write"));
+    assertThat(restoring("old")).as("a rule for today's categories").isEmpty();
   }
 
   @Test
