@@ -13,6 +13,11 @@ public interface DocumentBudget {
   /** Counts memory before it is allocated. */
   default void hold(long bytes) {}
 
+  /** Counts the growth of the largest temporary copy. */
+  default void holdBriefly(long bytes) {
+    hold(bytes);
+  }
+
   /** Counts an array and the work to fill it, and allocates it. */
   default byte[] allocate(long length) {
     hold(length);

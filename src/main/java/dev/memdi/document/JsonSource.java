@@ -106,7 +106,7 @@ public abstract class JsonSource {
   /** Counts temporary copies, of which only the largest matters. */
   final void holdBriefly(long bytes) {
     if (bytes > heldBriefly) {
-      budget.hold(bytes - heldBriefly);
+      budget.holdBriefly(bytes - heldBriefly);
       heldBriefly = bytes;
     }
   }

@@ -25,6 +25,16 @@ import org.jspecify.annotations.Nullable;
 public final class DocumentReader {
   private static final int MAX_PATH_BYTES = 4096;
   private static final int BYTES_PER_PATH_BYTE = 64;
+  private static final int MAX_VALUE_BYTES = 24 << 20;
+
+  /** The heap for the values of a document, and for the objects that hold them. */
+  private static final int MAX_HEAP_BYTES = 32 << 20;
+
+  private static final int BYTES_PER_TAG = 84;
+
+  /** Includes the objects that the index adds, before it can check its own size. */
+  private static final int BYTES_PER_VECTOR = 192;
+
   private static final IndexedValue ABSENT = new IndexedValue.Absent();
 
   private final IndexDefinition definition;
@@ -139,7 +149,7 @@ public final class DocumentReader {
     List<Bytes> texts = new ArrayList<>();
     for (JsonValue match : path.find(budget.open(document, 1))) {
       texts.add(match.text());
-      budget.hold(texts.getLast().length());
+      budget.keep(texts.getLast().length());
     }
     return texts.isEmpty() ? null : array(texts);
   }
@@ -171,7 +181,7 @@ public final class DocumentReader {
       IndexField field, SourceDocument document, JsonValue root, Budget budget) {
     if (!definition.isJson()) {
       Bytes value = document.fields().apply(field.identifier());
-      budget.hold(value == null ? 0 : value.length());
+      budget.keep(value == null ? 0 : value.length());
       return value == null ? null : List.of(value);
     }
     List<JsonValue> matches = paths.get(field.position()).find(root);
@@ -196,7 +206,7 @@ public final class DocumentReader {
       if (scalar.kind() != JsonKind.NULL) {
         checkKind(field.type(), scalar.kind());
         Bytes element = scalar.kind() == JsonKind.STRING ? scalar.string() : scalar.text();
-        budget.hold(element.length());
+        budget.keep(element.length());
         elements.add(element);
       }
     }
@@ -220,26 +230,28 @@ public final class DocumentReader {
       IndexField field, List<JsonValue> matches, Budget budget) {
     List<JsonValue> values = matches.stream().filter(it -> it.kind() != JsonKind.NULL).toList();
     if (values.stream().noneMatch(JsonValue::isArray)) {
-      return values.isEmpty() ? null : List.of(blob(field, values));
+      return values.isEmpty() ? null : List.of(blob(field, values, budget));
     }
     List<Bytes> blobs = new ArrayList<>();
     for (JsonValue value : values) {
       List<JsonValue> items = value.isArray() ? value.children() : List.of(value);
       boolean isNested = !items.isEmpty() && items.stream().allMatch(JsonValue::isArray);
       for (JsonValue vector : isNested ? items : List.of(value)) {
-        budget.hold(DocumentBudget.ITEM_BYTES + (long) field.vector().storedLength());
-        blobs.add(blob(field, isNested ? vector.children() : items));
+        blobs.add(blob(field, isNested ? vector.children() : items, budget));
       }
     }
     return blobs;
   }
 
-  private static Bytes blob(IndexField field, List<JsonValue> numbers) {
+  /** Replaces the numbers in the budget by their vector. */
+  private static Bytes blob(IndexField field, List<JsonValue> numbers, Budget budget) {
     VectorOptions vector = field.vector();
     if (numbers.size() != vector.dimensions()) {
       throw new SearchException(
           "expected a vector of " + vector.dimensions() + " numbers, but got " + numbers.size());
     }
+    budget.hold(BYTES_PER_VECTOR - (long) DocumentBudget.ITEM_BYTES * numbers.size());
+    budget.keep(vector.storedLength());
     byte[] blob = new byte[vector.blobLength()];
     ByteBuffer buffer = ByteBuffer.wrap(blob).order(ByteOrder.LITTLE_ENDIAN);
     for (JsonValue number : numbers) {
@@ -276,7 +288,7 @@ public final class DocumentReader {
       int start = 0;
       for (int end = 0; end <= string.length(); end++) {
         if (end == string.length() || string.at(end) == field.separator().at(0)) {
-          budget.hold(DocumentBudget.ITEM_BYTES + (long) end - start);
+          budget.hold(BYTES_PER_TAG + (long) end - start);
           tags.add(field.tag(TextTokenizer.trim(string, start, end)));
           start = end + 1;
         }
@@ -310,7 +322,9 @@ public final class DocumentReader {
    */
   private static final class Budget implements DocumentBudget {
     private long stepsLeft = 16 << 20;
-    private long bytesLeft = 24 << 20;
+    private long heap;
+    private long values;
+    private long copies;
 
     JsonValue open(SourceDocument document, int paths) {
       JsonSource json = document.json().apply(this);
@@ -328,9 +342,27 @@ public final class DocumentReader {
 
     @Override
     public void hold(long bytes) {
-      bytesLeft -= bytes;
-      if (bytesLeft < 0) {
-        throw new SearchException("The document has too many values, or too long ones");
+      heap += bytes;
+      check(heap <= MAX_HEAP_BYTES, "too many values");
+    }
+
+    /** A string is copied twice while it is decoded. */
+    @Override
+    public void holdBriefly(long bytes) {
+      copies += bytes;
+      check(copies <= 2L * (MAX_VALUE_BYTES + "\"\"".length()), "a string above 24 MiB");
+    }
+
+    /** Counts the content of a value. */
+    void keep(long bytes) {
+      values += bytes;
+      check(values <= MAX_VALUE_BYTES, "more than 24 MiB of values");
+      hold(bytes);
+    }
+
+    private static void check(boolean fits, String excess) {
+      if (!fits) {
+        throw new SearchException("The document has " + excess + ": split it");
       }
     }
   }

@@ -98,6 +98,33 @@ class DocumentReaderTest {
   }
 
   @Test
+  void longTextInChunksHasAllItsVectors() {
+    String vector = "[" + "0,".repeat(1535) + "1]";
+    String field = VECTOR.replace("DIM 2", "DIM 1536");
+
+    assertThat(vectorsOf("$[*].v " + field, array(300, "{'v':" + vector + "}"))).hasSize(300);
+    assertThat(vectorsOf("$ " + field, array(300, vector))).hasSize(300);
+  }
+
+  @Test
+  void valuesMayHaveTheStatedSizeAndNoMore() {
+    String half = "'" + "x".repeat(12 << 20) + "'";
+
+    assertThat(ofJson("$ TEXT", array(2, half))).isInstanceOf(Texts.class);
+    assertFails(() -> ofJson("$ TEXT", "[" + half + "," + half + ",'x']"), "24 MiB");
+    assertThat(ofJson("$[*] TEXT", array(490_000, "'tea'"))).isInstanceOf(Texts.class);
+    assertFails(() -> ofJson("$ " + VECTOR, array(130_000, "[1,2]")), "too many values");
+  }
+
+  private static String array(int count, String element) {
+    return "[" + (element + ",").repeat(count - 1) + element + "]";
+  }
+
+  private static List<Bytes> vectorsOf(String field, String text) {
+    return ((IndexedValue.Vectors) ofJson(field, text)).blobs();
+  }
+
+  @Test
   void selectorReturnsTheFirstMatchOfANameOrPath() {
     DocumentReader reader = reader("ON JSON SCHEMA $.a[*] AS x TAG");
     SourceDocument document = json("{'a':['P','q'],'b':[1.50],'c':true,'d':null}");
