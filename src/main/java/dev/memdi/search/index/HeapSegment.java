@@ -48,7 +48,7 @@ final class HeapSegment extends IndexSegment {
   }
 
   @Override
-  void scan(BytesRef prefix, TermVisitor visitor) throws IOException {
+  void scan(BytesRef prefix, int flags, TermVisitor visitor) throws IOException {
     for (var term : terms().tailMap(prefix).entrySet()) {
       if (!StringHelper.startsWith(term.getKey(), prefix)) {
         return;

@@ -25,6 +25,8 @@ abstract class IndexSegment {
 
   private static final int MAX_KEPT_COUNTS = 64;
 
+  final ExpansionCache expansions = new ExpansionCache();
+
   private final List<@Nullable IndexedDocument> documents = new ArrayList<>();
   private int[] removals = new int[0];
   private int removed;
@@ -46,7 +48,7 @@ abstract class IndexSegment {
   /** Returns null if no document has the term. */
   abstract @Nullable PostingsEnum postings(BytesRef term, int flags) throws IOException;
 
-  abstract void scan(BytesRef prefix, TermVisitor visitor) throws IOException;
+  abstract void scan(BytesRef prefix, int flags, TermVisitor visitor) throws IOException;
 
   abstract Column column(IndexField field) throws IOException;
 

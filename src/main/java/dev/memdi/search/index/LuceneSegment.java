@@ -45,16 +45,27 @@ final class LuceneSegment extends IndexSegment {
 
   @Override
   @Nullable PostingsEnum postings(BytesRef term, int flags) throws IOException {
-    return dictionary.seekExact(term) ? dictionary.postings(null, flags) : null;
+    if (!dictionary.seekExact(term)) {
+      return null;
+    }
+    PostingsEnum postings = dictionary.postings(null, flags);
+    if (dictionary.totalTermFreq() > TermOccurrences.FEW) {
+      return postings;
+    }
+    var copy = new TermOccurrences();
+    while (postings.nextDoc() != NO_MORE_DOCS) {
+      copy.addCurrent(postings, flags);
+    }
+    return copy.postings();
   }
 
   @Override
-  void scan(BytesRef prefix, TermVisitor visitor) throws IOException {
+  void scan(BytesRef prefix, int flags, TermVisitor visitor) throws IOException {
     TermsEnum terms = Terms.getTerms(reader, SegmentWriter.TERMS).iterator();
     PostingsEnum[] reused = new PostingsEnum[1];
     BytesRef term = terms.seekCeil(prefix) == TermsEnum.SeekStatus.END ? null : terms.term();
     for (; term != null && StringHelper.startsWith(term, prefix); term = terms.next()) {
-      visitor.visit(term, () -> reused[0] = terms.postings(reused[0], PostingsEnum.FREQS));
+      visitor.visit(term, () -> reused[0] = terms.postings(reused[0], flags));
     }
   }
 

@@ -13,6 +13,7 @@ final class QueryBudget {
   private long bytes;
   private long segmentBytes;
   private long steps;
+  private long nextCheck = STEPS_PER_CHECK;
 
   QueryBudget(long maxBytes, BooleanSupplier isLate) {
     this.maxBytes = maxBytes;
@@ -23,11 +24,15 @@ final class QueryBudget {
     return maxBytes;
   }
 
+  long steps() {
+    return steps;
+  }
+
   /** Counts work, in steps like the reading of one posting. */
   void spend(long work) {
     steps += work;
-    if (steps >= STEPS_PER_CHECK) {
-      steps = 0;
+    if (steps >= nextCheck) {
+      nextCheck = steps + STEPS_PER_CHECK;
       if (isLate.getAsBoolean()) {
         throw new SearchException(IndexAnswer.Failure.TIMEOUT.line());
       }
@@ -38,9 +43,11 @@ final class QueryBudget {
   void reserve(long amount) {
     bytes += amount;
     if (bytes + segmentBytes > maxBytes) {
+      String remedy =
+          segmentBytes > bytes ? "use fewer or more specific words" : "narrow it, lower its LIMIT";
       throw new SearchException(
-          "The query needs more than %s bytes of memory in a shard: narrow it, or lower its LIMIT"
-              .formatted(maxBytes));
+          "The query needs more than %s bytes of memory in a shard: %s, or raise %s"
+              .formatted(maxBytes, remedy, "memdi.limits.message and memdi.limits.command-memory"));
     }
   }
 

@@ -62,7 +62,7 @@ final class QueryExecution {
     this.request = request;
     this.values = values;
     this.budget = budget;
-    plan = new QueryPlan(index, query, request.query(), budget);
+    plan = new QueryPlan(index, query, request, budget);
     order = HitMerge.order(request.order(), query.knn() != null);
     best = new PriorityQueue<>(order.reversed());
     limit = request.limit();

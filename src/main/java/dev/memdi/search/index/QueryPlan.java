@@ -11,6 +11,7 @@ import dev.memdi.search.query.ParsedQuery;
 import dev.memdi.search.query.QueryNode;
 import dev.memdi.search.query.QueryNode.Match;
 import dev.memdi.search.shard.IndexRequest;
+import dev.memdi.search.shard.IndexRequest.Order;
 import dev.memdi.search.shard.IndexRequest.Scoring;
 import dev.memdi.search.shard.WordCounts;
 import java.io.IOException;
@@ -62,14 +63,15 @@ final class QueryPlan {
   private Condition root;
   private WordCounts counts = new WordCounts(1, 1, Map.of());
 
-  QueryPlan(
-      ShardIndex index, ParsedQuery query, IndexRequest.QueryText options, QueryBudget budget) {
+  QueryPlan(ShardIndex index, ParsedQuery query, IndexRequest.Search request, QueryBudget budget) {
     this.index = index;
     this.query = query.filter();
     this.language = query.language();
-    this.options = options;
+    this.options = request.query();
     this.budget = budget;
-    lookup = new TermLookup(budget);
+    lookup =
+        new TermLookup(
+            budget, request.order() instanceof Order.ByKey(var after) && after.isPresent());
     root = translate(query.filter());
   }
 

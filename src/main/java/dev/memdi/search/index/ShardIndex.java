@@ -30,6 +30,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.util.IORunnable;
 import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A {@link SearchException} fails only its query. After any other exception, close the index.
  */
 public final class ShardIndex implements AutoCloseable {
-  private static final int DOCUMENT_BYTES = 210;
+  private static final int DOCUMENT_BYTES = 210 + ExpansionCache.BYTES_PER_DOCUMENT;
 
   /** The lists and tables that the first document fills only in part. */
   public static final int FIRST_DOCUMENT_BYTES = 500;
@@ -189,8 +190,15 @@ public final class ShardIndex implements AutoCloseable {
       Function<Key, List<IndexedValue>> values,
       long maxBytes,
       BooleanSupplier isLate) {
+    return search(query, request, values, new QueryBudget(maxBytes, isLate));
+  }
+
+  IndexAnswer.Body search(
+      ParsedQuery query,
+      IndexRequest.Search request,
+      Function<Key, List<IndexedValue>> values,
+      QueryBudget budget) {
     try {
-      var budget = new QueryBudget(maxBytes, isLate);
       return new QueryExecution(this, inverted.segments(), query, request, values, budget).run();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -209,6 +217,7 @@ public final class ShardIndex implements AutoCloseable {
       for (IndexSegment segment : inverted.segments()) {
         segment.scan(
             TermKind.PLAIN.term(field, Bytes.EMPTY),
+            PostingsEnum.FREQS,
             (term, postings) -> {
               budget.spend(1);
               Bytes tag = TermKind.text(term);

@@ -1,5 +1,7 @@
 package dev.memdi.search.index;
 
+import static org.apache.lucene.index.PostingsEnum.FREQS;
+import static org.apache.lucene.index.PostingsEnum.POSITIONS;
 import static org.apache.lucene.search.DocIdSetIterator.NO_MORE_DOCS;
 
 import dev.memdi.api.Bytes;
@@ -19,16 +21,26 @@ import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.IOConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the words, tags and phrases of a query in segments. A score here is a frequency. */
-record TermLookup(QueryBudget budget) {
+/**
+ * Finds the words, tags and phrases of a query in segments. A score here is a frequency.
+ *
+ * @param isRepeated whether further pages will probably need the same expansions
+ */
+record TermLookup(QueryBudget budget, boolean isRepeated) {
   /** The buffers with which Lucene decodes one term's postings. */
   private static final int POSTINGS_BYTES = 5 << 10;
+
+  /** A cursor over {@link TermOccurrences} and its matchers, without the occurrences. */
+  private static final int CURSOR_BYTES = 320;
+
+  /** A term is common if at least one of so many documents has it. */
+  private static final int COMMON_AMONG = 16;
 
   /** The most terms of a segment that a fuzzy word or a pattern may match. */
   private static final int MAX_EXPANSIONS = 10_000;
 
   DocumentMatcher term(IndexSegment segment, BytesRef term) throws IOException {
-    PostingsEnum postings = postings(segment, term, PostingsEnum.FREQS);
+    PostingsEnum postings = postings(segment, term, FREQS);
     return postings == null ? DocumentMatcher.NONE : DocumentMatcher.of(postings);
   }
 
@@ -37,8 +49,17 @@ record TermLookup(QueryBudget budget) {
     if (match == Match.WHOLE) {
       return term(segment, TermKind.PLAIN.term(field, text));
     }
+    var expansion = new ExpansionCache.Expansion(field.position(), text, match);
+    DocumentMatcher known = segment.expansions.get(expansion, segment.size());
+    if (known != null) {
+      budget.spend(16);
+      return known;
+    }
     var found = new TermOccurrences();
-    expand(segment, field, text, match, (_, postings) -> collect(postings.get(), found));
+    expand(segment, field, text, match, FREQS, (_, it) -> collect(it.get(), FREQS, found));
+    if (isRepeated) {
+      segment.expansions.add(expansion, found.postings(), segment.size());
+    }
     return DocumentMatcher.of(found.postings());
   }
 
@@ -47,12 +68,14 @@ record TermLookup(QueryBudget budget) {
       IndexField field,
       Bytes text,
       Match match,
+      int flags,
       IndexSegment.TermVisitor visitor)
       throws IOException {
     TermPattern pattern = new TermPattern(text, match, budget);
     int[] found = {0};
     segment.scan(
         TermKind.PLAIN.term(field, pattern.prefix()),
+        flags,
         (term, postings) -> {
           if (!pattern.matches(
               term.bytes, term.offset + TermKind.HEADER_BYTES, term.offset + term.length)) {
@@ -82,23 +105,34 @@ record TermLookup(QueryBudget budget) {
             }
           };
       for (IndexField field : word.fields()) {
-        expand(segment, field, word.text(), word.match(), add);
+        expand(segment, field, word.text(), word.match(), FREQS, add);
       }
     }
     return first;
   }
 
-  /** The postings, with positions, of all terms that a word matches. */
+  /**
+   * The postings, with positions, of all terms that a word matches. The caller visits all postings
+   * for each document, so the rare expansions share one list.
+   */
   List<PostingsEnum> positions(
       IndexSegment segment, QueryNode.Word word, Optional<Language> stemming) throws IOException {
     List<PostingsEnum> all = new ArrayList<>();
     IOConsumer<BytesRef> add =
-        term ->
-            Optional.ofNullable(postings(segment, term, PostingsEnum.POSITIONS))
-                .ifPresent(all::add);
+        term -> Optional.ofNullable(postings(segment, term, POSITIONS)).ifPresent(all::add);
+    var rare = new TermOccurrences();
+    IndexSegment.TermVisitor addExpansion =
+        (term, supplier) -> {
+          PostingsEnum postings = supplier.get();
+          if (postings.cost() > Math.max(TermOccurrences.FEW, segment.size() / COMMON_AMONG)) {
+            add.accept(term);
+          } else {
+            collect(postings, POSITIONS, rare);
+          }
+        };
     for (IndexField field : word.fields()) {
       if (word.match() != Match.WHOLE) {
-        expand(segment, field, word.text(), word.match(), (term, _) -> add.accept(term));
+        expand(segment, field, word.text(), word.match(), POSITIONS, addExpansion);
       } else if (stemming.isEmpty() || field.has(IndexField.Flag.NOSTEM)) {
         add.accept(TermKind.PLAIN.term(field, word.text()));
       } else {
@@ -110,6 +144,10 @@ record TermLookup(QueryBudget budget) {
         add.accept(TermKind.STEM.term(field, stem));
       }
     }
+    if (word.match() != Match.WHOLE) {
+      budget.reserveForSegment(CURSOR_BYTES);
+      all.add(rare.postings());
+    }
     return all;
   }
 
@@ -118,9 +156,7 @@ record TermLookup(QueryBudget budget) {
     var found = new TermOccurrences();
     for (QueryNode.Tag tag : tags) {
       budget.spend(16);
-      collect(
-          segment.postings(TermKind.PLAIN.term(tag.field(), tag.text()), PostingsEnum.FREQS),
-          found);
+      collect(segment.postings(TermKind.PLAIN.term(tag.field(), tag.text()), FREQS), FREQS, found);
     }
     return DocumentMatcher.of(found.postings());
   }
@@ -141,8 +177,7 @@ record TermLookup(QueryBudget budget) {
       throws IOException {
     List<PostingsEnum> all = new ArrayList<>();
     for (Bytes word : words) {
-      PostingsEnum postings =
-          postings(segment, TermKind.PLAIN.term(field, word), PostingsEnum.POSITIONS);
+      PostingsEnum postings = postings(segment, TermKind.PLAIN.term(field, word), POSITIONS);
       if (postings == null) {
         return DocumentMatcher.NONE;
       }
@@ -175,17 +210,20 @@ record TermLookup(QueryBudget budget) {
       throws IOException {
     budget.spend(16);
     PostingsEnum postings = segment.postings(term, flags);
-    budget.reserveForSegment(postings == null ? 0 : POSTINGS_BYTES);
+    if (postings instanceof TermOccurrences.Cursor) { // a longer list belongs to its segment
+      budget.reserveForSegment(CURSOR_BYTES + 9 * Math.min(postings.cost(), TermOccurrences.FEW));
+    } else if (postings != null) {
+      budget.reserveForSegment(POSTINGS_BYTES);
+    }
     return postings;
   }
 
-  private void collect(@Nullable PostingsEnum postings, TermOccurrences found) throws IOException {
+  private void collect(@Nullable PostingsEnum postings, int flags, TermOccurrences found)
+      throws IOException {
     while (postings != null && postings.nextDoc() != NO_MORE_DOCS) {
       budget.spend(postings.freq());
       budget.reserveForSegment(2L * Long.BYTES * postings.freq());
-      for (int i = 0; i < postings.freq(); i++) {
-        found.add(postings.docID(), 0);
-      }
+      found.addCurrent(postings, flags);
     }
   }
 }

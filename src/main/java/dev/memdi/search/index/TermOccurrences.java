@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Postings on the heap: a document and a position for each occurrence of a term. */
 final class TermOccurrences {
+  /** A copy of so many occurrences takes half the heap of Lucene's buffers for one term. */
+  static final int FEW = 256;
+
   private long[] entries = new long[1];
   private int size;
 
@@ -19,12 +22,19 @@ final class TermOccurrences {
     entries[size++] = ((long) doc << 32) | position;
   }
 
+  /** Adds the postings' current document. Positions are 0 unless the flags include them. */
+  void addCurrent(PostingsEnum postings, int flags) throws IOException {
+    for (int i = postings.freq(); i > 0; i--) {
+      add(postings.docID(), flags == PostingsEnum.POSITIONS ? postings.nextPosition() : 0);
+    }
+  }
+
   PostingsEnum postings() {
     Arrays.sort(entries, 0, size);
     return new Cursor();
   }
 
-  private final class Cursor extends PostingsEnum {
+  final class Cursor extends PostingsEnum {
     private int doc = -1;
     private int next;
     private int end;

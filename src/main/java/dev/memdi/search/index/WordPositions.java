@@ -36,7 +36,7 @@ record WordPositions(IndexSegment segment, Optional<Language> stemming, QueryBud
             case QueryNode.Maybe maybe -> of(List.of(maybe.child()));
             case QueryNode.Weighted weighted -> of(List.of(weighted.child()));
             case QueryNode.Word word ->
-                new TermLookup(budget)
+                new TermLookup(budget, false)
                     .positions(segment, word, stemming).stream().map(this::read).toList();
             default -> List.of();
           };

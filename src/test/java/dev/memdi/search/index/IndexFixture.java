@@ -37,6 +37,9 @@ final class IndexFixture implements AutoCloseable {
   QueryModifiers modifiers = QueryModifiers.NONE;
   Optional<WordCounts> counts = Optional.empty();
 
+  /** The work of all searches so far. */
+  long steps;
+
   /** The value of the parameter {@code $q}. */
   Bytes vector = Bytes.EMPTY;
 
@@ -105,7 +108,10 @@ final class IndexFixture implements AutoCloseable {
     var request =
         new IndexRequest.Search(
             text, order, limit, new IndexRequest.Content(true, true, List.of()), counts);
-    return index.search(text.parse(definition), request, stored::get, maxBytes, isLate);
+    var budget = new QueryBudget(maxBytes, isLate);
+    IndexAnswer.Body answer = index.search(text.parse(definition), request, stored::get, budget);
+    steps += budget.steps();
+    return answer;
   }
 
   /** A search makes an index open its segments, and one for a word inverts its latest documents. */

@@ -77,6 +77,11 @@ class QueryFootprintTest {
         }
       });
     }
+    fixture.scoring = Scoring.BM25STD;
+    List<String> rare = IntStream.range(0, DOCUMENTS).mapToObj(i -> "lot" + i).toList();
+    measure("rare words", String.join("|", rare), IndexFixture.BY_RANK, 1);
+    measure("near expansions", "(tea lot*)=>{$slop: 1} ".repeat(CLAUSES), IndexFixture.BY_RANK, 1);
+    fixture.scoring = Scoring.TFIDF;
     measure("all hits", "*", IndexFixture.BY_RANK, DOCUMENTS);
     measure("sorted hits", "*", new Order.ByField(Bytes.utf8("t"), true), DOCUMENTS);
     measure("a page", "green", new Order.ByKey(Optional.empty()), DOCUMENTS);
