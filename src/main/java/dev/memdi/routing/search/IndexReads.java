@@ -70,6 +70,12 @@ public final class IndexReads {
   /** A shard prepares the query again for each page of a scan, so pages are large. */
   private static final int SCAN_PAGE = 16_384;
 
+  /** Parsed paths take up to 64 times their length, and may have half of a shard's memory. */
+  private static final int MEMORY_PER_PATH_BYTE = 2 * 64;
+
+  /** The paths that are allowed with any limits. {@code LOAD} has no more. */
+  private static final int MIN_PATH_BYTES = 128 << 10;
+
   private final Router router;
   private final Consumer<Bytes> prefixCheck;
   private final boolean checksFirst;
@@ -125,6 +131,12 @@ public final class IndexReads {
 
   /** The number of matches, and the hits from the offset up to the search's limit. */
   public CompletableFuture<Hits> search(Bytes index, Search search, int offset) {
+    long maxPathBytes = Math.max(MIN_PATH_BYTES, maxBytesEach / MEMORY_PER_PATH_BYTE);
+    if (search.content().pathBytes() > maxPathBytes) {
+      throw new SearchException(
+          "RETURN takes at most %d bytes of JSON paths: return fewer, or raise %s"
+              .formatted(maxPathBytes, "memdi.limits.message and memdi.limits.command-memory"));
+    }
     return withBestScore(index, search)
         .thenCompose(scaled -> attempt(index, 1, rounds -> page(rounds, scaled, offset)))
         .thenApply(this::withinOneReply);

@@ -180,6 +180,15 @@ public record IndexRequest(Bytes index, Duration timeout, long maxBytes, Body bo
       return whole || !fields.isEmpty();
     }
 
+    /** The length of all JSON paths among the fields. */
+    public long pathBytes() {
+      return fields.stream()
+          .map(Returned::source)
+          .filter(source -> !source.isEmpty() && source.at(0) == '$')
+          .mapToLong(Bytes::length)
+          .sum();
+    }
+
     public boolean includes(int position) {
       return from <= position && position < to;
     }

@@ -8,7 +8,6 @@ import dev.memdi.search.shard.IndexRequest.Order;
 import dev.memdi.search.shard.IndexRequest.Returned;
 import dev.memdi.search.shard.IndexRequest.Search;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +22,6 @@ public record SearchOptions(Search search, int offset, Duration timeout, boolean
 
   private static final int DEFAULT_COUNT = 10;
   private static final int MAX_RETURNED = 4096;
-
-  /** Each shard parses the paths, which then take up to 64 times their length. */
-  private static final int MAX_PATH_BYTES = 128 << 10;
 
   /** Parses the arguments from the query on. Throws {@link SearchException}. */
   public static SearchOptions parse(List<Bytes> arguments, int defaultDialect) {
@@ -73,7 +69,6 @@ public record SearchOptions(Search search, int offset, Duration timeout, boolean
         }
       }
     }
-    checkPaths(returned.values());
     IndexRequest.QueryText query = shared.query();
     List<Returned> fields =
         returned.values().stream()
@@ -92,18 +87,6 @@ public record SearchOptions(Search search, int offset, Duration timeout, boolean
     return in.accept("TAGS")
         ? new IndexRequest.Highlight(fields, in.next("TAGS"), in.next("TAGS"))
         : new IndexRequest.Highlight(fields, Bytes.utf8("<b>"), Bytes.utf8("</b>"));
-  }
-
-  private static void checkPaths(Collection<Returned> fields) {
-    long bytes =
-        fields.stream()
-            .map(Returned::source)
-            .filter(source -> !source.isEmpty() && source.at(0) == '$')
-            .mapToLong(Bytes::length)
-            .sum();
-    if (bytes > MAX_PATH_BYTES) {
-      throw new SearchException("RETURN takes at most " + MAX_PATH_BYTES + " bytes of JSON paths");
-    }
   }
 
   private static void addReturned(SearchArguments in, Map<Bytes, Returned> byName) {

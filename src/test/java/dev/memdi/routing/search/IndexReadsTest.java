@@ -52,6 +52,7 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -82,6 +83,20 @@ class IndexReadsTest {
     assertThat(search("* LIMIT 900 3")).containsExactly(900, 901, 902);
     assertThat(requests).isEqualTo(4);
     assertThat(loaded).isLessThan(500);
+  }
+
+  @Test
+  void returnedPathsMayGrowWithTheLimitsOfMemory() {
+    String paths =
+        IntStream.range(0, 2000)
+            .mapToObj(i -> " $." + "a".repeat(80) + i)
+            .collect(Collectors.joining());
+
+    assertThatThrownBy(() -> search("* LIMIT 0 1 RETURN 2000" + paths))
+        .hasMessageContainingAll("131072 bytes of JSON paths", "memdi.limits.message");
+    assertThat(requests).isZero();
+    memory = 24 << 20;
+    assertThat(search("* LIMIT 0 1 RETURN 2000" + paths)).containsExactly(0);
   }
 
   @Test
