@@ -52,14 +52,7 @@ record RowFunction(int minArguments, int maxArguments, Function<List<Datum>, Dat
               3,
               all -> texts.split(all.getFirst(), optional(all, 1, ","), optional(all, 2, " ")));
       case "format" -> new RowFunction(1, Integer.MAX_VALUE, all -> format(texts, all));
-      case "timefmt" ->
-          ofTexts(
-              1,
-              2,
-              all ->
-                  atTime(
-                      all.getFirst(),
-                      time -> new Datum.Text(TimeFormats.format(time, timeFormat(all)))));
+      case "timefmt" -> new RowFunction(1, 2, RowFunction::formatTime);
       case "parsetime" -> ofTexts(1, 2, RowFunction::parseTime);
       case "minute" -> startOf(time -> time.truncatedTo(ChronoUnit.MINUTES));
       case "hour" -> startOf(time -> time.truncatedTo(ChronoUnit.HOURS));
@@ -123,15 +116,19 @@ record RowFunction(int minArguments, int maxArguments, Function<List<Datum>, Dat
     return format == null ? Datum.None.NULL : texts.format(format, all.subList(1, all.size()));
   }
 
-  private static String timeFormat(List<Bytes> arguments) {
-    return optional(arguments, 1, TimeFormats.DEFAULT).utf8();
+  private static Datum formatTime(List<Datum> all) {
+    Bytes format = all.size() > 1 ? all.get(1).asText() : Bytes.utf8(TimeFormats.DEFAULT);
+    return format == null
+        ? Datum.None.NULL
+        : atTime(all.getFirst(), time -> new Datum.Text(TimeFormats.format(time, format.utf8())));
   }
 
   private static Datum parseTime(List<Bytes> all) {
+    String format = optional(all, 1, TimeFormats.DEFAULT).utf8();
     try {
       return all.getFirst().length() > MAX_TIME_BYTES
           ? Datum.None.NULL
-          : Datum.of((double) TimeFormats.parse(all.getFirst().utf8(), timeFormat(all)));
+          : Datum.of((double) TimeFormats.parse(all.getFirst().utf8(), format));
     } catch (DateTimeException | ArithmeticException noTime) {
       return Datum.None.NULL;
     }
@@ -142,12 +139,14 @@ record RowFunction(int minArguments, int maxArguments, Function<List<Datum>, Dat
   }
 
   private static RowFunction ofTime(ToLongFunction<LocalDateTime> part) {
-    return ofTexts(
+    return new RowFunction(
         1, 1, all -> atTime(all.getFirst(), time -> Datum.of((double) part.applyAsLong(time))));
   }
 
-  private static Datum atTime(Bytes text, Function<LocalDateTime, Datum> body) {
-    double seconds = Math.floor(SearchNumbers.parse(text));
+  private static Datum atTime(Datum value, Function<LocalDateTime, Datum> body) {
+    double seconds =
+        Math.floor(
+            value instanceof Datum.Text(Bytes text) ? SearchNumbers.parse(text) : value.number());
     try {
       return Math.abs(seconds) < Math.pow(10, MAX_SECONDS_DIGITS)
           ? body.apply(LocalDateTime.ofEpochSecond((long) seconds, 0, ZoneOffset.UTC))

@@ -2,6 +2,7 @@ package dev.memdi.search.aggregate;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.search.SearchException;
+import java.text.ParsePosition;
 import java.time.DayOfWeek;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -15,6 +16,8 @@ import java.time.temporal.WeekFields;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Translates the formats of C's {@code strftime}. Times are in UTC, and names in English. */
 final class TimeFormats {
@@ -22,6 +25,11 @@ final class TimeFormats {
 
   /** A translated format takes many times its length. */
   private static final int MAX_LENGTH = 256;
+
+  private static final Pattern SPACES = Pattern.compile("\\s+");
+  private static final Pattern UP_TO_ZONE = Pattern.compile("(?:[^%]|%[^Z])*+(?=%Z)");
+  private static final Pattern ZONE_NAME = Pattern.compile("^ ?[A-Za-z]+");
+  private static final String ANY_SPACE = "[ ]";
 
   private TimeFormats() {}
 
@@ -31,7 +39,9 @@ final class TimeFormats {
 
   /** Unix seconds. What the text lacks is as at the start of 1970. */
   static long parse(String text, String format) {
-    TemporalAccessor parsed = of(format, true).parse(text);
+    TemporalAccessor parsed =
+        of(format, true)
+            .parse(withoutZoneName(SPACES.matcher(text).replaceAll(" ").strip(), format));
     if (parsed.isSupported(ChronoField.INSTANT_SECONDS)) {
       return parsed.getLong(ChronoField.INSTANT_SECONDS);
     }
@@ -51,6 +61,17 @@ final class TimeFormats {
     return time.toEpochSecond(hasOffset ? ZoneOffset.from(parsed) : ZoneOffset.UTC);
   }
 
+  /** Like glibc, {@code %Z} skips a name: many abbreviations belong to several zones. */
+  private static String withoutZoneName(String text, String format) {
+    Matcher before = UP_TO_ZONE.matcher(format);
+    var end = new ParsePosition(0);
+    if (!before.lookingAt() || of(before.group(), true).parseUnresolved(text, end) == null) {
+      return text;
+    }
+    return text.substring(0, end.getIndex())
+        + ZONE_NAME.matcher(text.substring(end.getIndex())).replaceFirst("");
+  }
+
   private static DateTimeFormatter of(String format, boolean parses) {
     if (format.length() > MAX_LENGTH) {
       throw new SearchException("A format of times is limited to " + MAX_LENGTH + " characters");
@@ -59,7 +80,9 @@ final class TimeFormats {
     int at = 0;
     while (at < format.length()) {
       char letter = format.charAt(at++);
-      if (letter != '%' || at == format.length()) {
+      if (parses && Character.isWhitespace(letter)) {
+        builder.appendPattern(ANY_SPACE);
+      } else if (letter != '%' || at == format.length()) {
         builder.appendLiteral(letter);
       } else {
         append(format.charAt(at++), parses, builder);
@@ -71,10 +94,18 @@ final class TimeFormats {
   private static void append(char directive, boolean parses, DateTimeFormatterBuilder to) {
     switch (directive) {
       case '%' -> to.appendLiteral('%');
-      case 'n' -> to.appendLiteral('\n');
-      case 't' -> to.appendLiteral('\t');
-      case 'Z' -> to.appendOffset("+HHMM", "GMT");
-      case 'z' -> to.appendOffset(parses ? "+HHmm" : "+HHMM", parses ? "Z" : "+0000");
+      case 'n' -> to.appendPattern(parses ? ANY_SPACE : "\n");
+      case 't' -> to.appendPattern(parses ? ANY_SPACE : "\t");
+      case 'Z', 'z' -> {
+        if (!parses) {
+          to.appendOffset("+HHMM", directive == 'Z' ? "GMT" : "+0000");
+        } else if (directive == 'Z') {
+          append('z', true, to.optionalStart());
+          to.optionalEnd();
+        } else { // in a lenient parser, minutes may follow with or without a colon
+          to.appendPattern(ANY_SPACE).appendOffset("+HH", "Z");
+        }
+      }
       case 's' -> to.appendValue(ChronoField.INSTANT_SECONDS);
       case 'y' -> to.appendValueReduced(ChronoField.YEAR, 2, 2, 1969);
       case 'D', 'x' -> append('y', parses, to.appendPattern("MM/dd/"));
@@ -89,7 +120,7 @@ final class TimeFormats {
       case 'W' -> to.appendValue(WeekFields.of(DayOfWeek.MONDAY, 7).weekOfYear(), 2);
       default -> {
         if (parses) {
-          to.appendPattern(pattern(directive).replace("pp", ""));
+          to.appendPattern(pattern(directive).replace("pp", ANY_SPACE));
         } else { // the builder would throw if a number followed a padded one
           to.append(DateTimeFormatter.ofPattern(pattern(directive), Locale.US));
         }

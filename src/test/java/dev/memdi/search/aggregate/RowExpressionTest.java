@@ -103,6 +103,32 @@ class RowExpressionTest {
       quoteCharacter = '`',
       textBlock =
           """
+          parsetime('2024-03-05T11:00:00+01:00', '%FT%T%z'); 1709632800
+          parsetime('2024-03-05T04:30:00-05:30', '%FT%T%z'); 1709632800
+          parsetime('2024-03-05T11:00:00 +01', '%FT%T%z'); 1709632800
+          parsetime('2024-03-05T10:00:00Z', '%FT%T%z'); 1709632800
+          parsetime('2024-03-05 10:00:00 UTC', '%F %T %Z'); 1709632800
+          parsetime('2024-03-05 11:00:00 +0100', '%F %T %Z'); 1709632800
+          parsetime('2024-03-05 11:00:00 +0100 (CET)', '%F %T %z (%Z)'); 1709632800
+          parsetime('Tue Mar  5 10:00:00 GMT 2024', '%a %b %d %T %Z %Y'); 1709632800
+          parsetime('%Z 1971', '%%Z %Y'); 31536000
+          parsetime(timefmt(1709632800, '%c'), '%c'); 1709632800
+          parsetime(timefmt(1709622000, '%e.%m.%Y,%k%n%Z'), '%e.%m.%Y,%k%n%Z'); 1709622000
+          parsetime('20240305100000', '%Y%m%d%H%M%S'); 1709632800
+          day(1700006399.999); 1699920000
+          timefmt(1700006399.999); 2023-11-14T23:59:59Z
+          day(''); nil
+          """)
+  void timeKeepsItsOffsetPaddingAndFraction(String text, String expected) {
+    assertThat(evaluate(text)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '`',
+      textBlock =
+          """
           1 +; offset 3
           1 2; offset 2
           (1; offset 2
