@@ -41,9 +41,9 @@ public record DataCommand(
       return Feature.COMMANDS;
     }
 
-    /** What corrects the result for these arguments. It runs as before while a node lacks that. */
-    default Feature correctionOf(List<Bytes> arguments) {
-      return Feature.COMMANDS;
+    /** What corrects the result for these arguments. Each applies once all nodes have it. */
+    default List<Feature> correctionsOf(List<Bytes> arguments) {
+      return List.of();
     }
   }
 
@@ -165,8 +165,10 @@ public record DataCommand(
       positions[i] = uses.get(i).position();
     }
     Feature needed = feature.and(action.featureOf(arguments));
-    Feature corrected = needed.and(action.correctionOf(arguments));
-    int level = corrected != needed && isOnAll.test(corrected) ? corrected.level() : needed.level();
+    for (Feature correction : action.correctionsOf(arguments)) {
+      needed = isOnAll.test(correction) ? needed.and(correction) : needed;
+    }
+    int level = needed.level();
     return new Step.Call(
         new CommandCall(arguments, List.of(positions), database, epochMillis, seed, level),
         has(Trait.WRITE));

@@ -30,16 +30,16 @@ sealed class NewOptions implements DataCommand.Action {
   }
 
   @Override
-  public Feature correctionOf(List<Bytes> arguments) {
+  public List<Feature> correctionsOf(List<Bytes> arguments) {
     for (Bytes argument : arguments) {
       for (String word : words) {
         if (argument.length() == word.length()
             && Arguments.latin1(argument).equalsIgnoreCase(word)) {
-          return Feature.COMMAND_OPTIONS;
+          return List.of(Feature.COMMAND_OPTIONS);
         }
       }
     }
-    return Feature.COMMANDS;
+    return List.of();
   }
 
   private static final class Planned extends NewOptions implements Planner {

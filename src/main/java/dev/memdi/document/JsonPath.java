@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,8 @@ public final class JsonPath {
     /** As in memdi 0.4: no {@code =~}, and only operands with a single value are compared. */
     OF_SINGLE_VALUES,
     WITHOUT_PATTERNS,
+    /** As in memdi 0.5, which refuses more patterns, and counts more work for others. */
+    WITH_FEWER_PATTERNS,
     ALL
   }
 
@@ -63,6 +66,12 @@ public final class JsonPath {
       }
     }
     return false;
+  }
+
+  /** Whether a path has {@code =~}, perhaps only in a string. */
+  public static boolean mayHavePattern(Bytes text) {
+    return IntStream.range(1, text.length())
+        .anyMatch(at -> text.at(at) == '~' && text.at(at - 1) == '=');
   }
 
   public Bytes text() {

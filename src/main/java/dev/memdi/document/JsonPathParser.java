@@ -187,7 +187,7 @@ final class JsonPathParser {
   }
 
   private PathFilter matching(PathFilter.Operand left) {
-    if (allowed != JsonPath.Filters.ALL) {
+    if (!comparesAny || allowed == JsonPath.Filters.WITHOUT_PATTERNS) {
       at -= 2;
       throw unsupported(
           comparesAny
@@ -197,7 +197,7 @@ final class JsonPathParser {
     int start = at;
     if (isAt("\"") || isAt("'")) {
       PathPattern pattern =
-          PathPattern.compile(JsonValue.of(string(), budget).string(), start, budget);
+          PathPattern.compile(JsonValue.of(string(), budget).string(), start, allowed, budget);
       return (current, root) -> left.find(current, root).stream().anyMatch(pattern::isIn);
     }
     PathFilter.Operand patterns = operand(true);
@@ -207,7 +207,7 @@ final class JsonPathParser {
         if (text.kind() == JsonKind.STRING) {
           PathPattern pattern =
               compiled.computeIfAbsent(
-                  text.string(), it -> PathPattern.compile(it, start, root.budget()));
+                  text.string(), it -> PathPattern.compile(it, start, allowed, root.budget()));
           if (left.find(current, root).stream().anyMatch(pattern::isIn)) {
             return true;
           }

@@ -27,13 +27,17 @@ class PathPatternFootprintTest {
             "\\pL".repeat(160),
             "^\\pL{400}$",
             "^(\\pL\\pN){40}$",
+            "^\\p{L}{2,200} \\p{L}{2,200}$",
             "(a|bc)*".repeat(70))) {
       Counter counter = new Counter();
-      var _ = PathPattern.compile(Bytes.utf8(source), 0, counter); // loads the tables
+      var _ =
+          PathPattern.compile(
+              Bytes.utf8(source), 0, JsonPath.Filters.ALL, counter); // loads the tables
       long before = LiveHeap.bytes();
       List<PathPattern> all =
-          Stream.generate(
-                  () -> PathPattern.compile(Bytes.utf8(source), 0, DocumentBudget.UNLIMITED))
+          Stream.generate(() ->
+                  PathPattern.compile(
+                      Bytes.utf8(source), 0, JsonPath.Filters.ALL, DocumentBudget.UNLIMITED))
               .limit(COPIES)
               .toList();
       heap.compare(source, before, COPIES * counter.bytes);

@@ -68,9 +68,16 @@ final class DocumentCall {
     budget.allowFor(text.length());
     budget.hold((long) COST_OF_PATH * text.length());
     budget.work((long) COST_OF_PATH / 4 * text.length());
-    boolean isNew = Feature.PATH_FILTERS.isIn(in.context().level());
-    return JsonPath.parse(
-        text, isNew ? JsonPath.Filters.ALL : JsonPath.Filters.OF_SINGLE_VALUES, budget);
+    return JsonPath.parse(text, filtersOf(in.context().level()), budget);
+  }
+
+  private static JsonPath.Filters filtersOf(int level) {
+    if (!Feature.PATH_FILTERS.isIn(level)) {
+      return JsonPath.Filters.OF_SINGLE_VALUES;
+    }
+    return Feature.PATH_PATTERNS.isIn(level)
+        ? JsonPath.Filters.ALL
+        : JsonPath.Filters.WITH_FEWER_PATTERNS;
   }
 
   ParsedJson json(int at) {

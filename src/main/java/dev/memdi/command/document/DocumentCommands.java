@@ -15,6 +15,7 @@ import dev.memdi.document.JsonPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** The table of the {@code JSON.*} commands. */
@@ -27,8 +28,8 @@ public final class DocumentCommands {
     }
 
     @Override
-    public Feature correctionOf(List<Bytes> arguments) {
-      return action.correctionOf(arguments);
+    public List<Feature> correctionsOf(List<Bytes> arguments) {
+      return action.correctionsOf(arguments);
     }
 
     @Override
@@ -126,18 +127,23 @@ public final class DocumentCommands {
       }
 
       @Override
-      public Feature correctionOf(List<Bytes> arguments) {
-        return hasFilter(arguments) ? Feature.PATH_FILTERS : Feature.DOCUMENTS;
+      public List<Feature> correctionsOf(List<Bytes> arguments) {
+        if (!hasPath(arguments, JsonPath::hasFilter)) {
+          return List.of();
+        }
+        return hasPath(arguments, JsonPath::mayHavePattern)
+            ? List.of(Feature.PATH_FILTERS, Feature.PATH_PATTERNS)
+            : List.of(Feature.PATH_FILTERS);
       }
     };
   }
 
   /** Only paths are scanned, since values may be large. */
-  private static boolean hasFilter(List<Bytes> arguments) {
+  private static boolean hasPath(List<Bytes> arguments, Predicate<Bytes> test) {
     String name = Arguments.lower(arguments.getFirst());
     int step = name.equals("json.mset") ? 3 : name.endsWith("get") ? 1 : arguments.size();
     for (int at = 2; at < arguments.size(); at += step) {
-      if (JsonPath.hasFilter(arguments.get(at))) {
+      if (test.test(arguments.get(at))) {
         return true;
       }
     }

@@ -37,21 +37,51 @@ class PathRulesTest {
     assertThat(shard.run("JSON.GET k $[?@.t[*]==5].id")).isEqualTo("[1,2]");
     assertThat(shard.run("JSON.GET k $[?6<=@.t[*]].id")).isEqualTo("[1]");
     assertThat(shard.run("JSON.GET k $[?@.t[*]!=5].id")).isEqualTo("[1,3]");
-    assertThat(besideTheLastRelease("JSON.GET k $[?@.t[*]==5].id"))
+    assertThat(at(Feature.DOCUMENTS, "JSON.GET k $[?@.t[*]==5].id"))
         .isEqualTo(new Result.Replied(ReplyValue.text("[2]")));
-    assertThat(besideTheLastRelease("JSON.DEL k $[?@=~'a']").toString())
+    assertThat(at(Feature.DOCUMENTS, "JSON.DEL k $[?@=~'a']").toString())
         .contains("upgrade of all nodes");
   }
 
-  private Result besideTheLastRelease(String line) {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "^\\\\p{L}{2,20}.\\\\p{L}{2,20}$",
+        "\\\\x{1ec7}\\\\x{0074}{1,20}",
+        "^[A-Za-zệ]{1,64}(-[A-Za-z]{2,6}){1,9}$",
+        "^.{1,99}\\\\){0,9}$",
+        "(?i)VIỆT",
+        "(?i)[Ạ-Ỹ]"
+      })
+  void ordinaryPatternIsRefusedOnlyInTheEntriesOfEarlierLevels(String pattern) {
+    shard.run("JSON.SET k $ [\"Việt-Nam\",1]");
+    String delete = "JSON.DEL k $[?@=~'" + pattern + "']";
+
+    assertThat(at(Feature.PATH_FILTERS, delete).toString()).containsPattern("too large|only with");
+    assertThat(at(Feature.PATH_FILTERS, "JSON.GET k $[?@=~'^V']"))
+        .isEqualTo(new Result.Replied(ReplyValue.text("[\"Việt-Nam\"]")));
+    assertThat(shard.run(delete)).isEqualTo("1");
+  }
+
+  @Test
+  void eachExtendedLetterMatchesItsOtherCase() {
+    for (char letter = 0x1E00; letter <= 0x1FFF; letter++) {
+      String cases = "[\"%c\",\"%c\"]".formatted(letter, Character.toLowerCase(letter));
+      shard.run("JSON.SET k $ " + cases);
+
+      assertThat(shard.run("JSON.GET k $[?@=~'(?i)" + letter + "']")).isEqualTo(cases);
+    }
+  }
+
+  /** Runs a command as a cluster does whose nodes have no later feature. */
+  private Result at(Feature newest, String line) {
     List<Bytes> words = Stream.of(line.split(" ")).map(Bytes::utf8).toList();
     DataCommand command =
         DocumentCommands.rows().stream()
             .filter(row -> row.name().equalsIgnoreCase(words.getFirst().utf8()))
             .findFirst()
             .orElseThrow();
-    Step.Call step =
-        command.step(words, 0, 0, 0, feature -> feature.isIn(Feature.DOCUMENTS.level()));
+    Step.Call step = command.step(words, 0, 0, 0, feature -> feature.isIn(newest.level()));
     return shard.result(CommandSteps.operation(step));
   }
 
@@ -91,6 +121,15 @@ class PathRulesTest {
         "((a{30}){30}){30}",
         "(a{30})\\\\Q\\\\E{30}",
         "(a{30}){2,}{30}",
+        "(a{30})(?i){30}",
+        "(a{30}[(]){30}",
+        "(a{30}[^](]){30}",
+        "(a{30}[[:alpha:](]){30}",
+        "(a{30}\\\\(){30}",
+        "(a{30}\\\\Q(\\\\E){30}",
+        "(a{30}\\\\\\\\){30}",
+        "\\\\\\\\x{600}",
+        "(?i)[à-ỹ]",
         "(?i)\u1c80",
         "(?i)[a-\u4e00]",
         "(?i)[a-\\\\x{2000}]"
