@@ -92,12 +92,12 @@ public final class BackupWriter implements Closeable {
   public void page(Part.Page page) throws IOException {
     write(page);
     shardKeys += page.keys();
-    if (page.collections()) {
-      for (Result.Entry entry : page.entries()) {
+    for (Result.Entry entry : page.entries()) {
+      if (page.collections()) {
         version = Math.max(version, PartCodec.versionOf(CollectionPart.of(entry.value())));
+      } else if (StoredIndex.isKey(entry.key().bytes())) {
+        version = Math.max(version, PartCodec.versionOfIndex(entry.value()));
       }
-    } else if (page.entries().stream().anyMatch(it -> StoredIndex.isKey(it.key().bytes()))) {
-      version = Math.max(version, PartCodec.WITH_DOCUMENTS);
     }
   }
 

@@ -13,6 +13,8 @@ import dev.memdi.api.codec.CopyStream;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.durable.compression.Zstandard;
+import dev.memdi.search.IndexDefinition;
+import dev.memdi.search.StoredIndex;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -37,9 +39,14 @@ final class PartCodec {
   /** The format of a backup that has search indexes, or a type of the same feature level. */
   static final int WITH_DOCUMENTS = 6;
 
+  /** The format of a backup that has an index with options that memdi 0.4 can't parse. */
+  static final int WITH_INDEX_OPTIONS = 7;
+
   /** The newest format that can be read. */
   static final int NEWEST =
-      Stream.of(CollectionType.values()).mapToInt(PartCodec::versionOf).max().orElseThrow();
+      Stream.of(CollectionType.values())
+          .map(PartCodec::versionOf)
+          .reduce(WITH_INDEX_OPTIONS, Math::max);
 
   /** The oldest format that can be read. Its backups have a single keyspace. */
   static final int OLDEST = 1;
@@ -63,6 +70,17 @@ final class PartCodec {
   /** The oldest format that holds these elements. */
   static int versionOf(CollectionPart part) {
     return Math.max(versionOf(part.type()), part.needsCommands() ? WITH_PARTS : WITH_COLLECTIONS);
+  }
+
+  /** The oldest format that holds this encoded {@link StoredIndex}. */
+  static int versionOfIndex(Bytes definition) {
+    try {
+      return IndexDefinition.mayHaveNewOptions(StoredIndex.decode(definition).arguments())
+          ? WITH_INDEX_OPTIONS
+          : WITH_DOCUMENTS;
+    } catch (MalformedBytesException damaged) { // a salvage must still write the other keys
+      return WITH_DOCUMENTS;
+    }
   }
 
   /**

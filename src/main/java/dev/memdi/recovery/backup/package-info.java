@@ -14,6 +14,7 @@
  *   5 end           total number of keys                the last; without it, the file is truncated
  * </pre>
  *
+ * Version 7 has an index with options that memdi 0.4 lacks; memdi 0.5 wrote these as version 6.
  * Version 6 has JSON documents, Bloom filters or search indexes, and is otherwise like 5. Version 5
  * has lists, sorted sets, streams or TTLs of fields, and either header. Version 4 has a record 8 in
  * place of 6: the keyspaces besides {@code default} have the parameters of the route that creates

@@ -9,6 +9,8 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.CollectionPart;
+import dev.memdi.search.IndexDefinition;
+import dev.memdi.search.StoredIndex;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +26,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The format of backups. Its golden bytes are those of {@code golden-backup-2.txt}; {@code
@@ -228,11 +232,11 @@ class BackupFileTest {
   @Test
   void aNewerVersionIsRefusedByItsName() throws IOException {
     byte[] newer = Files.readAllBytes(sample());
-    newer[PartCodec.MAGIC.length + 1] = 7;
+    newer[PartCodec.MAGIC.length + 1] = 8;
     Path file = file(newer);
     assertThatThrownBy(() -> keys(file))
         .isInstanceOf(BackupReader.DamagedException.class)
-        .hasMessageContaining("format version 7; this memdi reads versions 1 to 6");
+        .hasMessageContaining("format version 8; this memdi reads versions 1 to 7");
   }
 
   @Test
@@ -240,6 +244,41 @@ class BackupFileTest {
     assertThat(List.of(CollectionType.values()))
         .map(type -> PartCodec.versionOf(new CollectionPart(type, true, List.of())))
         .containsExactly(3, 3, 5, 5, 5, 6, 6);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SCHEMA t TEXT, 6",
+    "LANGUAGE english SCHEMA language TAG, 6",
+    "LANGUAGE german SCHEMA t TEXT, 7",
+    "FILTER @n>1 SCHEMA n NUMERIC, 7",
+    "NOHL SCHEMA t TEXT, 7",
+    "SCHEMA v VECTOR FLAT 6 TYPE INT8 DIM 2 DISTANCE_METRIC L2, 7"
+  })
+  void indexGetsTheOldestVersionThatHasItsOptions(String options, int version) throws IOException {
+    var definition =
+        IndexDefinition.parse(Stream.of(("i " + options).split(" ")).map(Bytes::utf8).toList());
+    var index =
+        new Result.Entry(
+            StoredIndex.firstKey(definition.name()),
+            StoredIndex.of(definition, 1, 1).encode(),
+            new Revision(7),
+            Optional.empty());
+    Path file = directory.resolve("index.backup");
+    try (BackupWriter writer = BackupWriter.create(file, HEADER)) {
+      for (int shard = 0; shard < 2; shard++) {
+        writer.beginShard(new Part.Shard(shard, 9, 0));
+        writer.page(new Part.Page(List.of(shard == 0 ? index : entry("a", "1")), false));
+        writer.endShard();
+      }
+      writer.finish();
+    }
+    byte[] bytes = Files.readAllBytes(file);
+
+    assertThat(bytes[PartCodec.MAGIC.length + 1]).isEqualTo((byte) version);
+    assertThat(keys(file)).contains(index);
+    bytes[PartCodec.MAGIC.length + 1] = 6; // as memdi 0.5.0 wrote it
+    assertThat(keys(file(bytes))).contains(index);
   }
 
   @Test
