@@ -30,8 +30,8 @@ public final class OwnRefusals {
   /** The end of the error for one library too many. */
   public static final String TOO_MANY_LIBRARIES = " libraries: delete or merge some";
 
-  /** The end of the error for a cursor that the node does not remember. */
-  public static final String UNKNOWN_CURSOR = ": start again with 0";
+  /** The end of the error of releases up to 0.5.0 for a cursor that the node does not know. */
+  private static final String UNKNOWN_CURSOR = ": start again with 0";
 
   /** The end of the error of a script that is over a limit. */
   public static final String SCRIPT_LIMIT = ". It changed nothing";

@@ -13,6 +13,7 @@ import dev.memdi.node.parts.KeyspaceEngines;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.parts.SystemClock;
 import dev.memdi.node.storage.CatalogFiles;
+import dev.memdi.node.storage.CursorCounter;
 import dev.memdi.node.storage.IdentityOnDisk;
 import dev.memdi.node.storage.KeyspaceRecords;
 import dev.memdi.node.storage.RememberedCluster;
@@ -21,6 +22,7 @@ import dev.memdi.placement.core.PlacementReport;
 import dev.memdi.placement.core.Space;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.routing.command.NodeCursors;
 import dev.memdi.store.StoreRules;
 import java.io.File;
 import java.lang.management.ManagementFactory;
@@ -59,6 +61,8 @@ public record NodeStart(
         settings.cluster().discovery().findsOthers()
             ? RememberedCluster.of(system, self.id(), settings, catalog)
             : ClusterMemory.NONE;
+    CursorCounter.resume(
+        system, settings, NodeCursors.of(system).numbers(), self.id().incarnation());
     NodeParts parts =
         new NodeParts(
             self,

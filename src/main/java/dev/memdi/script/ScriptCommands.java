@@ -142,7 +142,6 @@ final class ScriptCommands {
     if (flushes) {
       run.requireReplicas();
     }
-    // scans have no seed, so all runs share the cursor of a page
     long seed = row.name().equals("randomkey") ? run.random.nextLong() : 0;
     var context = new CommandContext.InShard(run.database, run.epochMillis, seed);
     calls.started++;

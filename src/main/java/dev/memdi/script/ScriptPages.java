@@ -11,8 +11,6 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
-import dev.memdi.command.CommandException;
-import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.scan.Cursors;
@@ -41,16 +39,12 @@ final class ScriptPages implements KeyPages {
   }
 
   ReplyValue run(ScanCommands.Paged action) {
-    try {
-      switch (action) {
-        case ScanCommands.OfKeys keys -> rest = keys.plan(in, this);
-        case ScanCommands.OfElements elements -> {
-          StepPlan plan = elements.plan(in, this);
-          reply = plan.reply().apply(run.step(plan.steps().getFirst()));
-        }
+    switch (action) {
+      case ScanCommands.OfKeys keys -> rest = keys.plan(in, this);
+      case ScanCommands.OfElements elements -> {
+        StepPlan plan = elements.plan(in, this);
+        reply = plan.reply().apply(run.step(plan.steps().getFirst()));
       }
-    } catch (CommandException e) { // Redis knows each cursor, so no script expects that error
-      throw OwnRefusals.contains(e.refusal()) ? new ScriptAbort(e.refusal()) : e;
     }
     while (rest != null) {
       Runnable next = rest;

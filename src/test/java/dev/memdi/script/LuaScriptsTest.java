@@ -193,7 +193,6 @@ class LuaScriptsTest {
                   redis.call('dbsize')}
                 """))
         .isEqualTo("*3 :300 :300 :0");
-    assertThat(shard.eval("redis.pcall('scan', 5)")).contains("refused", "start again");
   }
 
   @Test
@@ -306,11 +305,11 @@ class LuaScriptsTest {
   }
 
   @Test
-  void unknownCursorUndoesTheScript() {
-    for (String arguments : List.of("'scan', 5", "'hscan', 'h', 5")) {
-      assertThat(shard.eval("redis.pcall(" + arguments + ")"))
-          .isEqualTo("refused ERR this node does not know the cursor 5: start again with 0");
-    }
+  void unknownCursorStartsTheScanAgain() {
+    shard.eval("redis.call('hset', 'h', 'f', 'v')");
+
+    assertThat(shard.eval("return redis.call('scan', 5)[2][1]")).isEqualTo("$1 h");
+    assertThat(shard.eval("return redis.call('hscan', 'h', 5)[2][1]")).isEqualTo("$1 f");
   }
 
   @Test

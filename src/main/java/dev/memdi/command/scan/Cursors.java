@@ -1,30 +1,33 @@
 package dev.memdi.command.scan;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.Numbers;
-import dev.memdi.command.OwnRefusals;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.zip.CRC32C;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Maps cursors to the names after which scans continue. Redis' clients expect numbers, so the node
  * remembers the latest cursors. Its listener copies them to the other nodes. Thread-safe.
  *
- * <p>Cursors of keys, cursors of elements and used cursors are in three separate caches. So a scan
- * loses its cursor only if very many scans of its kind are begun and not finished.
+ * <p>A scan whose cursor is unknown starts again. Its further cursors have a cache of their own, or
+ * the scans that evicted its cursor would do so at each step, and it would never end. Cursors of
+ * keys, cursors of elements and used cursors are in three more caches.
  */
 public final class Cursors {
-  /** Lua prints 14 digits of a number, and some clients store cursors in a double. */
-  private static final long MAX_CURSOR = 99_999_999_999_999L;
+  /** How often a node returns an unknown cursor of a restarted scan, before it starts again. */
+  private static final int MAX_DEFERRALS = 16;
+
+  private static final int MAX_DEFERRED = 8192;
+  private static final int SHARED_PAGES = 4096;
 
   /** The memory for a cursor besides its name. */
   private static final int OVERHEAD = 96;
@@ -39,70 +42,121 @@ public final class Cursors {
   /** A cursor, and the cache that it is in. */
   public record Entry(Cache cache, long number, Bytes name) {}
 
+  /**
+   * Where a scan continues.
+   *
+   * @param after empty at the beginning
+   * @param isRestarted whether the scan has ever lost its cursor
+   * @param deferral the reply in place of a page, if another node may know the cursor
+   */
+  public record Position(
+      Optional<Bytes> after, boolean isRestarted, Optional<ReplyValue> deferral) {}
+
   private final Object lock;
   private final Latest ofKeys;
   private final Latest ofElements;
+  private final Latest ofRestarted;
   private final Latest used;
+  private final CursorNumbers numbers;
+  private final LinkedHashMap<Long, Integer> deferrals;
+  private final long[] shared; // the counts of scripts' cursors, by the hashes of their names
+  private final boolean isOfScript;
   private Consumer<Entry> listener = _ -> {};
+  private Supplier<CursorNumbers.Share> share = () -> new CursorNumbers.Share(0, 1);
 
-  /** Creates three caches of {@code bytes} each. */
+  /** Creates three caches of {@code bytes} each, and a quarter of that for restarted scans. */
   public Cursors(long bytes) {
     this.lock = new Object();
-    this.ofKeys = new Latest(bytes);
-    this.ofElements = new Latest(bytes);
-    this.used = new Latest(bytes);
+    this.ofKeys = new Latest(Cache.KEYS, bytes);
+    this.ofElements = new Latest(Cache.ELEMENTS, bytes);
+    this.ofRestarted = new Latest(Cache.KEYS, bytes / 4); // other nodes find it by the number
+    this.used = new Latest(Cache.USED, bytes);
+    this.numbers = new CursorNumbers();
+    this.deferrals = new LinkedHashMap<>();
+    this.shared = new long[SHARED_PAGES];
+    this.isOfScript = false;
   }
 
   private Cursors(Cursors of, LongConsumer changed) {
     this.lock = of.lock;
     this.ofKeys = of.ofKeys;
     this.ofElements = of.ofElements;
+    this.ofRestarted = of.ofRestarted;
     this.used = of.used;
+    this.numbers = of.numbers;
+    this.deferrals = of.deferrals;
+    this.shared = of.shared;
+    this.isOfScript = true;
     this.listener = entry -> changed.accept(entry.number);
+    this.share = of.share;
   }
 
-  /** The same cursors. Their changes reach the listener only by {@link #report}. */
+  public CursorNumbers numbers() {
+    return numbers;
+  }
+
+  /**
+   * The same cursors for a script. Their changes reach the listener only by {@link #report}.
+   * Scripts share the cursor of a name, so those that run again evict no other cursors.
+   */
   public Cursors unreported(LongConsumer changed) {
-    return new Cursors(this, changed);
+    synchronized (lock) {
+      return new Cursors(this, changed);
+    }
   }
 
   /** Reports a cursor as it is now, unless it is forgotten. */
   public void report(long number) {
     synchronized (lock) {
-      for (Cache cache : Cache.values()) {
-        Bytes name = latest(cache).names.get(number);
+      for (Latest latest : caches()) {
+        Bytes name = latest.names.get(number);
         if (name != null) {
-          listener.accept(new Entry(cache, number, name));
+          listener.accept(new Entry(latest.cache, number, name));
         }
       }
     }
   }
 
-  /**
-   * A cursor of {@code SCAN}. Scripts all have one seed, so their runs share the cursor of a key.
-   */
-  public String afterKey(Bytes key, long seed) {
-    return add(Cache.KEYS, key, seed);
+  /** The cursor of {@code SCAN} after a page that began at {@code from}. */
+  public String afterKey(Bytes key, Position from) {
+    return add(Cache.KEYS, key, from.isRestarted);
   }
 
   /** Like {@link #afterKey}, for the scan of a collection. */
-  public String afterElement(Bytes name, long seed) {
-    return add(Cache.ELEMENTS, name, seed);
+  public String afterElement(Bytes name, Position from) {
+    return add(Cache.ELEMENTS, name, from.isRestarted);
   }
 
-  private String add(Cache cache, Bytes name, long seed) {
+  private String add(Cache cache, Bytes name, boolean isRestarted) {
     synchronized (lock) {
-      CRC32C hash = new CRC32C();
-      hash.update(name.array());
-      SplittableRandom random = new SplittableRandom(seed + hash.getValue());
-      long number;
-      Bytes known;
-      do {
-        number = random.nextLong(1, MAX_CURSOR);
-        known = find(number);
-      } while (known != null && !known.equals(name));
+      long count = isOfScript && !isRestarted ? sharedCount(name) : freeCount(isRestarted);
+      long number = CursorNumbers.numberOf(count, isRestarted);
       change(new Entry(cache, number, name));
       return Long.toString(number);
+    }
+  }
+
+  private long sharedCount(Bytes name) {
+    int slot = Math.floorMod(name.hashCode(), SHARED_PAGES);
+    Bytes known = find(CursorNumbers.numberOf(shared[slot], false));
+    if (known == null || !known.equals(name) || !numbers.isRecent(shared[slot])) {
+      shared[slot] = freeCount(false);
+    }
+    return shared[slot];
+  }
+
+  private long freeCount(boolean isRestarted) {
+    long count;
+    do {
+      count = numbers.next(share.get());
+    } while (find(CursorNumbers.numberOf(count, isRestarted)) != null);
+    return count;
+  }
+
+  /** Divides the numbers with other nodes. */
+  public void divide(Supplier<CursorNumbers.Share> own) {
+    synchronized (lock) {
+      share = own;
     }
   }
 
@@ -113,11 +167,16 @@ public final class Cursors {
     }
   }
 
-  /** Takes a change of another node. */
+  /**
+   * Takes a change of another node. Nodes that disagree about the members may issue one number for
+   * two names. The lower name stays, so that one scan repeats keys, and neither skips any.
+   */
   public void copy(Entry entry) {
     synchronized (lock) {
-      forget(entry.number);
-      latest(entry.cache).put(entry.number, entry.name);
+      Bytes known = find(entry.number);
+      Bytes name = known != null && known.compareTo(entry.name) < 0 ? known : entry.name;
+      caches().forEach(latest -> latest.remove(entry.number));
+      cacheOf(entry).put(entry.number, name);
     }
   }
 
@@ -125,8 +184,8 @@ public final class Cursors {
   public List<Entry> entries() {
     synchronized (lock) {
       List<Entry> all = new ArrayList<>();
-      for (Cache cache : Cache.values()) {
-        latest(cache).names.forEach((number, name) -> all.add(new Entry(cache, number, name)));
+      for (Latest latest : caches()) {
+        latest.names.forEach((number, name) -> all.add(new Entry(latest.cache, number, name)));
       }
       return all;
     }
@@ -137,61 +196,74 @@ public final class Cursors {
     listener.accept(entry);
   }
 
-  private Latest latest(Cache cache) {
-    return switch (cache) {
-      case KEYS -> ofKeys;
-      case ELEMENTS -> ofElements;
+  private List<Latest> caches() {
+    return List.of(ofKeys, ofElements, ofRestarted, used);
+  }
+
+  private Latest cacheOf(Entry entry) {
+    boolean isRestarted = CursorNumbers.isRestarted(entry.number);
+    return switch (entry.cache) {
+      case KEYS -> isRestarted ? ofRestarted : ofKeys;
+      case ELEMENTS -> isRestarted ? ofRestarted : ofElements;
       case USED -> used;
     };
   }
 
-  /**
-   * The name after which a scan continues; empty if it begins. Throws {@link CommandException} for
-   * an unknown cursor.
-   */
-  public Optional<Bytes> resolve(Bytes cursor) {
+  /** Throws {@link CommandException} unless the cursor is an unsigned number of 64 bits. */
+  public Position resolve(Bytes cursor) {
     String text = Arguments.latin1(cursor);
-    if (!text.matches("[0-9]{1,20}")) {
+    if (!text.matches("[0-9]{1,20}") || new BigInteger(text).bitLength() > Long.SIZE) {
       throw new CommandException("ERR invalid cursor");
     }
-    if (text.matches("0+")) {
-      return Optional.empty();
+    long number = Long.parseUnsignedLong(text);
+    if (number == 0) {
+      return new Position(Optional.empty(), false, Optional.empty());
     }
-    Optional<Bytes> name = Numbers.integer(cursor).flatMap(this::use);
-    if (name.isEmpty()) {
-      throw new CommandException(
-          "ERR this node does not know the cursor " + text + OwnRefusals.UNKNOWN_CURSOR);
-    }
-    return name;
-  }
-
-  private Optional<Bytes> use(long number) {
     synchronized (lock) {
       Bytes name = find(number);
       if (name != null) {
         change(new Entry(Cache.USED, number, name));
+        return new Position(Optional.of(name), CursorNumbers.isRestarted(number), Optional.empty());
       }
-      return Optional.ofNullable(name);
+      ReplyValue emptyPage = ReplyValue.array(ReplyValue.text(text), ReplyValue.array());
+      return new Position(
+          Optional.empty(), true, defers(number) ? Optional.of(emptyPage) : Optional.empty());
     }
   }
 
-  private @Nullable Bytes find(long number) {
-    return ofKeys.names.getOrDefault(
-        number, ofElements.names.getOrDefault(number, used.names.get(number)));
+  /**
+   * Whether an unknown cursor goes back to its client. A client that alternates between nodes would
+   * otherwise start again at each step, while one of them gets no cursors from the others.
+   */
+  private boolean defers(long number) {
+    if (!CursorNumbers.isRestarted(number) || share.get().nodes() == 1) {
+      return false;
+    }
+    int times = deferrals.merge(number, 1, Integer::sum);
+    if (deferrals.size() > MAX_DEFERRED) {
+      deferrals.pollFirstEntry();
+    }
+    return times <= MAX_DEFERRALS;
   }
 
-  private void forget(long number) {
-    ofKeys.remove(number);
-    ofElements.remove(number);
-    used.remove(number);
+  private @Nullable Bytes find(long number) {
+    for (Latest latest : caches()) {
+      Bytes name = latest.names.get(number);
+      if (name != null) {
+        return name;
+      }
+    }
+    return null;
   }
 
   /** A cache of the latest cursors, limited in bytes. It always keeps the newest one. */
   private static final class Latest {
     private final LinkedHashMap<Long, Bytes> names = new LinkedHashMap<>();
+    private final Cache cache;
     private long free;
 
-    Latest(long bytes) {
+    Latest(Cache cache, long bytes) {
+      this.cache = cache;
       this.free = bytes;
     }
 

@@ -41,11 +41,11 @@ public final class ScanCommands {
   /** A command that reads one page of a collection. */
   public record OfElements(CollectionType type) implements Paged {
     public StepPlan plan(Arguments in, KeyPages pages) {
-      Optional<Bytes> after = pages.cursors().resolve(in.argument(2));
+      Cursors.Position from = pages.cursors().resolve(in.argument(2));
       ScanOptions options = ScanOptions.parse(in, 3);
       return StepPlan.one(
-          options.page(in.key(1), type, after, pages.largestPage()),
-          answers -> options.reply(type, after.isEmpty(), answers, pages, in.context().seed()));
+          options.page(in.key(1), type, from.after(), pages.largestPage()),
+          answers -> options.reply(type, from, answers, pages));
     }
   }
 
@@ -119,15 +119,21 @@ public final class ScanCommands {
   }
 
   private Runnable scan() {
-    Optional<Key> after = pages.cursors().resolve(in.argument(1)).map(Key::new);
+    Cursors.Position from = pages.cursors().resolve(in.argument(1));
+    Optional<Key> after = from.after().map(Key::new);
     ScanOptions options = ScanOptions.parse(in, 2);
     Bytes prefix = prefixOf(options.match());
     int limit = (int) Math.min(options.count(), pages.largestPage());
     return () ->
-        pages.names(database, prefix, after, limit, page -> pages.reply(scanned(options, page)));
+        pages.names(
+            database,
+            prefix,
+            after,
+            limit,
+            page -> pages.reply(from.deferral().orElseGet(() -> scanned(options, from, page))));
   }
 
-  private ReplyValue scanned(ScanOptions options, Result.Page page) {
+  private ReplyValue scanned(ScanOptions options, Cursors.Position from, Result.Page page) {
     List<ReplyValue> found = new ArrayList<>();
     for (Result.Entry entry : page.entries()) {
       Bytes name = Database.name(entry.key());
@@ -136,10 +142,7 @@ public final class ScanCommands {
         found.add(ReplyValue.bulk(name));
       }
     }
-    String next =
-        lastKey(page)
-            .map(key -> pages.cursors().afterKey(key.bytes(), in.context().seed()))
-            .orElse("0");
+    String next = lastKey(page).map(key -> pages.cursors().afterKey(key.bytes(), from)).orElse("0");
     if (!next.equals("0")) {
       pages.awaitCursor();
     }

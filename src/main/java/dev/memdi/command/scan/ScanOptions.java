@@ -77,8 +77,12 @@ public record ScanOptions(Glob match, long count, String type, boolean withValue
 
   /** The reply to a {@link #page}. */
   public ReplyValue reply(
-      CollectionType kind, boolean isFirst, StepAnswers answers, KeyPages pages, long seed) {
+      CollectionType kind, Cursors.Position from, StepAnswers answers, KeyPages pages) {
     List<Element> found = answers.elements(0);
+    if (from.deferral().isPresent()) {
+      return from.deferral().get();
+    }
+    boolean isFirst = from.after().isEmpty();
     Comparator<Element> order = isFirst && !answers.hasMore(0) ? orderOfRedis(kind, found) : null;
     List<Element> page =
         order == null
@@ -86,7 +90,7 @@ public record ScanOptions(Glob match, long count, String type, boolean withValue
             : found.stream().sorted(order).toList();
     String next = "0";
     if (answers.hasMore(0) || page.size() < found.size()) {
-      next = pages.cursors().afterElement(page.getLast().name(), seed);
+      next = pages.cursors().afterElement(page.getLast().name(), from);
       pages.awaitCursor();
     }
     List<ReplyValue> replies = new ArrayList<>();

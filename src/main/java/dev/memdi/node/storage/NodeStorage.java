@@ -36,6 +36,13 @@ record NodeStorage(ActorSystem<?> system, Settings settings) implements UnusedDa
     return JournalNote.of(system, plugins(), settings.node().name(), subject);
   }
 
+  /** A note in the data directory if the journal is there, and else in the journal. */
+  Note note(String name) throws IOException {
+    return settings.node().storage().hasEmbeddedJournal()
+        ? Note.inFile(disk(), name)
+        : inJournal(name);
+  }
+
   /** The names of this node's logs of a leaderless keyspace. */
   List<String> partitionLogs(String keyspace) {
     return IntStream.range(0, LeaderlessKeyspace.PARTITIONS)

@@ -4,8 +4,10 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
+import dev.memdi.command.scan.CursorNumbers;
 import dev.memdi.command.scan.Cursors;
 import java.util.List;
+import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -36,6 +38,7 @@ public record NodeCursors(Cursors cursors) implements Extension {
 
   /** Sends each change of the cursors to the other nodes, and takes theirs. */
   public static void share(Cursors cursors, Peers peers) {
+    cursors.divide(() -> shareOf(peers));
     cursors.listen(entry -> peers.sendToAll(note(entry)));
     peers.serve(
         PeerNote.Topic.CURSORS,
@@ -51,6 +54,13 @@ public record NodeCursors(Cursors cursors) implements Extension {
             cursors.entries().forEach(entry -> peers.sendState(node, note(entry)));
           }
         });
+  }
+
+  /** By names, so that a restarted node has the same share. */
+  private static CursorNumbers.Share shareOf(Peers peers) {
+    TreeSet<String> names = new TreeSet<>(List.of(peers.self().name()));
+    peers.nodes().forEach(node -> names.add(node.name()));
+    return new CursorNumbers.Share(names.headSet(peers.self().name()).size(), names.size());
   }
 
   private static PeerNote note(Cursors.Entry entry) {

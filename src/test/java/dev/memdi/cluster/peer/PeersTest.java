@@ -175,13 +175,13 @@ class PeersTest {
     Cursors cursors = cursorsOf(a);
     List.of(b, c).forEach(PeersTest::cursorsOf);
     network.showAll();
-    String cursor = cursors.afterKey(Bytes.utf8("last"), 1);
+    String cursor = cursors.afterKey(Bytes.utf8("last"), cursors.resolve(Bytes.utf8("0")));
     network.awaitHandled(a);
     for (String name : List.of("a", "b", "c")) {
       cursors = cursorsOf(network.start(name));
       network.showAll();
     }
-    assertThat(cursors.resolve(Bytes.utf8(cursor))).contains(Bytes.utf8("last"));
+    assertThat(cursors.resolve(Bytes.utf8(cursor)).after()).contains(Bytes.utf8("last"));
   }
 
   @Test

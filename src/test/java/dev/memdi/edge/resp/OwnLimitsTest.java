@@ -64,7 +64,6 @@ class OwnLimitsTest {
       strings = {
         "SETBIT {n}b 100000000 1",
         "SETRANGE {n}b 2000000 x",
-        "HSCAN {n}h 123456",
         "SET LONG 1",
         "SWAPDB 0 1",
         "CONFIG SET hz 20",

@@ -374,7 +374,7 @@ class RespEdgeTest {
       assertThat(found).containsAll(all);
       assertThat(pages).isGreaterThanOrEqualTo(15);
       assertThat(jedis.randomKey()).isNotNull();
-      refused("ERR this node does not know the cursor 12345", () -> jedis.scan("12345"));
+      assertThat(jedis.scan("12345").getResult()).isEqualTo(jedis.scan("0").getResult());
     }
   }
 
