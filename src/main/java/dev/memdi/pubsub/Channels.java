@@ -40,6 +40,9 @@ public interface Channels {
   /** The names that have a subscriber, in any order. */
   List<Bytes> names(Subscribed kind);
 
+  /** The number of these names. It is kept current, since monitoring polls it. */
+  int countNames(Subscribed kind);
+
   /** Adds subscribers of this node. Only its Redis servers have any. */
   void listen(Listener listener);
 
@@ -60,8 +63,6 @@ public interface Channels {
     Audience audience(boolean sharded, Bytes channel);
 
     long subscribers(Subscribed kind, Bytes name);
-
-    List<Bytes> names(Subscribed kind);
 
     /** Whether that many times the limit of messages waits for the subscribers' threads. */
     default boolean isCongested(Origin origin, int times) {

@@ -6,6 +6,7 @@ import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.Subscribed;
 import dev.memdi.command.scan.Glob;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,7 +28,7 @@ public final class ClusterChannels implements Channels, Peers.Service {
   private static final int STATE_BEGINS = 5;
   private static final int STATE_ENDS = 6;
 
-  /** The subscribers of another node. */
+  /** The subscribers of one node. */
   private static final class Counts {
     final Map<Bytes, Long> channels = new ConcurrentHashMap<>();
     final Map<Bytes, Long> shardChannels = new ConcurrentHashMap<>();
@@ -54,9 +55,44 @@ public final class ClusterChannels implements Channels, Peers.Service {
     }
   }
 
+  /**
+   * Keeps the number of distinct names of some nodes. It counts all names only when it is asked
+   * about other nodes than before. Its lock guards each change of their names.
+   */
+  private static final class DistinctNames {
+    private List<Counts> nodes = List.of();
+    private final Map<Subscribed, Integer> totals = new EnumMap<>(Subscribed.class);
+
+    synchronized void set(Counts node, Subscribed kind, Bytes name, long subscribers) {
+      int before = presence(kind, name);
+      node.of(kind).compute(name, (_, _) -> subscribers == 0 ? null : subscribers);
+      totals.computeIfPresent(kind, (_, total) -> total + presence(kind, name) - before);
+    }
+
+    private int presence(Subscribed kind, Bytes name) {
+      return nodes.stream().anyMatch(node -> node.of(kind).containsKey(name)) ? 1 : 0;
+    }
+
+    synchronized int count(List<Counts> counted, Subscribed kind) {
+      if (!counted.equals(nodes)) {
+        clear();
+        nodes = counted;
+      }
+      return totals.computeIfAbsent(kind, _ -> names(nodes, kind).size());
+    }
+
+    /** Releases the nodes, so that the names of a former one take no memory. */
+    synchronized void clear() {
+      nodes = List.of();
+      totals.clear();
+    }
+  }
+
   private final Peers peers;
   private final EarlierNodes earlier;
   private final boolean countsOthers;
+  private final Counts here = new Counts();
+  private final DistinctNames distinct = new DistinctNames();
   private final Map<NodeId, Counts> others = new ConcurrentSkipListMap<>();
   private final Object delivery = new Object(); // gives the subscribers of this node one order
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -141,10 +177,6 @@ public final class ClusterChannels implements Channels, Peers.Service {
     return listeners.stream().mapToLong(listener -> listener.subscribers(kind, name)).sum();
   }
 
-  private Stream<Bytes> namesHere(Subscribed kind) {
-    return listeners.stream().flatMap(listener -> listener.names(kind).stream());
-  }
-
   private boolean counts(NodeId node) {
     return countsOthers && peers.answers(node);
   }
@@ -171,8 +203,20 @@ public final class ClusterChannels implements Channels, Peers.Service {
 
   @Override
   public List<Bytes> names(Subscribed kind) {
-    Stream<Bytes> there = counted().flatMap(node -> node.of(kind).keySet().stream());
-    return Stream.concat(namesHere(kind), there).distinct().toList();
+    return names(countedAndHere(), kind);
+  }
+
+  private static List<Bytes> names(List<Counts> nodes, Subscribed kind) {
+    return nodes.stream().flatMap(node -> node.of(kind).keySet().stream()).distinct().toList();
+  }
+
+  @Override
+  public int countNames(Subscribed kind) {
+    return distinct.count(countedAndHere(), kind);
+  }
+
+  private List<Counts> countedAndHere() {
+    return Stream.concat(Stream.of(here), counted()).toList();
   }
 
   @Override
@@ -183,7 +227,9 @@ public final class ClusterChannels implements Channels, Peers.Service {
   /** Counts under the lock, so that the last note on a name has its latest count. */
   @Override
   public synchronized void subscribersChanged(Subscribed kind, Bytes name) {
-    peers.sendToAll(count(kind, name));
+    PeerNote note = count(kind, name);
+    distinct.set(here, kind, name, note.number());
+    peers.sendToAll(note);
   }
 
   private PeerNote count(Subscribed kind, Bytes name) {
@@ -196,7 +242,7 @@ public final class ClusterChannels implements Channels, Peers.Service {
     others.computeIfAbsent(node, _ -> new Counts());
     peers.sendState(node, new PeerNote(PeerNote.Topic.CHANNELS, STATE_BEGINS, 0, Bytes.EMPTY));
     for (Subscribed kind : KINDS) {
-      namesHere(kind).forEach(name -> peers.sendState(node, count(kind, name)));
+      here.of(kind).keySet().forEach(name -> peers.sendState(node, count(kind, name)));
     }
     peers.sendState(node, new PeerNote(PeerNote.Topic.CHANNELS, STATE_ENDS, 0, Bytes.EMPTY));
   }
@@ -204,6 +250,7 @@ public final class ClusterChannels implements Channels, Peers.Service {
   @Override
   public void forget(NodeId node) {
     others.remove(node);
+    distinct.clear();
   }
 
   @Override
@@ -212,12 +259,12 @@ public final class ClusterChannels implements Channels, Peers.Service {
       case MESSAGE, SHARD_MESSAGE -> {
         var _ = deliver(note.kind() == SHARD_MESSAGE, note.name(), note.body(), Origin.OTHER_NODE);
       }
-      case STATE_BEGINS -> others.put(from, new Counts());
+      case STATE_BEGINS -> {
+        others.put(from, new Counts());
+        distinct.clear();
+      }
       case STATE_ENDS -> countsOf(from).isComplete = true;
-      default ->
-          countsOf(from)
-              .of(KINDS.get(note.kind()))
-              .compute(note.name(), (_, _) -> note.number() == 0 ? null : note.number());
+      default -> distinct.set(countsOf(from), KINDS.get(note.kind()), note.name(), note.number());
     }
     return Bytes.EMPTY;
   }

@@ -41,10 +41,4 @@ final class ScriptChannels {
     }
     return ReplyValue.array(counts);
   }
-
-  static ReplyValue patterns(ScriptRun run) {
-    int count = run.scripts.host.subscriptions(Subscribed.PATTERNS).size();
-    run.lua.step((long) STEPS_PER_NAME * count); // the lists of the nodes were merged
-    return ReplyValue.integer(count);
-  }
 }

@@ -84,7 +84,7 @@ final class ScriptCommands {
       case "pubsub|numsub" -> (run, in) -> ScriptChannels.subscribers(run, in, Subscribed.CHANNELS);
       case "pubsub|shardnumsub" ->
           (run, in) -> ScriptChannels.subscribers(run, in, Subscribed.SHARD_CHANNELS);
-      case "pubsub|numpat" -> (run, _) -> ScriptChannels.patterns(run);
+      case "pubsub|numpat" -> (run, _) -> ReplyValue.integer(run.scripts.host.countPatterns());
       default -> null;
     };
   }

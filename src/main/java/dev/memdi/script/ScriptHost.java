@@ -41,6 +41,9 @@ public interface ScriptHost {
   /** The names that have a subscriber, in any order. */
   List<Bytes> subscriptions(Subscribed kind);
 
+  /** The reply to {@code PUBSUB NUMPAT}. */
+  int countPatterns();
+
   /** Makes {@link #whenShared} wait for all that this node has sent, such as a cursor. */
   void awaitPeers();
 

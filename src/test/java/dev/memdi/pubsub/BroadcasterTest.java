@@ -66,11 +66,6 @@ class BroadcasterTest {
     }
 
     @Override
-    public List<Bytes> names(Subscribed kind) {
-      return List.of(NEWS);
-    }
-
-    @Override
     public long size() {
       return 1;
     }

@@ -3,14 +3,17 @@ package dev.memdi.pubsub;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import dev.memdi.api.Bytes;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.cluster.peer.SimulatedPeers;
 import dev.memdi.command.Subscribed;
 import dev.memdi.testing.TestProfile;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -35,6 +38,7 @@ class ClusterChannelsTest {
     final List<Bytes> received = new ArrayList<>();
     final List<Bytes> expected = new ArrayList<>();
     final Map<Channels.Origin, Integer> backlog = new EnumMap<>(Channels.Origin.class);
+    final Map<Map.Entry<Subscribed, Bytes>, Long> subscribers = new HashMap<>();
     boolean isSubscribed;
     boolean isBehind;
 
@@ -47,7 +51,12 @@ class ClusterChannelsTest {
 
     void subscribe(boolean on) {
       isSubscribed = on;
-      channels.subscribersChanged(Subscribed.CHANNELS, NEWS);
+      set(Subscribed.CHANNELS, NEWS, size());
+    }
+
+    void set(Subscribed kind, Bytes name, long count) {
+      subscribers.put(Map.entry(kind, name), count);
+      channels.subscribersChanged(kind, name);
     }
 
     @Override
@@ -57,12 +66,7 @@ class ClusterChannelsTest {
 
     @Override
     public long subscribers(Subscribed kind, Bytes name) {
-      return size();
-    }
-
-    @Override
-    public List<Bytes> names(Subscribed kind) {
-      return isSubscribed && kind == Subscribed.CHANNELS ? List.of(NEWS) : List.of();
+      return subscribers.getOrDefault(Map.entry(kind, name), 0L);
     }
 
     @Override
@@ -121,6 +125,50 @@ class ClusterChannelsTest {
     for (int i = 0; i < TestProfile.count(20, 2000); i++) {
       simulate(TestProfile.firstSeed() + i, Bug.NONE);
     }
+  }
+
+  @Test
+  void keptCountsEqualTheListsOfNamesWhileNodesFailAndReturn() {
+    SimulatedPeers network = new SimulatedPeers(1);
+    List<Node> nodes = new ArrayList<>(three(network, true));
+    Random random = new Random(TestProfile.firstSeed());
+    for (int step = 1; step <= 600; step++) {
+      Subscribed kind = Subscribed.values()[random.nextInt(Subscribed.values().length)];
+      Bytes name = Bytes.utf8("name" + random.nextInt(8));
+      nodes.get(random.nextInt(3)).set(kind, name, random.nextInt(4) / 2 * (1 + step % 2));
+      network.setCutOff("c", step % 200 / 50 == 2);
+      if (step % 200 == 0) {
+        network.settle();
+        nodes.set(2, new Node(network.start("c"), true));
+        network.showAll();
+      }
+      network.run(100);
+      for (Node node : nodes) {
+        assertThat(node.channels.countNames(kind)).isEqualTo(node.channels.names(kind).size());
+      }
+    }
+  }
+
+  @Test
+  void countOfNamesAllocatesNothingForEachName() {
+    SimulatedPeers network = new SimulatedPeers(1);
+    List<Node> nodes = three(network, true);
+    int names = 3_000;
+    for (int i = 0; i < names; i++) {
+      nodes.get(i % 3).set(Subscribed.CHANNELS, Bytes.utf8("name" + i), 1);
+    }
+    network.settle();
+    Channels channels = nodes.getFirst().channels;
+    assertThat(channels.countNames(Subscribed.CHANNELS)).isEqualTo(names);
+    nodes.forEach(node -> node.subscribe(true));
+    network.settle();
+
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    int count = channels.countNames(Subscribed.CHANNELS);
+    long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+    assertThat(count).isEqualTo(names + 1);
+    assertThat(allocated).as("less than a reference for each name").isLessThan(4L * names);
   }
 
   @Test

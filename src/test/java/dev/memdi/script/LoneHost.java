@@ -34,6 +34,11 @@ interface LoneHost extends ScriptHost {
   }
 
   @Override
+  default int countPatterns() {
+    return 0;
+  }
+
+  @Override
   default void awaitPeers() {}
 
   @Override

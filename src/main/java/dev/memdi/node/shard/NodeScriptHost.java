@@ -78,6 +78,11 @@ record NodeScriptHost(
   }
 
   @Override
+  public int countPatterns() {
+    return channels.countNames(Subscribed.PATTERNS);
+  }
+
+  @Override
   public void publish(boolean sharded, Bytes channel, Bytes message) {
     long before = channels.peers().position();
     var _ = channels.publish(sharded, channel, message);

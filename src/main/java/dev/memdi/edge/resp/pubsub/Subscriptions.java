@@ -54,7 +54,7 @@ public final class Subscriptions implements Channels.Listener {
 
   /** The number of names that have a subscriber at any node. */
   public int countNames(ChannelKind kind) {
-    return cluster.map(all -> all.names(kind.names())).orElseGet(() -> names(kind.names())).size();
+    return cluster.map(all -> all.countNames(kind.names())).orElseGet(of(kind.names())::size);
   }
 
   /** Throws {@code CommandException} if the client's user may not subscribe to this name. */
@@ -205,10 +205,5 @@ public final class Subscriptions implements Channels.Listener {
   @Override
   public long subscribers(Subscribed kind, Bytes name) {
     return of(kind).getOrDefault(name, Set.of()).size();
-  }
-
-  @Override
-  public List<Bytes> names(Subscribed kind) {
-    return List.copyOf(of(kind).keySet());
   }
 }

@@ -59,8 +59,8 @@ public final class PubSubCommands {
   }
 
   private static Plan patternCount(Call call) {
-    GuardedNode node = call.client().node();
-    return new Plan.Now(() -> Reply.integer(node.subscribedNames(ChannelKind.PATTERN).size()));
+    return new Plan.Now(
+        () -> Reply.integer(call.backend().subscriptions().countNames(ChannelKind.PATTERN)));
   }
 
   private static Plan publish(Call call, boolean sharded) {
