@@ -26,6 +26,8 @@ class StreamsTest {
   private static final WriteBounds LARGE =
       new WriteBounds(16 << 20, 32 << 20, 1 << 30, WriteBounds.Room.FREE);
 
+  private static final String OWNERS = "[302 1-0 302-0 [[bob 1] [zoe 300] [änn 1]]]";
+
   private final TestShard shard = new TestShard();
   private WriteBounds bounds = WriteBounds.WIDEST; // those of an old log
   private long now = 1000;
@@ -39,6 +41,47 @@ class StreamsTest {
     assertThat(text("XADD s * f v")).isEqualTo("1001-0");
     run("XADD s 2000-18446744073709551615 f v");
     assertThat(text("XADD s * f v")).isEqualTo("2001-0");
+  }
+
+  @Test
+  void summariesDoNoWorkForIdleConsumersOrForEachPendingEntry() {
+    pileUpConsumers();
+
+    shard.state.budget().limitTo(100); // throws if the commands together do more
+    assertThat(text("XPENDING s g")).isEqualTo(OWNERS);
+    assertThat(text("XPENDING s g - + 1")).isEqualTo("[[1-0 zoe 0 1]]");
+    assertThat(text("XINFO GROUPS s")).contains("consumers 1003 pending 302");
+    assertThat(text("XINFO STREAM s")).contains("length 350");
+  }
+
+  @Test
+  void loggedSummaryOfAnEarlierReleaseStillReadsAllConsumers() {
+    pileUpConsumers();
+    WriteBounds little = new WriteBounds(1 << 20, 1 << 20, 20_000, WriteBounds.Room.FREE);
+
+    assertThat(loggedSummary(LARGE, 10)).isEqualTo(OWNERS);
+    assertThat(loggedSummary(little, 10)).contains("memory");
+    assertThat(loggedSummary(little, 11)).isEqualTo(OWNERS);
+  }
+
+  /** The numbers of the owners have several lengths, and another order than their names. */
+  private void pileUpConsumers() {
+    fill(350);
+    run("XGROUP CREATE s g 0");
+    run("XGROUP CREATE s next 0");
+    run("XREADGROUP GROUP next other COUNT 1 STREAMS s >");
+    run("XREADGROUP GROUP g zoe COUNT 300 STREAMS s >");
+    for (int i = 0; i < 1000; i++) {
+      run("XGROUP CREATECONSUMER s g pod-" + i);
+    }
+    run("XREADGROUP GROUP g änn COUNT 1 STREAMS s >");
+    run("XREADGROUP GROUP g bob COUNT 1 STREAMS s >");
+  }
+
+  private String loggedSummary(WriteBounds within, int level) {
+    Step step = DataCommands.step(words("XPENDING s g"), 0, now, 0, it -> it.isIn(level));
+    Operation.Write write = new Operation.Steps(List.of(), List.of(step));
+    return text(replyOf(shard.apply(within, write)));
   }
 
   @Test
@@ -269,11 +312,14 @@ class StreamsTest {
   /** An error is returned as its line. */
   private ReplyValue run(List<Bytes> arguments) {
     Operation operation = DataCommands.operation(DataCommands.step(arguments, 0, now, 0));
-    Outcome outcome =
-        DataCommands.outcome(
-            operation instanceof Operation.Write write
-                ? shard.apply(bounds, write)
-                : WriteTransaction.done(shard.state.read((Operation.Read) operation, 0)));
+    return replyOf(
+        operation instanceof Operation.Write write
+            ? shard.apply(bounds, write)
+            : WriteTransaction.done(shard.state.read((Operation.Read) operation, 0)));
+  }
+
+  private static ReplyValue replyOf(Outcome ofOperation) {
+    Outcome outcome = DataCommands.outcome(ofOperation);
     return outcome instanceof Outcome.Refused refused
         ? new ReplyValue.Simple(CommandException.line(refused.refusal()))
         : ((Result.Replied) ((Outcome.Done) outcome).result()).value();

@@ -65,7 +65,8 @@ public enum Feature {
   SEARCH_PARAMETERS(10, "the parameters of search"),
   PATH_FILTERS(10, "regular expressions and several values in the filters of paths", Mode.COMMANDS),
   COMMAND_OPTIONS(11, "the newer options of Redis 8 and Valkey", Mode.COMMANDS),
-  PATH_PATTERNS(11, "more regular expressions in the filters of paths", Mode.COMMANDS);
+  PATH_PATTERNS(11, "more regular expressions in the filters of paths", Mode.COMMANDS),
+  PENDING_OWNERS(11, "XPENDING that skips consumers without entries", Mode.COMMANDS);
 
   private enum Mode {
     /** For all keyspaces. */

@@ -8,6 +8,7 @@ import dev.memdi.command.CollectionView.Part;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -260,6 +261,19 @@ final class ConsumerGroup {
   /** In the order of their names. */
   List<Consumer> consumers() {
     return consumerNumbers().stream().map(this::consumer).toList();
+  }
+
+  /** The consumers that have pending entries, in the order of their names. It reads no others. */
+  List<Consumer> owners() {
+    List<Consumer> owners = new ArrayList<>();
+    Element found = stream.part(OWNED).first(prefix().done(), end(), false);
+    while (found != null) {
+      long owner = new StreamDecoder(found.name(), prefix().done().length()).number();
+      owners.add(consumer(owner));
+      found = stream.part(OWNED).first(prefix(owner + 1).done(), end(), false);
+    }
+    owners.sort(Comparator.comparing(owner -> owner.name));
+    return owners;
   }
 
   private List<Long> consumerNumbers() {

@@ -1,9 +1,11 @@
 package dev.memdi.command.stream;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.Element;
 import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -39,6 +41,21 @@ final class PendingCommands {
 
   private record ClaimOptions(Claim claim, boolean isForced, EntryId lastDelivered) {}
 
+  /** The reads of a summary count towards limits, so an older log entry must repeat them all. */
+  private static final class PendingAction implements DataCommand.Action {
+    @Override
+    public ReplyValue run(Arguments in, Keys keys) {
+      return in.size() == 3
+          ? summary(ConsumerGroup.of(in, keys), Feature.PENDING_OWNERS.isIn(in.context().level()))
+          : pending(in, keys);
+    }
+
+    @Override
+    public List<Feature> correctionsOf(List<Bytes> arguments) {
+      return arguments.size() == 3 ? List.of(Feature.PENDING_OWNERS) : List.of();
+    }
+  }
+
   private PendingCommands() {}
 
   static List<DataCommand> rows() {
@@ -49,7 +66,7 @@ final class PendingCommands {
         DataCommand.read(
             "xpending",
             -3,
-            PendingCommands::pending,
+            new PendingAction(),
             "Sums up or lists the pending entries of a group; IDLE"),
         DataCommand.update(
                 "xclaim",
@@ -80,9 +97,6 @@ final class PendingCommands {
   }
 
   private static ReplyValue pending(Arguments in, Keys keys) {
-    if (in.size() == 3) {
-      return summary(ConsumerGroup.of(in, keys));
-    }
     if (in.size() < 6 || in.size() > 9) {
       throw CommandException.syntax();
     }
@@ -116,13 +130,13 @@ final class PendingCommands {
     return ReplyValue.array(found);
   }
 
-  private static ReplyValue summary(ConsumerGroup group) {
+  private static ReplyValue summary(ConsumerGroup group, boolean readsOnlyOwners) {
     ReplyValue count = ReplyValue.integer(group.pendingCount());
     if (group.pendingCount() == 0) {
       return ReplyValue.array(count, ReplyValue.NULL, ReplyValue.NULL, ReplyValue.NULL_ARRAY);
     }
     List<ReplyValue> owners = new ArrayList<>();
-    for (Consumer consumer : group.consumers()) {
+    for (Consumer consumer : readsOnlyOwners ? group.owners() : group.consumers()) {
       if (consumer.pending > 0) {
         owners.add(
             ReplyValue.array(
