@@ -17,6 +17,7 @@ import java.util.Deque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -77,6 +78,7 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
   private long moved;
   private long turnBegin; // a value of moved
   private long fromSource; // by the first in the queue, up to its estimate
+  private LongConsumer sent = _ -> {};
   private BooleanSupplier isBusy = () -> false;
   private volatile LongSupplier otherBytes = () -> 0;
   private volatile LongSupplier stateBytes = () -> 0;
@@ -130,6 +132,11 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
   /** The bytes that the client has read so far. */
   public long moved() {
     return moved;
+  }
+
+  /** Reports the size of each piece that is passed to the socket. */
+  public void countSentBy(LongConsumer counter) {
+    sent = counter;
   }
 
   /** A client that waits for the node, as in {@code EXEC}, is not slow. */
@@ -233,6 +240,7 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
     if ((queue.isEmpty() && size <= SLICE && !probing && channel.isWritable())
         || !channel.isOpen()) {
       moved += size;
+      sent.accept(size);
       var _ = context.write(bytes, promise);
       return;
     }
@@ -311,6 +319,7 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
       pauseAfterProbe();
     }
     moved += size;
+    sent.accept(size);
     addUnsent(-size);
     if (size < piece.bytes.readableBytes()) {
       var _ = context.write(piece.bytes.readRetainedSlice(size), context.voidPromise());

@@ -193,6 +193,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             () -> output().countMemory(),
             () -> afterBatch(context));
     pipeline = commands;
+    paced.countSentBy(backend.statistics().output()::add);
     paced.excuseWhile(commands.replies()::isBusy);
     paced.describe(this::bytesBesideOutput, opened.memory()::bytes, this::isUnauthenticated);
     gracefulClose = new GracefulClose(context, inbox, commands.replies(), opened);
@@ -296,6 +297,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     idleSeconds = 0;
     pipeline().inputArrives();
     ByteBuf more = (ByteBuf) message;
+    backend.statistics().input().add(more.readableBytes());
     try {
       if (gracefulClose().dropsInput()) {
         return;

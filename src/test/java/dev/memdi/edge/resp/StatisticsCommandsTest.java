@@ -91,6 +91,25 @@ class StatisticsCommandsTest {
   }
 
   @Test
+  void networkBytesCountUntilTheResetAlsoForClientsThatHaveGone() {
+    int large = 300_000; // a reply that is sent in slices
+    try (RawRespClient gone = node.admin()) {
+      run(gone, "SET a " + "x".repeat(large), "SET b " + "x".repeat(10_000), "GET a");
+      run(gone, "GET b");
+    }
+    assertThat(Long.parseLong(info("total_net_output_bytes"))).isBetween(310_000L, 311_000L);
+    assertThat(Long.parseLong(info("total_net_input_bytes"))).isBetween(310_000L, 311_000L);
+
+    run(admin, "CONFIG RESETSTAT");
+    assertThat(admin.call("INFO", "stats"))
+        .contains("total_net_input_bytes:" + "*2\r\n$4\r\nINFO\r\n$5\r\nstats\r\n".length() + "\r")
+        .contains("total_net_output_bytes:" + "+OK\r\n".length() + "\r");
+    for (String rate : List.of("instantaneous_input_kbps", "instantaneous_output_kbps")) {
+      Await.value(rate, () -> Double.parseDouble(info(rate)), kbps -> kbps > 0);
+    }
+  }
+
+  @Test
   void commandsCountAsDoneFailedOrRejected() {
     run(admin, "SET a x", "GET a", "SET b y", "INCR a", "GET", "NOSUCH", "GET a", "CLIENT ID");
     run(admin, "MULTI", "SET a x", "INCR a", "EXEC", "MULTI", "SET a x", "DISCARD");

@@ -21,6 +21,8 @@ public final class CommandStatistics implements NodeStatistics.ScriptCounts {
   private final ErrorCounts errors;
   private final Map<String, Calls> calls = new ConcurrentHashMap<>();
   private final LongAdder rejectedConnections = new LongAdder();
+  private final Traffic input = new Traffic();
+  private final Traffic output = new Traffic();
   private final AtomicLong peakMemory = new AtomicLong();
   private volatile NodeStatistics.Snapshot atReset;
   private volatile long requestsPerSecond;
@@ -76,10 +78,12 @@ public final class CommandStatistics implements NodeStatistics.ScriptCounts {
     return counter.applyAsLong(node.snapshot()) - before;
   }
 
-  /** Updates the rate and the peak of memory. Called about once a second. */
+  /** Updates the rates and the peak of memory. Called about once a second. */
   public synchronized void sample(long requests, long nanos) {
-    requestsPerSecond =
-        Math.round((requests - sampledRequests) * 1e9 / Math.max(1, nanos - sampledAt));
+    double seconds = Math.max(1, nanos - sampledAt) / 1e9;
+    requestsPerSecond = Math.round((requests - sampledRequests) / seconds);
+    input.sample(seconds);
+    output.sample(seconds);
     sampledRequests = requests;
     sampledAt = nanos;
     var _ = peakMemory(node.keys().usedMemory());
@@ -87,6 +91,14 @@ public final class CommandStatistics implements NodeStatistics.ScriptCounts {
 
   public long requestsPerSecond() {
     return requestsPerSecond;
+  }
+
+  public Traffic input() {
+    return input;
+  }
+
+  public Traffic output() {
+    return output;
   }
 
   /** The maximum memory in all samples, and in this one. */
@@ -100,6 +112,8 @@ public final class CommandStatistics implements NodeStatistics.ScriptCounts {
 
   public void reset() {
     rejectedConnections.reset();
+    input.reset();
+    output.reset();
     peakMemory.set(0);
     calls.clear();
     atReset = node.snapshot();

@@ -209,6 +209,10 @@ public final class InfoSections {
     lines.put("total_connections_received", clients.received());
     lines.put("total_commands_processed", clients.commands());
     lines.put("instantaneous_ops_per_sec", statistics.requestsPerSecond());
+    lines.put("total_net_input_bytes", statistics.input().sinceReset());
+    lines.put("total_net_output_bytes", statistics.output().sinceReset());
+    lines.put("instantaneous_input_kbps", format("%.2f", statistics.input().kibPerSecond()));
+    lines.put("instantaneous_output_kbps", format("%.2f", statistics.output().kibPerSecond()));
     lines.put("rejected_connections", statistics.rejectedConnections().sum());
     lines.put("expired_keys", statistics.sinceReset(Snapshot::expired));
     lines.put("evicted_keys", statistics.sinceReset(Snapshot::evicted));
