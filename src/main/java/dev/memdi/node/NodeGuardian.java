@@ -391,7 +391,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
                     view,
                     everUnwanted,
                     assignments.of(Keyspaces.SYSTEM_SHARD),
-                    catalogPreference)));
+                    catalogPreference.avoiding(preference.avoided()))));
   }
 
   /**

@@ -253,9 +253,7 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
     }
     boolean gathers = isOn() && (record.node().isEmpty() ? gathers() : record.gathers());
     LeaderPreference wanted =
-        gathers
-            ? new LeaderPreference(true, isInformed ? record.node() : "")
-            : LeaderPreference.SPREAD;
+        new LeaderPreference(gathers, gathers && isInformed ? record.node() : "", plan.avoided());
     if (!wanted.equals(preference)) {
       preference = wanted;
       parts.preferences().accept(wanted);

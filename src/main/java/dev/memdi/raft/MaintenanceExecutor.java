@@ -65,7 +65,7 @@ final class MaintenanceExecutor {
 
   void viewChanged(ShardReplica.ViewChanged changed) {
     boolean isNews = !plan.isFor(changed.assignment());
-    isNews |= plan.prefer(changed.preference(), changed.view().reach(), clock.nanos());
+    isNews |= plan.prefer(changed.preference(), clock.nanos());
     plan.viewChanged(changed.view(), changed.unwanted(), changed.assignment(), clock.nanos());
     if (core().isLeader() && (isNews || plan.isUnsettled(core()))) {
       driver.busy(); // there may be a change to make

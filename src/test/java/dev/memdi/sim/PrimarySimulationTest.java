@@ -15,6 +15,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.placement.core.PrimaryPlan;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.routing.Primary;
 import dev.memdi.sim.engine.Disturbance;
@@ -45,6 +46,8 @@ class PrimarySimulationTest {
   private static final Duration AFTER_CUT = Duration.ofSeconds(7);
   private static final Duration AFTER_BROKEN_LINK = Duration.ofSeconds(6);
   private static final Duration SETTLED = Duration.ofSeconds(6);
+
+  private static final Duration RETURN = Duration.ofMillis(PrimaryPlan.RETURN_MILLIS);
 
   private static final Bug STAYS_AT_BROKEN_LINK =
       Bug.of(
@@ -112,6 +115,30 @@ class PrimarySimulationTest {
           run.at(run.other(asked)).handOver(asked.name()).toCompletableFuture();
       run.awaitSuccessor(asked, Duration.ofSeconds(1));
       assertThat(done).isCompletedWithValue(true);
+    }
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void returningNodeMovesThePrimaryAndItsLeadersOnlyIfTheirLinkStaysBroken(long seed) {
+    try (Run run = new Run(seed, THREE, "auto")) {
+      run.world.run(RETURN);
+      SimNode primary = run.primary();
+      SimNode returning = run.other(primary);
+      returning.kill();
+      run.world.run(AFTER_KILL);
+      run.cluster.start(returning);
+      run.await("the node returns", () -> run.cluster.isWhole(3), Duration.ofSeconds(5));
+
+      run.world.network().cut(primary, returning);
+      assertThat(run.world.runUntil(() -> !run.leadsAll(primary.name()), RETURN.dividedBy(2)))
+          .as("a leader leaves the primary")
+          .isFalse();
+      assertThat(run.changes).isEmpty();
+
+      run.world.run(RETURN.dividedBy(2).plus(AFTER_BROKEN_LINK));
+      assertThat(run.primary()).isNotIn(primary, returning);
+      assertThat(run.areGathered()).isTrue();
     }
   }
 
@@ -254,6 +281,7 @@ class PrimarySimulationTest {
 
     /** The link breaks while transactions are in flight, so that keys are locked. */
     void breakLinkOfLeader(int shard) {
+      world.run(RETURN);
       SimNode one = cluster.leaderOf(shard).orElseThrow();
       SimNode other = other(one);
       submitEverywhere(AFTER_BROKEN_LINK.dividedBy(2));

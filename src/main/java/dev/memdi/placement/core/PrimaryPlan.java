@@ -2,9 +2,11 @@ package dev.memdi.placement.core;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.Reach;
 import dev.memdi.placement.core.PrimaryRecord.Reason;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,6 +27,13 @@ public final class PrimaryPlan {
 
   /** If a primary is gone for this long, the catalog is taken to have no leader. */
   static final long ABANDONED_MILLIS = 6_000;
+
+  /**
+   * The links of a node count only after it has answered for this long. A node that starts or
+   * returns reaches one node before another, and may stall while it catches up. A relay bridges
+   * that.
+   */
+  public static final long RETURN_MILLIS = 20_000;
 
   private final NodeId self;
   private final Set<NodeId> crashed = new TreeSet<>();
@@ -89,7 +98,22 @@ public final class PrimaryPlan {
   /** Whether no decision can change by the passing of time alone. */
   public boolean isSettled() {
     return Stream.concat(unfitSince.stream(), goneSince.stream())
-        .allMatch(since -> now - since > ABANDONED_MILLIS);
+            .allMatch(since -> now - since > ABANDONED_MILLIS)
+        && view.reach().broken().stream().noneMatch(this::isExcused);
+  }
+
+  /** The names of the nodes that a broken link makes unfit as the primary or as a leader. */
+  public List<String> avoided() {
+    return view.reach().broken().stream()
+        .filter(link -> !isExcused(link))
+        .flatMap(link -> Stream.of(link.one().name(), link.other().name()))
+        .toList();
+  }
+
+  private boolean isExcused(Reach.BrokenLink link) {
+    return Stream.of(link.one(), link.other())
+        .map(answersSince::get)
+        .anyMatch(since -> since != null && now - since < RETURN_MILLIS);
   }
 
   /**
@@ -201,14 +225,16 @@ public final class PrimaryPlan {
 
   /** Only a difference in these is worth a change. */
   private Comparator<ClusterView.Node> fitness() {
+    List<String> avoided = avoided();
     return Comparator.comparing((ClusterView.Node node) -> node.resp().isPresent())
-        .thenComparing(node -> !view.reach().hasBrokenLink(node.id().name()));
+        .thenComparing(node -> !avoided.contains(node.id().name()));
   }
 
   /** A node that has just returned comes last, since it may still be catching up. */
   private Optional<ClusterView.Node> best(Stream<ClusterView.Node> nodes, String named) {
     return nodes.max(
         fitness()
+            .thenComparing(node -> !view.reach().hasBrokenLink(node.id().name()))
             .thenComparing(ClusterView.Node::holdsData)
             .thenComparing(node -> node.id().name().equals(named))
             .thenComparingLong(node -> now - answersSince.getOrDefault(node.id(), now))

@@ -4,7 +4,6 @@ import dev.memdi.api.Burst;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Durability;
 import dev.memdi.api.NodeId;
-import dev.memdi.api.Reach;
 import dev.memdi.api.Seats;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.feature.Feature;
@@ -56,7 +55,6 @@ public final class MaintenancePlan {
   private long unevenSince = RaftCore.NEVER;
   private long unevenTerm = RaftCore.NEVER;
   private LeaderPreference preference = LeaderPreference.SPREAD;
-  private Reach reach = Reach.WHOLE;
   private long preferredAt = RaftCore.NEVER; // unless a transfer has followed that change
   private final RebalancePause pause = new RebalancePause();
   private final RemovalCheck removals = new RemovalCheck();
@@ -91,11 +89,10 @@ public final class MaintenancePlan {
     return assignment.equals(same);
   }
 
-  /** Returns whether the preference or the broken links have changed. */
-  public boolean prefer(LeaderPreference changed, Reach links, long now) {
-    boolean isNews = !changed.equals(preference) || !links.broken().equals(reach.broken());
+  /** Returns whether the preference has changed. */
+  public boolean prefer(LeaderPreference changed, long now) {
+    boolean isNews = !changed.equals(preference);
     preference = changed;
-    reach = links;
     preferredAt = isNews ? now : preferredAt;
     return isNews;
   }
@@ -292,7 +289,7 @@ public final class MaintenancePlan {
   }
 
   private boolean isAvoided(RaftCore core, NodeId node) {
-    return reach.hasBrokenLink(node.name()) && core.rules().avoidsBrokenLinks();
+    return preference.avoided().contains(node.name()) && core.rules().avoidsBrokenLinks();
   }
 
   /**

@@ -24,6 +24,7 @@ class PrimaryPlanTest {
   PrimaryPlanTest() {
     plan.learn(new PrimaryRecord("a", true, Reason.FIRST, 1), now);
     sees(Reach.WHOLE);
+    pass(PrimaryPlan.RETURN_MILLIS);
   }
 
   private static ClusterView.Node node(NodeId id) {
@@ -50,6 +51,10 @@ class PrimaryPlanTest {
     return new Reach(List.of(nodes), List.of());
   }
 
+  private static Reach broken(NodeId one, NodeId other) {
+    return new Reach(List.of(), List.of(Reach.BrokenLink.between(one, other)));
+  }
+
   private void pass(long millis) {
     now += millis;
     plan.advanceTo(now);
@@ -67,7 +72,8 @@ class PrimaryPlanTest {
   void primaryStaysWhileOtherNodesFail() {
     sees(silent(B));
     assertThat(decides()).isEqualTo("a FIRST");
-    sees(new Reach(List.of(), List.of(Reach.BrokenLink.between(B, C))));
+    sees(broken(B, C));
+    pass(PrimaryPlan.RETURN_MILLIS);
     assertThat(decides()).isEqualTo("a FIRST");
     assertThat(plan.isSettled()).isTrue();
   }
@@ -96,9 +102,51 @@ class PrimaryPlanTest {
 
   @Test
   void endsOfABrokenLinkAreNotThePrimaryEvenOnRequest() {
-    sees(new Reach(List.of(), List.of(Reach.BrokenLink.between(A, B))));
+    sees(broken(A, B));
     assertThat(decides()).isEqualTo("c LINK");
     assertThat(plan.handOver(true, "c", Optional.empty())).isEmpty();
+  }
+
+  @Test
+  void primaryStaysWhileAReturningNodeReachesAnotherNodeFirst() {
+    sees(silent(B));
+    pass(60_000);
+    sees(broken(A, B));
+    assertThat(decides()).isEqualTo("a FIRST");
+    assertThat(plan.avoided()).isEmpty();
+
+    sees(Reach.WHOLE);
+    assertThat(plan.isSettled()).isTrue();
+  }
+
+  @Test
+  void linkToARestartedNodeReplacesThePrimaryOnlyIfItStaysBroken() {
+    NodeId restarted = new NodeId("b", 2);
+    sees(node(A), node(restarted), node(C));
+    sees(broken(A, restarted));
+    pass(PrimaryPlan.RETURN_MILLIS - 1);
+    assertThat(decides()).isEqualTo("a FIRST");
+    assertThat(plan.isSettled()).isFalse();
+
+    pass(1);
+    assertThat(plan.avoided()).containsExactly("a", "b");
+    assertThat(decides()).isEqualTo("c LINK");
+  }
+
+  @Test
+  void returningNodeExcusesOnlyItsOwnLinks() {
+    sees(node(A), node(B), node(C), node(new NodeId("d", 1)));
+    sees(broken(A, B));
+    assertThat(decides()).isEqualTo("c LINK");
+  }
+
+  @Test
+  void successorHasNoBrokenLinkEvenToAReturningNode() {
+    NodeId added = new NodeId("d", 1);
+    sees(node(A), node(B), node(C), node(added));
+    sees(broken(B, added));
+    plan.crashed(A);
+    assertThat(decides()).isEqualTo("c CRASH");
   }
 
   @Test

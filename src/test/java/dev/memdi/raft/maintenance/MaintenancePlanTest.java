@@ -6,7 +6,6 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Durability;
 import dev.memdi.api.NodeId;
-import dev.memdi.api.Reach;
 import dev.memdi.api.Seats;
 import dev.memdi.cluster.LeaderPreference;
 import dev.memdi.config.ClusterSettings;
@@ -158,7 +157,7 @@ class MaintenancePlanTest {
   }
 
   private void gathersAt(String primary) {
-    maintenance.prefer(new LeaderPreference(true, primary), Reach.WHOLE, now);
+    maintenance.prefer(new LeaderPreference(true, primary, List.of()), now);
   }
 
   @Test
