@@ -131,7 +131,7 @@ public sealed interface Operation {
    * like a condition if one has, even if it is absent again. Otherwise returns {@link
    * Result.Counted} with the shard's present revision. {@link Revision#NONE} asks for that alone.
    * The revision is 0 if a change may have gone unnoticed: the history does not reach back that
-   * far, or a deadline has passed. Needs a keyspace with leaders.
+   * far, or a deadline has passed since. Needs a keyspace with leaders.
    */
   record UnchangedSince(List<Key> keys, Revision since) implements Read {
     public UnchangedSince {

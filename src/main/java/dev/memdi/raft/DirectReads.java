@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * after (2), however long, only makes the answer slow: it was correct at (2). After a pause between
  * (1) and (2), or between (2) and (3), the read goes to the actors.
  *
- * <p>The actors also handle reads of an expired key, because its removal must be in the log first.
+ * <p>The actors also handle reads of an expired key until an entry has reached its deadline.
  */
 public final class DirectReads {
   private static final Assurance LINEARIZABLE = new Assurance.Linearizable();

@@ -99,7 +99,7 @@ final class ExpiryScheduler {
     review();
   }
 
-  /** A read waits for the removal of the keys that are due at that shard time. */
+  /** A read waits for an entry with a stamp at or after that shard time. */
   void hurry(long due) {
     propose(due, shardTime());
     review();

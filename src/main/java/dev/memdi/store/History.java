@@ -39,6 +39,8 @@ final class History {
   /** The history reaches back over at most this many skips, which is about one for each term. */
   static final int MAX_SKIPS = 256;
 
+  private static final int MAX_STAMPS = 256;
+
   /** The capacity of a history that keeps all changes, and whose values nobody reads. */
   static final long UNWATCHED = Long.MAX_VALUE;
 
@@ -57,6 +59,9 @@ final class History {
   private long lastRemoval; // no key was removed after this revision
   private final TreeMap<Long, Long> skips = new TreeMap<>(); // the first and the last position
 
+  /** For the stamps that have left expired keys in the table, the first revision with each. */
+  private final TreeMap<Long, Long> stamps = new TreeMap<>();
+
   /**
    * Creates a history of at most {@code capacity} bytes that is complete from the revision {@code
    * first} on.
@@ -73,10 +78,15 @@ final class History {
     feed = indexes;
   }
 
-  /** Adds a change: the value that is in the table, or that the key was removed. */
-  void add(StoredValue change, List<Cause> ofChange, boolean wasAbsent) {
+  /**
+   * Adds a change: the value that is in the table, or that the key was removed.
+   *
+   * @param visibleAt see {@link HistoryRecord#visibleAt}
+   */
+  void add(StoredValue change, List<Cause> ofChange, boolean wasAbsent, long visibleAt) {
     HistoryRecord added = ring.add(change, ofChange);
     added.setWasAbsent(wasAbsent);
+    added.setVisibleAt(visibleAt);
     if (feed != null) {
       feed.changed(change, ofChange, wasAbsent);
     }
@@ -86,6 +96,22 @@ final class History {
     if (change.isInPieces() && capacity != UNWATCHED) {
       strings.changed(change.pieces(), change.revision(), capacity);
     }
+  }
+
+  /** An entry was applied, after which the table's earliest deadline is {@code nextDeadline}. */
+  void reached(long revision, long stamp, long nextDeadline) {
+    while (!stamps.isEmpty() && stamps.firstKey() < nextDeadline) {
+      stamps.pollFirstEntry();
+    }
+    if (nextDeadline <= stamp && stamps.size() < MAX_STAMPS) {
+      stamps.putIfAbsent(stamp, revision);
+    }
+  }
+
+  /** A revision from which reads have hidden that stored key; {@link Long#MAX_VALUE} if unknown. */
+  long expiredAt(StoredValue key) {
+    Map.Entry<Long, Long> reached = stamps.isEmpty() ? null : stamps.ceilingEntry(key.end());
+    return reached == null ? Long.MAX_VALUE : reached.getValue();
   }
 
   /** A write has replaced these bytes. Call it before its changes are added. */
@@ -267,7 +293,7 @@ final class History {
     Set<Key> wanted = new HashSet<>(keys);
     for (int i = indexOf(revision); i < ring.size(); i++) {
       HistoryRecord change = ring.get(i);
-      if (change.revision() > revision && wanted.contains(change.key())) {
+      if (change.visibleAt() > revision && wanted.contains(change.key())) {
         return change;
       }
     }

@@ -111,9 +111,9 @@ public final class PublishedTable {
 
     /**
      * Reads single keys; returns null if the store has to be asked. That is so for all other reads
-     * and, unless {@code hidesDue}, for locked keys and those whose deadline has passed. It is so
-     * for hashes with expired fields. With a storage engine, it is also so for all but the recently
-     * changed keys. It is so for all reads that exceed the budget.
+     * and, unless {@code hidesDue}, for locked keys and those whose deadline has passed since the
+     * last entry. It is so for hashes with expired fields. With a storage engine, it is also so for
+     * all but the recently changed keys. It is so for all reads that exceed the budget.
      */
     public @Nullable Outcome read(
         Operation.Read read,
@@ -128,7 +128,7 @@ public final class PublishedTable {
       }
       Result result;
       try {
-        result = read(read, shardTime, hidesDue, budget);
+        result = read(read, Math.max(shardTime, stamp), hidesDue, budget);
       } catch (LoopBudget.Exceeded e) {
         return null;
       }
@@ -166,7 +166,9 @@ public final class PublishedTable {
     private @Nullable Result unchanged(Operation.UnchangedSince read, long shardTime) {
       long since = read.since().index();
       for (Key key : since == 0 ? List.<Key>of() : read.keys()) {
-        Result now = look(key, false, shardTime, false);
+        StoredValue stored = table.keys().get(key.bytes().array());
+        boolean due = stored != null && stored.isDue(shardTime);
+        Result now = due ? null : look(key, false, shardTime, false);
         long changed = now instanceof Result.Found found ? found.revision().index() : lastRemoval;
         if (now == null || changed > since || since > appliedIndex) {
           return null;
@@ -187,12 +189,12 @@ public final class PublishedTable {
       if (table.elements() == null && (stored == null || stored.isRemoval())) {
         return stored == null ? null : MISSING;
       }
-      if (hasDueField(stored, shardTime)
+      if (needsStore(stored, shardTime, hidesDue)
           || (withValue && stored != null && stored.stringLength() > MAX_VALUE_BYTES)) {
         return null;
       }
       if (stored != null && stored.isDue(shardTime)) {
-        return hidesDue ? MISSING : null;
+        return MISSING;
       }
       OrderedCells elements = table.elements();
       if (withValue && elements == null && stored != null && stored.isInPieces()) {
@@ -202,8 +204,10 @@ public final class PublishedTable {
           key, stored, withValue, elements == null ? NO_ELEMENTS : elements, shardTime);
     }
 
-    private boolean hasDueField(@Nullable StoredValue stored, long shardTime) {
-      return stored != null && stored.hasDueField(Math.max(shardTime, stamp));
+    private boolean needsStore(@Nullable StoredValue stored, long shardTime, boolean hidesDue) {
+      return stored != null
+          && (stored.hasDueField(shardTime)
+              || (!hidesDue && stored.isDue(shardTime) && !stored.isDue(stamp)));
     }
 
     private @Nullable Result call(
@@ -218,13 +222,13 @@ public final class PublishedTable {
                   key -> {
                     StoredValue stored = table.keys().get(key.bytes().array());
                     boolean due = stored != null && stored.isDue(shardTime);
-                    asksStore[0] |= (due && !hidesDue) || hasDueField(stored, shardTime);
+                    asksStore[0] |= needsStore(stored, shardTime, hidesDue);
                     return due || asksStore[0] ? null : stored;
                   },
                   elements,
                   appliedIndex,
                   shardTime,
-                  Math.max(shardTime, stamp),
+                  shardTime,
                   budget,
                   bounds.commandMemory())
               .read(call, bounds.answerBytes(), accesses);
@@ -239,7 +243,7 @@ public final class PublishedTable {
       }
       StoredValue stored = table.keys().get(read.key().bytes().array());
       boolean due = stored != null && stored.isDue(shardTime);
-      return (due && !hidesDue) || hasDueField(stored, shardTime)
+      return needsStore(stored, shardTime, hidesDue)
           ? null
           : TableReader.elements(
               read,

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Answers the reads of a store, and keeps those that wait for a lock or an expiry. It returns its
+ * Answers the reads of a store, and keeps those that wait for a lock or a stamp. It returns its
  * work as tasks for {@link LongRuns}.
  */
 final class ReadExecutor {
@@ -28,7 +28,7 @@ final class ReadExecutor {
   /** A resharding treats a search like this read, and not like other fetches. */
   private static final Operation.Read LIKE_SEARCH = new Operation.Count(Bytes.EMPTY);
 
-  /** A linearizable read that waits until the log has ended a lock or removed a key. */
+  /** A linearizable read that waits until the log has ended a lock or reached a deadline. */
   private record Waiting(
       ActorRef<Answers> replyTo, NumberedRead read, long shardTime, long arrivedNanos) {}
 
@@ -74,7 +74,7 @@ final class ReadExecutor {
             return;
           }
           if (!isLocked(one.read())
-              && (!rules.readsWaitForRemoval() || !touchesDue(one.read(), now))) {
+              && (!rules.readsWaitForStamp() || !touchesDue(one.read(), now))) {
             execute(read.replyTo(), one, now, LINEARIZABLE, read.arrivedNanos(), late);
           } else if (expiry.leads() && waiting.size() < bounds.waitingReads()) {
             await(new Waiting(read.replyTo(), one, now, read.arrivedNanos()));
@@ -186,7 +186,7 @@ final class ReadExecutor {
     return waiting.stream().map(Waiting::replyTo);
   }
 
-  /** Requests the removal of the keys for which reads wait. */
+  /** Requests an entry with the time for which reads wait. */
   void hurry() {
     if (latest != Long.MIN_VALUE) {
       expiry.hurry(latest);

@@ -82,11 +82,12 @@ final class SearchReads {
     return state.isLocked(new Operation.Count(prefix));
   }
 
-  /** Whether the log has yet to remove an expired key or field under its prefixes. */
+  /** Whether a deadline under its prefixes may have passed that no stamp has reached yet. */
   boolean touchesDue(Operation.Read search, long shardTime) {
     return state.nextDeadline() <= shardTime
+        && state.stamp() < shardTime
         && state.rules().searchWaitsForDueKeys()
-        && table.hasDeadline(prefixes(search), shardTime);
+        && table.mayHaveDue(prefixes(search), shardTime);
   }
 
   private List<Bytes> prefixes(Operation.Read search) {

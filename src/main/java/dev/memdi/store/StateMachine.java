@@ -159,6 +159,7 @@ public final class StateMachine implements WaitedKeys.Source {
     }
     appliedIndex = lastIndex;
     resumesAt = 0;
+    history.reached(lastIndex, stamp, table.nextDeadline());
     history.trim();
     return true;
   }
@@ -441,12 +442,14 @@ public final class StateMachine implements WaitedKeys.Source {
     }
     boolean old = true;
     boolean certain = since <= appliedIndex;
+    long now = Math.max(shardTime, stamp);
     for (Key key : read.keys()) {
       StoredValue stored = table.get(key);
       old &= (stored == null ? history.lastRemoval() : stored.revision()) <= since;
       certain &=
           stored == null
-              || !(stored.isDue(shardTime) || stored.hasDueField(Math.max(shardTime, stamp)));
+              || !(stored.isDue(now) || stored.hasDueField(now))
+              || history.expiredAt(stored) <= since;
     }
     HistoryRecord change = old ? null : history.firstAfter(since, read.keys());
     return change == null
@@ -463,7 +466,7 @@ public final class StateMachine implements WaitedKeys.Source {
     return history.lastRemoval();
   }
 
-  /** Whether a read at that shard time depends on an expired key that was not removed yet. */
+  /** Whether a read at that shard time must wait for an entry with a stamp that late. */
   public boolean touchesDue(Operation.Read read, long shardTime) {
     return resharding.expiresKeys() && reader.touchesDue(read, shardTime);
   }

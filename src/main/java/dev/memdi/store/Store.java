@@ -61,7 +61,8 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   /**
    * Reads that are linearizable if they see the state on arrival. A read of a key whose deadline
-   * has passed waits until the log has removed the key; it gets no answer if leadership ends first.
+   * has passed waits for an entry with a stamp that late; it gets no answer if leadership ends
+   * first.
    *
    * @param arrivedNanos when they reached the replica
    */

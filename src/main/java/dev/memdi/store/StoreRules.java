@@ -80,9 +80,10 @@ public interface StoreRules extends CommitRules, SearchRules {
   }
 
   /**
-   * A linearizable read of a key whose deadline has passed waits until the log has removed the key.
+   * A linearizable read finds a key expired only after an entry with a stamp at or after its
+   * deadline is committed. Stamps never decrease, so no later leader shows the key again.
    */
-  default boolean readsWaitForRemoval() {
+  default boolean readsWaitForStamp() {
     return true;
   }
 

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers reads from a table at a shard time. Keys and fields whose deadline has passed are hidden.
- * A field is gone for good once an entry has a stamp at or after its deadline, even if it is still
- * stored. So reads of fields use the last stamp if that is later than their own time.
+ * They are gone for good once an entry has a stamp at or after their deadline, even if they are
+ * still stored. So a read hides them by the last stamp if that is later than its own time.
  */
 final class TableReader {
   private static final Result MISSING = new Result.Missing();
@@ -108,7 +108,7 @@ final class TableReader {
                   elements,
                   visible(elements.key(), shardTime),
                   table.elements().cells(),
-                  fieldTime(shardTime),
+                  expiryTime(shardTime),
                   pageBytes,
                   answerBytes,
                   budget,
@@ -119,30 +119,39 @@ final class TableReader {
                       table.elements().cells(),
                       revision.getAsLong(),
                       shardTime,
-                      fieldTime(shardTime),
+                      expiryTime(shardTime),
                       budget,
                       memory)
                   .read(call, answerBytes, accesses.get());
-          case Operation.Fetch(Bytes query) when ShardQuestion.isIn(query) ->
-              new Result.Replied(
-                  ReplyValue.bulk(
-                      ShardQuestion.answer(query, table, accesses.get(), fieldTime(shardTime))));
+          case Operation.Fetch(Bytes query) when ShardQuestion.isIn(query) -> {
+            spendOnCount(shardTime);
+            yield new Result.Replied(
+                ReplyValue.bulk(
+                    ShardQuestion.answer(query, table, accesses.get(), expiryTime(shardTime))));
+          }
           case Operation.Fetch(Bytes query) ->
               new Result.Replied(ReplyValue.bulk(RowPages.answer(table, query, pageBytes / 4 + 1)));
           case Operation.UnchangedSince unchanged -> history.apply(unchanged, shardTime);
-          case Operation.Count(Bytes prefix) ->
-              new Result.Counted(table.countAt(prefix, shardTime));
+          case Operation.Count(Bytes prefix) -> {
+            spendOnCount(shardTime);
+            yield new Result.Counted(table.countAt(prefix, expiryTime(shardTime)));
+          }
         };
     return result instanceof Result.Many ? result : Allowance.bound(result, allowed);
   }
 
-  /** Whether the result of {@code read} depends on an expiry that is not in the log yet. */
+  /** A count may have to read the expired keys, which an event loop must not do. */
+  private void spendOnCount(long shardTime) {
+    budget.spend(table.hasBacklog(expiryTime(shardTime)) ? table.count() : 0);
+  }
+
+  /** Whether the result of {@code read} may depend on a deadline that no stamp has reached yet. */
   boolean touchesDue(Operation.Read read, long shardTime) {
-    if (table.nextDeadline() > shardTime) {
+    if (table.nextDeadline() > shardTime || shardTime <= stamp.getAsLong()) {
       return false;
     }
     dueBy = shardTime;
-    return KeyUses.anyMatch(read, due) || mayHideTooMany(read);
+    return KeyUses.anyMatch(read, due);
   }
 
   private Result get(Key key, long shardTime) {
@@ -303,38 +312,23 @@ final class TableReader {
   }
 
   private boolean isGone(StoredValue stored, long shardTime) {
-    return stored.isDue(shardTime)
-        || (stored.hasFieldDeadlines() && stored.endOfFields() <= stamp.getAsLong());
+    return stored.isDue(expiryTime(shardTime));
   }
 
-  private long fieldTime(long shardTime) {
+  private long expiryTime(long shardTime) {
     return Math.max(shardTime, stamp.getAsLong());
   }
 
   private boolean isDue(Key key, KeyUses.Use use) {
     if (use != KeyUses.Use.READ) {
-      return use.isPrefix() && table.hasDue(key.bytes(), dueBy);
+      return use.isPrefix() && table.mayHaveDue(List.of(key.bytes()), dueBy);
     }
     StoredValue stored = table.get(key);
     return stored != null
+        && !stored.isDue(stamp.getAsLong())
         && (stored.isDue(dueBy)
             || (stored.hasDueField(dueBy)
                 && deadlines(stored).firstAfter(stamp.getAsLong()) <= dueBy));
-  }
-
-  private boolean mayHideTooMany(Operation.Read read) {
-    if (read instanceof Operation.ReadEach each) {
-      for (int i = 0; i < each.reads().size(); i++) {
-        if (mayHideTooMany(each.reads().get(i))) {
-          return true;
-        }
-      }
-    }
-    StoredValue stored =
-        read instanceof Operation.Elements all && scans(all) ? table.get(all.key()) : null;
-    return stored != null
-        && stored.hasDueField(dueBy)
-        && deadlines(stored).count() > LiveFields.MAX_SKIPPED;
   }
 
   private FieldDeadlines deadlines(StoredValue hash) {

@@ -269,7 +269,7 @@ final class WriteExecutor {
     if (stored == null) {
       return;
     }
-    long end = Math.min(stored.deadline(), stored.endOfFields());
+    long end = stored.end();
     if (end != StoredValue.NO_DEADLINE && rules.due(end, transaction.stamp())) {
       removeExpired(key, stored);
     } else if (stored.hasDueField(transaction.stamp())) {

@@ -452,14 +452,16 @@ final class WriteTransaction {
       }
       byKey
           .values()
-          .forEach(whole -> history.add(event(whole.last), whole.causes, whole.wasAbsent));
+          .forEach(whole -> history.add(event(whole.last), whole.causes, whole.wasAbsent, index));
     }
     changes.clear();
     twice = false;
   }
 
   private void publish(Change change) {
-    history.add(event(change), change.causes, change.before == null);
+    StoredValue removed = change.after == null ? change.before : null;
+    long visibleAt = removed == null ? index : Math.min(index, history.expiredAt(removed));
+    history.add(event(change), change.causes, change.before == null, visibleAt);
   }
 
   /** The value that is in the table, or a removal. */

@@ -114,6 +114,11 @@ public final class Deadlines {
     return entries.cells();
   }
 
+  /** The place of the first row with that deadline. */
+  static byte[] firstAt(long deadline) {
+    return entry(FIRST, deadline);
+  }
+
   /** The key that a row names. */
   public static byte[] keyOf(StoredValue row) {
     byte[] entry = row.key().array();

@@ -1,5 +1,8 @@
 package dev.memdi.table;
 
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
+import dev.memdi.api.Key;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
@@ -8,14 +11,17 @@ import org.jspecify.annotations.Nullable;
 /** A table that is wholly in the heap. */
 public final class MemoryTable extends Table {
   /** What a table derives from its keys. */
-  private record Summary(long footprint, List<Long> ttls, BPlusTree.View deadlines) {}
+  private record Summary(
+      long footprint, long timedHashes, List<Long> ttls, BPlusTree.View deadlines) {}
 
   private static final class SummaryBuilder {
     private final BPlusTree deadlines = new BPlusTree();
     private final TtlCounts ttls = new TtlCounts();
     private long footprint;
+    private long timedHashes;
 
     void add(StoredValue stored) {
+      timedHashes += timed(stored);
       footprint += HeapUse.of(stored);
       ttls.replace(null, stored);
       if (stored.nextDeadline() != StoredValue.NO_DEADLINE) {
@@ -24,7 +30,7 @@ public final class MemoryTable extends Table {
     }
 
     Summary build() {
-      return new Summary(footprint, ttls.toList(), deadlines.view());
+      return new Summary(footprint, timedHashes, ttls.toList(), deadlines.view());
     }
   }
 
@@ -69,6 +75,7 @@ public final class MemoryTable extends Table {
   private final Elements elements = new ElementsInTree();
   private final BPlusTree deadlineTree;
   private long footprint;
+  private long timedHashes; // whose fields have deadlines
 
   public MemoryTable() {
     this(HeapUse::ofArray);
@@ -153,6 +160,7 @@ public final class MemoryTable extends Table {
   protected @Nullable StoredValue putKey(byte[] key, StoredValue stored) {
     StoredValue before = tree.put(key, stored);
     footprint += HeapUse.of(stored) - (before == null ? 0 : HeapUse.of(before));
+    timedHashes += timed(stored) - timed(before);
     return before;
   }
 
@@ -160,7 +168,26 @@ public final class MemoryTable extends Table {
   protected @Nullable StoredValue removeKey(byte[] key) {
     StoredValue before = tree.remove(key);
     footprint -= before == null ? 0 : HeapUse.of(before);
+    timedHashes -= timed(before);
     return before;
+  }
+
+  private static int timed(@Nullable StoredValue stored) {
+    return stored != null && stored.hasFieldDeadlines() ? 1 : 0;
+  }
+
+  /** If each deadline is that of a key under the prefix, its rank is the count. */
+  @Override
+  long countDue(Bytes prefix, long stored, long shardTime) {
+    int database = Database.of(new Key(prefix));
+    if (timedHashes == 0 && prefix.equals(Database.prefix(database))) {
+      long withTtl = database == 0 ? deadlineTree.count() : ttls().in(database);
+      if (withTtl == 0 || withTtl == deadlineTree.count()) {
+        long after = Math.min(shardTime, StoredValue.NO_DEADLINE - 1) + 1;
+        return Math.min(withTtl, deadlineTree.rank(Deadlines.firstAt(after)));
+      }
+    }
+    return super.countDue(prefix, stored, shardTime);
   }
 
   @Override
@@ -180,6 +207,7 @@ public final class MemoryTable extends Table {
     elementTree.restore(trees.elements);
     Summary summary = trees.summary();
     footprint = summary.footprint;
+    timedHashes = summary.timedHashes;
     ttls().restore(summary.ttls);
     deadlineTree.restore(summary.deadlines);
   }

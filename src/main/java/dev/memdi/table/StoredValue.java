@@ -214,9 +214,14 @@ public final class StoredValue {
     return Cell.isRemoval(cell);
   }
 
+  /** When the key expires, or all fields of its hash have; else {@link #NO_DEADLINE}. */
+  public long end() {
+    return Math.min(deadline(), endOfFields());
+  }
+
   /** Whether the key has expired, or all fields of its hash have. */
   public boolean isDue(long shardTime) {
-    long end = Math.min(deadline(), endOfFields());
+    long end = end();
     return end != NO_DEADLINE && end <= shardTime;
   }
 

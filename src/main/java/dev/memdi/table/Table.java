@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * deadlines in order of time.
  */
 public abstract class Table implements WritableTable {
+  /** A read looks at this many expired keys to learn whether it depends on one. */
+  private static final int MAX_CHECKED = 64;
 
   /** The contents of a table at one moment. Thread-safe. */
   public interface View {
@@ -43,6 +45,7 @@ public abstract class Table implements WritableTable {
 
   private final Deadlines deadlines;
   private final TtlCounts ttls = new TtlCounts();
+  private DueCounts dueCounts = new DueCounts(StoredValue.NO_DEADLINE);
   private long nextDeadline = StoredValue.NO_DEADLINE; // cached, since every command needs it
 
   private @Nullable ChangedRows changed;
@@ -109,6 +112,11 @@ public abstract class Table implements WritableTable {
     ttls.replace(before, stored);
     long was = before == null ? StoredValue.NO_DEADLINE : before.nextDeadline();
     long next = stored.nextDeadline();
+    if (next != StoredValue.NO_DEADLINE && nextDeadline == StoredValue.NO_DEADLINE) {
+      dueCounts = new DueCounts(StoredValue.NO_DEADLINE);
+    }
+    dueCounts.add(before, -1);
+    dueCounts.add(stored, 1);
     if (was != next) {
       unschedule(key, was);
       if (next != StoredValue.NO_DEADLINE) {
@@ -128,6 +136,7 @@ public abstract class Table implements WritableTable {
         changed.key(bytes, before);
       }
       ttls.replace(before, null);
+      dueCounts.add(before, -1);
       unschedule(bytes, before.nextDeadline());
     }
     return before;
@@ -138,6 +147,7 @@ public abstract class Table implements WritableTable {
     recordChangesIn(null);
     deadlines.clear();
     ttls.restore(List.of());
+    dueCounts = new DueCounts(Long.MIN_VALUE);
     replace(view, deadlines);
     nextDeadline = deadlines.next();
   }
@@ -166,57 +176,53 @@ public abstract class Table implements WritableTable {
     return deadlines.rows();
   }
 
-  /** Whether any key with the prefix has expired at {@code shardTime}. */
-  public boolean hasDue(Bytes prefix, long shardTime) {
-    boolean[] found = new boolean[1];
-    if (nextDeadline <= shardTime) {
-      deadlines.due(
-          shardTime,
-          key -> {
-            found[0] = isDue(key, prefix, shardTime);
-            return !found[0];
-          });
-    }
-    return found[0];
+  /**
+   * Whether a key with one of the prefixes, or one of its fields, may have expired at that time.
+   * That is assumed if the table {@link #hasBacklog}.
+   */
+  public boolean mayHaveDue(List<Bytes> prefixes, long shardTime) {
+    List<Key> due = due(shardTime, MAX_CHECKED + 1);
+    return due.size() > MAX_CHECKED
+        || due.stream().anyMatch(key -> prefixes.stream().anyMatch(key.bytes()::startsWith));
   }
 
-  /** Whether a key with one of the prefixes, or one of its fields, has expired at that time. */
-  public boolean hasDeadline(List<Bytes> prefixes, long shardTime) {
-    boolean[] found = new boolean[1];
+  /** Whether more than a few keys wait for their removal. */
+  public boolean hasBacklog(long shardTime) {
+    return mayHaveDue(List.of(), shardTime);
+  }
+
+  /** How many of the {@code stored} keys with the prefix have expired at {@code shardTime}. */
+  long countDue(Bytes prefix, long stored, long shardTime) {
+    int database = Database.of(new Key(prefix));
+    if (prefix.equals(Database.prefix(database)) && dueCounts.advance(shardTime, this)) {
+      return dueCounts.under(database);
+    }
+    long[] count = {0};
+    long[] visited = {0};
     deadlines.due(
         shardTime,
         key -> {
-          found[0] = prefixes.stream().anyMatch(Bytes.wrap(key)::startsWith);
-          return !found[0];
+          StoredValue due = Bytes.wrap(key).startsWith(prefix) ? keys().get(key) : null;
+          count[0] += due != null && due.isDue(shardTime) ? 1 : 0; // else only some fields are
+          return ++visited[0] <= stored;
         });
-    return found[0];
-  }
-
-  /** The number of keys with the prefix that have expired at {@code shardTime}. */
-  public long countDue(Bytes prefix, long shardTime) {
-    long[] count = new long[1];
-    if (nextDeadline <= shardTime) {
-      deadlines.due(
-          shardTime,
-          key -> {
-            count[0] += isDue(key, prefix, shardTime) ? 1 : 0;
-            return true;
-          });
+    if (visited[0] > stored) { // the prefix has fewer keys than have expired
+      count[0] = 0;
+      byte[] from = prefix.array();
+      keys()
+          .scan(
+              from,
+              OrderedCells.behind(from),
+              key -> (count[0] += key.isDue(shardTime) ? 1 : 0) >= 0);
     }
     return count[0];
-  }
-
-  /** Whether a key of {@link #deadlines} has the prefix, and not just some fields have expired. */
-  private boolean isDue(byte[] key, Bytes prefix, long shardTime) {
-    StoredValue stored = Bytes.wrap(key).startsWith(prefix) ? keys().get(key) : null;
-    return stored != null && stored.isDue(shardTime);
   }
 
   /** The number of keys with a prefix that have not expired, within the prefix's database. */
   public long countAt(Bytes prefix, long shardTime) {
     long count = count(prefix);
     if (count > 0) {
-      count -= countDue(prefix, shardTime);
+      count -= nextDeadline > shardTime ? 0 : countDue(prefix, count, shardTime);
       for (Bytes other : Database.hiddenUnder(prefix)) {
         count -= countAt(other, shardTime);
       }

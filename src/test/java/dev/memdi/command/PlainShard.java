@@ -52,8 +52,8 @@ public final class PlainShard {
     time += millis;
   }
 
-  /** Whether a linearizable read would wait for the removal of expired keys. */
-  public boolean waitsForRemoval(String line) {
+  /** Whether a linearizable read would wait for an entry with the present time. */
+  public boolean waitsForStamp(String line) {
     return state.touchesDue((Operation.Read) operation(line), time);
   }
 

@@ -110,7 +110,7 @@ class ExpirySchedulerTest {
     }
     shard.at(100_000).expire(100_000);
     assertThat(shard.state.keys()).isEqualTo(1);
-    assertThat(shard.at(0).get("key 0")).isEqualTo("1");
+    assertThat(shard.state.nextDeadline()).isEqualTo(1 + max);
     shard.at(100_000).expire(100_000);
     assertThat(shard.state.keys()).isZero();
   }

@@ -227,7 +227,7 @@ class FieldExpiryTest {
     assertThat(shard.state.touchesDue(one, 7)).isFalse();
     assertThat(read(shard.state, "HGET a f9999", 4)).as("a late read").isEqualTo("null");
     assertThat(read(shard.state, "HLEN a", 6)).isEqualTo("1");
-    assertThat(shard.state.touchesDue(all, 6)).isTrue();
+    assertThat(shard.state.touchesDue(all, 7)).isFalse();
     assertThat(read(shard.state, "HGETALL a", 6)).isEqualTo("kept 1");
     assertThat(read(shard.state, "HRANDFIELD a", 6)).isEqualTo("kept");
     var inWrite =

@@ -167,6 +167,27 @@ class IndexFeedTest {
   }
 
   @Test
+  void searchMissesAnExpiredDocumentAfterOneEntryHoweverManyKeysAreDue() {
+    create("i", "d:");
+    fill(2);
+    step(RandomCalls.of("PEXPIRE d:0 60"));
+    write(
+        new Operation.SetMany(
+            IntStream.range(0, 10_000).mapToObj(i -> TestShard.set("k" + i, "", 50)).toList()));
+    assertThat(search("*")).hasSize(2);
+    now = 60;
+    ask("i", query("*"));
+    store.index(ALL);
+    assertThat(answers()).isEmpty();
+
+    store.commitProposals(now);
+    store.index(ALL);
+
+    assertThat(lines(answers())).containsExactly("d:1 t x");
+    assertThat(store.keys()).isGreaterThan(5_000);
+  }
+
+  @Test
   void searchEndsInItsOwnViewWhileWritesOutrunTheIndexer() {
     create("i", "d:");
     fill(50);

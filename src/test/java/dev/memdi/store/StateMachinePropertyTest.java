@@ -185,8 +185,13 @@ class StateMachinePropertyTest {
   /** Everything that the table holds, due or not. */
   private static Map<Key, Bytes> contents(StateMachine state) {
     Map<Key, Bytes> contents = new TreeMap<>();
-    Result.Page page = (Result.Page) state.read(all(""), Long.MIN_VALUE);
-    page.entries().forEach(entry -> contents.put(entry.key(), entry.value()));
+    state
+        .cached()
+        .keys()
+        .scan(
+            new byte[0],
+            null,
+            stored -> contents.put(new Key(stored.key()), stored.value()) == null);
     return contents;
   }
 

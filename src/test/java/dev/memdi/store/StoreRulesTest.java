@@ -10,6 +10,7 @@ import dev.memdi.api.Condition;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.codec.ChangeDetail;
@@ -226,8 +227,8 @@ class StoreRulesTest {
         rules -> {
           TestShard shard = new TestShard(rules);
           shard.apply(set("n", "5", 50));
-          shard.at(50).apply(PLUS_ONE);
-          return shard.at(0).get("n");
+          var done = (Outcome.Done) shard.at(50).apply(PLUS_ONE);
+          return ((Result.Updated) done.result()).value().utf8();
         });
   }
 

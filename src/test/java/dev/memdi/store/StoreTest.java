@@ -214,11 +214,11 @@ class StoreTest {
   }
 
   @Test
-  void readsWaitForRemoval() {
+  void readsWaitForStamp() {
     StoreRules bent =
         new StoreRules() {
           @Override
-          public boolean readsWaitForRemoval() {
+          public boolean readsWaitForStamp() {
             return false;
           }
         };
@@ -434,7 +434,7 @@ class StoreTest {
     store.lead(1000).apply(1000, set("b", "1", 50));
     store.apply(1000, set("a", "1", 51));
     store.pass(51);
-    store.commitProposals(1051);
+    store.commitProposals(1050);
     store.answers();
     store.read(8, GET_A, 1051);
     assertThat(store.proposed).containsExactly(new Expire(1050), new Expire(1051));
@@ -460,13 +460,12 @@ class StoreTest {
     for (int i = 0; i < 10_000; i++) {
       store.apply(1000, set("key " + i, "1", 50));
     }
-    store.answers();
-    store.read(1, new Operation.Count(bytes("")), 1050);
+    store.pass(50);
     for (int i = 0; i < 3; i++) {
-      assertThat(store.answers()).isEmpty();
-      store.commitProposals(1050);
+      assertThat(store.keys()).isPositive();
+      store.commitProposals(1050 + 10 * i);
+      store.pass(10);
     }
-    assertThat(store.answers()).containsExactly("1 Counted");
     assertThat(store.keys()).isZero();
   }
 

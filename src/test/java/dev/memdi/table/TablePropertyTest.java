@@ -75,8 +75,9 @@ class TablePropertyTest {
         .isEqualTo(model.values().stream().filter(StoredValue::hasDeadline).count());
     Bytes prefix = near.bytes();
     long dueBelow = due.stream().filter(key -> key.bytes().startsWith(prefix)).count();
-    assertThat(checked.countDue(prefix, shardTime)).isEqualTo(dueBelow);
-    assertThat(checked.hasDue(prefix, shardTime)).isEqualTo(dueBelow > 0);
+    assertThat(checked.countAt(prefix, shardTime)).isEqualTo(checked.count(prefix) - dueBelow);
+    assertThat(checked.mayHaveDue(List.of(prefix), shardTime))
+        .isEqualTo(dueBelow > 0 || due.size() > 64);
     List<Key> matching =
         model.keySet().stream().filter(key -> key.bytes().startsWith(prefix)).toList();
     assertThat(checked.count(prefix)).isEqualTo(matching.size());

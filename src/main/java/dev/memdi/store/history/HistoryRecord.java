@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * removed.
  *
  * <pre>
- *   revision 8 bytes | kind 1 byte | whether the key was absent 1 byte
+ *   revision 8 bytes | visible at 8 bytes | kind 1 byte | whether the key was absent 1 byte
  *   | lengths of the causes, the key and the value, 4 bytes each
  *   | one byte for each cause | key | the value, if it is copied
  * </pre>
@@ -32,7 +32,8 @@ public final class HistoryRecord {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
 
-  private static final int KIND = Long.BYTES;
+  private static final int VISIBLE_AT = Long.BYTES;
+  private static final int KIND = VISIBLE_AT + Long.BYTES;
   private static final int WAS_ABSENT = KIND + 1;
   private static final int CAUSES = WAS_ABSENT + 1;
   private static final int KEY_LENGTH = CAUSES + Integer.BYTES;
@@ -94,6 +95,15 @@ public final class HistoryRecord {
 
   public long revision() {
     return (long) LONG.get(bytes, at);
+  }
+
+  public void setVisibleAt(long revision) {
+    LONG.set(bytes, at + VISIBLE_AT, revision);
+  }
+
+  /** The revision from which reads have seen it. They hide an expired key before its removal. */
+  public long visibleAt() {
+    return (long) LONG.get(bytes, at + VISIBLE_AT);
   }
 
   public Key key() {

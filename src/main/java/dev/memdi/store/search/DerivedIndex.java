@@ -21,23 +21,24 @@ import org.jspecify.annotations.Nullable;
 
 /** Brings a {@link ShardIndex} up to a view of the table, one key at a time. */
 final class DerivedIndex {
-  private static final int BYTES_PER_TIMED_HASH = 200;
+  private static final int BYTES_PER_TIMED_DOCUMENT = 200;
 
   /** Clients take a progress of 1 for the end of the build. */
   private static final double MAX_PROGRESS = 0.99;
 
-  private record TimedHash(long deadline, Key key) {}
+  private record TimedDocument(long deadline, Key key) {}
 
   final ShardIndex index;
   final DocumentReader reader;
   private final DocumentFilter filter;
   private final IndexHost host;
 
-  /** A field disappears at its deadline, which may be before the log changes its hash. */
-  private final NavigableSet<TimedHash> byDeadline =
-      new TreeSet<>(Comparator.comparingLong(TimedHash::deadline).thenComparing(TimedHash::key));
+  /** A key or a field disappears at its deadline, which may be before the log removes it. */
+  private final NavigableSet<TimedDocument> byDeadline =
+      new TreeSet<>(
+          Comparator.comparingLong(TimedDocument::deadline).thenComparing(TimedDocument::key));
 
-  private final Map<Key, TimedHash> timed = new HashMap<>();
+  private final Map<Key, TimedDocument> timed = new HashMap<>();
   private @Nullable Reconciliation reconciliation;
 
   DerivedIndex(IndexHost host, ParsedIndex parsed) {
@@ -93,7 +94,9 @@ final class DerivedIndex {
       try (var permit = new LargeDocumentPermit()) {
         put(key, stored, view, permit);
       }
-      schedule(key, view.nextFieldDeadline(stored));
+      long none = StoredValue.NO_DEADLINE;
+      long ofField = host.rules().followsFieldExpiry() ? view.nextFieldDeadline(stored) : none;
+      schedule(key, Math.min(ofField, host.rules().followsExpiry() ? stored.deadline() : none));
     }
   }
 
@@ -133,14 +136,14 @@ final class DerivedIndex {
   }
 
   private void schedule(Key key, long deadline) {
-    TimedHash before = timed.remove(key);
+    TimedDocument before = timed.remove(key);
     if (before != null) {
       byDeadline.remove(before);
     }
-    if (deadline != StoredValue.NO_DEADLINE && host.rules().followsFieldExpiry()) {
-      TimedHash hash = new TimedHash(deadline, key);
-      timed.put(key, hash);
-      byDeadline.add(hash);
+    if (deadline != StoredValue.NO_DEADLINE) {
+      TimedDocument document = new TimedDocument(deadline, key);
+      timed.put(key, document);
+      byDeadline.add(document);
     }
   }
 
@@ -169,6 +172,6 @@ final class DerivedIndex {
   }
 
   long bytes() {
-    return index.bytes() + filter.bytes() + (long) BYTES_PER_TIMED_HASH * timed.size();
+    return index.bytes() + filter.bytes() + (long) BYTES_PER_TIMED_DOCUMENT * timed.size();
   }
 }

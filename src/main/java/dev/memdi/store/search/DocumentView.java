@@ -19,8 +19,8 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents of an index in one view of the table. A field is gone once an entry has a stamp at
- * or after its deadline, even if it is still stored.
+ * The documents of an index in one view of the table. A key or a field is gone once an entry has a
+ * stamp at or after its deadline, even if it is still stored.
  */
 record DocumentView(
     IndexScope scope, Table.View table, long revision, long stamp, IndexMemory.Turnover turnover) {
@@ -32,7 +32,7 @@ record DocumentView(
   }
 
   boolean isDocument(StoredValue stored) {
-    return scope.hasType(stored) && scope.hasName(stored) && stored.endOfFields() > stamp;
+    return scope.hasType(stored) && scope.hasName(stored) && !stored.isDue(stamp);
   }
 
   /** Visits all keys under the prefixes above {@code after}. Returns whether it reached the end. */

@@ -4,7 +4,7 @@ package dev.memdi.store.search;
 public interface SearchRules {
   SearchRules SOUND = new SearchRules() {};
 
-  /** A key that expires is dirty. */
+  /** A key leaves the index when it expires. */
   default boolean followsExpiry() {
     return true;
   }
@@ -34,7 +34,7 @@ public interface SearchRules {
     return true;
   }
 
-  /** A search waits until the log has removed the expired keys and fields of its prefixes. */
+  /** A search waits until an entry has reached the passed deadlines under its prefixes. */
   default boolean searchWaitsForDueKeys() {
     return true;
   }

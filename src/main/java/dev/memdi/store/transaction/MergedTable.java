@@ -8,7 +8,6 @@ import dev.memdi.api.Key;
 import dev.memdi.command.Keys;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.table.Elements;
-import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import dev.memdi.table.WritableTable;
@@ -144,7 +143,7 @@ public final class MergedTable implements WritableTable {
     }
     long time = shards.shardTime(shard);
     boolean due = stored.isDue(time);
-    long end = Math.min(stored.deadline(), stored.endOfFields());
+    long end = stored.end();
     SeenDeadlines seen = deadlines(shard);
     deadlines.put(
         shard,
@@ -288,12 +287,10 @@ public final class MergedTable implements WritableTable {
 
   private long countInShards(Bytes prefix) {
     long[] count = {0};
-    forEachShard((copy, shard) -> {
+    forEachShard((_, shard) -> {
       long time = shards.shardTime(shard);
-      count[0] +=
-          copy instanceof MemoryTable
-              ? copy.countAt(prefix, time)
-              : shards.ask(shard, new ShardQuestion(ShardQuestion.Kind.COUNT, prefix, time));
+      // A snapshot has no deadlines, so it would count the expired keys that are still stored.
+      count[0] += shards.ask(shard, new ShardQuestion(ShardQuestion.Kind.COUNT, prefix, time));
       // any deadline up to then may have counted
       deadlines.put(shard, new SeenDeadlines(time, time + 1));
       Objects.requireNonNull(revisions.get(shard))

@@ -26,10 +26,11 @@ class SortPatternsTest {
     shard.run("SET w2 5");
     assertThat(shard.run("SORT k BY w* GET w*")).isEqualTo("[5, 9]");
     shard.advance(10);
+    assertThat(shard.waitsForStamp("SORT_RO k GET w*")).isTrue();
+    assertThat(shard.waitsForStamp("SORT_RO k GET other*")).isFalse();
     assertThat(shard.run("SORT k BY w* GET w*")).isEqualTo("[nil, 5]");
     assertThat(shard.run("SORT_RO k BY w* GET w*")).isEqualTo("[nil, 5]");
-    assertThat(shard.waitsForRemoval("SORT_RO k GET w*")).isTrue();
-    assertThat(shard.waitsForRemoval("SORT_RO k GET other*")).isFalse();
+    assertThat(shard.waitsForStamp("SORT_RO k GET w*")).as("after an entry").isFalse();
   }
 
   @Test

@@ -178,6 +178,11 @@ class MergedTableTest implements LocalShards {
   }
 
   @Override
+  public long ask(int shard, ShardQuestion question) {
+    return shards.get(shard).countAt(question.name(), question.shardTime());
+  }
+
+  @Override
   public boolean allowsLargeData() {
     return true;
   }

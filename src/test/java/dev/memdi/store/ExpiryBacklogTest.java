@@ -1,0 +1,122 @@
+package dev.memdi.store;
+
+import static dev.memdi.store.TestShard.bytes;
+import static dev.memdi.store.TestShard.key;
+import static dev.memdi.store.TestShard.set;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Assurance;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.engine.SimEngine;
+import dev.memdi.table.layered.FlushRules;
+import dev.memdi.table.layered.ReplicaStores;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Reads while the log has many expired keys to remove. */
+class ExpiryBacklogTest {
+  private static final int MANY = 3 * WriteExecutor.MAX_EXPIRED_AT_ONCE;
+  private static final Operation.Read GET = new Operation.Get(key("last"));
+
+  /** Keys that expire at 50. The log removes the key "last" after all others. */
+  private static Operation.Write expiring(int others) {
+    return new Operation.SetMany(
+        IntStream.rangeClosed(0, others)
+            .mapToObj(i -> set(i == others ? "last" : "k" + i, "1", 50))
+            .toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, false", "30000, false", "10, true", "30000, true"})
+  void readsWaitForOneEntryHoweverManyKeysAreDue(int others, boolean hasEngine) {
+    Random random = new Random(1);
+    var engine =
+        new ReplicaStores("sim", new SimEngine(random), "r", random::nextLong, FlushRules.SOUND);
+    TestStore store =
+        new TestStore(
+            StoreRules.SOUND, StoreBounds.DEFAULT, Optional.of(engine).filter(_ -> hasEngine));
+    store.lead(0).apply(0, expiring(others));
+    store.answers();
+    List<Operation.Read> reads =
+        List.of(
+            GET,
+            new Operation.Count(Bytes.EMPTY),
+            new Operation.Count(bytes("k")),
+            new Operation.Names(Bytes.EMPTY, Optional.empty(), 10),
+            new Operation.Scan(bytes("l"), Optional.empty(), 10));
+    IntStream.range(0, reads.size()).forEach(i -> store.read(i, reads.get(i), 50));
+    assertThat(store.answers()).isEmpty();
+
+    store.commitProposals(50);
+
+    Result none = new Result.Counted(0);
+    Result empty = new Result.Page(List.of(), false);
+    assertThat(store.edge.getAllReceived())
+        .flatMap(all -> all.answers())
+        .map(answer -> ((Outcome.Done) answer.outcome()).result())
+        .containsExactly(new Result.Missing(), none, none, empty, empty);
+    assertThat(store.keys()).isEqualTo(Math.max(0, others + 1 - WriteExecutor.MAX_EXPIRED_AT_ONCE));
+    store.read(9, GET, 60);
+    assertThat(store.answers()).as("a later read needs no entry").containsExactly("9 Missing");
+  }
+
+  @Test
+  void directReadHidesAKeyOnceTheLogHasReachedItsDeadline() {
+    TestStore store = new TestStore().lead(0);
+    var _ = store.publishedTable.look();
+    store.apply(0, expiring(1));
+    assertThat(readDirectly(store, GET)).isNull();
+    store.apply(50, set("other", "1"));
+    assertThat(readDirectly(store, GET))
+        .isEqualTo(new Outcome.Done(new Result.Missing(), new Assurance.Linearizable()));
+    assertThat(readDirectly(store, unchangedSince(1))).as("only the history knows").isNull();
+  }
+
+  private static Outcome readDirectly(TestStore store, Operation.Read read) {
+    return Objects.requireNonNull(store.publishedTable.look())
+        .read(read, 50, false, new Assurance.Linearizable(), PublishedTable.directBudget());
+  }
+
+  @Test
+  void readWithAnEarlierTimeDoesNotSeeAKeyThatIsGone() {
+    TestShard shard = new TestShard();
+    shard.apply(expiring(1));
+    shard.at(50).entry();
+    assertThat(shard.state.read(GET, 49)).isEqualTo(new Result.Missing());
+    assertThat(shard.state.read(new Operation.Count(Bytes.EMPTY), 49))
+        .isEqualTo(new Result.Counted(0));
+  }
+
+  /** Otherwise a transaction that has watched the absent key would fail. */
+  @Test
+  void removalIsNoChangeForAReadThatFoundTheKeyAbsent() {
+    TestShard shard = new TestShard(StoreRules.SOUND, 16 << 20);
+    shard.apply(expiring(MANY));
+    long alive = shard.state.appliedIndex();
+    shard.at(50).expire(50);
+    long gone = shard.state.appliedIndex();
+    while (shard.state.keys() > 0) {
+      assertThat(shard.state.read(unchangedSince(alive), 50)).isEqualTo(new Result.Counted(0));
+      shard.at(60).expire(60);
+      assertThat(shard.state.read(unchangedSince(gone), 60))
+          .isEqualTo(new Result.Counted(shard.state.appliedIndex()));
+    }
+    assertThat(shard.state.read(unchangedSince(alive), 60)).isInstanceOf(Result.Failed.class);
+    shard.apply(set("last", "2"));
+    assertThat(shard.state.read(unchangedSince(gone), 60)).isInstanceOf(Result.Failed.class);
+  }
+
+  private static Operation.Read unchangedSince(long revision) {
+    return new Operation.UnchangedSince(List.of(key("last")), new Revision(revision));
+  }
+}
