@@ -20,6 +20,8 @@ final class RetryPolicy {
   /** With more bytes pending, retries would slow down a leader that applies back pressure. */
   private static final long MANY_BYTES = 32 << 10;
 
+  private static final long LARGE_BYTES = 256 << 10;
+
   /** A busy shard reports much more often, but a long command causes long GC pauses. */
   private static final long REPORT_VALID_NANOS = 2_000_000_000L;
 
@@ -79,8 +81,9 @@ final class RetryPolicy {
     if (sessionBytes > MANY_BYTES && last.isAheadOf(pending.arrivedAt(), first, now)) {
       return false;
     }
-    // each retry of a large read would bring a duplicate of its answer
-    int doublings = pending.reservedBytes() == 0 ? pending.unresolved() - 1 : MAX_DOUBLINGS;
+    // Duplicates of large requests and answers wait unpaid in the mailboxes of a slow node.
+    boolean isLarge = pending.reservedBytes() > 0 || pending.bytes() > LARGE_BYTES;
+    int doublings = isLarge ? MAX_DOUBLINGS : pending.unresolved() - 1;
     return waited > Math.min(MAX_NANOS, first << Math.clamp(doublings, 0, MAX_DOUBLINGS));
   }
 

@@ -520,7 +520,7 @@ class SessionCoreTest {
     }
 
     assertThat(core.takeWrites(0)).hasSize(2);
-    assertThat(core.retryOverdue(1000 * MILLI)).isFalse();
+    assertThat(core.retryOverdue(3000 * MILLI)).isFalse();
     assertThat(backlog.admit()).isFalse();
     answer(1, new Outcome.Unknown("any outcome"));
     assertThat(backlog.admit()).isTrue();
