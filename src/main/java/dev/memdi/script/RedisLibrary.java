@@ -5,6 +5,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Doubles;
+import dev.memdi.command.OwnRefusals;
 import dev.memdi.lua.LuaArgs;
 import dev.memdi.lua.LuaError;
 import dev.memdi.lua.LuaLibrary;
@@ -78,6 +79,7 @@ final class RedisLibrary {
                 isOneString(args)
                     ? field(lua, "ok", args.string(1))
                     : field(lua, "err", BAD_ARGUMENTS))
+        .function("undo", RedisLibrary::undo)
         .function("sha1hex", RedisLibrary::sha1)
         .function("setresp", RedisLibrary::setResp)
         .function("set_repl", RedisLibrary::setRepl)
@@ -154,6 +156,16 @@ final class RedisLibrary {
     int start = text.startsWith("-") ? 1 : 0;
     String code = space < 0 ? "ERR" : text.substring(start, space);
     return field(lua, "err", code + " " + trimmed(text.substring(Math.max(start, space + 1))));
+  }
+
+  /** Only memdi has this function. It ends the script as a limit does, with the script's reason. */
+  private static Object undo(LuaState lua, LuaArgs args) {
+    if (!isOneString(args)) {
+      throw error(lua, "redis.undo() requires one argument, the reason.");
+    }
+    throw new ScriptAbort(
+        Refusal.Invalid.ofCommand(
+            "ERR " + ScriptReplies.line(args.string(1)) + OwnRefusals.SCRIPT_LIMIT));
   }
 
   private static Object sha1(LuaState lua, LuaArgs args) {

@@ -270,6 +270,13 @@ class LuaScriptsTest {
   }
 
   @Test
+  void undoRefusesTheScriptWithItsReasonAlsoInPcall() {
+    assertThat(shard.eval("redis.call('set', 'k', 1) pcall(redis.undo, 'no\\nstock')"))
+        .isEqualTo("refused ERR no stock. It changed nothing");
+    assertThat(shard.eval("redis.undo()")).contains("requires one argument");
+  }
+
+  @Test
   void scriptsThatReadTheSamePageShareItsCursor() {
     shard.eval("redis.call('mset', 'a', 1, 'b', 1, 'c', 1)");
     String firstPage = "return redis.call('scan', 0, 'count', 1)[1]";
