@@ -68,7 +68,7 @@ final class PageRunner implements ShellPage.Shell, AutoCloseable {
 
   PageRunner(Path directory) throws IOException {
     this.directory = directory;
-    List<Integer> shown = List.of(3001, 6381, 7381, 25521);
+    List<Integer> shown = List.of(3001, 6381, 7381, 25521, 8381);
     List<Integer> first = shown.stream().map(_ -> Ports.free(NODES)).toList();
     for (int i = 0; i < shown.size(); i++) {
       for (int node = 0; node < NODES; node++) {
@@ -100,11 +100,18 @@ final class PageRunner implements ShellPage.Shell, AutoCloseable {
     if [ "$1" = local ]; then
       shift
       set -- local --base-http-port %d --base-resp-port %d --base-grpc-port %d \\
-        --base-cluster-port %d "$@"
+        --base-cluster-port %d --base-replica-port %d "$@"
     fi
     exec '%s' "$@"
     """
-        .formatted(first.get(0), first.get(0), first.get(1), first.get(2), first.get(3), java);
+        .formatted(
+            first.get(0),
+            first.get(0),
+            first.get(1),
+            first.get(2),
+            first.get(3),
+            first.get(4),
+            java);
   }
 
   @Override

@@ -73,6 +73,7 @@ class EmbeddingPageTest {
     assertThat(version(shown, "memdi")).isEqualTo(version(own, "memdi"));
     assertThat(version(shown, "junit-jupiter")).isEqualTo(first(own, "<junit.version>"));
     assertThat(version(shown, "assertj-core")).isEqualTo(first(own, "<assertj.version>"));
+    assertThat(version(shown, "jedis")).isEqualTo(first(own, "<jedis.version>"));
     assertThat(version(shown, "maven-compiler-plugin"))
         .isEqualTo(first(own, "<maven-compiler-plugin.version>"));
     assertThat(version(shown, "maven-surefire-plugin")).isEqualTo(first(own, "<surefire.version>"));
