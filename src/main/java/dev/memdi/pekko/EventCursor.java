@@ -14,9 +14,13 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads a range of one stream of the {@link EventLog}. */
 final class EventCursor extends StreamCursor {
+  private static final Logger LOG = LoggerFactory.getLogger(EventCursor.class);
+
   /**
    * Where entries may be missing. Anywhere else, that fails the stream, unless they were erased.
    */
@@ -88,6 +92,8 @@ final class EventCursor extends StreamCursor {
       return checkOffset().thenApply(checked -> Optional.of(List.of()));
     } else if (after >= last) {
       return CompletableFuture.completedStage(Optional.empty());
+    } else if (gaps == Gaps.AT_START) {
+      return findStart().thenApply(found -> Optional.of(List.of()));
     }
     return connection
         .store()
@@ -101,6 +107,30 @@ final class EventCursor extends StreamCursor {
     return live
         ? await(store.streams().read(stream, EventLog.entryId(after), limit, WAIT))
         : store.streams().range(stream, EventLog.entryId(after + 1), EventLog.entryId(last), limit);
+  }
+
+  /** Moves to the oldest entry. What a reader builds from there lacks the trimmed events. */
+  private CompletionStage<Void> findStart() {
+    return new EventLog(connection, connection.keys)
+        .highest(stream.bytes())
+        .thenCompose(highest ->
+            connection
+                .store()
+                .thenCompose(store -> store.streams().range(stream, "-", "+", 1))
+                .thenApply(first -> first.isEmpty() ? highest : numberOf(first.getFirst()) - 1))
+        .thenCompose(missing ->
+            areErased(1, missing)
+                .thenAccept(areErased -> {
+                  if (!areErased) {
+                    LOG.warn(
+                        "a reader without an offset starts after event {} of {}, since the tag was"
+                            + " trimmed. A projection that is built from there is incomplete",
+                        missing,
+                        stream);
+                  }
+                  after = missing;
+                  gaps = Gaps.NOWHERE;
+                }));
   }
 
   /** A stream's last ID never falls, unless the stream was deleted. */
@@ -149,7 +179,7 @@ final class EventCursor extends StreamCursor {
       numbers.add(last + 1);
     }
     CompletionStage<?> checked = CompletableFuture.completedStage(true);
-    long before = gaps == Gaps.AT_START && !numbers.isEmpty() ? numbers.getFirst() - 1 : after;
+    long before = after;
     for (long number : gaps == Gaps.ANYWHERE ? List.<Long>of() : numbers) {
       long from = before + 1;
       checked = number == from ? checked : checked.thenCompose(ok -> checkErased(from, number - 1));
@@ -159,7 +189,6 @@ final class EventCursor extends StreamCursor {
       after = ends ? last : reached;
       if (!page.isEmpty()) {
         latest = page.getLast();
-        gaps = gaps == Gaps.AT_START ? Gaps.NOWHERE : gaps;
       }
       return Optional.of(page.stream().filter(entry -> numberOf(entry) <= last).toList());
     });
@@ -167,15 +196,22 @@ final class EventCursor extends StreamCursor {
 
   /** A reader skips the events of an erased entity, and no others. */
   private CompletionStage<Void> checkErased(long from, long to) {
-    return connection
-        .call("ZCOUNT", connection.keys.erased(stream.bytes()), from, to)
-        .thenAccept(erased -> {
-          if (!erased.equals(ReplyValue.integer(to - from + 1))) {
+    return areErased(from, to)
+        .thenAccept(areErased -> {
+          if (!areErased) {
             throw new EventsTrimmedException(
                 "the events %d to %d of %s were deleted: to skip them, continue from offset %2$d"
                     .formatted(from, to, stream));
           }
         });
+  }
+
+  private CompletionStage<Boolean> areErased(long from, long to) {
+    return from > to
+        ? CompletableFuture.completedStage(true)
+        : connection
+            .call("ZCOUNT", connection.keys.erased(stream.bytes()), from, to)
+            .thenApply(ReplyValue.integer(to - from + 1)::equals);
   }
 
   static long numberOf(Streams.Entry entry) {

@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.projection.HandlerRecoveryStrategy;
 import org.slf4j.Logger;
@@ -32,27 +33,35 @@ record HandlerRecovery(int retries, Duration delay, boolean skips, Executor exec
         retries, config.getDuration("retry-delay"), name.endsWith("skip"), executor);
   }
 
-  /** Returns the handler's result, or {@code skipped}. A stop ends the retries with the failure. */
+  /**
+   * Returns the handler's result, or {@code skipped}. A stop ends the retries with the failure.
+   * {@code where} names the projection and the offset.
+   */
   <T> CompletionStage<T> run(
       Callable<CompletionStage<T>> handler,
       T skipped,
       BooleanSupplier isStopped,
+      Supplier<String> where,
       BiConsumer<Throwable, HandlerRecoveryStrategy> failed) {
     return call(handler)
         .exceptionallyCompose(failure -> {
           Throwable cause = Failures.causeOf(failure);
+          if (cause instanceof ProjectionAttempt.CommitFailedException) {
+            return CompletableFuture.failedStage(cause);
+          }
           failed.accept(cause, strategy());
           if (retries > 0 && !isStopped.getAsBoolean()) {
             var next = new HandlerRecovery(retries - 1, delay, skips, executor);
             return CompletableFuture.supplyAsync(
-                    () -> next.run(handler, skipped, isStopped, failed),
+                    () -> next.run(handler, skipped, isStopped, where, failed),
                     CompletableFuture.delayedExecutor(
                         delay.toMillis(), TimeUnit.MILLISECONDS, executor))
                 .thenCompose(result -> result);
           } else if (retries > 0 || !skips) {
+            LOG.warn("{} has failed: {}", where.get(), cause.toString());
             return CompletableFuture.failedStage(cause);
           }
-          LOG.warn("a projection skips an envelope, since its handler has failed", cause);
+          LOG.warn("{} has failed, and the recovery strategy skips it", where.get(), cause);
           return CompletableFuture.completedStage(skipped);
         });
   }
@@ -66,7 +75,7 @@ record HandlerRecovery(int retries, Duration delay, boolean skips, Executor exec
         : HandlerRecoveryStrategy.retryAndFail(retries, delay);
   }
 
-  private static <T> CompletionStage<T> call(Callable<CompletionStage<T>> handler) {
+  static <T> CompletionStage<T> call(Callable<CompletionStage<T>> handler) {
     try {
       return handler.call();
     } catch (Exception e) {

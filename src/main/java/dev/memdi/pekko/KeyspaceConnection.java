@@ -41,6 +41,11 @@ final class KeyspaceConnection implements StoreCommands {
 
   /** {@code own} is the adapter's section, which overrides {@code memdi-adapters}. */
   KeyspaceConnection(ActorSystem<?> system, Config own) {
+    if (isDisabled(system)) {
+      throw new ConfigurationException(
+          "memdi-adapters.enabled is off, so no adapter reaches a cluster. In a unit test, use the"
+              + " plugins of pekko-persistence-testkit, and call a projection's handler directly");
+    }
     Config config = own.withFallback(system.settings().config().getConfig(DEFAULTS));
     this.system = system;
     this.executor = system.executionContext();
@@ -53,6 +58,11 @@ final class KeyspaceConnection implements StoreCommands {
   /** That of the adapter with this section. */
   static KeyspaceConnection of(ActorSystem<?> system, String section) {
     return new KeyspaceConnection(system, system.settings().config().getConfig(section));
+  }
+
+  /** No adapter's section overrides this, so one line keeps a test away from every URL. */
+  static boolean isDisabled(ActorSystem<?> system) {
+    return !system.settings().config().getBoolean(DEFAULTS + ".enabled");
   }
 
   boolean isEmbedded() {

@@ -15,6 +15,8 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.persistence.query.DurableStateChange;
 import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.javadsl.DurableStateStorePagedPersistenceIdsQuery;
+import org.apache.pekko.persistence.query.javadsl.DurableStateStoreQuery;
 import org.apache.pekko.persistence.query.typed.javadsl.DurableStateStoreBySliceQuery;
 import org.apache.pekko.persistence.state.DurableStateStoreProvider;
 import org.apache.pekko.persistence.state.exception.DeleteRevisionException;
@@ -32,6 +34,8 @@ import scala.concurrent.Future;
 public final class MemdiDurableStateStore
     implements DurableStateStoreProvider,
         DurableStateUpdateStore<Object>,
+        DurableStateStoreQuery<Object>,
+        DurableStateStorePagedPersistenceIdsQuery<Object>,
         DurableStateStoreBySliceQuery<Object> {
   /**
    * The arguments are the expected revision, the next one, and the state unless it is deleted.
@@ -78,22 +82,16 @@ public final class MemdiDurableStateStore
         .thenCompose(stored -> write(persistenceId, revision, stored, IllegalStateException::new));
   }
 
-  /** Revision 0 deletes the revision too. */
+  /** Fails unless the revision is one more than the stored one, so always for 0. */
   @Override
   public CompletionStage<Done> deleteObject(String persistenceId, long revision) {
-    return revision == 0
-        ? deleteWhole(persistenceId)
-        : write(persistenceId, revision, List.of(), DeleteRevisionException::new);
+    return write(persistenceId, revision, List.of(), DeleteRevisionException::new);
   }
 
   /** Deletes the revision too. */
   @Override
   @Deprecated
   public CompletionStage<Done> deleteObject(String persistenceId) {
-    return deleteWhole(persistenceId);
-  }
-
-  private CompletionStage<Done> deleteWhole(String persistenceId) {
     return connection
         .call("DEL", connection.keys.state(persistenceId))
         .thenApply(reply -> Done.done());
@@ -116,6 +114,27 @@ public final class MemdiDurableStateStore
                       "%s has revision %d, so revision %d can't be written"
                           .formatted(persistenceId, found, revision)));
         });
+  }
+
+  /** The store declares the queries only to refuse them: Pekko's cast would fail otherwise. */
+  private static UnsupportedOperationException noQueries() {
+    return new UnsupportedOperationException(
+        "memdi has no queries of durable states. Use an event-sourced entity, and eventsByTag");
+  }
+
+  @Override
+  public Source<DurableStateChange<Object>, NotUsed> changes(String tag, Offset offset) {
+    throw noQueries();
+  }
+
+  @Override
+  public Source<DurableStateChange<Object>, NotUsed> currentChanges(String tag, Offset offset) {
+    throw noQueries();
+  }
+
+  @Override
+  public Source<String, NotUsed> currentPersistenceIds(Optional<String> after, long limit) {
+    throw noQueries();
   }
 
   @Override
@@ -153,6 +172,9 @@ public final class MemdiDurableStateStore
 
   private record ForScala(MemdiDurableStateStore store)
       implements org.apache.pekko.persistence.state.scaladsl.DurableStateUpdateStore<Object>,
+          org.apache.pekko.persistence.query.scaladsl.DurableStateStoreQuery<Object>,
+          org.apache.pekko.persistence.query.scaladsl.DurableStateStorePagedPersistenceIdsQuery<
+              Object>,
           org.apache.pekko.persistence.query.typed.scaladsl.DurableStateStoreBySliceQuery<Object> {
     @Override
     public Future<org.apache.pekko.persistence.state.scaladsl.GetObjectResult<Object>> getObject(
@@ -175,6 +197,24 @@ public final class MemdiDurableStateStore
     @Deprecated
     public Future<Done> deleteObject(String persistenceId) {
       return ScalaFutures.of(store.deleteObject(persistenceId));
+    }
+
+    @Override
+    public org.apache.pekko.stream.scaladsl.Source<DurableStateChange<Object>, NotUsed> changes(
+        String tag, Offset offset) {
+      throw noQueries();
+    }
+
+    @Override
+    public org.apache.pekko.stream.scaladsl.Source<DurableStateChange<Object>, NotUsed>
+        currentChanges(String tag, Offset offset) {
+      throw noQueries();
+    }
+
+    @Override
+    public org.apache.pekko.stream.scaladsl.Source<String, NotUsed> currentPersistenceIds(
+        scala.Option<String> after, long limit) {
+      throw noQueries();
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.memdi.pekko;
 import com.typesafe.config.Config;
 import dev.memdi.api.Internal;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
@@ -16,7 +17,6 @@ import org.apache.pekko.projection.internal.ActorHandlerInit;
 import org.apache.pekko.projection.javadsl.Handler;
 import org.apache.pekko.projection.javadsl.MergeableOffsetSourceProvider;
 import org.apache.pekko.projection.javadsl.SourceProvider;
-import org.apache.pekko.projection.javadsl.VerifiableSourceProvider;
 import org.apache.pekko.stream.RestartSettings;
 import org.apache.pekko.stream.scaladsl.Source;
 import scala.Option;
@@ -44,14 +44,20 @@ import scala.concurrent.duration.FiniteDuration;
 public final class MemdiProjection<E> implements Projection<E> {
   /** Collects the Redis commands for one envelope. */
   public interface Writes {
-    /** Each argument is text, a number, {@code Bytes} or a {@code byte[]}. */
+    /**
+     * Each argument is text, a number, {@code Bytes} or a {@code byte[]}, or a collection or an
+     * array of these, which is spread. Throws {@link IllegalArgumentException} for a map.
+     */
     void add(Object... command);
   }
 
   /** A handler whose only effect is its writes. It may be called again for the same envelope. */
   @FunctionalInterface
   public interface WritingHandler<E> {
-    /** The commands run after the stage has completed, together with the offset's update. */
+    /**
+     * The commands run after the stage has completed, and commit with the offset wholly or not at
+     * all. If one of them fails, the recovery strategy applies.
+     */
     CompletionStage<Done> process(E envelope, Writes writes) throws Exception;
   }
 
@@ -75,7 +81,11 @@ public final class MemdiProjection<E> implements Projection<E> {
     return of(new ProjectionPlan<>(id, source, new ProjectionPlan.AtLeastOnce<>(handler)), system);
   }
 
-  /** For a handler that writes to the keyspace of the offsets. */
+  /**
+   * For a handler that writes to the keyspace of the offsets. Waiting envelopes share a commit,
+   * unless the handler returns an incomplete stage or uses memdi's Java API. If it reads its own
+   * writes with another blocking client, set {@code memdi-projection.envelopes-per-commit = 1}.
+   */
   public static <O, E> MemdiProjection<E> exactlyOnce(
       ProjectionId id,
       SourceProvider<O, E> source,
@@ -84,9 +94,39 @@ public final class MemdiProjection<E> implements Projection<E> {
     return of(new ProjectionPlan<>(id, source, new ProjectionPlan.ExactlyOnce<>(handler)), system);
   }
 
+  /**
+   * Like {@link #exactlyOnce}, but the handler gets groups of envelopes, as {@code
+   * pekko.projection.grouped} sets them. It is called after the previous group has committed. The
+   * recovery strategy applies to a whole group.
+   */
+  public static <O, E> MemdiProjection<E> groupedWithin(
+      ProjectionId id,
+      SourceProvider<O, E> source,
+      WritingHandler<List<E>> handler,
+      ActorSystem<?> system) {
+    Config config = system.settings().config().getConfig("pekko.projection.grouped");
+    var delivery =
+        new ProjectionPlan.Grouped<>(
+            handler,
+            config.getInt("group-after-envelopes"),
+            config.getDuration("group-after-duration"));
+    return of(new ProjectionPlan<>(id, source, delivery), system);
+  }
+
+  /** Sets the largest group of {@link #groupedWithin}, and how long it waits to fill one. */
+  public MemdiProjection<E> withGroup(int envelopes, Duration within) {
+    if (!(plan.delivery() instanceof ProjectionPlan.Grouped<E> grouped)) {
+      throw new IllegalStateException("only a projection of groupedWithin has groups");
+    } else if (envelopes < 1 || !within.isPositive()) {
+      throw new IllegalArgumentException("the size and the duration of a group must be positive");
+    }
+    var delivery = new ProjectionPlan.Grouped<>(grouped.handler(), envelopes, within);
+    return new MemdiProjection<>(
+        new ProjectionPlan<>(plan.id(), plan.source(), delivery), backoff, observer);
+  }
+
   private static <E> MemdiProjection<E> of(ProjectionPlan<?, E> plan, ActorSystem<?> system) {
-    if (plan.source() instanceof MergeableOffsetSourceProvider
-        || plan.source() instanceof VerifiableSourceProvider) {
+    if (plan.source() instanceof MergeableOffsetSourceProvider) {
       throw new IllegalArgumentException(
           "memdi stores one offset for each projection, so it can't follow a partitioned source");
     }

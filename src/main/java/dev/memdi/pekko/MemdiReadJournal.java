@@ -115,7 +115,9 @@ public final class MemdiReadJournal
     return new Range(connection, keys.events(id), Math.max(1, from) - 1, to, Gaps.ANYWHERE);
   }
 
-  /** Without an offset, a reader starts at the oldest event that no trim has deleted. */
+  /**
+   * Without an offset, a reader starts at the oldest event, and warns if a trim has deleted any.
+   */
   private Range tagged(String tag, Offset offset) {
     if (offset instanceof Sequence sequence) {
       return new Range(connection, keys.tag(tag), sequence.value(), ALL, Gaps.NOWHERE);

@@ -1,5 +1,7 @@
 package dev.memdi.pekko;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
 import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.javadsl.Handler;
@@ -13,4 +15,7 @@ record ProjectionPlan<O, E>(ProjectionId id, SourceProvider<O, E> source, Delive
   record AtLeastOnce<E>(Supplier<Handler<E>> handlers) implements Delivery<E> {}
 
   record ExactlyOnce<E>(MemdiProjection.WritingHandler<E> handler) implements Delivery<E> {}
+
+  record Grouped<E>(MemdiProjection.WritingHandler<List<E>> handler, int size, Duration within)
+      implements Delivery<E> {}
 }

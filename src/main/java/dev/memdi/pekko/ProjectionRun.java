@@ -3,29 +3,38 @@ package dev.memdi.pekko;
 import com.typesafe.config.Config;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.jdk.Failures;
+import dev.memdi.pekko.ProjectionAttempt.Step;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.japi.pf.PFBuilder;
+import org.apache.pekko.persistence.query.Sequence;
+import org.apache.pekko.projection.OffsetVerification;
 import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.RunningProjection;
 import org.apache.pekko.projection.RunningProjectionManagement;
 import org.apache.pekko.projection.StatusObserver;
 import org.apache.pekko.projection.internal.ManagementState;
 import org.apache.pekko.projection.javadsl.Handler;
+import org.apache.pekko.projection.javadsl.VerifiableSourceProvider;
+import org.apache.pekko.stream.Graph;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.RestartSettings;
 import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.SourceShape;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.RestartSource;
 import org.apache.pekko.stream.javadsl.Source;
@@ -40,15 +49,14 @@ import scala.jdk.javaapi.OptionConverters;
  */
 final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionManagement<O> {
   private static final Logger LOG = LoggerFactory.getLogger(ProjectionRun.class);
-
-  /** An envelope, and the position after it. */
-  private record Step<E>(E envelope, ProjectionPosition position) {}
+  private static final String ENVELOPES_PER_COMMIT = "memdi-projection.envelopes-per-commit";
 
   private final ProjectionPlan<O, E> plan;
   private final ProjectionId id;
   private final StatusObserver<E> observer;
   private final ActorSystem<?> system;
   private final Config settings;
+  private final int envelopesPerCommit;
   private final StoredFormat format;
   private final OffsetStore offsets;
   private final HandlerRecovery recovery;
@@ -65,6 +73,10 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
     this.observer = observer;
     this.system = system;
     this.settings = system.settings().config().getConfig("pekko.projection");
+    this.envelopesPerCommit = system.settings().config().getInt(ENVELOPES_PER_COMMIT);
+    if (envelopesPerCommit < 1) {
+      throw new ConfigurationException(ENVELOPES_PER_COMMIT + " must be at least 1");
+    }
     this.format = StoredFormat.of(system);
     this.offsets = new OffsetStore(connection, connection.keys.projection(id.name(), id.key()));
     this.recovery =
@@ -79,77 +91,122 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
     return this;
   }
 
-  /** Emits once for each envelope. The stage completes when the handler has stopped. */
+  /** Emits once for each envelope or group. The stage completes when the handler has stopped. */
   Source<Done, CompletionStage<Done>> attempt() {
-    return switch (plan.delivery()) {
-      case ProjectionPlan.AtLeastOnce<E>(var handlers) ->
-          atLeastOnce(ActorHandlers.runnable(handlers.get(), system));
-      case ProjectionPlan.ExactlyOnce<E>(var handler) -> exactlyOnce(handler);
-    };
-  }
-
-  private Source<Done, CompletionStage<Done>> atLeastOnce(Handler<E> handler) {
-    AtomicReference<Bytes> stored = new AtomicReference<>(Bytes.EMPTY);
+    AtomicReference<Supplier<CompletionStage<Done>>> stopHandler =
+        new AtomicReference<>(() -> CompletableFuture.completedStage(Done.done()));
     Source<Done, NotUsed> progress =
-        envelopes(handler::start, stored)
-            .mapAsync(
-                1,
-                step ->
-                    process(step.envelope, () -> handler.process(step.envelope), Done.done())
-                        .thenApply(done -> step))
-            .groupedWithin(
-                settings.getInt("at-least-once.save-offset-after-envelopes"),
-                settings.getDuration("at-least-once.save-offset-after-duration"))
-            .mapAsync(
-                1, group -> commit(group.getLast(), List.of(), stored).thenApply(done -> group))
-            .mapConcat(group -> Collections.nCopies(group.size(), Done.done()));
-    return observed(progress, handler::stop);
+        Source.lazyCompletionStage(
+                () -> {
+                  observer.started(id);
+                  return offsets.read();
+                })
+            .via(input.flow())
+            .flatMapConcat(state -> {
+              if (state.isPaused()) {
+                LOG.info("projection {} is paused", id.id());
+                return Source.<Done>never().via(input.flow());
+              }
+              return deliver(
+                  new ProjectionAttempt<>(id, observer, recovery, () -> isStopped, offsets, state),
+                  stopHandler::set);
+            });
+    return observed(progress, () -> Objects.requireNonNull(stopHandler.get()).get());
   }
 
-  private Source<Done, CompletionStage<Done>> exactlyOnce(
-      MemdiProjection.WritingHandler<E> handler) {
-    AtomicReference<Bytes> stored = new AtomicReference<>(Bytes.EMPTY);
-    Supplier<CompletionStage<Done>> nothing = () -> CompletableFuture.completedStage(Done.done());
+  /** The source's failure waits for the envelopes before it, which the buffers would drop. */
+  private Source<Done, NotUsed> deliver(
+      ProjectionAttempt<E> attempt, Consumer<Supplier<CompletionStage<Done>>> onStop) {
+    CompletableFuture<Done> sourceEnded = new CompletableFuture<>();
+    Source<Step<E>, NotUsed> steps =
+        steps(ProjectionPosition.decode(attempt.stored().offset()))
+            .recoverWithRetries(
+                1,
+                new PFBuilder<Throwable, Graph<SourceShape<Step<E>>, NotUsed>>()
+                    .matchAny(failure -> {
+                      sourceEnded.completeExceptionally(failure);
+                      return Source.empty();
+                    })
+                    .build())
+            .via(input.flow());
     Source<Done, NotUsed> progress =
-        envelopes(nothing, stored)
-            .mapAsync(
-                1,
-                step ->
-                    process(step.envelope, () -> writesOf(handler, step.envelope), List.of())
-                        .thenCompose(writes -> commit(step, writes, stored)));
-    return observed(progress, nothing);
+        switch (plan.delivery()) {
+          case ProjectionPlan.AtLeastOnce<E>(var handlers) -> {
+            Handler<E> handler = ActorHandlers.runnable(handlers.get(), system);
+            onStop.accept(handler::stop);
+            yield Source.completionStage(handler.start())
+                .via(input.flow())
+                .flatMapConcat(started -> atLeastOnce(attempt, steps, handler));
+          }
+          case ProjectionPlan.ExactlyOnce<E>(var handler) ->
+              exactlyOnce(
+                  new ExactDelivery<>(
+                      attempt, (group, writes) -> handler.process(group.getFirst(), writes)),
+                  batches(steps.map(List::of)));
+          case ProjectionPlan.Grouped<E>(var handler, int size, Duration within) ->
+              exactlyOnce(
+                  new ExactDelivery<>(attempt, handler),
+                  steps.groupedWithin(size, within).map(List::of));
+        };
+    return progress.concatLazy(
+        Source.lazySource(() -> {
+          sourceEnded.complete(Done.done());
+          return Source.completionStage(sourceEnded).drop(1);
+        }));
   }
 
-  private CompletionStage<List<List<Bytes>>> writesOf(
-      MemdiProjection.WritingHandler<E> handler, E envelope) throws Exception {
-    List<List<Bytes>> writes = Collections.synchronizedList(new ArrayList<>());
-    return handler
-        .process(envelope, command -> writes.add(StoreCommands.words(command)))
-        .thenApply(done -> List.copyOf(writes));
-  }
-
-  /** The envelopes after the stored position, which it puts into {@code stored}. */
-  private Source<Step<E>, NotUsed> envelopes(
-      Supplier<CompletionStage<Done>> startHandler, AtomicReference<Bytes> stored) {
-    return Source.lazyCompletionStage(
-            () -> {
-              observer.started(id);
-              return startHandler.get().thenCompose(started -> offsets.read());
+  private Source<Done, NotUsed> atLeastOnce(
+      ProjectionAttempt<E> attempt, Source<Step<E>, NotUsed> steps, Handler<E> handler) {
+    return steps
+        .mapAsync(
+            1,
+            step -> {
+              observer.beforeProcess(id, step.envelope());
+              return attempt
+                  .recovering(List.of(step), () -> handler.process(step.envelope()))
+                  .thenApply(isDone -> {
+                    observer.afterProcess(id, step.envelope());
+                    return step;
+                  });
             })
-        .flatMapConcat(state -> {
-          stored.set(state.offset());
-          return state.isPaused()
-              ? Source.<Step<E>>never()
-              : steps(ProjectionPosition.decode(state.offset()));
-        })
-        .via(input.flow());
+        .groupedWithin(
+            settings.getInt("at-least-once.save-offset-after-envelopes"),
+            settings.getDuration("at-least-once.save-offset-after-duration"))
+        .mapAsync(1, group -> attempt.commit(group, List.of()).thenApply(done -> group))
+        .mapConcat(group -> {
+          observer.offsetProgress(id, group.getLast().envelope());
+          return Collections.nCopies(group.size(), Done.done());
+        });
+  }
+
+  /** Gathers the elements that arrive during a commit. The first one waits for no others. */
+  private <T> Source<List<T>, NotUsed> batches(Source<T, NotUsed> elements) {
+    return elements.batch(
+        envelopesPerCommit,
+        first -> new ArrayList<>(List.of(first)),
+        (batch, next) -> {
+          batch.add(next);
+          return batch;
+        });
+  }
+
+  private Source<Done, NotUsed> exactlyOnce(
+      ExactDelivery<E> delivery, Source<List<List<Step<E>>>, NotUsed> batches) {
+    return batches
+        .mapAsync(1, groups -> delivery.deliver(groups).thenApply(done -> groups.size()))
+        .mapConcat(groups -> Collections.nCopies(groups, Done.done()));
   }
 
   private Source<Step<E>, NotUsed> steps(ProjectionPosition start) {
     AtomicReference<ProjectionPosition> position = new AtomicReference<>(start);
     return restOfEvent(start)
         .concatLazy(after(start.offset()))
-        .map(it -> new Step<>(it, position.updateAndGet(last -> last.next(offsetOf(it)))));
+        .map(envelope -> {
+          O offset = plan.source().extractOffset(envelope);
+          Bytes next = position.updateAndGet(last -> last.next(encode(offset))).encode();
+          String time = Long.toString(plan.source().extractCreationTime(envelope));
+          return new Step<>(envelope, new OffsetStore.Progress(next, textOf(offset), time));
+        });
   }
 
   /**
@@ -168,35 +225,21 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
   private Source<E, NotUsed> after(Bytes offset) {
     return Source.lazyCompletionStage(
             () -> plan.source().source(() -> CompletableFuture.completedStage(decode(offset))))
-        .flatMapConcat(source -> source);
+        .flatMapConcat(source -> source)
+        .filter(this::isVerified);
   }
 
-  private <T> CompletionStage<T> process(
-      E envelope, Callable<CompletionStage<T>> handler, T skipped) {
-    observer.beforeProcess(id, envelope);
-    return recovery
-        .run(
-            handler,
-            skipped,
-            () -> isStopped,
-            (cause, how) -> observer.error(id, envelope, cause, how))
-        .thenApply(result -> {
-          observer.afterProcess(id, envelope);
-          return result;
-        });
-  }
-
-  /** A failure ends the attempt, since only a new read can tell whether the write was done. */
-  private CompletionStage<Done> commit(
-      Step<E> step, List<List<Bytes>> writes, AtomicReference<Bytes> stored) {
-    Bytes next = step.position.encode();
-    return offsets
-        .advance(Objects.requireNonNull(stored.get()), next, writes)
-        .thenApply(done -> {
-          stored.set(next);
-          observer.offsetProgress(id, step.envelope);
-          return Done.done();
-        });
+  @SuppressWarnings("unchecked") // a source verifies its own offsets
+  private boolean isVerified(E envelope) {
+    if (plan.source() instanceof VerifiableSourceProvider<?, ?> source) {
+      O offset = plan.source().extractOffset(envelope);
+      OffsetVerification result = ((VerifiableSourceProvider<O, E>) source).verifyOffset(offset);
+      if (!result.equals(OffsetVerification.verificationSuccess())) {
+        LOG.warn("projection {} skips offset {}: {}", id.id(), textOf(offset), result);
+        return false;
+      }
+    }
+    return true;
   }
 
   private Source<Done, CompletionStage<Done>> observed(
@@ -207,10 +250,14 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
           attemptEnded =
               ended
                   .handle((done, failure) -> {
-                    if (failure != null) {
-                      observer.failed(id, Failures.causeOf(failure));
+                    try {
+                      if (failure != null) {
+                        observer.failed(id, Failures.causeOf(failure));
+                      }
+                      observer.stopped(id);
+                    } catch (RuntimeException e) { // the handler must stop all the same
+                      LOG.warn("the observer of projection {} has failed", id.id(), e);
                     }
-                    observer.stopped(id);
                     return Failures.causeOf(failure) instanceof EventCursor.EventsGoneException;
                   })
                   .thenCompose(
@@ -256,7 +303,9 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
   @Override
   public Future<Done> setOffset(Option<O> offset) {
     Bytes encoded = offset.isEmpty() ? Bytes.EMPTY : encode(offset.get());
-    return done(offsets.set(ProjectionPosition.at(encoded).encode()));
+    String text = offset.isEmpty() ? "" : textOf(offset.get());
+    return done(
+        offsets.set(new OffsetStore.Progress(ProjectionPosition.at(encoded).encode(), text, "")));
   }
 
   @Override
@@ -276,6 +325,10 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
 
   private Bytes offsetOf(E envelope) {
     return encode(plan.source().extractOffset(envelope));
+  }
+
+  private static String textOf(Object offset) {
+    return offset instanceof Sequence number ? Long.toString(number.value()) : offset.toString();
   }
 
   /** Without a time, so that equal offsets have equal bytes. */

@@ -34,6 +34,7 @@ public final class SetupCheck extends ExtensionId<Extension> {
       String plugin = config.getString("pekko.persistence." + kind + ".plugin");
       if (!plugin.isBlank()
           && !OwnNode.isDisabled(system)
+          && !KeyspaceConnection.isDisabled(system)
           && config.hasPath(plugin + ".class")
           && config.getString(plugin + ".class").startsWith(getClass().getPackageName())) {
         check(system, plugin, KeyspaceConnection.of(system, plugin));

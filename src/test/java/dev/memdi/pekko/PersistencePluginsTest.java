@@ -12,6 +12,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.testing.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -24,6 +25,8 @@ import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.PersistenceQuery;
+import org.apache.pekko.persistence.query.javadsl.DurableStateStorePagedPersistenceIdsQuery;
+import org.apache.pekko.persistence.query.javadsl.DurableStateStoreQuery;
 import org.apache.pekko.persistence.query.typed.javadsl.EventsBySliceQuery;
 import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
 import org.apache.pekko.persistence.state.exception.DeleteRevisionException;
@@ -289,8 +292,28 @@ class PersistencePluginsTest {
 
     assertThatThrownBy(() -> await(states.upsertObject("s", 7, "stale", "")))
         .hasMessageContaining("has revision 7");
-    await(states.deleteObject("s", 0));
-    assertThat(await(states.getObject("s")).revision()).isZero();
+    assertThatThrownBy(() -> await(states.deleteObject("s", 0)))
+        .hasCauseInstanceOf(DeleteRevisionException.class);
+    assertThat(await(states.getObject("s")).value()).contains("moved");
+  }
+
+  @Test
+  void queryOfDurableStatesNamesTheAlternative() {
+    var registry = DurableStateStoreRegistry.get(system);
+    String plugin = "memdi-cluster-state";
+    DurableStateStoreQuery<?> changes =
+        registry.getDurableStateStoreFor(DurableStateStoreQuery.class, plugin);
+    DurableStateStorePagedPersistenceIdsQuery<?> ids =
+        registry.getDurableStateStoreFor(DurableStateStorePagedPersistenceIdsQuery.class, plugin);
+    org.apache.pekko.persistence.query.scaladsl.DurableStateStoreQuery<?> forScala =
+        registry.durableStateStoreFor(plugin);
+
+    assertThatThrownBy(() -> changes.changes("a", Offset.noOffset()))
+        .hasMessageContaining("no queries of durable states");
+    assertThatThrownBy(() -> ids.currentPersistenceIds(Optional.empty(), 1))
+        .hasMessageContaining("no queries of durable states");
+    assertThatThrownBy(() -> forScala.currentChanges("a", Offset.noOffset()))
+        .hasMessageContaining("no queries of durable states");
   }
 
   @Test

@@ -2,12 +2,12 @@ package dev.memdi.pekko;
 
 import static dev.memdi.pekko.Applications.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.testing.Await;
+import dev.memdi.testing.LogLines;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -248,31 +248,25 @@ class ProjectionTest {
   }
 
   @Test
-  void anotherEnvelopeAfterAFailedCommandRunsAllItsCommands() {
-    OffsetStore offsets = new OffsetStore(store, Bytes.utf8("offset of f"));
-    List<Bytes> push = StoreCommands.words("RPUSH", "f", "x");
-    var failing = List.of(push, StoreCommands.words("INCR", "f"));
-    assertThatThrownBy(() -> await(offsets.advance(Bytes.EMPTY, Bytes.utf8("1"), failing)))
-        .hasMessageContaining("WRONGTYPE");
+  void operatorSeesTheLagAndARebuildAfterATrimWarns() {
+    ProjectionId id = ProjectionId.of("rebuilt", "j");
+    Bytes hash = store.keys.projection("rebuilt", "j");
+    var projection = MemdiProjection.exactlyOnce(id, events("j", 3), (_, _) -> DONE, system);
+    ProjectionManagement management = ProjectionManagement.get(system);
+    try (LogLines log = new LogLines(EventCursor.class.getName())) {
+      actors.spawn(ProjectionBehavior.create(projection));
+      awaitOffset(id, 3);
+      assertThat(await(store.call("HGET", hash, "position"))).isEqualTo(ReplyValue.text("3"));
+      assertThat(log.lines()).noneMatch(line -> line.contains("tag:j"));
 
-    await(offsets.advance(Bytes.EMPTY, Bytes.utf8("2"), List.of(push)));
+      await(store.call("XTRIM", store.keys.tag("j"), "MAXLEN", 0));
+      await(management.clearOffset(id));
 
-    assertThat(list("f")).hasSize(2);
-  }
-
-  @Test
-  void retryAfterAFailedCommandContinuesWithThatCommand() {
-    OffsetStore offsets = new OffsetStore(store, Bytes.utf8("offset of c"));
-    var writes =
-        List.of(StoreCommands.words("RPUSH", "c1", "x"), StoreCommands.words("RPUSH", "c2", "y"));
-    await(store.call("SET", "c2", "no list"));
-
-    assertThatThrownBy(() -> await(offsets.advance(Bytes.EMPTY, Bytes.utf8("1"), writes)))
-        .hasMessageContaining("WRONGTYPE");
-    await(store.call("DEL", "c2"));
-    await(offsets.advance(Bytes.EMPTY, Bytes.utf8("1"), writes));
-
-    assertThat(List.of(list("c1"), list("c2"))).containsExactly(List.of("x"), List.of("y"));
+      Await.that(
+          "the warning",
+          () -> log.lines().stream().anyMatch(line -> line.contains("event 3 of pekko:tag:j")));
+      assertThat(await(store.call("HGET", hash, "position"))).isEqualTo(ReplyValue.text(""));
+    }
   }
 
   /** Requests and replies get lost or come late. The planted bug drops the offset's condition. */
@@ -300,10 +294,11 @@ class ProjectionTest {
     Bytes key = Bytes.utf8("offset " + hasBug);
 
     for (int next = 1; next <= 20; ) {
-      Bytes stored = await(new OffsetStore(store, key).read()).offset();
-      next = stored.isEmpty() ? 1 : Integer.parseInt(stored.utf8()) + 1;
+      OffsetStore.State stored = await(new OffsetStore(store, key).read());
+      next = Integer.parseInt("0" + stored.offset().utf8()) + 1;
+      var progress = new OffsetStore.Progress(Bytes.utf8("" + next), "", "");
       var write = List.of(StoreCommands.words("RPUSH", "d" + hasBug, next));
-      await(new OffsetStore(faulty, key).advance(stored, Bytes.utf8("" + next), write));
+      await(new OffsetStore(faulty, key).advance(stored, progress, write));
     }
 
     List<String> written = list("d" + hasBug);
@@ -329,6 +324,7 @@ class ProjectionTest {
                 () -> CompletableFuture.failedStage(new Exception("" + calls.incrementAndGet())),
                 "skipped",
                 () -> false,
+                () -> "a projection",
                 (_, _) -> {});
 
     assertThat(await(run.exceptionally(_ -> "failed"))).isEqualTo(result);

@@ -1,0 +1,537 @@
+package dev.memdi.pekko;
+
+import static dev.memdi.pekko.Applications.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.pekko.MemdiProjection.WritingHandler;
+import dev.memdi.testing.Await;
+import dev.memdi.testing.LogLines;
+import dev.memdi.testing.SharedClusters;
+import dev.memdi.testing.SharesClusters;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.projection.HandlerRecoveryStrategy;
+import org.apache.pekko.projection.OffsetVerification;
+import org.apache.pekko.projection.ProjectionId;
+import org.apache.pekko.projection.RunningProjection;
+import org.apache.pekko.projection.StatusObserver;
+import org.apache.pekko.projection.javadsl.Handler;
+import org.apache.pekko.projection.javadsl.SourceProvider;
+import org.apache.pekko.projection.javadsl.VerifiableSourceProvider;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import scala.jdk.javaapi.FutureConverters;
+
+/** What single attempts of a projection commit in a separate cluster. Envelopes are numbers. */
+@Tag("cluster")
+@SharesClusters
+class ProjectionCommitTest {
+  private static final CompletionStage<Done> DONE = CompletableFuture.completedStage(Done.done());
+
+  private static ActorSystem<Void> failing;
+  private static ActorSystem<Void> single;
+  private static ActorSystem<Void> skipping;
+  private static KeyspaceConnection store;
+
+  private final ProjectionId id = ProjectionId.of("amounts", UUID.randomUUID().toString());
+  private final String sum = "sum " + id.key();
+  private final String fees = "fees " + id.key();
+
+  /** An envelope is its own offset. */
+  private static class Numbers extends SourceProvider<Long, Long> {
+    private final List<Long> all;
+
+    Numbers(long... all) {
+      this.all = LongStream.of(all).boxed().toList();
+    }
+
+    static Numbers upTo(long last) {
+      return new Numbers(LongStream.rangeClosed(1, last).toArray());
+    }
+
+    @Override
+    public CompletionStage<Source<Long, NotUsed>> source(
+        Supplier<CompletionStage<Optional<Long>>> offset) {
+      return offset
+          .get()
+          .thenApply(after -> Source.from(all).filter(it -> it > after.orElse(0L)).map(this::read));
+    }
+
+    Long read(Long stored) {
+      return stored;
+    }
+
+    @Override
+    public Long extractOffset(Long envelope) {
+      return envelope;
+    }
+
+    @Override
+    public long extractCreationTime(Long envelope) {
+      return 1000 * envelope;
+    }
+  }
+
+  private static class Observer extends StatusObserver<Long> {
+    final List<String> events = new CopyOnWriteArrayList<>();
+
+    @Override
+    public void started(ProjectionId id) {}
+
+    @Override
+    public void failed(ProjectionId id, Throwable cause) {}
+
+    @Override
+    public void stopped(ProjectionId id) {}
+
+    @Override
+    public void beforeProcess(ProjectionId id, Long envelope) {
+      events.add("before " + envelope);
+    }
+
+    @Override
+    public void afterProcess(ProjectionId id, Long envelope) {
+      events.add("after " + envelope);
+    }
+
+    @Override
+    public void offsetProgress(ProjectionId id, Long envelope) {
+      events.add("stored " + envelope);
+    }
+
+    @Override
+    public void error(ProjectionId id, Long envelope, Throwable why, HandlerRecoveryStrategy how) {
+      events.add("error " + envelope);
+    }
+  }
+
+  @BeforeAll
+  static void start() {
+    int port = SharedClusters.oneNode().node(0).serveResp().orElseThrow().getPort();
+    String url = "memdi-adapters.url = \"memdi://127.0.0.1:%d\"\n".formatted(port);
+    failing = Applications.start(url);
+    single = Applications.start(url + "memdi-projection.envelopes-per-commit = 1");
+    skipping =
+        Applications.start(
+            url
+                + "pekko.projection.recovery-strategy"
+                + " { strategy = retry-and-skip, retries = 1, retry-delay = 1ms }");
+    store = KeyspaceConnection.of(failing, "memdi-projection");
+  }
+
+  @AfterAll
+  static void stop() {
+    Applications.stop(failing);
+    Applications.stop(single);
+    Applications.stop(skipping);
+  }
+
+  private void run(Numbers source, WritingHandler<Long> handler) {
+    run(MemdiProjection.exactlyOnce(id, source, handler, failing), failing);
+  }
+
+  private static void run(MemdiProjection<Long> projection, ActorSystem<?> system) {
+    await(projection.mappedSource(system).asJava().run(system));
+  }
+
+  private static String text(Object... command) {
+    return await(store.call(command)) instanceof ReplyValue.Bulk(Bytes value) ? value.utf8() : "";
+  }
+
+  private static List<Long> list(String key) {
+    return StoreCommands.items(await(store.call("LRANGE", key, 0, -1))).stream()
+        .map(item -> Long.valueOf(StoreCommands.bytes(item).utf8()))
+        .toList();
+  }
+
+  private Bytes hash() {
+    return store.keys.projection(id.name(), id.key());
+  }
+
+  /** The second command fails unless 4 divides the amount. */
+  private CompletionStage<Done> addWithWholeFee(long amount, MemdiProjection.Writes writes) {
+    writes.add("INCRBY", sum, amount);
+    writes.add("INCRBY", fees, amount % 4 == 0 ? "" + amount / 4 : "" + amount / 4.0);
+    return DONE;
+  }
+
+  @Test
+  void correctedHandlerCountsEachEventOnceAfterAFailedCommand() {
+    Numbers amounts = new Numbers(10, 20, 30);
+    assertThatThrownBy(() -> run(amounts, this::addWithWholeFee))
+        .hasMessageContainingAll(id.id(), "offset 10", "INCRBY " + fees, "not an integer")
+        .hasMessageNotContaining(sum);
+    assertThat(text("GET", sum)).isEmpty();
+
+    run(
+        amounts,
+        (amount, writes) -> {
+          writes.add("INCRBYFLOAT", fees, amount / 4.0);
+          writes.add("INCRBY", sum, amount);
+          return DONE;
+        });
+
+    assertThat(List.of(text("GET", sum), text("GET", fees))).containsExactly("60", "15");
+  }
+
+  @Test
+  void strategyRetriesAndSkipsOnlyTheEnvelopeWhoseCommandFails() {
+    Observer observer = new Observer();
+    Numbers amounts = new Numbers(4, 8, 12, 13, 16, 20);
+
+    run(
+        MemdiProjection.exactlyOnce(id, amounts, this::addWithWholeFee, skipping)
+            .withStatusObserver(observer),
+        skipping);
+
+    assertThat(List.of(text("GET", sum), text("GET", fees))).containsExactly("60", "15");
+    assertThat(observer.events)
+        .filteredOn(event -> event.startsWith("error") || event.endsWith(" 13"))
+        .containsExactly("before 13", "error 13", "error 13", "after 13", "stored 13");
+    assertThat(observer.events).filteredOn(event -> event.endsWith(" 16")).hasSize(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"NOSUCH x", "SLOWLOG GET", "GET", "SET LONG x", "SETRANGE k 500000000 x"})
+  void strategyAppliesToEachKindOfBadCommand(String bad) {
+    WritingHandler<Long> handler =
+        (number, writes) -> {
+          writes.add("INCRBY", sum, number);
+          String line = number == 3 ? bad.replace("LONG", "k".repeat(100_000)) : "PING";
+          writes.add(List.of(line.split(" ")));
+          return DONE;
+        };
+
+    run(MemdiProjection.exactlyOnce(id, Numbers.upTo(4), handler, skipping), skipping);
+
+    assertThat(text("GET", sum)).isEqualTo("7");
+  }
+
+  @Test
+  void strategySkipsNothingAfterAnotherInstanceHasMovedTheOffset() {
+    Observer observer = new Observer();
+    WritingHandler<Long> handler =
+        (_, _) -> store.call("HSET", hash(), "offset", "other").thenApply(_ -> Done.done());
+    var projection = MemdiProjection.exactlyOnce(id, Numbers.upTo(1), handler, skipping);
+
+    assertThatThrownBy(() -> run(projection.withStatusObserver(observer), skipping))
+        .hasMessageContainingAll(id.id(), "offset 1", "another instance");
+
+    assertThat(observer.events).containsExactly("before 1");
+  }
+
+  @Test
+  void envelopesBeforeAFailureOfTheHandlerOrTheSourceAreCommitted() {
+    Numbers broken =
+        new Numbers(1, 2, 3, 4, 5, 6, 7, 8) {
+          @Override
+          Long read(Long stored) {
+            return Optional.of(stored).filter(it -> it < 8).orElseThrow();
+          }
+        };
+    WritingHandler<Long> count =
+        (_, writes) -> {
+          writes.add("INCR", sum);
+          return DONE;
+        };
+
+    assertThatThrownBy(
+            () -> run(Numbers.upTo(8), (it, writes) -> it == 4 ? null : count.process(it, writes)))
+        .hasCauseInstanceOf(NullPointerException.class);
+    assertThat(text("GET", sum)).isEqualTo("3");
+    assertThatThrownBy(() -> run(broken, count)).hasMessageContaining("No value present");
+    assertThat(text("GET", sum)).isEqualTo("7");
+  }
+
+  @Test
+  void waitingEnvelopesShareCommits() {
+    Observer observer = new Observer();
+    WritingHandler<Long> push =
+        (number, writes) -> {
+          writes.add("RPUSH", sum, number);
+          return DONE;
+        };
+    var projection = MemdiProjection.exactlyOnce(id, Numbers.upTo(300), push, failing);
+
+    run(projection.withStatusObserver(observer), failing);
+
+    assertThat(list(sum)).isEqualTo(LongStream.rangeClosed(1, 300).boxed().toList());
+    String order = String.join(", ", observer.events);
+    assertThat(order.split("before \\d+, after")).as("the commits").hasSizeLessThan(100);
+  }
+
+  @Test
+  void settingGivesEachEnvelopeACommitOfItsOwn() {
+    Observer observer = new Observer();
+    var projection = MemdiProjection.exactlyOnce(id, Numbers.upTo(9), (_, _) -> DONE, single);
+
+    run(projection.withStatusObserver(observer), single);
+
+    assertThat(observer.events).containsSequence("stored 7", "before 8", "after 8");
+  }
+
+  @Test
+  void groupCommitsWhollyOrIsSkipped() {
+    WritingHandler<List<Long>> handler =
+        (group, writes) -> {
+          writes.add("RPUSH", sum, group);
+          writes.add("INCRBY", fees, group.contains(5L) ? "no number" : "1");
+          return DONE;
+        };
+    var projection = MemdiProjection.groupedWithin(id, Numbers.upTo(8), handler, skipping);
+
+    run(projection.withGroup(3, Duration.ofHours(1)), skipping);
+
+    assertThat(list(sum)).containsExactly(1L, 2L, 3L, 7L, 8L);
+    assertThat(text("GET", fees)).isEqualTo("2");
+  }
+
+  /** What 0.5.0 stored for the amounts 8 and 10, after the second command for 10 had failed. */
+  private void storeHalfDone() {
+    HexFormat hex = HexFormat.of();
+    String at8 = "1701000000000000000000000012000808000000000000000000000100";
+    String at10 =
+        "170100000000000000000000001200080a0000000000000000000001"
+            + "170100000000000000000000001200080800000000000000";
+    await(
+        store.call(
+            "HSET", hash(), "offset", hex.parseHex(at8), "next", hex.parseHex(at10), "done", 1));
+    await(store.call("MSET", sum, 18, fees, 2));
+  }
+
+  private CompletionStage<Done> addWithAnyFee(List<Long> amounts, MemdiProjection.Writes writes) {
+    long total = amounts.stream().mapToLong(it -> it).sum();
+    writes.add("INCRBY", sum, total);
+    writes.add("INCRBYFLOAT", fees, total / 4.0);
+    return DONE;
+  }
+
+  @ParameterizedTest(name = "in groups: {0}")
+  @ValueSource(booleans = {false, true})
+  void envelopeThatRelease050LeftHalfDoneCompletes(boolean inGroups) {
+    storeHalfDone();
+    Numbers amounts = new Numbers(8, 10, 20, 30);
+    assertThatThrownBy(() -> run(amounts, this::addWithWholeFee))
+        .hasMessageContainingAll("offset 10", fees);
+
+    try (LogLines log = new LogLines(ExactDelivery.class.getName())) {
+      if (inGroups) {
+        run(MemdiProjection.groupedWithin(id, amounts, this::addWithAnyFee, failing), failing);
+      } else {
+        run(amounts, (amount, writes) -> addWithAnyFee(List.of(amount), writes));
+      }
+      assertThat(log.lines()).singleElement().asString().contains("offset 10", "the first 1");
+    }
+
+    assertThat(List.of(text("GET", sum), text("GET", fees))).containsExactly("68", "17");
+  }
+
+  @Test
+  void anotherEnvelopeThanTheHalfDoneOneRunsAllItsCommands() {
+    storeHalfDone();
+
+    run(new Numbers(8, 20), this::addWithWholeFee);
+
+    assertThat(text("GET", sum)).isEqualTo("38");
+  }
+
+  /**
+   * The script's text is changed to hide {@code redis.undo}, and to let the second command fail.
+   */
+  @ParameterizedTest(name = "with redis.undo: {0}, {1}")
+  @CsvSource({"true, OOM, false", "false, OOM, false", "true, ERR, true", "false, ERR, true"})
+  void anyClusterUndoesAnEnvelopeAndTellsFullMemoryFromABadCommand(
+      boolean hasUndo, String code, boolean isBad) {
+    String script =
+        OffsetStore.ADVANCE
+            .replace("redis.undo", hasUndo ? "redis.undo" : "redis.missing")
+            .replace("redis.pcall(", "count == 1 and {err = '" + code + " no'} or redis.pcall(");
+    OffsetStore offsets =
+        new OffsetStore(
+            command -> store.call("EVAL", script, command.subList(2, command.size())), hash());
+    var writes = List.of(StoreCommands.words("INCR", sum), StoreCommands.words("INCR", fees));
+    var next = new OffsetStore.Progress(Bytes.utf8("1"), "1", "");
+
+    Throwable failure =
+        catchThrowable(
+            () -> await(offsets.advance(OffsetStore.State.at(Bytes.EMPTY), next, writes)));
+
+    assertThat(failure.getCause() instanceof OffsetStore.BadCommandException).isEqualTo(isBad);
+    assertThat(failure.getMessage().contains("INCR " + fees)).isEqualTo(isBad);
+    assertThat(await(store.call("EXISTS", sum, fees, hash()))).isEqualTo(ReplyValue.integer(0));
+  }
+
+  /**
+   * The first envelopes read nothing, so their writes are still waiting at the first read. An
+   * asynchronous read runs on another thread, and its result arrives after the previous commit.
+   */
+  @ParameterizedTest(name = "blocking: {0}")
+  @ValueSource(booleans = {false, true})
+  void handlerThatReadsSeesAllEarlierWrites(boolean blocks) {
+    var stored = Stream.generate(CompletableFuture<Done>::new).limit(21).toList();
+    Observer observer =
+        new Observer() {
+          @Override
+          public void offsetProgress(ProjectionId id, Long number) {
+            stored.get(number.intValue()).complete(Done.done());
+          }
+        };
+    WritingHandler<Long> handler =
+        (number, writes) -> {
+          if (number <= 10) {
+            writes.add("INCR", sum);
+            return DONE;
+          }
+          Executor reader = blocks ? Runnable::run : Thread::startVirtualThread;
+          String count = await(CompletableFuture.supplyAsync(() -> text("GET", sum), reader));
+          writes.add("SET", sum, Long.parseLong("0" + count) + 1);
+          return blocks ? DONE : stored.get(number.intValue() - 1);
+        };
+    var projection = MemdiProjection.exactlyOnce(id, Numbers.upTo(20), handler, failing);
+
+    run(projection.withStatusObserver(observer), failing);
+
+    assertThat(text("GET", sum)).isEqualTo("20");
+  }
+
+  @Test
+  void commandMayHaveMoreArgumentsThanLuaUnpacks() {
+    List<Long> members = LongStream.range(0, 20_001).boxed().toList();
+
+    run(
+        Numbers.upTo(1),
+        (_, writes) -> {
+          writes.add("RPUSH", sum, members);
+          return DONE;
+        });
+
+    assertThat(list(sum)).isEqualTo(members);
+  }
+
+  @Test
+  void argumentsAreSpreadOrRefused() {
+    assertThat(StoreCommands.words("SADD", Set.of("a"), new String[] {"b", "c"}, new byte[] {'d'}))
+        .extracting(Bytes::utf8)
+        .containsExactly("SADD", "a", "b", "c", "d");
+    assertThatThrownBy(() -> StoreCommands.words("HSET", Map.of("a", "b")))
+        .hasMessageContaining("pass a list");
+    assertThatThrownBy(() -> StoreCommands.words("SET", "k", new float[1]))
+        .hasMessageContaining("float[]");
+  }
+
+  @Test
+  void hashShowsTheOffsetAndTheTimeOfItsEvent() {
+    run(Numbers.upTo(3), (_, _) -> DONE);
+
+    assertThat(text("HGET", hash(), "position")).isEqualTo("3");
+    assertThat(text("HGET", hash(), "event-time")).isEqualTo("3000");
+  }
+
+  /** Pekko's {@code TestSourceProvider} is such a source. */
+  @Test
+  void envelopesThatTheSourceDoesNotVerifyAreSkipped() {
+    final class Verified extends Numbers implements VerifiableSourceProvider<Long, Long> {
+      Verified() {
+        super(4, 5, 8);
+      }
+
+      @Override
+      public OffsetVerification verifyOffset(Long offset) {
+        return offset == 5
+            ? OffsetVerification.verificationFailure("odd")
+            : OffsetVerification.verificationSuccess();
+      }
+    }
+
+    run(new Verified(), this::addWithWholeFee);
+
+    assertThat(text("GET", sum)).isEqualTo("12");
+  }
+
+  private Handler<Long> recording(List<String> calls) {
+    return new Handler<>() {
+      @Override
+      public CompletionStage<Done> start() {
+        calls.add("start");
+        return DONE;
+      }
+
+      @Override
+      public CompletionStage<Done> process(Long envelope) {
+        return DONE;
+      }
+
+      @Override
+      public CompletionStage<Done> stop() {
+        calls.add("stop");
+        return DONE;
+      }
+    };
+  }
+
+  @Test
+  void pausedProjectionStartsNoHandler() {
+    List<String> calls = new CopyOnWriteArrayList<>();
+    await(store.call("HSET", hash(), "paused", true));
+    var projection =
+        MemdiProjection.atLeastOnce(id, Numbers.upTo(1), () -> recording(calls), failing);
+
+    try (LogLines log = new LogLines(ProjectionRun.class.getName())) {
+      LogLines.enableInfo(ProjectionRun.class);
+      RunningProjection running = projection.run(failing);
+      Await.that("the start", () -> log.lines().size() + calls.size() > 0);
+      await(FutureConverters.asJava(running.stop()));
+    }
+
+    assertThat(calls).isEmpty();
+  }
+
+  @Test
+  void handlerStopsAlthoughTheObserverThrows() {
+    List<String> calls = new CopyOnWriteArrayList<>();
+    Observer observer =
+        new Observer() {
+          @Override
+          public void stopped(ProjectionId id) {
+            throw new IllegalStateException("the observer fails");
+          }
+        };
+    var stopped =
+        MemdiProjection.atLeastOnce(id, Numbers.upTo(1), () -> recording(calls), failing)
+            .withStatusObserver(observer)
+            .mappedSource(failing)
+            .asJava()
+            .to(Sink.ignore())
+            .run(failing);
+
+    await(FutureConverters.asJava(stopped).exceptionally(_ -> Done.done()));
+
+    assertThat(calls).containsExactly("start", "stop");
+  }
+}
