@@ -1,14 +1,21 @@
+import dev.memdi.KeyValues;
+import dev.memdi.MemdiClient;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.pekko.MemdiProjection;
+import dev.memdi.pekko.MemdiReadJournal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Scanner;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -21,11 +28,15 @@ import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
+import org.apache.pekko.projection.ProjectionBehavior;
+import org.apache.pekko.projection.ProjectionId;
+import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
 
 /**
  * The application of persistence.py. For each line "plain|tagged|delay SECONDS" it prints a figure:
  * the events per second of 100 entities, or the median milliseconds from a command to the reader
- * of its event's tag.
+ * of its event's tag. For "projection SECONDS" it prints the events per second of one projection,
+ * and those of the entities whose tag it reads.
  */
 public final class Persist {
   private static final int ENTITIES = 100;
@@ -66,6 +77,7 @@ public final class Persist {
   private final List<ActorRef<Write>> entities = new ArrayList<>();
   private final BlockingQueue<Long> delays = new LinkedBlockingQueue<>();
   private boolean reading;
+  private KeyValues store;
 
   void main() throws InterruptedException {
     for (int i = 0; i < ENTITIES; i++) {
@@ -75,7 +87,11 @@ public final class Persist {
       String what = in.next();
       long end = System.nanoTime() + Duration.ofSeconds(in.nextInt()).toNanos();
       System.out.println(
-          what.equals("delay") ? delay(end) : rate(what.equals("tagged") ? "t" : "-", end));
+          switch (what) {
+            case "delay" -> delay(end);
+            case "projection" -> projection(end);
+            default -> rate(what.equals("tagged") ? "t" : "-", end);
+          });
     }
     system.terminate();
   }
@@ -104,6 +120,41 @@ public final class Persist {
           }
         };
     entity.tell(new Write(event, next));
+  }
+
+  /** Only events that the projection commits within the round count. Then it may catch up. */
+  private String projection(long end) throws InterruptedException {
+    if (store == null) {
+      String url = system.settings().config().getString("memdi-adapters.url");
+      store = MemdiClient.connect(url).keyspace("default");
+      var projection =
+          MemdiProjection.exactlyOnce(
+              ProjectionId.of("bench", "p"),
+              EventSourcedProvider.<String>eventsByTag(system, MemdiReadJournal.ID, "p"),
+              (envelope, writes) -> {
+                writes.add("HINCRBY", "by-entity", envelope.persistenceId(), 1);
+                writes.add("INCR", "projected");
+                return CompletableFuture.completedStage(Done.done());
+              },
+              system);
+      system.systemActorOf(ProjectionBehavior.create(projection), "projection", Props.empty());
+    }
+    long before = projected();
+    long nanos = end - System.nanoTime();
+    var atEnd =
+        CompletableFuture.supplyAsync(
+            this::projected, CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS));
+    double journal = rate("p", end);
+    double projection = (atEnd.join() - before) * 1e9 / nanos;
+    var stored = (ReplyValue.Int) store.call("XLEN", "pekko:tag:p").toCompletableFuture().join();
+    while (projected() < stored.value() && System.nanoTime() - end < PATIENCE) {
+      Thread.sleep(50);
+    }
+    return projection + " " + journal;
+  }
+
+  private long projected() {
+    return Long.parseLong(store.texts().get("projected").orElse("0"));
   }
 
   /** The pauses are random, so that the events meet each phase of a reader that polls. */

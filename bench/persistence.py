@@ -4,7 +4,9 @@
 Both have their default settings, and confirm a write when two disks have it. The application is a JVM of its own for
 each, and the systems take turns. It needs a built memdi, Maven, and PostgreSQL's server programs.
 
-  bench/persistence.py [--rounds 5] [--warm-up 10] [--seconds 6] [--only plain tagged delay]
+  bench/persistence.py [--rounds 5] [--warm-up 10] [--seconds 6] [--only plain tagged delay projection]
+
+"projection" needs no PostgreSQL: it compares one exactly-once projection with the journal whose events it reads.
 
 The rounds go to stderr, and the one with the median ratio to stdout. Use enough warm-up that the rates have stopped rising.
 """
@@ -16,8 +18,9 @@ from systems import Memdi, end
 
 PORT = 5491
 BEGUN = time.monotonic()
-UNITS = {"plain": "events/s", "tagged": "events/s", "delay": "ms"}
-LIBRARIES = "pekko-persistence-jdbc_2.13,slick_2.13,slick-hikaricp_2.13,HikariCP,postgresql,scala-reflect"
+UNITS = {"plain": "events/s", "tagged": "events/s", "delay": "ms", "projection": "events/s"}
+LIBRARIES = ("pekko-persistence-jdbc_2.13,slick_2.13,slick-hikaricp_2.13,HikariCP,postgresql,scala-reflect,"
+             "pekko-projection-core_2.13,pekko-projection-eventsourced_2.13")
 MEMDI = """
 pekko.persistence.journal.plugin = memdi-cluster-journal
 memdi-adapters.url = "memdi://127.0.0.1:%d"
@@ -95,21 +98,25 @@ class Application:
     def measure(self, what, seconds):
         print(what, seconds, file=self.process.stdin, flush=True)
         line = select.select([self.process.stdout], [], [], seconds + 120)[0] and self.process.stdout.readline()
-        return float(line or sys.exit("the application on %s gave no figure for %s" % (self.name, what)))
+        if not line:
+            sys.exit("the application on %s gave no figure for %s" % (self.name, what))
+        return [float(figure) for figure in line.split()]
 
 
 def compare(applications, arguments):
     for what in arguments.only or UNITS:
         unit, rounds = UNITS[what], []
+        pair = "projection %.1f, journal %.1f" if what == "projection" else "memdi %.1f, PostgreSQL %.1f"
+        measured = applications[:1] if what == "projection" else applications
         for number in range(-arguments.warm_up if what != "delay" else -1, arguments.rounds):
-            figures = [application.measure(what, arguments.seconds) for application in applications]
-            progress("%s, %s: memdi %.1f, PostgreSQL %.1f %s" % (
-                what, "round %d" % (number + 1) if number >= 0 else "warm-up", *figures, unit))
+            figures = tuple(figure for one in measured for figure in one.measure(what, arguments.seconds))
+            progress("%s, %s: %s %s" % (
+                what, "round %d" % (number + 1) if number >= 0 else "warm-up", pair % figures, unit))
             rounds += [figures] if number >= 0 else []
-        ratios = sorted(memdi / postgres for memdi, postgres in rounds)
+        ratios = sorted(ours / theirs for ours, theirs in rounds)
         ours, theirs = median_round(rounds)
-        print("%-7s memdi %.1f, PostgreSQL %.1f %s; ratio %.3f (%.3f to %.3f)" % (
-            what, ours, theirs, unit, ours / theirs, ratios[0], ratios[-1]), flush=True)
+        print("%-10s %s %s; ratio %.3f (%.3f to %.3f)" % (
+            what, pair % (ours, theirs), unit, ours / theirs, ratios[0], ratios[-1]), flush=True)
 
 
 def main():
@@ -128,8 +135,10 @@ def main():
                         "-DoutputDirectory=" + libraries, "-DincludeArtifactIds=" + LIBRARIES], cwd=ROOT, check=True)
     plugin = zipfile.ZipFile(glob.glob(libraries + "/pekko-persistence-jdbc*.jar")[0])
     with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as cleanup:
-        progress("starting PostgreSQL")
-        Postgres(folder, plugin.read("schema/postgres/postgres-create-schema.sql").decode(), cleanup)
+        needs_postgres = arguments.only != ["projection"]
+        if needs_postgres:
+            progress("starting PostgreSQL")
+            Postgres(folder, plugin.read("schema/postgres/postgres-create-schema.sql").decode(), cleanup)
         progress("starting memdi")
         Node.own_session = True  # as PostgreSQL's processes have: a busy Linux shares the CPU among sessions
         memdi = Memdi(folder, ["--set", "memdi.cluster.shards=%d" % arguments.shards] if arguments.shards else [])
@@ -137,7 +146,7 @@ def main():
         memdi.await_ready()
         progress("starting the applications")
         applications = []
-        for name, config in (("memdi", MEMDI % memdi.resp), ("jdbc", JDBC)):
+        for name, config in [("memdi", MEMDI % memdi.resp)] + ([("jdbc", JDBC)] if needs_postgres else []):
             applications.append(Application(folder, name, config, libraries))
             cleanup.callback(end, applications[-1])
         compare(applications, arguments)
