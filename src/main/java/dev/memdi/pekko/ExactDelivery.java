@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.jdk.Failures;
 import dev.memdi.api.jdk.RequestProbe;
 import dev.memdi.pekko.ProjectionAttempt.Step;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,9 +24,10 @@ import org.slf4j.LoggerFactory;
  * Commits a handler's writes exactly once. A <i>group</i> is what the handler gets in one call.
  *
  * <p>Waiting groups share a commit, so the handler is called before the writes of earlier groups
- * are visible. That is wrong for a handler that reads them. So once a call has made a request or
- * has returned an incomplete stage, each call waits for all earlier commits, and that one is
- * repeated if it came too early. If a shared commit fails, its halves are tried, so the recovery
+ * are visible. That is wrong for a handler that reads them. Such a call therefore counts only if it
+ * was <i>fast</i>: it returned too soon for a round trip of any client. Otherwise it is repeated
+ * after their commit. Once a call has used the Java API or returned an incomplete stage, each call
+ * waits for all earlier commits. If a shared commit fails, its halves are tried, so the recovery
  * strategy applies only to the group at fault. Calls of {@link #deliver} never overlap.
  */
 final class ExactDelivery<E> {
@@ -34,17 +37,32 @@ final class ExactDelivery<E> {
   /** A commit with more bytes of commands takes no further group. */
   private static final int MAX_BYTES = 256 << 10;
 
+  /** After this many repeated calls, none runs ahead of a commit until one is fast again. */
+  private static final int MAX_REPEATS = 3;
+
   /** A call of the handler. Its writes are complete when its result is. */
   private record Call<E>(
-      List<Step<E>> group, CompletableFuture<Done> result, List<List<Bytes>> writes) {}
+      List<Step<E>> group,
+      CompletableFuture<Done> result,
+      List<List<Bytes>> writes,
+      boolean isFast) {}
 
   private final ProjectionAttempt<E> attempt;
   private final MemdiProjection.WritingHandler<List<E>> handler;
+  private final long fastNanos;
+  private final LongSupplier nanoTime;
   private boolean mayRead;
+  private int repeatsLeft;
 
-  ExactDelivery(ProjectionAttempt<E> attempt, MemdiProjection.WritingHandler<List<E>> handler) {
+  ExactDelivery(
+      ProjectionAttempt<E> attempt,
+      MemdiProjection.WritingHandler<List<E>> handler,
+      Duration fastTime,
+      LongSupplier nanoTime) {
     this.attempt = attempt;
     this.handler = handler;
+    this.fastNanos = fastTime.toNanos();
+    this.nanoTime = nanoTime;
   }
 
   /** After a stop, the groups that the handler has not got yet stay for the next start. */
@@ -55,27 +73,38 @@ final class ExactDelivery<E> {
       waiting.addFirst(first.subList(1, first.size()));
       waiting.addFirst(first.subList(0, 1));
     }
-    return deliverRest(waiting);
+    return deliverRest(waiting, false);
   }
 
-  private CompletionStage<Done> deliverRest(Deque<List<Step<E>>> waiting) {
+  /** The first call follows all commits, so it may be slow, as it often is after a wake-up. */
+  private CompletionStage<Done> deliverRest(Deque<List<Step<E>>> waiting, boolean isRepeat) {
     List<Call<E>> ready = new ArrayList<>();
     long bytes = 0;
-    while (bytes < MAX_BYTES && !waiting.isEmpty() && !attempt.isStopped.getAsBoolean()) {
+    while (isRepeat || (!waiting.isEmpty() && !attempt.isStopped.getAsBoolean())) {
       List<Step<E>> group = waiting.removeFirst();
-      group.forEach(step -> attempt.observer.beforeProcess(attempt.id, step.envelope()));
+      if (!isRepeat) {
+        group.forEach(step -> attempt.observer.beforeProcess(attempt.id, step.envelope()));
+      }
+      isRepeat = false;
       Call<E> call = call(group);
-      if (mayRead || call.result.isCompletedExceptionally() || attempt.stored().done() > 0) {
-        boolean isStale = mayRead && !ready.isEmpty();
+      if (!call.isFast && !ready.isEmpty()) {
+        repeatsLeft--;
+        waiting.addFirst(group);
         return commit(ready)
             .thenCompose(done -> call.result.handle((result, failure) -> done))
-            .thenCompose(done -> commitAlone(isStale ? call(group) : call))
-            .thenCompose(done -> deliverRest(waiting));
+            .thenCompose(done -> deliverRest(waiting, true));
+      } else if (mayRead || call.result.isCompletedExceptionally() || attempt.stored().done() > 0) {
+        return commit(ready)
+            .thenCompose(done -> commitAlone(call))
+            .thenCompose(done -> deliverRest(waiting, false));
       }
       ready.add(call);
       bytes += call.writes.stream().flatMap(List::stream).mapToLong(Bytes::length).sum();
+      if (bytes >= MAX_BYTES || repeatsLeft == 0) {
+        break;
+      }
     }
-    return ready.isEmpty() ? DONE : commit(ready).thenCompose(done -> deliverRest(waiting));
+    return ready.isEmpty() ? DONE : commit(ready).thenCompose(done -> deliverRest(waiting, false));
   }
 
   private Call<E> call(List<Step<E>> group) {
@@ -83,11 +112,14 @@ final class ExactDelivery<E> {
     List<E> envelopes = group.stream().map(Step::envelope).toList();
     try (RequestProbe probe = RequestProbe.open()) {
       MemdiProjection.Writes collector = command -> writes.add(wordsOf(command));
+      long start = nanoTime.getAsLong();
       CompletableFuture<Done> result =
           HandlerRecovery.call(() -> handler.process(envelopes, collector).toCompletableFuture())
               .toCompletableFuture();
       mayRead |= probe.sawRequest() || !result.isDone();
-      return new Call<>(group, result, writes);
+      boolean isFast = !mayRead && nanoTime.getAsLong() - start < fastNanos;
+      repeatsLeft = isFast ? MAX_REPEATS : repeatsLeft;
+      return new Call<>(group, result, writes, isFast);
     }
   }
 

@@ -82,9 +82,9 @@ public final class MemdiProjection<E> implements Projection<E> {
   }
 
   /**
-   * For a handler that writes to the keyspace of the offsets. Waiting envelopes share a commit,
-   * unless the handler returns an incomplete stage or uses memdi's Java API. If it reads its own
-   * writes with another blocking client, set {@code memdi-projection.envelopes-per-commit = 1}.
+   * For a handler that writes to the keyspace of the offsets. It sees all its earlier writes. Calls
+   * within {@code memdi-projection.fast-handler-time}, which is too short for a read, share a
+   * commit. Any other call that came before the earlier commits is repeated after them.
    */
   public static <O, E> MemdiProjection<E> exactlyOnce(
       ProjectionId id,

@@ -16,7 +16,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -49,14 +48,14 @@ import scala.jdk.javaapi.OptionConverters;
  */
 final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionManagement<O> {
   private static final Logger LOG = LoggerFactory.getLogger(ProjectionRun.class);
-  private static final String ENVELOPES_PER_COMMIT = "memdi-projection.envelopes-per-commit";
+  private static final int ENVELOPES_PER_COMMIT = 500;
 
   private final ProjectionPlan<O, E> plan;
   private final ProjectionId id;
   private final StatusObserver<E> observer;
   private final ActorSystem<?> system;
   private final Config settings;
-  private final int envelopesPerCommit;
+  private final Duration fastTime;
   private final StoredFormat format;
   private final OffsetStore offsets;
   private final HandlerRecovery recovery;
@@ -73,10 +72,7 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
     this.observer = observer;
     this.system = system;
     this.settings = system.settings().config().getConfig("pekko.projection");
-    this.envelopesPerCommit = system.settings().config().getInt(ENVELOPES_PER_COMMIT);
-    if (envelopesPerCommit < 1) {
-      throw new ConfigurationException(ENVELOPES_PER_COMMIT + " must be at least 1");
-    }
+    this.fastTime = system.settings().config().getDuration("memdi-projection.fast-handler-time");
     this.format = StoredFormat.of(system);
     this.offsets = new OffsetStore(connection, connection.keys.projection(id.name(), id.key()));
     this.recovery =
@@ -140,13 +136,11 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
           }
           case ProjectionPlan.ExactlyOnce<E>(var handler) ->
               exactlyOnce(
-                  new ExactDelivery<>(
-                      attempt, (group, writes) -> handler.process(group.getFirst(), writes)),
+                  attempt,
+                  (group, writes) -> handler.process(group.getFirst(), writes),
                   batches(steps.map(List::of)));
           case ProjectionPlan.Grouped<E>(var handler, int size, Duration within) ->
-              exactlyOnce(
-                  new ExactDelivery<>(attempt, handler),
-                  steps.groupedWithin(size, within).map(List::of));
+              exactlyOnce(attempt, handler, steps.groupedWithin(size, within).map(List::of));
         };
     return progress.concatLazy(
         Source.lazySource(() -> {
@@ -182,7 +176,7 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
   /** Gathers the elements that arrive during a commit. The first one waits for no others. */
   private <T> Source<List<T>, NotUsed> batches(Source<T, NotUsed> elements) {
     return elements.batch(
-        envelopesPerCommit,
+        ENVELOPES_PER_COMMIT,
         first -> new ArrayList<>(List.of(first)),
         (batch, next) -> {
           batch.add(next);
@@ -191,7 +185,10 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
   }
 
   private Source<Done, NotUsed> exactlyOnce(
-      ExactDelivery<E> delivery, Source<List<List<Step<E>>>, NotUsed> batches) {
+      ProjectionAttempt<E> attempt,
+      MemdiProjection.WritingHandler<List<E>> handler,
+      Source<List<List<Step<E>>>, NotUsed> batches) {
+    var delivery = new ExactDelivery<>(attempt, handler, fastTime, System::nanoTime);
     return batches
         .mapAsync(1, groups -> delivery.deliver(groups).thenApply(done -> groups.size()))
         .mapConcat(groups -> Collections.nCopies(groups, Done.done()));

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.pekko.MemdiProjection.WritingHandler;
+import dev.memdi.pekko.ProjectionAttempt.Step;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.LogLines;
 import dev.memdi.testing.SharedClusters;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -46,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.Jedis;
 import scala.jdk.javaapi.FutureConverters;
 
 /** What single attempts of a projection commit in a separate cluster. Envelopes are numbers. */
@@ -54,6 +57,8 @@ import scala.jdk.javaapi.FutureConverters;
 class ProjectionCommitTest {
   private static final CompletionStage<Done> DONE = CompletableFuture.completedStage(Done.done());
 
+  private static int port;
+  private static ActorSystem<Void> defaults;
   private static ActorSystem<Void> failing;
   private static ActorSystem<Void> single;
   private static ActorSystem<Void> skipping;
@@ -133,13 +138,15 @@ class ProjectionCommitTest {
 
   @BeforeAll
   static void start() {
-    int port = SharedClusters.oneNode().node(0).serveResp().orElseThrow().getPort();
+    port = SharedClusters.oneNode().node(0).serveResp().orElseThrow().getPort();
     String url = "memdi-adapters.url = \"memdi://127.0.0.1:%d\"\n".formatted(port);
-    failing = Applications.start(url);
-    single = Applications.start(url + "memdi-projection.envelopes-per-commit = 1");
+    String sharing = url + "memdi-projection.fast-handler-time = 1h\n";
+    defaults = Applications.start(url);
+    failing = Applications.start(sharing);
+    single = Applications.start(url + "memdi-projection.fast-handler-time = 0");
     skipping =
         Applications.start(
-            url
+            sharing
                 + "pekko.projection.recovery-strategy"
                 + " { strategy = retry-and-skip, retries = 1, retry-delay = 1ms }");
     store = KeyspaceConnection.of(failing, "memdi-projection");
@@ -147,6 +154,7 @@ class ProjectionCommitTest {
 
   @AfterAll
   static void stop() {
+    Applications.stop(defaults);
     Applications.stop(failing);
     Applications.stop(single);
     Applications.stop(skipping);
@@ -418,6 +426,74 @@ class ProjectionCommitTest {
     run(projection.withStatusObserver(observer), failing);
 
     assertThat(text("GET", sum)).isEqualTo("20");
+  }
+
+  @Test
+  void handlerThatReadsWithJedisLosesNoUpdateByDefault() {
+    List<Long> calls = new CopyOnWriteArrayList<>();
+    try (Jedis jedis = new Jedis("127.0.0.1", port)) {
+      WritingHandler<Long> handler =
+          (number, writes) -> {
+            calls.add(number);
+            writes.add("SET", sum, Long.parseLong(jedis.get(sum)) + 1);
+            return DONE;
+          };
+      jedis.set(sum, "0");
+
+      run(MemdiProjection.exactlyOnce(id, Numbers.upTo(50), handler, defaults), defaults);
+    }
+
+    assertThat(text("GET", sum)).isEqualTo("50");
+    assertThat(calls).hasSize(50);
+  }
+
+  /** Each letter is an envelope whose calls are fast, slow, or slow and fail ahead of a commit. */
+  @ParameterizedTest
+  @CsvSource({
+    "sss, 1 | 2 | 3 |",
+    "sfff, 1 | 2 3 4 |",
+    "ffsff, 1 2 3 | 3 4 5 |",
+    "ffxf, 1 2 3 | 3 4 |",
+    "fsssssff, 1 2 | 2 3 | 3 4 | 4 | 5 | 6 | 7 8 |"
+  })
+  void slowCallCountsOnlyAfterAllEarlierCommits(String speeds, String callsAndCommits) {
+    AtomicLong now = new AtomicLong();
+    List<String> trace = new CopyOnWriteArrayList<>();
+    StoreCommands commits =
+        command -> {
+          trace.add("|");
+          return store.call(command);
+        };
+    WritingHandler<List<Long>> handler =
+        (group, writes) -> {
+          char speed = speeds.charAt(group.getFirst().intValue() - 1);
+          boolean fails = speed == 'x' && !trace.getLast().equals("|");
+          trace.add(group.getFirst().toString());
+          now.addAndGet(speed == 'f' ? 9 : 10);
+          writes.add("RPUSH", sum, group);
+          return fails ? CompletableFuture.failedStage(new IllegalStateException("stale")) : DONE;
+        };
+    Observer observer = new Observer();
+    var attempt =
+        new ProjectionAttempt<>(
+            id,
+            observer,
+            new HandlerRecovery(0, Duration.ZERO, false, Runnable::run),
+            () -> false,
+            new OffsetStore(commits, hash()),
+            OffsetStore.State.at(Bytes.EMPTY));
+    List<Long> numbers = LongStream.rangeClosed(1, speeds.length()).boxed().toList();
+    var groups =
+        numbers.stream()
+            .map(it -> new Step<>(it, new OffsetStore.Progress(Bytes.utf8("" + it), "" + it, "")))
+            .map(List::of)
+            .toList();
+
+    await(new ExactDelivery<>(attempt, handler, Duration.ofNanos(10), now::get).deliver(groups));
+
+    assertThat(String.join(" ", trace)).isEqualTo(callsAndCommits);
+    assertThat(list(sum)).isEqualTo(numbers);
+    assertThat(observer.events).doesNotHaveDuplicates().hasSize(3 * numbers.size());
   }
 
   @Test
