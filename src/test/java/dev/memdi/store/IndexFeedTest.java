@@ -40,6 +40,7 @@ import dev.memdi.store.search.IndexFeed;
 import dev.memdi.store.search.IndexHost;
 import dev.memdi.store.search.IndexMemory;
 import dev.memdi.store.search.IndexStatus;
+import dev.memdi.store.search.LargeDocuments;
 import dev.memdi.store.search.SearchRules;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
@@ -426,6 +427,19 @@ class IndexFeedTest {
     assertThat(search("@t:{x}")).isEmpty();
     restore(false, pieces.subList(missing, missing + 1));
     assertThat(search("@t:{x}")).containsExactly("d $ " + json(1000));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"$.log, true", "$, true", "t, false"})
+  void onlyALargeReturnedValueWaitsForOtherLargeDocuments(String field, boolean waits)
+      throws InterruptedException {
+    define("i", "ON JSON SCHEMA $.t AS t TAG");
+    step(RandomCalls.of("JSON.SET d $ " + json(2000)));
+    assertThat(search("@t:{x}")).hasSize(1);
+    ask("i", SearchOptions.parse(words("@t:{x}", "RETURN", "1", field), 1).search());
+
+    assertThat(LargeDocuments.delays(() -> store.index(ALL))).isEqualTo(waits);
+    assertThat(lines(answers())).singleElement().asString().startsWith("d " + field + " ");
   }
 
   @Test

@@ -88,8 +88,13 @@ final class HitLoader {
     if (stored == null) {
       return List.of(); // only with broken rules
     }
+    try (var permit = new LargeDocumentPermit()) {
+      return content(hit, stored, view.source(stored, permit::reading));
+    }
+  }
+
+  private List<Bytes> content(Hit hit, StoredValue stored, SourceDocument source) {
     boolean whole = search.content().whole();
-    SourceDocument source = view.source(stored);
     List<Bytes> content = new ArrayList<>(whole ? hit.fields() : List.of());
     if (whole && stored.type() == CollectionType.JSON) {
       addSortField(source, hit, content);

@@ -3,8 +3,9 @@ package dev.memdi.store.search;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets one thread of the JVM at a time index a large document. That takes many times its size, and
- * all indexes over its key do it at the same moment, also after each restart.
+ * Lets one thread of the JVM at a time index or load a large document. That takes many times its
+ * size, and all indexes over its key do it at the same moment, also after each restart. A holder
+ * must not open a second permit, or wait for the thread of another index.
  */
 final class LargeDocumentPermit implements AutoCloseable {
   static final int LARGE_BYTES = 128 << 10;
