@@ -29,13 +29,14 @@ final class ExpansionCache {
 
   record Expansion(int field, Bytes text, Match match) {}
 
-  private final Map<Expansion, DocumentMatcher> matchers = new HashMap<>();
+  private final Map<Expansion, Matches> entries = new HashMap<>();
   private int documents;
   private long bytes;
 
   /** Returns null unless the expansion was added when the segment had this size. */
   @Nullable DocumentMatcher get(Expansion expansion, int size) {
-    return size == documents ? matchers.get(expansion) : null;
+    Matches known = size == documents ? entries.get(expansion) : null;
+    return known == null ? null : known.matcher();
   }
 
   /** Consumes the postings. A full cache drops all earlier expansions. */
@@ -57,28 +58,39 @@ final class ExpansionCache {
     if (needed > capacity) {
       return;
     } else if (size != documents || bytes + needed > capacity) {
-      matchers.clear();
+      entries.clear();
       bytes = 0;
       documents = size;
     }
     bytes += needed;
-    matchers.put(
-        expansion, ofBits == 0 ? DocumentMatcher.NONE : matcher(postings.cost(), matches, digits));
+    entries.put(
+        expansion, ofBits == 0 ? Matches.NONE : new Matches(postings.cost(), matches, digits));
   }
 
-  private static DocumentMatcher matcher(long cost, BitSet matches, List<BitSet> digits) {
-    return new DocumentMatcher(
-        cost,
-        doc -> {
-          int next = matches.nextSetBit(doc);
-          return next < 0 ? NO_MORE_DOCS : next;
-        },
-        doc -> {
-          int frequency = 1;
-          for (int digit = 0; digit < digits.size(); digit++) {
-            frequency += digits.get(digit).get(doc) ? 1 << digit : 0;
-          }
-          return matches.get(doc) ? frequency : DocumentMatcher.NO_MATCH;
-        });
+  record Matches(long cost, BitSet documents, List<BitSet> digits) {
+    static final Matches NONE = new Matches(0, new BitSet(0), List.of());
+
+    /** Remembers its next document, since a union asks for it at each match of another part. */
+    DocumentMatcher matcher() {
+      int[] next = {-1};
+      return new DocumentMatcher(
+          cost,
+          doc -> {
+            if (next[0] < doc) {
+              int found = documents.nextSetBit(doc);
+              next[0] = found < 0 ? NO_MORE_DOCS : found;
+            }
+            return next[0];
+          },
+          doc -> documents.get(doc) ? frequency(doc) : DocumentMatcher.NO_MATCH);
+    }
+
+    private int frequency(int doc) {
+      int frequency = 1;
+      for (int digit = 0; digit < digits.size(); digit++) {
+        frequency += digits.get(digit).get(doc) ? 1 << digit : 0;
+      }
+      return frequency;
+    }
   }
 }
