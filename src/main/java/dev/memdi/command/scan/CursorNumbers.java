@@ -33,6 +33,11 @@ public final class CursorNumbers {
     store = later;
   }
 
+  /** Lets the next cursor store the count, after a write has failed. */
+  public synchronized void storeAgain() {
+    storeAt = counter;
+  }
+
   synchronized long next(Share share) {
     while (Math.floorMod(counter, CYCLE) % share.nodes != share.rank) {
       counter++;

@@ -4,6 +4,7 @@ import dev.memdi.command.scan.CursorNumbers;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.Note;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -14,6 +15,8 @@ import org.slf4j.LoggerFactory;
  * only reads, since a data directory that the cluster refuses must stay unchanged.
  */
 public final class CursorCounter {
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(10);
+
   private CursorCounter() {}
 
   /** Continues after the stored count, or anywhere if there is none. Blocks. */
@@ -28,23 +31,27 @@ public final class CursorCounter {
       Note note = new NodeStorage(system, settings).note("cursors");
       String stored = note.read();
       Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+      Executor afterPause =
+          task -> system.scheduler().scheduleOnce(RETRY_PAUSE, task, system.executionContext());
       // The gap varies, since the last process may have begun here too, and crashed before a write.
       long gap = anywhere % CursorNumbers.RESERVE;
       numbers.resume(
           stored.matches("[0-9]{1,18}") ? Long.parseLong(stored) + gap : anywhere,
-          count -> blocking.execute(() -> write(note, count)));
+          count -> blocking.execute(() -> write(note, count, numbers, afterPause)));
     } catch (IOException e) {
       warn(e);
     }
   }
 
-  private static void write(Note note, long count) {
+  /** After a failure, the first cursor after the pause tries again. */
+  static void write(Note note, long count, CursorNumbers numbers, Executor afterPause) {
     try {
       synchronized (note) {
         note.write(Long.toString(count));
       }
     } catch (IOException e) {
       warn(e);
+      afterPause.execute(numbers::storeAgain);
     }
   }
 
