@@ -144,6 +144,29 @@ class PrimarySimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  void restartedNodeTakesOverIfTheLinkBetweenTheOthersBreaks(long seed) {
+    try (Run run = new Run(seed, THREE, "auto")) {
+      run.world.run(RETURN);
+      SimNode primary = run.primary();
+      SimNode third = run.other(primary);
+      third.kill();
+      run.world.run(AFTER_KILL);
+      run.cluster.start(third);
+      run.await("the node returns", () -> run.cluster.isWhole(3), Duration.ofSeconds(5));
+
+      List<SimNode> ends = run.world.nodes().stream().filter(node -> node != third).toList();
+      run.world.network().cut(ends.getFirst(), ends.getLast());
+      run.world.run(AFTER_BROKEN_LINK);
+
+      assertThat(run.primary()).isSameAs(third);
+      assertThat(run.world.runUntil(() -> !run.leadsAll(third.name()), SETTLED))
+          .as("a leader leaves the new primary")
+          .isFalse();
+    }
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
   @Tag("long")
   void operationsNameEachCrashAndNewPrimary(long seed) {
     try (Run run = new Run(seed, THREE, "auto", Cluster::keepViewsInOrder)) {

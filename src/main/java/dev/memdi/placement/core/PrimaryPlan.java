@@ -110,10 +110,15 @@ public final class PrimaryPlan {
         .toList();
   }
 
+  /** All nodes look recent to one that has just started, which must still agree with the others. */
   private boolean isExcused(Reach.BrokenLink link) {
-    return Stream.of(link.one(), link.other())
-        .map(answersSince::get)
-        .anyMatch(since -> since != null && now - since < RETURN_MILLIS);
+    List<NodeId> ends = List.of(link.one(), link.other());
+    long recent =
+        ends.stream()
+            .map(answersSince::get)
+            .filter(since -> since != null && now - since < RETURN_MILLIS)
+            .count();
+    return recent == 1 || (recent == 2 && ends.contains(self));
   }
 
   /**

@@ -134,6 +134,17 @@ class PrimaryPlanTest {
   }
 
   @Test
+  void nodeThatHasJustStartedExcusesOnlyItsOwnLinks() {
+    PrimaryPlan started = new PrimaryPlan(C);
+    started.viewChanged(new ClusterView(nodes, broken(A, B)));
+    started.advanceTo(now);
+    assertThat(started.avoided()).containsExactly("a", "b");
+
+    started.viewChanged(new ClusterView(nodes, broken(A, C)));
+    assertThat(started.avoided()).isEmpty();
+  }
+
+  @Test
   void returningNodeExcusesOnlyItsOwnLinks() {
     sees(node(A), node(B), node(C), node(new NodeId("d", 1)));
     sees(broken(A, B));
