@@ -15,6 +15,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.ScriptReport;
 import dev.memdi.command.control.ControlCodec;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.search.shard.IndexCodec;
@@ -40,7 +41,35 @@ public final class FeatureCheck {
    * submits the first.
    */
   public static Optional<Refusal> ofCluster(Router router, Operation operation) {
-    return ofLevel(router.level(), operation);
+    int level = router.level();
+    return ofLevel(level, fitted(operation, level));
+  }
+
+  /**
+   * Drops the corrections that the cluster lacks from commands that were planned before this node
+   * knew its level. They then run as if they had arrived later.
+   */
+  static Operation fitted(Operation operation, int level) {
+    if (level == ClusterLimits.UNKNOWN || level >= ClusterView.Node.LATEST) {
+      return operation;
+    }
+    return switch (operation) {
+      case Operation.Call(CommandCall call) -> new Operation.Call(DataCommands.fitted(call, level));
+      case Operation.ReadEach(var reads) ->
+          new Operation.ReadEach(
+              reads.stream().map(read -> (Operation.Read) fitted(read, level)).toList());
+      case Operation.Steps(var checks, var steps) ->
+          new Operation.Steps(checks, steps.stream().map(step -> fitted(step, level)).toList());
+      case Operation.Exec(var steps, boolean needsRevisions) ->
+          new Operation.Exec((Operation.Steps) fitted(steps, level), needsRevisions);
+      default -> operation;
+    };
+  }
+
+  private static Step fitted(Step step, int level) {
+    return step instanceof Step.Call(CommandCall call, boolean writes)
+        ? new Step.Call(DataCommands.fitted(call, level), writes)
+        : step;
   }
 
   static Optional<Refusal> ofLevel(int level, Operation operation) {

@@ -101,7 +101,7 @@ public interface Router {
   /**
    * The lowest {@link ClusterView.Node#level} in the cluster, which limits what a log may hold.
    * Until this node {@link #knowsCluster}, it is the latest. A request that relies on that waits,
-   * and is refused as a whole if the cluster turns out to be older.
+   * and in an older cluster loses its corrections, or is refused as a whole.
    */
   default int level() {
     return ClusterView.Node.LATEST;

@@ -109,6 +109,7 @@ final class SessionCore {
     Operation operation = submission.operation();
     int bytes = OperationSize.of(operation);
     var pending = new PendingOperation(submission, bytes, window.classify(operation, bytes), now);
+    pending.dropCorrectionsAbove(window.level());
     Optional<Refusal> refusal = window.refuse(pending, pauses.bytesPassedBy(operation));
     if (refusal.isPresent()) {
       return refusal;
@@ -164,6 +165,7 @@ final class SessionCore {
     Map<PendingOperation, Refusal> refused = new LinkedHashMap<>();
     for (PendingOperation pending : held) {
       requests.release(pending, Hold.CLUSTER_VIEW);
+      pending.dropCorrectionsAbove(window.level());
       fitToLevel(pending);
       window.refuseUnreadable(pending).ifPresent(refusal -> refused.put(pending, refusal));
     }

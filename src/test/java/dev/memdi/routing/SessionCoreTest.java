@@ -28,8 +28,10 @@ import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Popped;
 import dev.memdi.command.RandomCalls;
 import dev.memdi.command.control.ControlRequest;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.memory.Accounts;
@@ -472,6 +474,52 @@ class SessionCoreTest {
         .allSatisfy(
             outcome -> assertThat(outcome.getNow(null)).isInstanceOf(Outcome.Refused.class));
     assertThat(core.isEmpty()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "XPENDING s g, 10, 5",
+    "XPENDING s g, 11, 11",
+    "XADD s * f acked, 10, 5",
+    "XADD s ACKED * f v, 11, 11",
+    "SET k v IFEQ w, 10, 5",
+    "DELIFEQ k v, 10, 5",
+    "JSON.GET k $[?(@.a=~'b')], 10, 10",
+    "JSON.GET k $[?(@.a=~'b')], 9, 9"
+  })
+  void commandOfAStartingNodeKeepsOnlyTheCorrectionsOfItsCluster(
+      String command, int cluster, int expected) {
+    Step.Call planned = RandomCalls.of(command);
+    Operation steps = new Operation.Steps(List.of(), List.of(planned));
+    List<Operation> forms =
+        List.of(
+            DataCommands.operation(planned),
+            steps,
+            new Operation.Exec((Operation.Steps) steps, false));
+    forms.forEach(early -> assertThat(add(early)).isEmpty());
+
+    seeCluster(cluster);
+    forms.forEach(late -> assertThat(add(late)).isEmpty());
+
+    assertThat(core.requests().all())
+        .hasSize(2 * forms.size())
+        .allMatch(PendingOperation::isDue)
+        .extracting(pending -> levelOf(pending.operation()))
+        .containsOnly(expected);
+  }
+
+  private static int levelOf(Operation operation) {
+    return operation instanceof Operation.Call read
+        ? read.call().level()
+        : ((Step.Call) Popped.stepsOf(operation).getFirst()).call().level();
+  }
+
+  @Test
+  void commandThatANodeLacksIsStillRefused() {
+    seeCluster(Feature.DOCUMENTS.level() - 1);
+
+    assertThat(add(DataCommands.operation(RandomCalls.of("JSON.GET k $[?(@.a=~'b')]"))))
+        .contains(Feature.DOCUMENTS.refusal());
   }
 
   @Test

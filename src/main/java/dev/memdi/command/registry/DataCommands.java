@@ -155,6 +155,14 @@ public final class DataCommands {
     return of(arguments).step(arguments, database, epochMillis, seed, isOnAll);
   }
 
+  /** The call without the corrections above that feature level. None is older than documents. */
+  public static CommandCall fitted(CommandCall call, int level) {
+    return call.level() <= Math.max(level, Feature.DOCUMENTS.level())
+        ? call
+        : step(call.words(), call.database(), call.epochMillis(), call.seed(), it -> it.isIn(level))
+            .call();
+  }
+
   /** The outcome of an {@link #operation}, with a {@link Result.Replied} if it is done. */
   public static Outcome outcome(Outcome outcome) {
     if (!(outcome instanceof Outcome.Done done)) {
