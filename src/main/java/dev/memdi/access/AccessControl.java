@@ -398,6 +398,6 @@ public final class AccessControl implements Access, AutoCloseable {
   @Override
   public void close() {
     passwords.close();
-    audit.flush();
+    audit.close();
   }
 }

@@ -1,6 +1,8 @@
 package dev.memdi.access;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /** Records failed authentication attempts, denials and the commands of operators. */
 public interface AuditLog {
@@ -30,6 +32,16 @@ public interface AuditLog {
       Outcome outcome) {}
 
   void record(Caller caller, String action, String target, Outcome outcome);
+
+  /** Begins an action. Only the first outcome that the result gets is recorded. */
+  default Consumer<Outcome> begin(Caller caller, String action, String target) {
+    AtomicBoolean hasEnded = new AtomicBoolean();
+    return outcome -> {
+      if (!hasEnded.getAndSet(true)) {
+        record(caller, action, target, outcome);
+      }
+    };
+  }
 
   /** Whether writes are recorded too, with their keys. */
   default boolean includesWrites() {

@@ -11,6 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +42,7 @@ final class AuditTrail implements AuditLog {
   private final Counter denied;
   private final Deque<Entry> denials = new ArrayDeque<>();
   private final Map<Line, Line.Count> waiting = new LinkedHashMap<>();
+  private final Set<Consumer<Outcome>> unfinished = ConcurrentHashMap.newKeySet();
 
   AuditTrail(String node, Clock clock, boolean writes, MeterRegistry meters) {
     this.node = node;
@@ -75,6 +79,19 @@ final class AuditTrail implements AuditLog {
     add(
         new Entry(
             clock.epochMillis(), caller.user().name(), caller.origin(), action, kept, outcome));
+  }
+
+  @Override
+  public Consumer<Outcome> begin(Caller caller, String action, String target) {
+    Consumer<Outcome> end = AuditLog.super.begin(caller, action, target);
+    unfinished.add(end);
+    return end.andThen(_ -> unfinished.remove(end));
+  }
+
+  /** The node stops, so the outcome of each unfinished action stays unknown. */
+  void close() {
+    unfinished.forEach(end -> end.accept(Outcome.UNKNOWN));
+    flush();
   }
 
   /** Records a wrong secret. The user is empty if there is none of that name. */

@@ -85,6 +85,19 @@ class AuditTrailTest {
   }
 
   @Test
+  void stopRecordsEachUnfinishedActionOnceAsUnknown() {
+    audit.begin(shop, "config|set", "maxmemory").accept(Outcome.DONE);
+    var unfinished = audit.begin(shop, "acl|deluser", "guest");
+    assertThat(lines()).singleElement().asString().contains("config|set", "\"done\"");
+
+    audit.close();
+    assertThat(lines()).singleElement().asString().contains("acl|deluser", "\"unknown\"");
+
+    unfinished.accept(Outcome.DONE);
+    assertThat(lines()).isEmpty();
+  }
+
+  @Test
   void longKeyOfADenialIsCut() {
     audit.record(shop, "write", "k".repeat(65_536), AuditLog.Outcome.DENIED);
 

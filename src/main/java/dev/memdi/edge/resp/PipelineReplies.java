@@ -249,6 +249,7 @@ final class PipelineReplies {
     for (int i = 0; open && i < waiting.size(); i++) {
       writeReply(waiting.get(i), out);
     }
+    client.node().endAudits();
     usualCommands = requests;
     record.monitor(_ -> client.database());
     record.finish(true);
@@ -277,6 +278,7 @@ final class PipelineReplies {
   /** Answers the current batch with an unknown outcome, and ignores the real outcome later. */
   void giveUp(String why) {
     busy = false;
+    client.node().endAudits();
     ReplyWriter out = new ReplyWriter(client.version());
     for (int i = 0; i < unanswered; i++) {
       writeReply(() -> unknown(why), out);

@@ -2,13 +2,16 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.Await;
 import dev.memdi.testing.LogLines;
 import dev.memdi.testing.SharesClusters;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Each audited command has one line, with the outcome that its client got. */
@@ -18,6 +21,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 class AuditOutcomesTest {
   private final LogLines audit = new LogLines("memdi.audit");
   private final RawRespClient client = RespNode.sharedOne().raw(0);
+  @TempDir private Path data;
 
   /** The logger also gets the lines of other tests. */
   @BeforeEach
@@ -40,6 +44,10 @@ class AuditOutcomesTest {
     for (String command : commands) {
       client.call(command.split(" "));
     }
+    return lines();
+  }
+
+  private List<String> lines() {
     return audit.lines().stream()
         .filter(line -> line.contains("\"user\":\"auditor\""))
         .map(line -> line.replaceAll(".*\"action\":|\"\\w+\":|[\"}]", ""))
@@ -69,6 +77,45 @@ class AuditOutcomesTest {
   void executedCommandsAreDone() {
     assertThat(linesOf("ACL SAVE", "CLIENT UNBLOCK 0", "SLOWLOG RESET", "PING"))
         .containsExactly("acl|save,,done", "client|unblock,0,done", "slowlog|reset,,done");
+  }
+
+  private RespNode startDurable() {
+    return RespNode.start(
+        1, "memdi.node.data = \"%s\", memdi.cluster.durability = sync".formatted(data));
+  }
+
+  private void beginSaveInPause(RawRespClient operator, RawRespClient saver) {
+    operator.call("ACL SETUSER auditor on >word ~* +@all".split(" "));
+    assertThat(saver.call("AUTH", "auditor", "word")).isEqualTo("+OK");
+    assertThat(operator.call("CLIENT", "PAUSE", "600000", "WRITE")).isEqualTo("+OK");
+    saver.send("SAVE");
+    Await.that("SAVE runs", () -> operator.call("CLIENT", "LIST").contains("cmd=save"));
+    assertThat(lines()).isEmpty();
+  }
+
+  @Test
+  void saveHasOneLineIfItsConnectionClosesFirst() {
+    try (RespNode node = startDurable();
+        RawRespClient operator = node.raw(0);
+        RawRespClient saver = node.raw(0)) {
+      beginSaveInPause(operator, saver);
+      assertThat(operator.call("CLIENT", "KILL", "USER", "auditor")).isEqualTo(":1");
+      operator.call("CLIENT", "UNPAUSE");
+      Await.that("SAVE has a line", () -> !lines().isEmpty());
+    }
+    assertThat(lines()).containsExactly("save,,done");
+  }
+
+  @Test
+  void saveIsUnknownIfItsNodeStopsFirst() {
+    RespNode node = startDurable();
+    try (RawRespClient operator = node.raw(0);
+        RawRespClient saver = node.raw(0);
+        node) {
+      beginSaveInPause(operator, saver);
+    }
+    Await.that("SAVE has a line", () -> !lines().isEmpty());
+    assertThat(lines()).containsExactly("save,,unknown");
   }
 
   @Test

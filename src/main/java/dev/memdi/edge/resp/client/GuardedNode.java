@@ -36,6 +36,7 @@ import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -60,6 +61,7 @@ public final class GuardedNode {
   private final UnguardedNode node;
   private final Caller caller;
   private final AuditLog audit;
+  private final List<Consumer<AuditLog.Outcome>> audited = new ArrayList<>(); // in this batch
   private final Supplier<List<GuardedRouter>> routers;
   private final Supplier<List<GuardedRouter>> leaderless;
   private final Administration administration;
@@ -314,12 +316,19 @@ public final class GuardedNode {
     }
   }
 
-  /**
-   * Returns a callback that writes the outcome of a command, which begins now, to the audit log.
-   */
-  public Consumer<AuditLog.Outcome> auditOf(String command, String target) {
+  /** Returns what {@linkplain AuditLog#begin begins} a command in the name of the current user. */
+  public Supplier<Consumer<AuditLog.Outcome>> auditOf(String command, String target) {
     Caller now = caller.asOfNow();
-    return outcome -> audit.record(now, command, target, outcome);
+    return () -> {
+      audited.add(audit.begin(now, command, target));
+      return audited.getLast();
+    };
+  }
+
+  /** The batch has ended, so each of its commands that has no outcome yet gets an unknown one. */
+  public void endAudits() {
+    audited.forEach(end -> end.accept(AuditLog.Outcome.UNKNOWN));
+    audited.clear();
   }
 
   private CommandException denied(String command, Need need) {

@@ -14,25 +14,32 @@ public final class AuditedCommand {
   /** A part of the error for a change of the cluster that may have been done. */
   public static final String NOT_CONFIRMED = "the cluster has not confirmed it";
 
-  private final Consumer<Outcome> log;
+  private final Supplier<Consumer<Outcome>> begin;
 
   /** The target is the first argument. The arguments after it may be secret. */
   private AuditedCommand(Call call) {
     String name = call.command().name();
     int first = name.contains("|") ? 2 : 1; // after the name of a subcommand
     String target = call.size() > first ? WireRequest.shortened(call.argument(first)) : "";
-    this.log = call.client().node().auditOf(name, target);
+    this.begin = call.client().node().auditOf(name, target);
   }
 
   /** Returns the same plan, which also records how an operator's command ends. */
   static Plan follow(Call call, Plan plan) {
-    return isAudited(call) ? new AuditedCommand(call).follow(plan) : plan;
+    return isAudited(call) && !(plan instanceof Plan.Keyed) // the router records steps
+        ? follow(plan, new AuditedCommand(call).begin.get())
+        : plan;
+  }
+
+  /** The same for a command of a transaction, which has no line unless it runs. */
+  static Plan followIfRun(Call call, Plan plan) {
+    return isAudited(call) ? follow(plan, new AuditedCommand(call).begin) : plan;
   }
 
   /** Records that a permitted command was refused before it began. */
   static void refused(Call call) {
     if (isAudited(call)) {
-      new AuditedCommand(call).log.accept(Outcome.FAILED);
+      new AuditedCommand(call).begin.get().accept(Outcome.FAILED);
     }
   }
 
@@ -40,18 +47,31 @@ public final class AuditedCommand {
     return call.command().needs() == Need.OPERATE || call.command().needs() == Need.MANAGE;
   }
 
-  private Plan follow(Plan plan) {
+  private static Plan follow(Plan plan, Consumer<Outcome> log) {
+    return follow(plan, () -> log);
+  }
+
+  private static Plan follow(Plan plan, Supplier<Consumer<Outcome>> begin) {
     return switch (plan) {
-      case Plan.Now(var reply) -> new Plan.Now(() -> replied(attempt(reply)));
+      case Plan.Now(var reply) -> new Plan.Now(() -> replied(reply, begin.get()));
       case Plan.Later(var work) ->
-          new Plan.Later(whenDone -> work.accept(reply -> whenDone.accept(replied(reply))));
+          new Plan.Later(whenDone -> {
+            Consumer<Outcome> log = begin.get();
+            work.accept(reply -> whenDone.accept(replied(() -> reply, log)));
+          });
       case Plan.Awaited(var work) ->
-          new Plan.Awaited(() -> work.get().thenApply(rest -> () -> follow(attempt(rest))));
-      case Plan.Keyed _ -> plan; // the router records steps
+          new Plan.Awaited(() -> work.get().thenApply(rest -> () -> resume(rest, begin.get())));
+      case Plan.Keyed _ -> plan;
     };
   }
 
-  private <T> T attempt(Supplier<T> step) {
+  /** Makes the reply at once, since a closed connection would never ask for it. */
+  private static Plan resume(Supplier<Plan> rest, Consumer<Outcome> log) {
+    Plan next = follow(attempt(rest, log), log);
+    return next instanceof Plan.Now(var reply) ? Plan.now(reply.get()) : next;
+  }
+
+  private static <T> T attempt(Supplier<T> step, Consumer<Outcome> log) {
     try {
       return step.get();
     } catch (RuntimeException e) {
@@ -60,7 +80,8 @@ public final class AuditedCommand {
     }
   }
 
-  private Reply replied(Reply reply) {
+  private static Reply replied(Supplier<Reply> step, Consumer<Outcome> log) {
+    Reply reply = attempt(step, log);
     log.accept(reply instanceof Reply.Failure(String line) ? outcomeOf(line) : Outcome.DONE);
     return reply;
   }

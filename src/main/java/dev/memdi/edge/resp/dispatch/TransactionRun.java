@@ -134,7 +134,7 @@ public final class TransactionRun {
       isPermitted = true;
       Plan plan = CommandDispatcher.followed(call, CommandDispatcher.planIfAllowed(call));
       return CommandDispatcher.tracked(
-          AuditedCommand.follow(call, plan), Optional.of(call.command()), call.client());
+          AuditedCommand.followIfRun(call, plan), Optional.of(call.command()), call.client());
     } catch (CommandException e) {
       if (isPermitted) {
         AuditedCommand.refused(call);
