@@ -435,7 +435,7 @@ final class WriteTransaction {
     strings.publish(history, index);
     elements.publish(history);
     if (!twice || changes.size() == 1) {
-      changes.forEach(this::publish);
+      changes.forEach(change -> publish(change, change, change.causes));
     } else if (!changes.isEmpty()) {
       Map<Key, KeyChanges> byKey = new LinkedHashMap<>();
       KeyChanges recent = null;
@@ -450,18 +450,17 @@ final class WriteTransaction {
           recent.add(change);
         }
       }
-      byKey
-          .values()
-          .forEach(whole -> history.add(event(whole.last), whole.causes, whole.wasAbsent, index));
+      byKey.values().forEach(whole -> publish(whole.first, whole.last, whole.causes));
     }
     changes.clear();
     twice = false;
   }
 
-  private void publish(Change change) {
-    StoredValue removed = change.after == null ? change.before : null;
+  private void publish(Change first, Change last, List<Cause> causes) {
+    // A key that was written in between has changed, even if it is absent again.
+    StoredValue removed = first.after == null && first.equals(last) ? first.before : null;
     long visibleAt = removed == null ? index : Math.min(index, history.expiredAt(removed));
-    history.add(event(change), change.causes, change.before == null, visibleAt);
+    history.add(event(last), causes, first.before == null, visibleAt);
   }
 
   /** The value that is in the table, or a removal. */
@@ -471,12 +470,12 @@ final class WriteTransaction {
 
   /** All changes of one key. */
   private static final class KeyChanges {
-    final boolean wasAbsent;
+    final Change first;
     Change last;
     List<Cause> causes;
 
     KeyChanges(Change first) {
-      this.wasAbsent = first.before == null;
+      this.first = first;
       this.last = first;
       this.causes = first.causes; // shared, since few keys are changed twice
     }

@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads while the log has many expired keys to remove. */
 class ExpiryBacklogTest {
@@ -98,10 +99,11 @@ class ExpiryBacklogTest {
   }
 
   /** Otherwise a transaction that has watched the absent key would fail. */
-  @Test
-  void removalIsNoChangeForAReadThatFoundTheKeyAbsent() {
+  @ParameterizedTest(name = "removed with {0} others")
+  @ValueSource(ints = {0, 1})
+  void removalIsNoChangeForAReadThatFoundTheKeyAbsent(int others) {
     TestShard shard = new TestShard(StoreRules.SOUND, 16 << 20);
-    shard.apply(expiring(MANY));
+    shard.apply(expiring(MANY + others));
     long alive = shard.state.appliedIndex();
     shard.at(50).expire(50);
     long gone = shard.state.appliedIndex();
