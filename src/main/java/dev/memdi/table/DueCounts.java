@@ -26,6 +26,7 @@ final class DueCounts {
   private final long[] due = new long[Database.SCRIPTS + 1];
   private long time = Long.MIN_VALUE; // keys that had expired by then are in no group
   private long followedUntil;
+  private long validUntil = StoredValue.NO_DEADLINE - 1; // keys that expire later are in no group
 
   /** Assumes that the table has no deadline up to that time. */
   DueCounts(long followedUntil) {
@@ -34,7 +35,7 @@ final class DueCounts {
 
   /** Counts a key that enters the table with 1, and one that leaves it with -1. */
   void add(@Nullable StoredValue key, long sign) {
-    if (key == null || key.end() == StoredValue.NO_DEADLINE || key.nextDeadline() > followedUntil) {
+    if (key == null || key.end() > validUntil || key.nextDeadline() > followedUntil) {
       return;
     }
     if (key.end() <= time) {
@@ -46,6 +47,10 @@ final class DueCounts {
     if (groups.size() > MAX_GROUPS && groups.lastKey().next > time) {
       followedUntil = groups.lastKey().next - 1;
       groups.tailMap(firstAfter(followedUntil)).clear();
+    } else if (groups.size() > MAX_GROUPS) { // all are hashes with an expired field
+      validUntil =
+          groups.keySet().stream().mapToLong(Group::end).sorted().toArray()[MAX_GROUPS / 2] - 1;
+      groups.keySet().removeIf(it -> it.end > validUntil);
     }
   }
 
@@ -55,6 +60,12 @@ final class DueCounts {
       return false;
     }
     time = Math.min(shardTime, StoredValue.NO_DEADLINE - 1);
+    if (time > validUntil) { // reads all due keys again
+      groups.clear();
+      Arrays.fill(due, 0);
+      followedUntil = Long.MIN_VALUE;
+      validUntil = StoredValue.NO_DEADLINE - 1;
+    }
     for (var all = groups.headMap(firstAfter(time)).entrySet().iterator(); all.hasNext(); ) {
       Map.Entry<Group, Long> group = all.next();
       if (group.getKey().end <= time) {

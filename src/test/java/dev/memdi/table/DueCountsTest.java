@@ -1,6 +1,7 @@
 package dev.memdi.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
@@ -98,6 +99,20 @@ class DueCountsTest {
     Table table = withDistinctDeadlines(true);
     assertThat(table.countAt(Bytes.EMPTY, MANY - 4)).isEqualTo(3);
     assertReadsFewKeys(() -> table.countAt(Bytes.EMPTY, MANY - 3), 2);
+  }
+
+  @Test
+  void hashesWithAnExpiredFieldTakeBoundedMemory() {
+    Table table = table(false);
+    for (int i = 1; i <= 2_000; i++) {
+      table.put(StoredValue.timedHash(i, 0, i).as(Bytes.utf8("h" + i), 1, StoredValue.NO_DEADLINE));
+    }
+    DueCounts counts = new DueCounts(Long.MIN_VALUE);
+    for (long time = 0; time <= 2_000; time += 50) {
+      assertThat(counts.advance(time, table)).isTrue();
+      assertThat(counts.under(0)).isEqualTo(time);
+      assertThat(counts).extracting("groups", MAP).hasSizeLessThanOrEqualTo(256);
+    }
   }
 
   private static Table withDistinctDeadlines(boolean hasEngine) {
