@@ -123,7 +123,8 @@ final class SearchReads {
           store.execute(
               () -> Optional.ofNullable(running.remove(id)).ifPresent(it -> it.end(result)));
         };
-    running.put(id, new Running(index, index.ask(request, arrivedNanos, done), answer));
+    long stamp = isLocked(read.read()) ? state.unlockedStamp() : state.stamp();
+    running.put(id, new Running(index, index.ask(request, stamp, arrivedNanos, done), answer));
   }
 
   boolean hasRunning() {

@@ -63,6 +63,7 @@ public final class StateMachine implements WaitedKeys.Source {
   private long appliedIndex;
   private long resumesAt; // the command at which the budget has interrupted an entry, or 0
   private long stamp;
+  private long unlockedStamp;
   private long evictions;
   private long evicted;
 
@@ -159,6 +160,7 @@ public final class StateMachine implements WaitedKeys.Source {
     }
     appliedIndex = lastIndex;
     resumesAt = 0;
+    unlockedStamp = participant.lock() == null ? stamp : unlockedStamp;
     history.reached(lastIndex, stamp, table.nextDeadline());
     history.trim();
     return true;
@@ -358,6 +360,11 @@ public final class StateMachine implements WaitedKeys.Source {
   /** The latest shard time of an applied entry. */
   public long stamp() {
     return stamp;
+  }
+
+  /** The latest stamp without a lock. A lock's holder may still remove a later deadline. */
+  long unlockedStamp() {
+    return participant.lock() == null ? stamp : unlockedStamp;
   }
 
   public long keys() {

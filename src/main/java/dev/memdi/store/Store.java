@@ -533,7 +533,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   }
 
   private void feedIndexes(boolean isDue) {
-    if (indexes.post(state.appliedIndex(), state.stamp(), isDue)
+    if (indexes.post(state.appliedIndex(), state.unlockedStamp(), isDue)
         && !timers.isTimerActive(IndexTimer.class)) {
       timers.startSingleTimer(IndexTimer.class, new IndexTimer(), IndexFeed.INTERVAL);
     }

@@ -846,14 +846,76 @@ class IndexFeedTest {
   @Test
   void searchWaitsForLockOnItsPrefix() {
     create("i", "d:");
-    write(
-        TransactionCodec.operation(new CommitMessage.Lock(BATCH, List.of(Key.utf8("d:1")), false)));
+    lock("d:1");
     ask("i", query("*"));
     store.index(ALL);
     assertThat(answers()).isEmpty();
     write(TransactionCodec.operation(new CommitMessage.Release(BATCH, Optional.empty())));
     store.index(ALL);
     assertThat(lines(answers())).isEmpty();
+  }
+
+  /** The holder of the lock has read the key before its deadline, and may still remove its TTL. */
+  @ParameterizedTest
+  @ValueSource(strings = {"PEXPIRE d:1 100", "HPEXPIRE d:1 100 FIELDS 1 t"})
+  void queuedSearchFindsADocumentThatWasLockedBeforeItsDeadline(String expiry) {
+    create("i", "d:");
+    put("d:1", "x");
+    step(RandomCalls.of(expiry));
+    ask("i", query("@t:{x}"));
+    now = 50;
+    lock("d:1");
+    now = 150;
+    put("d:2", "y");
+    settle();
+    assertThat(lines(answers())).containsExactly("d:1 t x");
+
+    write(TransactionCodec.operation(new CommitMessage.Release(BATCH, Optional.empty())));
+    assertThat(search("@t:{x}")).isEmpty();
+  }
+
+  @Test
+  void lockOutsideThePrefixesKeepsNoExpiredDocumentInASearch() {
+    create("i", "d:");
+    fill(2);
+    step(RandomCalls.of("PEXPIRE d:0 100"));
+    lock("other");
+    now = 150;
+    put("unrelated", "x");
+    ask("i", query("@t:{x}"));
+    lock("d:1");
+    put("d:2", "y");
+    settle();
+    assertThat(lines(answers())).containsExactly("d:1 t x");
+  }
+
+  private void lock(String key) {
+    write(TransactionCodec.operation(new CommitMessage.Lock(BATCH, List.of(Key.utf8(key)), false)));
+  }
+
+  @Test
+  void buildReservesTheMemoryOfDeadlines() {
+    long[] reserved = new long[2];
+    long[] built = new long[2];
+    for (int timed = 0; timed < 2; timed++) {
+      memory = new DataMemory(LIMIT);
+      indexMemory = new IndexMemory(memory, oversized);
+      store = store(Optional.empty());
+      for (int i = 100; i < 300; i++) {
+        put("d:" + i, "x");
+        step(RandomCalls.of(timed == 1 ? "PEXPIRE d:" + i + " 9000" : "PERSIST d:" + i));
+      }
+      create("i", "d:");
+      store.pass(IndexFeed.INTERVAL.toMillis());
+      store.index(25);
+      assertThat(states()).containsExactly(IndexStatus.State.BUILDING);
+      var ahead = (Number) assertThat(memory).extracting("reserved").actual();
+      reserved[timed] = memory.used() + ahead.longValue();
+      settle();
+      built[timed] = memory.used();
+    }
+    assertThat(reserved[1] - reserved[0]).isGreaterThan((built[1] - built[0]) * 9 / 10);
+    assertThat(built[1] - built[0]).isEqualTo(200L * (110 + "d:100".length()));
   }
 
   @Test

@@ -21,12 +21,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Brings a {@link ShardIndex} up to a view of the table, one key at a time. */
 final class DerivedIndex {
-  private static final int BYTES_PER_TIMED_DOCUMENT = 200;
+  private static final int BYTES_PER_TIMED_DOCUMENT = 110; // besides its key
 
   /** Clients take a progress of 1 for the end of the build. */
   private static final double MAX_PROGRESS = 0.99;
 
-  private record TimedDocument(long deadline, Key key) {}
+  private record TimedDocument(long deadline, Key key) {
+    long bytes() {
+      return (long) BYTES_PER_TIMED_DOCUMENT + key.bytes().length();
+    }
+  }
 
   final ShardIndex index;
   final DocumentReader reader;
@@ -39,6 +43,7 @@ final class DerivedIndex {
           Comparator.comparingLong(TimedDocument::deadline).thenComparing(TimedDocument::key));
 
   private final Map<Key, TimedDocument> timed = new HashMap<>();
+  private long timedBytes;
   private @Nullable Reconciliation reconciliation;
 
   DerivedIndex(IndexHost host, ParsedIndex parsed) {
@@ -139,11 +144,13 @@ final class DerivedIndex {
     TimedDocument before = timed.remove(key);
     if (before != null) {
       byDeadline.remove(before);
+      timedBytes -= before.bytes();
     }
     if (deadline != StoredValue.NO_DEADLINE) {
       TimedDocument document = new TimedDocument(deadline, key);
       timed.put(key, document);
       byDeadline.add(document);
+      timedBytes += document.bytes();
     }
   }
 
@@ -168,10 +175,14 @@ final class DerivedIndex {
   /** Estimates its size when it has caught up with at least that many documents. */
   long bytesWith(long documents) {
     long all = Math.max(documents, reconciliation == null ? 0 : reconciliation.documents());
-    return all <= keys() || keys() == 0 ? bytes() : index.bytesAt((double) all / keys());
+    return bytesAt(all <= keys() || keys() == 0 ? 1 : (double) all / keys());
   }
 
   long bytes() {
-    return index.bytes() + filter.bytes() + (long) BYTES_PER_TIMED_DOCUMENT * timed.size();
+    return bytesAt(1);
+  }
+
+  private long bytesAt(double factor) {
+    return index.bytesAt(factor) + filter.bytes() + (long) (factor * timedBytes);
   }
 }

@@ -227,6 +227,7 @@ public final class IndexFeed {
    * Passes the present table to the indexers that have new requests. Returns whether it must be
    * called again soon.
    *
+   * @param stamp one at which the shard had no lock
    * @param isDue whether changes have waited for the {@link #INTERVAL}, and are passed too
    */
   public boolean post(long revision, long stamp, boolean isDue) {

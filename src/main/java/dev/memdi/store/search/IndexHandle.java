@@ -38,6 +38,7 @@ public final class IndexHandle {
   private long removed;
   private long replayed;
   private long postedRevision;
+  private long expiredUntil; // no lock can revive a document with a deadline up to then
 
   /** The indexer is a child of the store, so a storage engine is never closed under it. */
   IndexHandle(
@@ -86,14 +87,20 @@ public final class IndexHandle {
     return scope.prefixes();
   }
 
-  /** An indexer gets the request with the next {@link IndexFeed#post}. */
+  /**
+   * An indexer gets the request with the next {@link IndexFeed#post}.
+   *
+   * @param stamp one at which its prefixes had no lock
+   */
   public PendingSearch ask(
-      IndexRequest request, long arrivedNanos, Consumer<@Nullable IndexAnswer> done) {
+      IndexRequest request, long stamp, long arrivedNanos, Consumer<@Nullable IndexAnswer> done) {
+    expiredUntil = Math.max(expiredUntil, stamp);
     var search =
         new PendingSearch(request, stored, account.parsed().definition(), arrivedNanos, done);
     if (predecessor == null || search.isInfo() || isReady()) {
       collect(search);
     } else {
+      predecessor.expiredUntil = Math.max(predecessor.expiredUntil, stamp);
       predecessor.collect(search.orElse(() -> feed.onStore(() -> collect(search))));
     }
     return search;
@@ -199,7 +206,9 @@ public final class IndexHandle {
       IndexMemory.Turnover turnover = new IndexMemory.Turnover(created, removed, replayed);
       account.expect(turnover);
       if (hasRequests || isDue) {
-        collected.setView(new DocumentView(scope, table.view(revision), revision, stamp, turnover));
+        expiredUntil = Math.max(expiredUntil, stamp);
+        collected.setView(
+            new DocumentView(scope, table.view(revision), revision, expiredUntil, turnover));
         inbox.post(collected);
         collected = new IndexUpdate(rules);
         postedRevision = revision;
