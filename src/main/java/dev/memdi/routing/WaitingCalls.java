@@ -96,6 +96,7 @@ final class WaitingCalls {
     long empty = -1; // until an attempt has found nothing; a new replica is at revision 0
     long changed = -1;
     boolean tried; // an attempt has found nothing, if only at an unknown revision
+    boolean hasTimer; // time alone may serve its calls
     int diverted; // attempts in flight
     int served; // calls served since it woke up, which bounds the attempts in flight
 
@@ -108,9 +109,6 @@ final class WaitingCalls {
       return changed > empty;
     }
   }
-
-  /** The key of a timer. One that outlives its call ends at its next run. */
-  private record RetryTimer(Waiter waiter) {}
 
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final long MAX_TIMER_MILLIS = Duration.ofDays(1).toMillis();
@@ -409,6 +407,9 @@ final class WaitingCalls {
       default -> {
         waiter.queues.keySet().forEach(queue -> queue.served++);
         finish(waiter, outcome);
+        if (waiter.blocked != null && outcome instanceof Outcome.Done) {
+          waiter.queues.keySet().stream().filter(it -> it.hasTimer).forEach(this::attemptFirst);
+        }
         return;
       }
     }
@@ -449,15 +450,29 @@ final class WaitingCalls {
 
   private void retryByTime(Waiter waiter) {
     long millis = waiter.call.retryMillis();
-    if (millis > 0 && waiters.containsKey(waiter.call)) {
+    for (Queue queue : waiter.queues.keySet()) {
+      if (millis > 0 && !queue.hasTimer) {
+        queue.hasTimer = true;
+        retryAfter(queue, Duration.ofMillis(millis));
+      }
+    }
+  }
+
+  /** The calls of a queue would all find the same, so one of them looks. */
+  private void retryAfter(Queue queue, Duration pause) {
+    if (!queue.waiters.isEmpty()) {
       host.schedule(
-          new RetryTimer(waiter),
-          Duration.ofMillis(millis),
+          queue,
+          pause,
           () -> {
-            attempt(waiter);
-            retryByTime(waiter);
+            attemptFirst(queue);
+            retryAfter(queue, pause);
           });
     }
+  }
+
+  private void attemptFirst(Queue queue) {
+    queue.waiters.stream().filter(it -> !it.stalled).findFirst().ifPresent(this::attempt);
   }
 
   private void timeOutAfter(Waiter waiter, long millis) {

@@ -44,7 +44,10 @@ final class FunctionTexts {
 
   /** Bounds the memory of commands that compile the text of each library. */
   static int maxLibraries(ScriptKeys keys) {
-    long message = keys.bounds().map(WriteBounds::operation).orElse(0L);
+    return maxLibraries(keys.bounds().map(WriteBounds::operation).orElse(0L));
+  }
+
+  static int maxLibraries(long message) {
     return Math.clamp(message / BYTES_OF_LIBRARY, MIN_LIBRARIES, Integer.MAX_VALUE);
   }
 
@@ -89,10 +92,7 @@ final class FunctionTexts {
       }
     }
     if (old.isEmpty() && hash.all(LIBRARY).size() >= maxLibraries(keys)) {
-      throw new CommandException(
-          "ERR memdi.limits.message lets a keyspace have "
-              + maxLibraries(keys)
-              + OwnRefusals.TOO_MANY_LIBRARIES);
+      throw tooMany(maxLibraries(keys));
     }
     List<Element> fields = fields(library);
     hash.put(fields); // only the first write of a run needs free memory
@@ -102,6 +102,11 @@ final class FunctionTexts {
       hash.edit(new ElementEdit.Remove(stale));
       ReservedHash.deleteAll(keys, COPIED);
     }
+  }
+
+  static CommandException tooMany(int max) {
+    return new CommandException(
+        "ERR memdi.limits.message lets a keyspace have " + max + OwnRefusals.TOO_MANY_LIBRARIES);
   }
 
   /** Returns whether there was a library of that name. */
@@ -148,7 +153,7 @@ final class FunctionTexts {
     return fields.stream().map(Element::name).toList();
   }
 
-  private static String lower(String function) {
+  static String lower(String function) {
     return function.toLowerCase(Locale.ROOT);
   }
 }

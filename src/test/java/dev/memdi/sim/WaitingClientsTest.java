@@ -110,6 +110,33 @@ class WaitingClientsTest {
   }
 
   @Test
+  void oneWaiterOfAQueueLooksForIdleEntries() {
+    clients.call(leader, "XGROUP CREATE s g 0 MKSTREAM");
+    blockClaimers();
+    world.run(Duration.ofSeconds(1));
+    assertThat(writesOf(Duration.ofSeconds(10), () -> {})).isLessThanOrEqualTo(11);
+  }
+
+  @Test
+  void theNextWaiterClaimsAtOnce() {
+    clients.call(leader, "XGROUP CREATE s g 0 MKSTREAM");
+    for (int i = 1; i <= 5; i++) {
+      clients.call(leader, "XADD s 1-" + i + " f #" + i);
+    }
+    clients.call(leader, "XREADGROUP GROUP g stuck STREAMS s >");
+    blockClaimers();
+    assertThat(world.runUntil(() -> !outcomes.isEmpty(), Duration.ofSeconds(5))).isTrue();
+    world.run(Duration.ofMillis(500));
+    assertThat(outcomes).hasSize(5);
+  }
+
+  private void blockClaimers() {
+    for (int i = 0; i < 20; i++) {
+      block(follower, "XREADGROUP GROUP g c" + i + " COUNT 1 BLOCK 0 CLAIM 3000 STREAMS s >");
+    }
+  }
+
+  @Test
   void waitersOutlastAnOutageAndCancelledOnesTakeNothing() {
     block(follower, "BLPOP q 0");
     block(follower, "BLPOP q 3");

@@ -91,6 +91,20 @@ class CommandMemoryTest {
     assertThat(run(MUCH, start + " -" + (1L << 40))).endsWith(REFUSED.formatted(MUCH));
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "XREADGROUP GROUP g d COUNT 1 CLAIM 0 STREAMS x >",
+        "XADD x ACKED MAXLEN 1 2-1 f v"
+      })
+  void pendingEntriesThatAreSkippedNeedNoMemory(String line) {
+    IntStream.rangeClosed(1, 2000).forEach(i -> run(MUCH, "XADD x 1-" + i + " f v"));
+    run(MUCH, "XGROUP CREATE x g 0");
+    assertThat(run(MUCH, "XREADGROUP GROUP g c STREAMS x >")).isEqualTo("done");
+
+    assertThat(run(LITTLE, line)).isEqualTo("done");
+  }
+
   @Test
   void theCommandsOfATransactionShareIt() {
     long bytes = shard.state.bytes();

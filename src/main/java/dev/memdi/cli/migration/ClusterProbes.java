@@ -10,23 +10,29 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Turns {@code CLUSTER} off after the import of a single server. A program that finds a cluster may
  * look for its keys under other names. For the same reason, a cluster in use is never changed.
  */
-record ClusterProbes(NodeClient node, boolean mayChange) {
+record ClusterProbes(NodeClient node, String keyspace, boolean mayChange) {
   private static final String SET = "memdi set " + CLUSTER_COMMANDS;
 
   /**
-   * Looks for a key before the import writes. A keyspace that can't be read counts as used.
+   * Looks for a key before the import writes.
    *
    * @param isEmpty whether the import itself ensures that the keyspace has no keys of others
    */
   static ClusterProbes before(NodeClient node, String keyspace, boolean isEmpty) {
+    return new ClusterProbes(node, keyspace, isUnused(node, it -> isEmpty && it.equals(keyspace)));
+  }
+
+  /** A keyspace that can't be read counts as used. */
+  private static boolean isUnused(NodeClient node, Predicate<String> isSkipped) {
     try {
       for (var entry : node.get(Endpoint.KEYSPACES.with("?timeout=15s")).keyspaces()) {
-        if (!(isEmpty && entry.keyspace().equals(keyspace))) {
+        if (!isSkipped.test(entry.keyspace())) {
           RemoteKeyspace.find(node, entry.keyspace())
               .read((_, _, found, _) -> {
                 if (KeyScope.ALL.has(found.key())) {
@@ -35,9 +41,9 @@ record ClusterProbes(NodeClient node, boolean mayChange) {
               });
         }
       }
-      return new ClusterProbes(node, true);
+      return true;
     } catch (IOException | ImportException _) {
-      return new ClusterProbes(node, false);
+      return false;
     }
   }
 
@@ -50,7 +56,7 @@ record ClusterProbes(NodeClient node, boolean mayChange) {
               .findFirst();
       if (chosen.isPresent()) {
         return; // an operator or an earlier import has decided
-      } else if (mayChange) {
+      } else if (mayChange && isUnused(node, keyspace::equals)) { // an import may last hours
         var change = Endpoint.CHANGE_SETTING.at(CLUSTER_COMMANDS);
         var _ = node.send(change.with(ClusterCommand.query(Map.of())), "off");
         out.accept(

@@ -35,12 +35,8 @@ final class CopyTranslator {
     }
     int database = Database.of(entry.key());
     if (database == Database.SCRIPTS) {
-      if (part != null && entry.key().equals(ScriptCommand.LIBRARIES)) {
-        for (Element field : part.elements()) {
-          if (field.name().at(0) == ScriptCommand.LIBRARY_TEXT) {
-            out.library(field.value());
-          }
-        }
+      for (Bytes text : libraries(entry, part)) {
+        out.library(text);
       }
       return false;
     }
@@ -58,6 +54,15 @@ final class CopyTranslator {
       write(Objects.requireNonNull(collection).add(part.part(), part.elements()));
     }
     return begins;
+  }
+
+  static List<Bytes> libraries(Result.Entry entry, @Nullable CollectionPart part) {
+    return part == null || !entry.key().equals(ScriptCommand.LIBRARIES)
+        ? List.of()
+        : part.elements().stream()
+            .filter(field -> field.name().at(0) == ScriptCommand.LIBRARY_TEXT)
+            .map(Element::value)
+            .toList();
   }
 
   void endKey() throws IOException {

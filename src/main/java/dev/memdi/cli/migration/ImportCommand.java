@@ -270,7 +270,7 @@ public final class ImportCommand extends Subcommand {
     }
     RedisFiles files = RedisFiles.at(path);
     String name = path.toRealPath().toString();
-    LimitCheck limits = limits(progress);
+    LimitCheck limits = limits(KeyScope.ALL, progress);
     CommandReplay checked = new CommandReplay(limits, KeyScope.ALL, false);
     files
         .read(checked, "checking", progress)
@@ -307,12 +307,12 @@ public final class ImportCommand extends Subcommand {
     SettingsImport.pointToSettings(topology, keyspace, progress::print);
     ServerImport servers = new ServerImport(topology, allowEviction, progress);
     if (check) {
-      print("%s: readable; %s".formatted(name, servers.check(limits(progress))));
+      print("%s: readable; %s".formatted(name, servers.check(limits(scope, progress))));
       return;
     }
     String marker = name + primary.map(it -> " " + it).orElse("");
     var _ = target(marker, scope, progress).check(); // fails sooner than the check of the source
-    var _ = servers.check(limits(progress));
+    var _ = servers.check(limits(scope, progress));
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(() -> {
@@ -342,32 +342,35 @@ public final class ImportCommand extends Subcommand {
     boolean isEmpty = !replace && !intoExisting && scope.equals(KeyScope.ALL);
     return isSingle
         ? ClusterProbes.before(node, keyspace, isEmpty)
-        : new ClusterProbes(node, false);
+        : new ClusterProbes(node, keyspace, false);
   }
 
   /** Asks the cluster for its limits. {@code --check} also works without a cluster. */
-  private LimitCheck limits(ProgressPrinter progress) {
+  private LimitCheck limits(KeyScope scope, ProgressPrinter progress) {
     NodesOption.Nodes nodes = at.nodes();
     List<LimitCheck.Room> rooms = List.of();
+    List<Bytes> kept = List.of();
     UnsupportedKeys unsupported = new UnsupportedKeys(skipUnsupported, progress);
     try {
       NodeClient node = nodes.client();
       try {
-        rooms = RemoteKeyspace.find(node, keyspace).rooms();
+        RemoteKeyspace into = RemoteKeyspace.find(node, keyspace);
+        rooms = into.rooms();
+        kept = intoExisting || !scope.equals(KeyScope.ALL) ? into.libraries() : kept;
       } catch (ImportException missing) {
         if (!check) {
           throw missing;
         }
         progress.print("memdi: warning: " + missing.getMessage());
       }
-      return new LimitCheck(node.get(Endpoint.IMPORT_LIMITS), rooms, unsupported);
+      return new LimitCheck(node.get(Endpoint.IMPORT_LIMITS), rooms, unsupported).besides(kept);
     } catch (IOException e) {
       String why = "%s: %s".formatted(nodes, NodeUrl.reason(e));
       if (!check && e instanceof NodeClient.RefusedException no && no.is("method-not-allowed")) {
         progress.print(
             "memdi: warning: sizes are not checked first, since the node has version 0.2");
         return new LimitCheck(
-            new ImportLimitsJson(Long.MAX_VALUE, Long.MAX_VALUE, 0), rooms, unsupported);
+            new ImportLimitsJson(Long.MAX_VALUE, Long.MAX_VALUE, 0, 0), rooms, unsupported);
       } else if (!check) {
         throw new ImportException(why);
       }

@@ -47,6 +47,7 @@ final class LimitCheck implements ImportTarget {
   record Room(String name, long keys, long bytes) {}
 
   private final ImportLimitsJson limits;
+  private final ScriptCheck scripts;
   private final List<Room> rooms;
   private final UnsupportedKeys unsupported;
   private final ImportProblems findings = new ImportProblems();
@@ -62,13 +63,20 @@ final class LimitCheck implements ImportTarget {
     this.unsupported = unsupported;
     this.rooms = rooms;
     this.limits = limits;
+    this.scripts = new ScriptCheck(Feature.COMMAND_OPTIONS.isIn(limits.level()), limits.message());
+  }
+
+  /** Adds the libraries that stay in the keyspace. */
+  LimitCheck besides(List<Bytes> libraries) {
+    libraries.forEach(scripts::keep);
+    return this;
   }
 
   /** Without a node its heap is unknown, so a value may be as large as any node allows. */
   static ImportLimitsJson defaults() {
     Config reference = ConfigFactory.defaultReference();
     return new ImportLimitsJson(
-        reference.getBytes("memdi.limits.key"), Limits.MAX_VALUE_BYTES, ClusterView.Node.LATEST);
+        reference.getBytes("memdi.limits.key"), Limits.MAX_VALUE_BYTES, ClusterView.Node.LATEST, 0);
   }
 
   @Override
@@ -166,7 +174,7 @@ final class LimitCheck implements ImportTarget {
 
   private void checkScript(List<Bytes> in) {
     try {
-      ScriptCheck.run(in, Feature.COMMAND_OPTIONS.isIn(limits.level()));
+      scripts.run(in);
     } catch (CommandException e) {
       String start =
           in.stream()

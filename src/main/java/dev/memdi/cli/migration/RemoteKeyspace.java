@@ -3,6 +3,7 @@ package dev.memdi.cli.migration;
 import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.KeyspacesJson;
 import dev.memdi.admin.json.PlacementJson;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.CopyStream;
@@ -76,6 +77,16 @@ record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
       // The placement needs the catalog, and an import does not.
     }
     return rooms;
+  }
+
+  /** The texts of its libraries. */
+  List<Bytes> libraries() {
+    List<Bytes> texts = new ArrayList<>();
+    retry(() -> {
+      texts.clear();
+      current().read((_, _, found, part) -> texts.addAll(CopyTranslator.libraries(found, part)));
+    });
+    return texts;
   }
 
   /** Retries an attempt while the cluster may only be changing its leaders. */

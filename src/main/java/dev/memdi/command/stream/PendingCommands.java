@@ -9,6 +9,7 @@ import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
+import dev.memdi.command.DryRun;
 import dev.memdi.command.Keys;
 import dev.memdi.command.stream.ConsumerGroup.Consumer;
 import dev.memdi.command.stream.ConsumerGroup.Pending;
@@ -151,7 +152,8 @@ final class PendingCommands {
   }
 
   private static ReplyValue claim(Arguments in, Keys keys) {
-    ConsumerGroup group = ConsumerGroup.of(in, keys);
+    // As in Redis, a missing group is the first error. In a dry run, it would hide all others.
+    ConsumerGroup early = keys instanceof DryRun ? null : ConsumerGroup.of(in, keys);
     long minIdle = number(in, 4, "min-idle-time");
     List<EntryId> ids = new ArrayList<>();
     for (int at = 5; at < in.size(); at++) {
@@ -162,6 +164,7 @@ final class PendingCommands {
       ids.add(id);
     }
     ClaimOptions options = claimOptions(in, 5 + ids.size());
+    ConsumerGroup group = early == null ? ConsumerGroup.of(in, keys) : early;
     if (options.lastDelivered.isAfter(group.lastDelivered())) {
       group.moveTo(options.lastDelivered, group.read());
     }

@@ -99,7 +99,7 @@ public final class StreamCommands {
     }
     EntryId id = newId(stream.header.last, given, isWhole, in.epochMillis());
     stream.add(id, in.all().subList(at + 1, in.size()));
-    long trimmed = trimming.apply(stream);
+    long trimmed = trimming.apply(keys, stream);
     stream.changed(Cause.XADD);
     if (trimmed > 0) {
       stream.changed(Cause.XTRIM);
@@ -180,7 +180,7 @@ public final class StreamCommands {
     }
     trimming.check(true);
     StreamView stream = new StreamView(keys, in.key(1));
-    long trimmed = trimming.apply(stream);
+    long trimmed = trimming.apply(keys, stream);
     if (trimmed > 0) {
       stream.changed(Cause.XTRIM);
     }

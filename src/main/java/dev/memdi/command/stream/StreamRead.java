@@ -22,12 +22,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One run of {@code XREAD} or {@code XREADGROUP}. */
 final class StreamRead {
   private static final long NO_BLOCK = -1;
   private static final long NO_CLAIM = -1;
+  private static final int BYTES_PER_CLAIM = 96;
+  private static final Comparator<Pending> BY_DELIVERY =
+      Comparator.comparingLong(Pending::deliveredAt)
+          .thenComparing(Pending::id, (a, b) -> a.isAfter(b) ? 1 : b.isAfter(a) ? -1 : 0);
 
   private final Arguments in;
   private final Keys keys;
@@ -313,18 +319,35 @@ final class StreamRead {
       return;
     }
     long now = in.epochMillis();
-    List<Pending> idle = new ArrayList<>();
-    group.scanPending(null, EntryId.MIN, EntryId.MAX, it -> it.idle(now) < minIdle || idle.add(it));
-    idle.sort(Comparator.comparingLong(Pending::deliveredAt));
+    List<Pending> idle = longestIdle(group, batch.room());
     for (int at = 0; at < idle.size() && batch.room() > 0; at++) {
       Pending it = idle.get(at);
-      Element entry = group.stream().get(it.id());
-      if (entry != null) {
-        batch.add(reply(group.stream(), entry, it.idle(now), it.deliveries()));
-        group.assign(it.id(), consumer, now, Math.min(it.deliveries(), Long.MAX_VALUE - 1) + 1);
-        consumer.activeAt = now;
-      }
+      Element entry = Objects.requireNonNull(group.stream().get(it.id()));
+      batch.add(reply(group.stream(), entry, it.idle(now), it.deliveries()));
+      group.assign(it.id(), consumer, now, Math.min(it.deliveries(), Long.MAX_VALUE - 1) + 1);
+      consumer.activeAt = now;
     }
+  }
+
+  /** Keeps at most {@code max} entries in memory, however many are pending. */
+  private List<Pending> longestIdle(ConsumerGroup group, long max) {
+    PriorityQueue<Pending> kept = new PriorityQueue<>(BY_DELIVERY.reversed());
+    Predicate<Pending> offer =
+        it -> {
+          if (it.idle(in.epochMillis()) >= minIdle
+              && (kept.size() < max || BY_DELIVERY.compare(it, kept.element()) < 0)
+              && group.stream().get(it.id()) != null) {
+            if (kept.size() < max) {
+              keys.hold(1, BYTES_PER_CLAIM);
+            } else {
+              kept.remove();
+            }
+            kept.add(it);
+          }
+          return true;
+        };
+    keys.skim(() -> group.scanPending(null, EntryId.MIN, EntryId.MAX, offer));
+    return kept.stream().sorted(BY_DELIVERY).toList();
   }
 
   private void deliverNew(ConsumerGroup group, Consumer consumer, EntryBatch batch) {

@@ -1,9 +1,12 @@
 package dev.memdi.command.stream;
 
+import dev.memdi.api.Element;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.Keys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The options {@code MAXLEN}, {@code MINID} and {@code LIMIT} of one command, and its policy. */
@@ -13,6 +16,7 @@ final class Trimming {
 
   private static final long DEFAULT_LIMIT = 100L * BLOCK;
   private static final long ABSENT = -1;
+  private static final int BYTES_PER_ID = 40;
 
   private long maxLength = ABSENT;
   private @Nullable EntryId minId;
@@ -82,7 +86,7 @@ final class Trimming {
   }
 
   /** Returns the number of removed entries. */
-  long apply(StreamView stream) {
+  long apply(Keys keys, StreamView stream) {
     if (!isWanted()) {
       return 0;
     }
@@ -101,7 +105,7 @@ final class Trimming {
       return 0;
     }
     if (policy.equals("ACKED")) {
-      return removeAcknowledged(stream, count);
+      return removeAcknowledged(keys, stream, count);
     } else if (policy.equals("DELREF")) {
       acknowledgeFirst(stream, count);
     }
@@ -120,7 +124,7 @@ final class Trimming {
   }
 
   /** Removes at most {@code max} entries, and steps over those that are pending. */
-  private long removeAcknowledged(StreamView stream, long max) {
+  private long removeAcknowledged(Keys keys, StreamView stream, long max) {
     List<ConsumerGroup> groups = ConsumerGroup.all(stream);
     EntryId end = EntryId.MAX; // the last ID that all groups have delivered
     EntryId firstPending = EntryId.MAX;
@@ -134,19 +138,20 @@ final class Trimming {
         Math.min(max, stream.countBefore(firstPending.isAfter(end) ? end.next() : firstPending));
     List<EntryId> later = new ArrayList<>();
     if (leading < max && end.isAfter(firstPending)) {
-      stream.scan(
-          firstPending,
-          end,
-          false,
+      Predicate<Element> visitor =
           entry -> {
             EntryId id = StreamView.idOf(entry);
             if (minId != null && !minId.isAfter(id)) {
               return false;
             } else if (groups.stream().allMatch(group -> group.pending(id) == null)) {
+              keys.hold(1, BYTES_PER_ID);
               later.add(id);
             }
             return leading + later.size() < max;
-          });
+          };
+      EntryId from = firstPending;
+      EntryId to = end;
+      keys.skim(() -> stream.scan(from, to, false, visitor));
     }
     if (leading > 0) {
       stream.removeFirst(leading);

@@ -22,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -174,6 +175,61 @@ class ImportFilesTest {
     assertThat(refused("--replace", aof("ZADD z 1 a; ZUNIONSTORE u 1 z AGGREGATE MEDIAN")))
         .contains("ZUNIONSTORE", "'u'", "syntax error");
     assertThat(ServerContents.of(memdi).values()).containsOnlyKeys("0/old");
+  }
+
+  private static String library(String name, String function) {
+    return "#!lua name=%s\nredis.register_function('%s', function() end)".formatted(name, function);
+  }
+
+  private static String loading(String name, String function) {
+    String code = library(name, function);
+    return "*3\r\n$8\r\nFUNCTION\r\n$4\r\nLOAD\r\n$%d\r\n%s\r\n".formatted(code.length(), code);
+  }
+
+  @Test
+  void tooManyLibrariesAreFoundBeforeAnyKeyIsDeleted() throws Exception {
+    StringBuilder log = new StringBuilder();
+    for (int i = 0; i < 256; i++) {
+      log.append(loading("l" + i, "f" + i));
+    }
+    log.append(encoded("FUNCTION DELETE l0")).append(loading("last", "f0"));
+    Path file = Files.writeString(directory.resolve("libraries.aof"), log);
+    String limit = "memdi.limits.message = 32MiB";
+    try (var small = new ServedCluster(1, limit)) {
+      small.urls.set(0, HttpOf.url(small.kit.node(0), FixedAccess.OPEN, limit));
+      assertThat(small.resp.call("SET", "old", "1")).isEqualTo("+OK");
+      assertThat(small.run(new ImportCommand(), "--check", file).code()).isZero();
+      Files.writeString(file, log + loading("more", "g"));
+
+      assertThat(small.run(new ImportCommand(), "--replace", file).err())
+          .contains("name=more", "256", "Nothing was changed");
+      assertThat(small.resp.call("GET", "old")).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void checkKnowsTheFunctionsOfLibrariesThatStay() throws IOException {
+    assertThat(memdi.call("FUNCTION", "LOAD", library("old", "f"))).isEqualTo("old");
+    Path file = Files.writeString(directory.resolve("libraries.aof"), loading("new", "F"));
+
+    assertThat(refused("--into-existing", file)).contains("Function F already exists");
+    imported("--replace", file);
+  }
+
+  @Test
+  void keyspaceThatGetsKeysDuringAnImportKeepsClusterCommands() throws Exception {
+    try (var fresh =
+        new ServedCluster(1, "memdi.keyspaces = [{name = default}, {name = b, shards = 1}]")) {
+      WithNodes options = new WithNodes();
+      new CommandLine(options).parseArgs("--at", fresh.urls.getFirst());
+      ClusterProbes probes = ClusterProbes.before(options.at.nodes().client(), "b", true);
+      assertThat(probes.mayChange()).isTrue();
+      assertThat(fresh.resp.call("SET", "k", "v")).isEqualTo("+OK");
+      List<String> notes = new ArrayList<>();
+      probes.afterImport(notes::add);
+
+      assertThat(notes).singleElement().asString().contains("cluster-commands off before");
+    }
   }
 
   @Test

@@ -44,7 +44,7 @@ class LimitCheckTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 8})
   void documentsAreRefusedWhileANodeIsOlder(int level) throws IOException {
-    var limits = new ImportLimitsJson(100, 100, level);
+    var limits = new ImportLimitsJson(100, 100, level, 0);
     check(limits, aof("RPUSH list a; HSETEX hash FIELDS 1 a 1"));
     for (byte[] file :
         List.of(aof("JSON.SET k $ 1"), rdb("07 016b 8145e25238df912c03 05 0131 00"))) {
@@ -74,7 +74,7 @@ class LimitCheckTest {
   @Test
   void searchIndexIsRefusedWhileANodeIsOlder() {
     assertThatThrownBy(
-            () -> check(new ImportLimitsJson(100, 100, 8), aof("FT.CREATE i SCHEMA a TAG")))
+            () -> check(new ImportLimitsJson(100, 100, 8, 0), aof("FT.CREATE i SCHEMA a TAG")))
         .hasMessageContainingAll("search indexes", "upgrade all nodes");
   }
 
@@ -88,6 +88,7 @@ class LimitCheckTest {
         "SORT l SHUFFLE STORE d",
         "XDELEX s ALLREF IDS 1 1-1",
         "XAUTOCLAIM s g c 0 1-1 GENTLY",
+        "XCLAIM s g c 0 1-1 GENTLY",
         "XGROUP CREATE s g 0 LAZY",
         "JSON.SET k $ 1 FPHA FP16",
         "COPY a b DEEP",
@@ -130,10 +131,10 @@ class LimitCheckTest {
             aof("ZUNIONSTORE u 1 z AGGREGATE COUNT"),
             library("server.register_function('f', function() end)"))) {
       check(LimitCheck.defaults(), file);
-      assertThatThrownBy(() -> check(new ImportLimitsJson(100, 100, 10), file))
+      assertThatThrownBy(() -> check(new ImportLimitsJson(100, 100, 10, 0), file))
           .hasMessageContainingAll("upgrade all nodes", "Nothing was changed");
     }
-    check(new ImportLimitsJson(100, 100, 10), aof("XADD s KEEPREF MAXLEN 1 1-1 ACKED v"));
+    check(new ImportLimitsJson(100, 100, 10, 0), aof("XADD s KEEPREF MAXLEN 1 1-1 ACKED v"));
   }
 
   @Test

@@ -54,7 +54,11 @@ public final class ImportRoute {
         context -> {
           int level = context.router().knowsCluster() ? context.router().level() : 0;
           var limits =
-              new ImportLimitsJson(context.limits().key(), context.limits().value(), level);
+              new ImportLimitsJson(
+                  context.limits().key(),
+                  context.limits().value(),
+                  level,
+                  context.limits().bounds(level).operation());
           return CompletableFuture.completedFuture(Responses.json(200, limits));
         });
   }
