@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The keys of a request that names none. Its command only runs to find the error in its arguments.
  */
-sealed class NoKeys implements Keys permits DryRun {
+sealed class NoKeys implements Keys permits ArgumentTrial {
   /** Ends the command when it uses a key. */
   CommandException stop() {
     return CommandException.syntax();

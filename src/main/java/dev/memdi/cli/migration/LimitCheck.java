@@ -13,9 +13,9 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.command.ArgumentTrial;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
-import dev.memdi.command.DryRun;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.config.Limits;
@@ -202,7 +202,7 @@ final class LimitCheck implements ImportTarget {
 
   private Optional<String> errorOf(CommandCall call, int level) {
     DataCommand command = DataCommands.of(call.words());
-    return DryRun.errorOf(
+    return ArgumentTrial.errorOf(
         command,
         command.step(call.words(), call.database(), begun, 0, it -> it.isIn(level)).call());
   }

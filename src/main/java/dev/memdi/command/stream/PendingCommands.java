@@ -6,10 +6,10 @@ import dev.memdi.api.Element;
 import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.ArgumentTrial;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
-import dev.memdi.command.DryRun;
 import dev.memdi.command.Keys;
 import dev.memdi.command.stream.ConsumerGroup.Consumer;
 import dev.memdi.command.stream.ConsumerGroup.Pending;
@@ -153,7 +153,7 @@ final class PendingCommands {
 
   private static ReplyValue claim(Arguments in, Keys keys) {
     // As in Redis, a missing group is the first error. In a dry run, it would hide all others.
-    ConsumerGroup early = keys instanceof DryRun ? null : ConsumerGroup.of(in, keys);
+    ConsumerGroup early = keys instanceof ArgumentTrial ? null : ConsumerGroup.of(in, keys);
     long minIdle = number(in, 4, "min-idle-time");
     List<EntryId> ids = new ArrayList<>();
     for (int at = 5; at < in.size(); at++) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Finds errors in the arguments of a command without any data. Commands parse while they run, so
  * this runs one on keys that do not exist, and stops it at its first write.
  */
-public final class DryRun extends NoKeys {
+public final class ArgumentTrial extends NoKeys {
   private static final String STOP = "ERR the dry run has ended";
   private static final Absent ABSENT = new Absent();
 
@@ -26,12 +26,12 @@ public final class DryRun extends NoKeys {
           "NOGROUP |ERR (no such key|The XGROUP subcommand requires|new objects must be created"
               + "|could not perform this operation on a key)");
 
-  private DryRun() {}
+  private ArgumentTrial() {}
 
   /** The error that the call would get whatever its keys hold. */
   public static Optional<String> errorOf(DataCommand command, CommandCall call) {
     try {
-      var _ = command.run(call, new DryRun());
+      var _ = command.run(call, new ArgumentTrial());
       return Optional.empty();
     } catch (CommandException e) {
       return Optional.of(e.line())
