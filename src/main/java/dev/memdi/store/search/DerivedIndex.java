@@ -26,11 +26,7 @@ final class DerivedIndex {
   /** Clients take a progress of 1 for the end of the build. */
   private static final double MAX_PROGRESS = 0.99;
 
-  private record TimedDocument(long deadline, Key key) {
-    long bytes() {
-      return (long) BYTES_PER_TIMED_DOCUMENT + key.bytes().length();
-    }
-  }
+  private record TimedDocument(long deadline, Key key) {}
 
   final ShardIndex index;
   final DocumentReader reader;
@@ -144,13 +140,13 @@ final class DerivedIndex {
     TimedDocument before = timed.remove(key);
     if (before != null) {
       byDeadline.remove(before);
-      timedBytes -= before.bytes();
+      timedBytes -= BYTES_PER_TIMED_DOCUMENT + key.bytes().length();
     }
     if (deadline != StoredValue.NO_DEADLINE) {
       TimedDocument document = new TimedDocument(deadline, key);
       timed.put(key, document);
       byDeadline.add(document);
-      timedBytes += document.bytes();
+      timedBytes += BYTES_PER_TIMED_DOCUMENT + key.bytes().length();
     }
   }
 
