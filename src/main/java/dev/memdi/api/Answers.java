@@ -13,8 +13,8 @@ public record Answers(int shard, List<Answer> answers) {
   }
 
   /**
-   * Tells an edge that the holder of the shard's lock still works. No operation has that number, so
-   * earlier releases ignore it.
+   * Tells an edge that the holder of the shard's lock, or a scan beside the store, still works. No
+   * operation has that number, so earlier releases ignore it.
    */
   public static final Answer LOCK_PROGRESS = new Answer(0, new Outcome.Unknown("locked"));
 

@@ -2,12 +2,14 @@ package dev.memdi.store;
 
 import dev.memdi.config.Settings;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Moves a store's long work off the event loop: a long command, a large entry, or the replay of a
@@ -27,7 +29,7 @@ final class LongRuns {
   private final LoopBudget budget;
   private final long loopWork;
   private final PublishedTable table;
-  private @Nullable ActorRef<Runnable> child;
+  private final Map<String, ActorRef<Runnable>> children = new HashMap<>();
   private boolean lent;
 
   LongRuns(
@@ -73,18 +75,15 @@ final class LongRuns {
       timers.startTimerWithFixedDelay(
           Store.BusyTimer.class, new Store.BusyTimer(), REPORT_EVERY, REPORT_EVERY);
     }
-    ActorRef<Store.Command> store = context.getSelf();
     budget.lift(table::isAbandoned);
-    child()
+    child("long-runs")
         .tell(() -> {
           try {
             work.run();
-          } catch (LoopBudget.Exceeded e) {
-            return; // The replica has ended. Its state is void, so the store never gets it back.
           } finally {
             budget.endTurn();
           }
-          store.tell(new Store.Returned(then));
+          context.getSelf().tell(new Store.Returned(then));
         });
   }
 
@@ -99,19 +98,33 @@ final class LongRuns {
     timers.cancel(Store.BusyTimer.class);
   }
 
+  /** Does work on a view, beside the store, which then runs the result. Thread-safe. */
+  void scan(Function<LoopBudget, Runnable> work) {
+    LoopBudget own = new LoopBudget();
+    own.lift(table::isAbandoned);
+    Runnable task = () -> context.getSelf().tell(new Store.Run(work.apply(own)));
+    context.getSelf().tell(new Store.Run(() -> child("long-scans").tell(task)));
+  }
+
   /** The store watches it, and fails if it does. */
-  private ActorRef<Runnable> child() {
-    if (child == null) {
-      child =
-          context.spawn(
-              Behaviors.receiveMessage(task -> {
-                task.run();
-                return Behaviors.same();
-              }),
-              "long-runs",
-              DispatcherSelector.fromConfig(Settings.LONG_RUNS));
-      context.watch(child);
-    }
-    return child;
+  private ActorRef<Runnable> child(String name) {
+    return children.computeIfAbsent(
+        name,
+        _ -> {
+          ActorRef<Runnable> child =
+              context.spawn(
+                  Behaviors.receiveMessage(task -> {
+                    try {
+                      task.run();
+                    } catch (LoopBudget.Exceeded e) {
+                      // The replica has ended. Its state is void, so the store never gets it back.
+                    }
+                    return Behaviors.same();
+                  }),
+                  name,
+                  DispatcherSelector.fromConfig(Settings.LONG_RUNS));
+          context.watch(child);
+          return child;
+        });
   }
 }

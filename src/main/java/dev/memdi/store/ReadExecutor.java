@@ -8,12 +8,17 @@ import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.Result;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.registry.FrozenOperations;
 import dev.memdi.search.shard.IndexCodec;
+import dev.memdi.table.Table;
+import dev.memdi.table.layered.LayeredTable;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -39,7 +44,9 @@ final class ReadExecutor {
   private final ExpiryScheduler expiry;
   private final SearchReads searches;
   private final Clock clock;
-  private final boolean hasEngine;
+  private final Table table;
+  private final LongRuns longRuns;
+  private final Map<NeedlessReads.ReadId, Table.View> scans = new LinkedHashMap<>();
   private final NeedlessReads needless = new NeedlessReads();
   private List<Waiting> waiting = new ArrayList<>();
   private long sentAt; // when a long run last sent answers before its end
@@ -52,7 +59,8 @@ final class ReadExecutor {
       ExpiryScheduler expiry,
       SearchReads searches,
       Clock clock,
-      boolean hasEngine) {
+      Table table,
+      LongRuns longRuns) {
     this.state = state;
     this.rules = state.rules();
     this.bounds = bounds;
@@ -60,7 +68,8 @@ final class ReadExecutor {
     this.expiry = expiry;
     this.searches = searches;
     this.clock = clock;
-    this.hasEngine = hasEngine;
+    this.table = table;
+    this.longRuns = longRuns;
     this.sentAt = clock.nanos();
   }
 
@@ -101,6 +110,7 @@ final class ReadExecutor {
 
   private boolean isNeedless(ActorRef<Answers> replyTo, NumberedRead one) {
     return searches.isRunning(replyTo, one)
+        || (hasScans() && scans.containsKey(NeedlessReads.ReadId.of(replyTo, one)))
         || needless.contains(replyTo, one)
         || replies.ignores(replyTo, one);
   }
@@ -228,7 +238,8 @@ final class ReadExecutor {
   private void answer(
       ActorRef<Answers> replyTo, NumberedRead one, Outcome outcome, long arrived, boolean late) {
     replies.add(replyTo, one.sequence(), outcome);
-    if ((late || hasEngine || !state.budget().isOnLoop()) && rules.dropsCopiesOfReads()) {
+    if ((late || table instanceof LayeredTable || !state.budget().isOnLoop())
+        && rules.dropsCopiesOfReads()) {
       long now = clock.nanos();
       if (now - arrived > NeedlessReads.SLOW_NANOS) {
         needless.answered(replyTo, one, outcome, now);
@@ -256,9 +267,57 @@ final class ReadExecutor {
             answer(replyTo, one, TableReader.outcome(result, assurance), arrived, true);
             replies.send();
           });
+    } else if ((one.read() instanceof Operation.Scan || one.read() instanceof Operation.Names)
+        && scans.size() < bounds.waitingReads()
+        && table.hasBacklog(Math.max(at, state.stamp()))) {
+      scan(replyTo, one, at, assurance, arrived);
     } else {
       answer(replyTo, one, outcome(one, at, assurance), arrived, late);
     }
+  }
+
+  /** A page can't end among expired keys. So a long scan uses a view, and the store goes on. */
+  private void scan(
+      ActorRef<Answers> replyTo, NumberedRead one, long at, Assurance assurance, long arrived) {
+    try {
+      if (state.budget().isOnLoop()) {
+        answer(replyTo, one, outcome(one, at, assurance), arrived, true);
+        return;
+      }
+    } catch (LoopBudget.Exceeded e) {
+      // It starts again below.
+    }
+    long due = Math.max(at, state.stamp());
+    Table.View view = table.view(state.appliedIndex());
+    scans.put(NeedlessReads.ReadId.of(replyTo, one), view);
+    longRuns.scan(budget -> {
+      Result page =
+          TableReader.scan(
+              one.read(), view.keys(), view.elements(), at, due, bounds.pageBytes(), budget);
+      Result result = Allowance.bound(page, Allowance.of(one.sequence()));
+      return () -> {
+        scans.remove(NeedlessReads.ReadId.of(replyTo, one));
+        view.release();
+        answer(replyTo, one, TableReader.outcome(result, assurance), arrived, true);
+        replies.send();
+      };
+    });
+  }
+
+  boolean hasScans() {
+    return !scans.isEmpty();
+  }
+
+  /** Keeps the patient requests among the scans from timing out. */
+  void reportScans() {
+    Answers.Answer report = Answers.LOCK_PROGRESS;
+    scans.keySet().forEach(id -> replies.add(id.edge(), report.sequence(), report.outcome()));
+    replies.send();
+  }
+
+  /** The store has stopped, and its children before it. */
+  void stopped() {
+    scans.values().forEach(Table.View::release);
   }
 
   private Outcome outcome(NumberedRead one, long at, Assurance assurance) {

@@ -272,11 +272,9 @@ public final class Store extends AbstractBehavior<Store.Command> {
     publishedTable.onAbandon(indexes::interrupt);
     this.searches =
         new SearchReads(state, table, indexes, bounds, task -> self.tell(new Run(task)));
-    this.reads =
-        new ReadExecutor(
-            state, bounds, replies, expiry, searches, clock, table instanceof LayeredTable);
     this.longRuns =
         new LongRuns(context, timers, state.budget(), bounds.loopWork(), publishedTable);
+    this.reads = new ReadExecutor(state, bounds, replies, expiry, searches, clock, table, longRuns);
     this.lockProgress =
         new LockProgress(
             clock, replies, () -> Stream.concat(reads.requesters(), heldWrites.requesters()));
@@ -296,6 +294,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
             _ -> {
               publishedTable.release();
               indexes.stopped();
+              reads.stopped();
               return this;
             })
         .build();
@@ -427,6 +426,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
       }
       case SearchTimer() -> {
         searches.timeOut(clock.nanos());
+        reads.reportScans();
         armSearchTimer();
       }
       case PopTimer() -> agePops();
@@ -541,7 +541,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   }
 
   private void armSearchTimer() {
-    if (searches.hasRunning() && !timers.isTimerActive(SearchTimer.class)) {
+    if ((searches.hasRunning() || reads.hasScans()) && !timers.isTimerActive(SearchTimer.class)) {
       timers.startSingleTimer(SearchTimer.class, new SearchTimer(), SearchReads.TICK);
     }
   }

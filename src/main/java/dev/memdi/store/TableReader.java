@@ -81,11 +81,12 @@ final class TableReader {
    */
   Result read(Operation.Read read, long shardTime, long pageBytes, long answerBytes, long allowed) {
     budget.spend(read instanceof Operation.UnchangedSince asked ? asked.keys().size() : 1);
+    OrderedCells cells = table.elements().cells();
     Result result =
         switch (read) {
           case Operation.Get(Key key) -> get(key, shardTime);
           case Operation.Contains(Key key) ->
-              look(key, visible(key, shardTime), false, table.elements().cells(), shardTime);
+              look(key, visible(key, shardTime), false, cells, shardTime);
           case Operation.GetVersions(Key key) ->
               new Result.Versions(
                   get(key, shardTime) instanceof Result.Found found ? List.of(found) : List.of(),
@@ -100,14 +101,13 @@ final class TableReader {
                       each -> read(each, shardTime, pageBytes, answerBytes, Long.MAX_VALUE),
                       allowed,
                       answerBytes));
-          case Operation.Scan scan -> scan(scan, true, shardTime, pageBytes);
-          case Operation.Names(Bytes prefix, Optional<Key> after, int limit) ->
-              scan(new Operation.Scan(prefix, after, limit), false, shardTime, pageBytes);
+          case Operation.Scan _, Operation.Names _ ->
+              scan(read, table.keys(), cells, shardTime, expiryTime(shardTime), pageBytes, budget);
           case Operation.Elements elements ->
               elements(
                   elements,
                   visible(elements.key(), shardTime),
-                  table.elements().cells(),
+                  cells,
                   expiryTime(shardTime),
                   pageBytes,
                   answerBytes,
@@ -116,7 +116,7 @@ final class TableReader {
           case Operation.Call(CommandCall call) ->
               new CommandKeys(
                       key -> visible(key, shardTime),
-                      table.elements().cells(),
+                      cells,
                       revision.getAsLong(),
                       shardTime,
                       expiryTime(shardTime),
@@ -278,23 +278,36 @@ final class TableReader {
   }
 
   /** Scans values, or the types of all keys. */
-  private Result scan(Operation.Scan scan, boolean values, long shardTime, long pageBytes) {
+  static Result scan(
+      Operation.Read read,
+      OrderedCells keys,
+      OrderedCells cells,
+      long shardTime,
+      long expiryTime,
+      long pageBytes,
+      LoopBudget budget) {
+    boolean values = read instanceof Operation.Scan;
+    Operation.Scan scan =
+        read instanceof Operation.Names(Bytes prefix, Optional<Key> after, int limit)
+            ? new Operation.Scan(prefix, after, limit)
+            : (Operation.Scan) read;
     List<Result.Entry> entries = new ArrayList<>();
     boolean[] more = new boolean[1];
     long[] bytes = new long[1];
-    table.scan(
+    Table.scan(
+        keys,
         scan.prefix(),
         scan.after().orElse(null),
         stored -> {
           budget.spendOn(values ? stored : null);
-          if (isGone(stored, shardTime) || (values && stored.isCollection())) {
+          if (stored.isDue(expiryTime) || (values && stored.isCollection())) {
             return true;
           }
           if (values && !entries.isEmpty() && bytes[0] + stored.stringLength() > pageBytes) {
             more[0] = true; // before a long string is copied in vain
             return false;
           }
-          Bytes value = values ? stored.string(table.elements().cells()) : type(stored);
+          Bytes value = values ? stored.string(cells) : type(stored);
           Result.Entry entry = entry(stored, value, shardTime);
           bytes[0] += SizeEstimate.of(entry);
           more[0] = entries.size() == scan.limit() || (!entries.isEmpty() && bytes[0] > pageBytes);
@@ -308,11 +321,7 @@ final class TableReader {
 
   private @Nullable StoredValue visible(Key key, long shardTime) {
     StoredValue stored = table.get(key);
-    return stored == null || isGone(stored, shardTime) ? null : stored;
-  }
-
-  private boolean isGone(StoredValue stored, long shardTime) {
-    return stored.isDue(expiryTime(shardTime));
+    return stored == null || stored.isDue(expiryTime(shardTime)) ? null : stored;
   }
 
   private long expiryTime(long shardTime) {

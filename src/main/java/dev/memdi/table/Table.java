@@ -240,6 +240,12 @@ public abstract class Table implements WritableTable {
    * {@code after} if that is given. Skips the keys of other databases than that of the prefix.
    */
   public void scan(Bytes prefix, @Nullable Key after, BPlusTree.Visitor visitor) {
+    scan(keys(), prefix, after, visitor);
+  }
+
+  /** The same for the keys of a view. */
+  public static void scan(
+      OrderedCells keys, Bytes prefix, @Nullable Key after, BPlusTree.Visitor visitor) {
     boolean inside = after != null && after.bytes().compareTo(prefix) >= 0;
     byte[] from =
         after != null && inside ? OrderedCells.after(after.bytes().array()) : prefix.array();
@@ -247,19 +253,17 @@ public abstract class Table implements WritableTable {
     byte[] to = OrderedCells.behind(prefix.array());
     List<byte[]> starts = new ArrayList<>(List.of(from));
     while (!starts.isEmpty()) {
-      keys()
-          .scan(
-              starts.removeLast(),
-              to,
-              stored -> {
-                int database = hidden.isEmpty() ? 0 : databaseOf(stored);
-                if (database != 0) {
-                  starts.add(
-                      Objects.requireNonNull(
-                          OrderedCells.behind(Database.prefix(database).array())));
-                }
-                return database == 0 && visitor.visit(stored);
-              });
+      keys.scan(
+          starts.removeLast(),
+          to,
+          stored -> {
+            int database = hidden.isEmpty() ? 0 : databaseOf(stored);
+            if (database != 0) {
+              starts.add(
+                  Objects.requireNonNull(OrderedCells.behind(Database.prefix(database).array())));
+            }
+            return database == 0 && visitor.visit(stored);
+          });
     }
   }
 

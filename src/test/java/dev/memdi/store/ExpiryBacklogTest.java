@@ -5,6 +5,7 @@ import static dev.memdi.store.TestShard.key;
 import static dev.memdi.store.TestShard.set;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Answers;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
@@ -37,9 +38,7 @@ class ExpiryBacklogTest {
             .toList());
   }
 
-  @ParameterizedTest
-  @CsvSource({"10, false", "30000, false", "10, true", "30000, true"})
-  void readsWaitForOneEntryHoweverManyKeysAreDue(int others, boolean hasEngine) {
+  private static TestStore storeWithExpiring(int others, boolean hasEngine) {
     Random random = new Random(1);
     var engine =
         new ReplicaStores("sim", new SimEngine(random), "r", random::nextLong, FlushRules.SOUND);
@@ -48,6 +47,13 @@ class ExpiryBacklogTest {
             StoreRules.SOUND, StoreBounds.DEFAULT, Optional.of(engine).filter(_ -> hasEngine));
     store.lead(0).apply(0, expiring(others));
     store.answers();
+    return store;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, false", "30000, false", "10, true", "30000, true"})
+  void readsWaitForOneEntryHoweverManyKeysAreDue(int others, boolean hasEngine) {
+    TestStore store = storeWithExpiring(others, hasEngine);
     List<Operation.Read> reads =
         List.of(
             GET,
@@ -59,16 +65,50 @@ class ExpiryBacklogTest {
     assertThat(store.answers()).isEmpty();
 
     store.commitProposals(50);
+    store.endScans();
 
     Result none = new Result.Counted(0);
     Result empty = new Result.Page(List.of(), false);
-    assertThat(store.edge.getAllReceived())
-        .flatMap(all -> all.answers())
-        .map(answer -> ((Outcome.Done) answer.outcome()).result())
-        .containsExactly(new Result.Missing(), none, none, empty, empty);
+    assertThat(results(store)).containsExactly(new Result.Missing(), none, none, empty, empty);
     assertThat(store.keys()).isEqualTo(Math.max(0, others + 1 - WriteExecutor.MAX_EXPIRED_AT_ONCE));
     store.read(9, GET, 60);
     assertThat(store.answers()).as("a later read needs no entry").containsExactly("9 Missing");
+  }
+
+  private static List<Result> results(TestStore store) {
+    return store.edge.getAllReceived().stream()
+        .flatMap(all -> all.answers().stream())
+        .map(answer -> ((Outcome.Done) answer.outcome()).result())
+        .toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void readsAndWritesPassAScanOfManyExpiredKeys(boolean hasEngine, boolean values) {
+    TestStore store = storeWithExpiring(30_000, hasEngine);
+    store.apply(50, new Operation.SetMany(List.of(set("a", "1"), set("y", "1"), set("z", "1"))));
+    store.answers();
+    store.holdLongRuns();
+    Operation.Read scan =
+        values
+            ? new Operation.Scan(Bytes.EMPTY, Optional.empty(), 2)
+            : new Operation.Names(Bytes.EMPTY, Optional.empty(), 2);
+
+    store.read(7, scan, 50);
+    store.read(7, scan, 50); // a retry
+    store.read(8, GET, 50);
+    store.read(9, new Operation.Names(bytes("y"), Optional.empty(), 2), 50);
+    store.apply(50, set("m", "1"));
+    assertThat(store.answers()).containsExactly("8 Missing", "9 Page", "3 Written");
+    store.pass(SearchReads.TICK.toMillis());
+    assertThat(store.edge.receiveMessage().answers()).containsExactly(Answers.LOCK_PROGRESS);
+
+    store.endScans();
+    List<Result> pages = results(store);
+    assertThat(pages).hasSize(1);
+    Result.Page page = (Result.Page) pages.getFirst();
+    assertThat(page.entries()).map(Result.Entry::key).containsExactly(key("a"), key("y"));
+    assertThat(page.more()).isTrue();
   }
 
   @Test

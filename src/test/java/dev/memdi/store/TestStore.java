@@ -27,6 +27,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.PostStop;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A store actor run on the test's thread, with a log and a clock that move when the test says so.
@@ -49,6 +50,7 @@ final class TestStore {
   private long sequence;
   private long keys;
   private boolean holdsLongRuns;
+  private @Nullable BehaviorTestKit<?> scanner;
 
   private record Timer(long at, Runnable send) {}
 
@@ -153,9 +155,20 @@ final class TestStore {
       if (!kit.selfInbox().hasMessages()) {
         return; // it was abandoned
       }
-      kit.runOne();
+      do {
+        kit.runOne(); // the run may have sent other messages before its end
+      } while (publishedTable.isBusy() && !kit.childInbox("long-runs").hasMessages());
       noteTimers();
     }
+  }
+
+  /** Runs the scans that have left the store, and delivers their pages. */
+  void endScans() {
+    index(0);
+    while (scanner != null && scanner.selfInbox().hasMessages()) {
+      scanner.runOne();
+    }
+    index(0);
   }
 
   /** Lets time go by; timers that come due on the way ring. */
@@ -210,6 +223,8 @@ final class TestStore {
         }
         case Effect.Spawned<?> child when child.childName().startsWith("indexer") ->
             indexers.put(child.childName(), kit.childTestKit(child.ref()));
+        case Effect.Spawned<?> child when child.childName().equals("long-scans") ->
+            scanner = kit.childTestKit(child.ref());
         case Effect.Stopped child ->
             Objects.requireNonNull(indexers.remove(child.childName())).signal(PostStop.instance());
         case Effect.TimerCancelled cancelled -> timers.remove(cancelled.key());
