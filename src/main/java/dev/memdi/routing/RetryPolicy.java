@@ -68,7 +68,11 @@ final class RetryPolicy {
 
   /** Whether an operation in flight is probably lost, while its session has that many bytes. */
   static boolean isRetryDue(
-      PendingOperation pending, ShardProgress progress, long sessionBytes, long now) {
+      PendingOperation pending,
+      ShardProgress progress,
+      long sessionBytes,
+      boolean hasReplica,
+      long now) {
     long waited = now - pending.sentAt();
     long transfer = (pending.bytes() + pending.reservedBytes()) * TRANSFER_NANOS_PER_BYTE;
     if (isBusy(progress, now) && waited < BUSY_RETRY_NANOS + transfer) {
@@ -82,7 +86,7 @@ final class RetryPolicy {
       return false;
     }
     // Duplicates of large requests and answers wait unpaid in the mailboxes of a slow node.
-    boolean isLarge = pending.reservedBytes() > 0 || pending.bytes() > LARGE_BYTES;
+    boolean isLarge = pending.reservedBytes() > 0 || (hasReplica && pending.bytes() > LARGE_BYTES);
     int doublings = isLarge ? MAX_DOUBLINGS : pending.unresolved() - 1;
     return waited > Math.min(MAX_NANOS, first << Math.clamp(doublings, 0, MAX_DOUBLINGS));
   }

@@ -271,9 +271,14 @@ final class SessionCore {
     pauses.poll(now, poll -> add(poll, now).isEmpty());
   }
 
-  /** Retries the operations that are probably lost. Returns whether there were any. */
-  boolean retryOverdue(long now) {
-    return requests.retry(each -> RetryPolicy.isRetryDue(each, progress, window.bytes(), now));
+  /**
+   * Retries the operations that are probably lost. Returns whether there were any.
+   *
+   * @param hasReplica if not, only a retry makes this node leave a dead leader
+   */
+  boolean retryOverdue(long now, boolean hasReplica) {
+    return requests.retry(
+        each -> RetryPolicy.isRetryDue(each, progress, window.bytes(), hasReplica, now));
   }
 
   /** Completes the operations that have timed out. */

@@ -446,7 +446,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     if (search.followsAnotherNode() && core.requests().hasWaitedSince(now - TICK.toNanos())) {
       refs.replica(self).tell(new ShardReplica.LeaderAwaited());
     }
-    search.retarget(core.retryOverdue(now), now);
+    search.retarget(core.retryOverdue(now, search.hasReplica()), now);
     sendWaiting();
   }
 

@@ -124,7 +124,7 @@ class SessionCoreTest {
     assertThat(Allowance.of(second)).isEqualTo(4 << 20);
     core.answered(refusal, 9000 * MILLI); // of a repetition
     assertThat(granted).hasSize(1);
-    assertThat(core.retryOverdue(11_000 * MILLI)).isFalse();
+    assertThat(core.retryOverdue(11_000 * MILLI, true)).isFalse();
     assertThat(memory.used()).isEqualTo(3_000_000);
     assertThat(outcomes).isEmpty();
 
@@ -178,7 +178,7 @@ class SessionCoreTest {
     assertThat(sent.write().equals(set)).isTrue();
 
     core.answered(Answers.busy(0), 60_000 * MILLI);
-    assertThat(core.retryOverdue(60_000 * MILLI)).isTrue();
+    assertThat(core.retryOverdue(60_000 * MILLI, true)).isTrue();
     assertThat(core.takeWrites(60_000 * MILLI)).noneMatch(WriteBursts.WriteBurst::isLarge);
   }
 
@@ -536,11 +536,11 @@ class SessionCoreTest {
   void retriesBackOffExponentially() {
     write();
     sent(0);
-    assertThat(core.retryOverdue(400 * MILLI)).isFalse();
-    assertThat(core.retryOverdue(401 * MILLI)).isTrue();
+    assertThat(core.retryOverdue(400 * MILLI, true)).isFalse();
+    assertThat(core.retryOverdue(401 * MILLI, true)).isTrue();
     sent(401);
-    assertThat(core.retryOverdue(1201 * MILLI)).isFalse();
-    assertThat(core.retryOverdue(1202 * MILLI)).isTrue();
+    assertThat(core.retryOverdue(1201 * MILLI, true)).isFalse();
+    assertThat(core.retryOverdue(1202 * MILLI, true)).isTrue();
   }
 
   @Test
@@ -554,8 +554,8 @@ class SessionCoreTest {
     Outcome done = new Outcome.Unknown("any outcome");
     core.answered(new Answers(0, List.of(new Answers.Answer(1, done))), 300 * MILLI);
 
-    assertThat(core.retryOverdue(899 * MILLI)).isFalse();
-    assertThat(core.retryOverdue(900 * MILLI)).isTrue();
+    assertThat(core.retryOverdue(899 * MILLI, true)).isFalse();
+    assertThat(core.retryOverdue(900 * MILLI, true)).isTrue();
   }
 
   @Test
@@ -568,11 +568,12 @@ class SessionCoreTest {
     }
 
     assertThat(core.takeWrites(0)).hasSize(2);
-    assertThat(core.retryOverdue(3000 * MILLI)).isFalse();
+    assertThat(core.retryOverdue(3000 * MILLI, true)).isFalse();
     assertThat(backlog.admit()).isFalse();
     answer(1, new Outcome.Unknown("any outcome"));
     assertThat(backlog.admit()).isTrue();
     assertThat(core.takeWrites(0)).hasSize(1);
+    assertThat(core.retryOverdue(3000 * MILLI, false)).as("it may need a new leader").isTrue();
   }
 
   @Test
@@ -846,7 +847,7 @@ class SessionCoreTest {
       core.requests().notAccepted(sent(millis));
     }
     sent(10);
-    assertThat(core.retryOverdue(411 * MILLI)).isTrue();
+    assertThat(core.retryOverdue(411 * MILLI, true)).isTrue();
   }
 
   private final long client = ClientSession.first(new SplittableRandom(1));
