@@ -36,7 +36,8 @@ final class LogFootprint {
       log.between(log.floor(from), log.lastIndex()).forEach(this::add);
     }
     seen = log.lastIndex();
-    return 1 + (double) total / Math.max(1, log.bytes());
+    // An entry that was replaced since the last call still counts, until it is compacted.
+    return 1 + Math.min(1, (double) total / Math.max(1, log.bytes()));
   }
 
   private void add(Entry entry) {

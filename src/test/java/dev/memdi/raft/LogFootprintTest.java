@@ -37,6 +37,15 @@ class LogFootprintTest {
     assertThat(footprint.perByte(log.compactTo(1).truncateFrom(3))).isEqualTo(1);
   }
 
+  @Test
+  void replacedBurstAtMostDoublesTheRest() {
+    append(MIB);
+    log = log.truncateFrom(1);
+    append(10);
+
+    assertThat(footprint.perByte(log)).isLessThanOrEqualTo(2);
+  }
+
   private void append(int bytes) {
     Burst burst = new Burst(1, Bytes.wrap(new byte[bytes]));
     log = log.append(new Entry(1, log.lastIndex() + 1, 0, new Payload.Commands(List.of(burst))));

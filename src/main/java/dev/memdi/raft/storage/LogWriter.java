@@ -42,6 +42,9 @@ public final class LogWriter {
   private static final long SMALL_TAIL = 256 << 10;
   private static final int TAIL_COPIES = 3;
 
+  /** A log of that size gets its snapshot whatever the memory, so that the journal is bounded. */
+  private static final long MAX_POSTPONED = 512 << 20;
+
   private record Chunks(ShardSnapshot snapshot) implements Chunked.Chunks {
     @Override
     public int count() {
@@ -237,15 +240,17 @@ public final class LogWriter {
   /**
    * A snapshot's head repeats the entries after its index, and saving it copies them three times.
    * So the snapshot waits until large entries are applied, unless the log has grown far beyond
-   * them. It also waits while the node lacks memory for the copies, which slows down writes too. A
-   * flush of a storage engine and the snapshot at a stop can't wait.
+   * them. It also waits while the node lacks memory for the copies. A flush of a storage engine and
+   * the snapshot at a stop can't wait.
    */
   private boolean copiesLargeEntries(Log entries, long index) {
     long tail = entries.bytesAfter(Math.clamp(index, entries.baseIndex(), entries.lastIndex()));
     return flusher.isEmpty()
         && !stopping
         && ((tail > LARGE_TAIL && !writeAhead.isSnapshotDue(MAX_TAILS * tail, Long.MAX_VALUE))
-            || (tail > SMALL_TAIL && copiesOf(tail) > caches.account().affordable() / 2));
+            || (tail > SMALL_TAIL
+                && copiesOf(tail) > caches.account().affordable() / 2
+                && !writeAhead.isSnapshotDue(MAX_POSTPONED, Long.MAX_VALUE)));
   }
 
   private static long copiesOf(long tail) {
