@@ -12,6 +12,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.registry.FrozenOperations;
+import dev.memdi.engine.EngineException;
 import dev.memdi.search.shard.IndexCodec;
 import dev.memdi.table.Table;
 import dev.memdi.table.layered.LayeredTable;
@@ -29,6 +30,9 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 final class ReadExecutor {
   private static final Assurance LINEARIZABLE = new Assurance.Linearizable();
+
+  /** The view of each scan keeps removed keys alive. Further scans run in the store. */
+  private static final int MAX_SCANS = 4;
 
   /** A resharding treats a search like this read, and not like other fetches. */
   private static final Operation.Read LIKE_SEARCH = new Operation.Count(Bytes.EMPTY);
@@ -268,7 +272,7 @@ final class ReadExecutor {
             replies.send();
           });
     } else if ((one.read() instanceof Operation.Scan || one.read() instanceof Operation.Names)
-        && scans.size() < bounds.waitingReads()
+        && scans.size() < MAX_SCANS
         && table.hasBacklog(Math.max(at, state.stamp()))) {
       scan(replyTo, one, at, assurance, arrived);
     } else {
@@ -291,13 +295,25 @@ final class ReadExecutor {
     Table.View view = table.view(state.appliedIndex());
     scans.put(NeedlessReads.ReadId.of(replyTo, one), view);
     longRuns.scan(budget -> {
-      Result page =
-          TableReader.scan(
-              one.read(), view.keys(), view.elements(), at, due, bounds.pageBytes(), budget);
+      Runnable end =
+          () -> {
+            scans.remove(NeedlessReads.ReadId.of(replyTo, one));
+            view.release();
+          };
+      Result page;
+      try {
+        page =
+            TableReader.scan(
+                one.read(), view.keys(), view.elements(), at, due, bounds.pageBytes(), budget);
+      } catch (EngineException e) {
+        if (e.isDamage()) {
+          throw e;
+        }
+        return end; // An installed snapshot closes the view. The edge retries.
+      }
       Result result = Allowance.bound(page, Allowance.of(one.sequence()));
       return () -> {
-        scans.remove(NeedlessReads.ReadId.of(replyTo, one));
-        view.release();
+        end.run();
         answer(replyTo, one, TableReader.outcome(result, assurance), arrived, true);
         replies.send();
       };
