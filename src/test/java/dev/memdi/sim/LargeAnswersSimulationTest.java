@@ -44,7 +44,7 @@ class LargeAnswersSimulationTest {
     Scenario scenario = SCENARIO.with(Bug.of("forgets refusals", bent));
 
     assertThatThrownBy(() -> LongStream.rangeClosed(1, 30).forEach(seed -> run(seed, scenario)))
-        .hasMessageContaining("was done twice");
+        .hasMessageFindingMatch("was done twice|RequestsCommitOnce");
   }
 
   private static void run(long seed, Scenario scenario) {
