@@ -218,8 +218,8 @@ class PermissionsTest {
         RawRespClient monitor = node.user("monitor", "status")) {
       assertThat(shop.call("INFO"))
           .contains("redis_version", "maxmemory_policy", "role:master")
-          .doesNotContain("connected_clients", "used_memory", "db0");
-      assertThat(monitor.call("INFO")).contains("connected_clients", "used_memory", "db0");
+          .doesNotContain("connected_clients", "used_memory", "db0:keys");
+      assertThat(monitor.call("INFO")).contains("connected_clients", "used_memory", "db0:keys");
       assertThat(shop.call("INFO", "stats")).doesNotContain("total_commands_processed");
       assertThat(monitor.call("INFO", "stats")).contains("total_commands_processed");
       assertThat(shop.call("CONFIG", "GET", "*")).contains("databases").doesNotContain("port");
