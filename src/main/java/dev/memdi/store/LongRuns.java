@@ -106,6 +106,11 @@ final class LongRuns {
     context.getSelf().tell(new Store.Run(() -> child("long-scans").tell(task)));
   }
 
+  /** Lets the store continue its postponed reads after its other messages. Thread-safe. */
+  void resumeReads() {
+    context.getSelf().tell(new Store.ResumeReads());
+  }
+
   /** The store watches it, and fails if it does. */
   private ActorRef<Runnable> child(String name) {
     return children.computeIfAbsent(

@@ -4,6 +4,8 @@ import dev.memdi.api.Answers;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
+import dev.memdi.api.Database;
+import dev.memdi.api.Key;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -14,6 +16,7 @@ import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.registry.FrozenOperations;
 import dev.memdi.engine.EngineException;
 import dev.memdi.search.shard.IndexCodec;
+import dev.memdi.store.transaction.ShardQuestion;
 import dev.memdi.table.Table;
 import dev.memdi.table.layered.LayeredTable;
 import java.util.ArrayList;
@@ -21,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -30,9 +34,14 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 final class ReadExecutor {
   private static final Assurance LINEARIZABLE = new Assurance.Linearizable();
+  private static final Outcome QUEUE_FULL =
+      new Outcome.Refused(new Refusal.Busy("the queue of waiting reads"));
 
-  /** The view of each scan keeps removed keys alive. Further scans run in the store. */
+  /** The view of each scan keeps removed keys alive. Further scans wait for a view. */
   private static final int MAX_SCANS = 4;
+
+  /** Counts read this many expired keys in one turn of the store. */
+  private static final int COUNTED_AT_ONCE = 4096;
 
   /** A resharding treats a search like this read, and not like other fetches. */
   private static final Operation.Read LIKE_SEARCH = new Operation.Count(Bytes.EMPTY);
@@ -51,8 +60,10 @@ final class ReadExecutor {
   private final Table table;
   private final LongRuns longRuns;
   private final Map<NeedlessReads.ReadId, Table.View> scans = new LinkedHashMap<>();
+  private final Map<NeedlessReads.ReadId, Supplier<Runnable>> postponed = new LinkedHashMap<>();
   private final NeedlessReads needless = new NeedlessReads();
   private List<Waiting> waiting = new ArrayList<>();
+  private boolean resumes; // whether the postponed reads have a turn ahead
   private long sentAt; // when a long run last sent answers before its end
   private long latest = Long.MIN_VALUE; // the latest shard time that a read waits for
 
@@ -92,8 +103,7 @@ final class ReadExecutor {
           } else if (expiry.leads() && waiting.size() < bounds.waitingReads()) {
             await(new Waiting(read.replyTo(), one, now, read.arrivedNanos()));
           } else if (expiry.leads()) {
-            Outcome busy = new Outcome.Refused(new Refusal.Busy("the queue of waiting reads"));
-            replies.add(read.replyTo(), one.sequence(), busy);
+            replies.add(read.replyTo(), one.sequence(), QUEUE_FULL);
           }
         });
   }
@@ -114,9 +124,13 @@ final class ReadExecutor {
 
   private boolean isNeedless(ActorRef<Answers> replyTo, NumberedRead one) {
     return searches.isRunning(replyTo, one)
-        || (hasScans() && scans.containsKey(NeedlessReads.ReadId.of(replyTo, one)))
+        || (hasScans() && isUnderWay(NeedlessReads.ReadId.of(replyTo, one)))
         || needless.contains(replyTo, one)
         || replies.ignores(replyTo, one);
+  }
+
+  private boolean isUnderWay(NeedlessReads.ReadId id) {
+    return scans.containsKey(id) || postponed.containsKey(id);
   }
 
   private boolean isLocked(Operation.Read read) {
@@ -272,12 +286,59 @@ final class ReadExecutor {
             replies.send();
           });
     } else if ((one.read() instanceof Operation.Scan || one.read() instanceof Operation.Names)
-        && scans.size() < MAX_SCANS
         && table.hasBacklog(Math.max(at, state.stamp()))) {
       scan(replyTo, one, at, assurance, arrived);
+    } else if (countsDatabase(one.read()) && !prepareCount(Math.max(at, state.stamp()))) {
+      postpone(replyTo, one, at, assurance, arrived);
+      askForTurn();
     } else {
       answer(replyTo, one, outcome(one, at, assurance), arrived, late);
     }
+  }
+
+  private static boolean countsDatabase(Operation.Read read) {
+    return switch (read) {
+      case Operation.Count(Bytes prefix) ->
+          prefix.equals(Database.prefix(Database.of(new Key(prefix))));
+      case Operation.ReadEach(List<Operation.Read> reads) ->
+          !reads.isEmpty() && countsDatabase(reads.getFirst());
+      case Operation.Fetch(Bytes query) -> ShardQuestion.isIn(query);
+      default -> false;
+    };
+  }
+
+  /** All counts share one step in each turn. */
+  private boolean prepareCount(long due) {
+    return !table.hasBacklog(due) || table.prepareCount(due, resumes ? 0 : COUNTED_AT_ONCE);
+  }
+
+  /** The read will begin again, since a lock or a freeze may have come by then. */
+  private void postpone(
+      ActorRef<Answers> replyTo, NumberedRead one, long at, Assurance assurance, long arrived) {
+    if (postponed.size() >= bounds.waitingReads()) {
+      replies.add(replyTo, one.sequence(), QUEUE_FULL);
+      return;
+    }
+    postponed.put(
+        NeedlessReads.ReadId.of(replyTo, one),
+        () ->
+            assurance instanceof Assurance.Stale(var staleness)
+                ? readLocal(new Store.ReadLocal(replyTo, List.of(one), at, staleness, arrived))
+                : read(new Store.Read(replyTo, List.of(one), at, arrived)));
+  }
+
+  private void askForTurn() {
+    if (!resumes && !postponed.isEmpty()) {
+      resumes = true;
+      longRuns.resumeReads();
+    }
+  }
+
+  Runnable resume() {
+    List<Runnable> reads = postponed.values().stream().map(Supplier::get).toList();
+    postponed.clear();
+    resumes = false;
+    return new InTurn<>(reads, Runnable::run);
   }
 
   /** A page can't end among expired keys. So a long scan uses a view, and the store goes on. */
@@ -291,6 +352,10 @@ final class ReadExecutor {
     } catch (LoopBudget.Exceeded e) {
       // It starts again below.
     }
+    if (scans.size() >= MAX_SCANS) {
+      postpone(replyTo, one, at, assurance, arrived);
+      return;
+    }
     long due = Math.max(at, state.stamp());
     Table.View view = table.view(state.appliedIndex());
     scans.put(NeedlessReads.ReadId.of(replyTo, one), view);
@@ -299,6 +364,7 @@ final class ReadExecutor {
           () -> {
             scans.remove(NeedlessReads.ReadId.of(replyTo, one));
             view.release();
+            askForTurn();
           };
       Result page;
       try {
@@ -321,13 +387,14 @@ final class ReadExecutor {
   }
 
   boolean hasScans() {
-    return !scans.isEmpty();
+    return !scans.isEmpty() || !postponed.isEmpty();
   }
 
-  /** Keeps the patient requests among the scans from timing out. */
+  /** Keeps the patient requests among the scans and postponed reads from timing out. */
   void reportScans() {
     Answers.Answer report = Answers.LOCK_PROGRESS;
-    scans.keySet().forEach(id -> replies.add(id.edge(), report.sequence(), report.outcome()));
+    Stream.concat(scans.keySet().stream(), postponed.keySet().stream())
+        .forEach(id -> replies.add(id.edge(), report.sequence(), report.outcome()));
     replies.send();
   }
 

@@ -87,6 +87,9 @@ public final class Store extends AbstractBehavior<Store.Command> {
     }
   }
 
+  /** The reads that {@link ReadExecutor} has postponed have their next turn. */
+  record ResumeReads() implements Command {}
+
   /** This replica leads; shard time is its clock's milliseconds plus {@code offsetMillis}. */
   public record Lead(long offsetMillis) implements Command {}
 
@@ -394,6 +397,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
         publishedTable.asked(state, bounds); // a coordinator looks when it has the answer
         run(reads.readLocal(read), () -> feedIndexes(false));
       }
+      case ResumeReads() -> run(reads.resume(), this::serveWaitingReads);
       case Lead(long offsetMillis) -> lead(offsetMillis);
       case Follow() -> follow();
       case Capture capture -> capture.replyTo.tell(state.capture(bounds.chunkBytes()));

@@ -129,7 +129,7 @@ public final class Deadlines {
     entries.reset();
   }
 
-  private static byte[] entry(byte[] key, long deadline) {
+  static byte[] entry(byte[] key, long deadline) {
     byte[] entry = new byte[Long.BYTES + key.length];
     LONG.set(entry, 0, deadline ^ Long.MIN_VALUE);
     System.arraycopy(key, 0, entry, Long.BYTES, key.length);

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The number of a table's keys that have expired but are still stored, in each database. It follows
- * the keys with the earliest deadlines. A count beyond these reads the further keys once.
+ * the keys with the earliest deadlines. A count beyond these reads the further keys once, in steps
+ * between which the table may change.
  */
 final class DueCounts {
   private static final int MAX_GROUPS = 256;
@@ -25,7 +26,9 @@ final class DueCounts {
 
   private final long[] due = new long[Database.SCRIPTS + 1];
   private long time = Long.MIN_VALUE; // keys that had expired by then are in no group
+  private long lastEnd = Long.MIN_VALUE; // of the expired keys whose row has an earlier time
   private long followedUntil;
+  private byte @Nullable [] unread; // from this row of the deadlines on, keys are not followed yet
   private long validUntil = StoredValue.NO_DEADLINE - 1; // keys that expire later are in no group
 
   /** Assumes that the table has no deadline up to that time. */
@@ -35,11 +38,15 @@ final class DueCounts {
 
   /** Counts a key that enters the table with 1, and one that leaves it with -1. */
   void add(@Nullable StoredValue key, long sign) {
-    if (key == null || key.end() > validUntil || key.nextDeadline() > followedUntil) {
+    if (key == null
+        || key.end() > validUntil
+        || key.nextDeadline() > followedUntil
+        || isUnread(key)) {
       return;
     }
     if (key.end() <= time) {
       due[Table.databaseOf(key)] += sign;
+      noteExpired(key.nextDeadline(), key.end());
       return;
     }
     var group = new Group(key.nextDeadline(), key.end(), Table.databaseOf(key));
@@ -54,11 +61,30 @@ final class DueCounts {
     }
   }
 
-  /** Moves on to a shard time. Returns false if it is past that time already. */
-  boolean advance(long shardTime, Table table) {
-    if (shardTime < time) {
+  /** Does a step of {@link #advance}, of about that many keys. Returns whether it was the last. */
+  boolean approach(long shardTime, Table table, int keys) {
+    boolean resumes = unread != null;
+    if (!follow(table, keys)) {
       return false;
     }
+    if (shardTime < time || (resumes && shardTime > validUntil)) {
+      return true; // steps that begin again each time might never end
+    }
+    moveTo(shardTime);
+    return follow(table, keys);
+  }
+
+  /** Moves on to a shard time. Returns false if it is past that time, and can't count back. */
+  boolean advance(long shardTime, Table table) {
+    var _ = follow(table, Long.MAX_VALUE);
+    if (shardTime < time) {
+      return shardTime >= lastEnd && table.hasBacklog(shardTime);
+    }
+    moveTo(shardTime);
+    return follow(table, Long.MAX_VALUE);
+  }
+
+  private void moveTo(long shardTime) {
     time = Math.min(shardTime, StoredValue.NO_DEADLINE - 1);
     if (time > validUntil) { // reads all due keys again
       groups.clear();
@@ -70,29 +96,71 @@ final class DueCounts {
       Map.Entry<Group, Long> group = all.next();
       if (group.getKey().end <= time) {
         due[group.getKey().database] += group.getValue();
+        noteExpired(group.getKey().next, group.getKey().end);
         all.remove();
       }
     }
     if (followedUntil < time) {
-      // An engine has tombstones before the table's next deadline.
-      byte[] from = Deadlines.firstAt(Math.max(followedUntil + 1, table.nextDeadline()));
+      unread = Deadlines.firstAt(followedUntil + 1);
       followedUntil = time;
-      table
-          .deadlineRows()
-          .scan(
-              from,
-              Deadlines.firstAt(time + 1),
-              row -> {
-                add(table.keys().get(Deadlines.keyOf(row)), 1);
-                return true;
-              });
     }
-    return true;
+  }
+
+  /** Reads up to that many of the unread rows. Returns whether none is left. */
+  private boolean follow(Table table, long rows) {
+    if (unread == null) {
+      return true;
+    }
+    byte[] first = Deadlines.firstAt(table.nextDeadline()); // an engine has tombstones before it
+    byte[] from = Arrays.compareUnsigned(first, unread) > 0 ? first : unread;
+    unread = null;
+    long[] left = {rows};
+    table
+        .deadlineRows()
+        .scan(
+            from,
+            Deadlines.firstAt(time + 1),
+            row -> {
+              if (left[0]-- == 0) {
+                unread = row.key().array();
+                return false;
+              }
+              add(table.keys().get(Deadlines.keyOf(row)), 1);
+              return true;
+            });
+    return unread == null;
+  }
+
+  private void noteExpired(long next, long end) {
+    lastEnd = next < end ? Math.max(lastEnd, end) : lastEnd;
+  }
+
+  private boolean isUnread(StoredValue key) {
+    return unread != null
+        && Arrays.compareUnsigned(Deadlines.entry(key.key().array(), key.nextDeadline()), unread)
+            >= 0;
   }
 
   /** The expired keys under a database's prefix. That of database 0 covers all databases. */
-  long under(int database) {
-    return database == 0 ? Arrays.stream(due).sum() : due[database];
+  long under(int database, long shardTime, Table table) {
+    long[] count = {database == 0 ? Arrays.stream(due).sum() : due[database]};
+    if (shardTime < time) {
+      table
+          .deadlineRows()
+          .scan(
+              Deadlines.firstAt(shardTime + 1),
+              Deadlines.firstAt(time + 1),
+              row -> {
+                StoredValue key = table.keys().get(Deadlines.keyOf(row));
+                if (key != null
+                    && key.isDue(time)
+                    && (database == 0 || database == Table.databaseOf(key))) {
+                  count[0]--;
+                }
+                return true;
+              });
+    }
+    return count[0];
   }
 
   private static Group firstAfter(long deadline) {

@@ -176,6 +176,12 @@ public final class MemoryTable extends Table {
     return stored != null && stored.hasFieldDeadlines() ? 1 : 0;
   }
 
+  @Override
+  public boolean prepareCount(long shardTime, int keys) {
+    return (timedHashes == 0 && ttls().toList().contains((long) deadlineTree.count()))
+        || super.prepareCount(shardTime, keys);
+  }
+
   /** If each deadline is that of a key under the prefix, its rank is the count. */
   @Override
   long countDue(Bytes prefix, long stored, long shardTime) {

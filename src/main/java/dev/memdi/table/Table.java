@@ -191,11 +191,19 @@ public abstract class Table implements WritableTable {
     return mayHaveDue(List.of(), shardTime);
   }
 
+  /**
+   * Reads about that many of the expired keys that the count of a database would have to read.
+   * Returns whether the count is ready.
+   */
+  public boolean prepareCount(long shardTime, int keys) {
+    return dueCounts.approach(shardTime, this, keys);
+  }
+
   /** How many of the {@code stored} keys with the prefix have expired at {@code shardTime}. */
   long countDue(Bytes prefix, long stored, long shardTime) {
     int database = Database.of(new Key(prefix));
     if (prefix.equals(Database.prefix(database)) && dueCounts.advance(shardTime, this)) {
-      return dueCounts.under(database);
+      return dueCounts.under(database, shardTime, this);
     }
     long[] count = {0};
     long[] visited = {0};

@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Database;
+import dev.memdi.api.Expiry;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
@@ -15,6 +18,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.engine.SimEngine;
 import dev.memdi.table.layered.FlushRules;
 import dev.memdi.table.layered.ReplicaStores;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -109,6 +113,53 @@ class ExpiryBacklogTest {
     Result.Page page = (Result.Page) pages.getFirst();
     assertThat(page.entries()).map(Result.Entry::key).containsExactly(key("a"), key("y"));
     assertThat(page.more()).isTrue();
+  }
+
+  /** Too many deadlines to follow, in several databases, so a count must read the expired keys. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void readsAndWritesPassACountOfManyExpiredKeys(boolean hasEngine) {
+    TestStore store = storeWithExpiring(MANY, hasEngine);
+    store.apply(
+        0,
+        new Operation.SetMany(
+            IntStream.range(0, 300)
+                .mapToObj(i ->
+                    new Operation.Set(
+                        Database.key(1 + i / 40, bytes("k" + i)),
+                        bytes("1"),
+                        new Expiry.After(Duration.ofMillis(1 + i % 40)),
+                        Condition.ALWAYS))
+                .toList()));
+    store.apply(50, set("live", "1"));
+    store.answers();
+
+    store.read(7, new Operation.Count(Bytes.EMPTY), 50);
+    store.read(7, new Operation.Count(Bytes.EMPTY), 50); // a retry
+    store.read(8, GET, 50);
+    store.apply(50, new Operation.SetMany(List.of(set("k0", "2"), set("last", "2"))));
+    assertThat(store.answers()).hasSize(2).first().isEqualTo("8 Missing");
+
+    store.endScans();
+    assertThat(results(store)).containsExactly(new Result.Counted(3));
+  }
+
+  @Test
+  void readsPassMoreScansThanThereAreViews() {
+    TestStore store = storeWithExpiring(30_000, false);
+    store.apply(50, set("z", "1"));
+    store.answers();
+    store.holdLongRuns();
+
+    for (int i = 0; i < 6; i++) {
+      store.read(i, new Operation.Names(Bytes.EMPTY, Optional.empty(), 2), 50);
+    }
+    store.read(8, GET, 50);
+    assertThat(store.answers()).containsExactly("8 Missing");
+
+    store.endScans();
+    store.endScans();
+    assertThat(store.answers()).hasSize(6).allMatch(answer -> answer.endsWith(" Page"));
   }
 
   @Test

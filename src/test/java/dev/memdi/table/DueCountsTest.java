@@ -59,6 +59,9 @@ class DueCountsTest {
       if (now == 3_000 && !hasEngine) {
         table.restore(table.view(1));
       }
+      if (random.nextInt(4) == 0) {
+        var _ = table.prepareCount(now, random.nextInt(4));
+      }
       if (random.nextInt(20) == 0) {
         long time = now - random.nextInt(30);
         int database = random.nextInt(databases);
@@ -102,6 +105,16 @@ class DueCountsTest {
   }
 
   @Test
+  void countAtAnEarlierTimeReadsOnlyTheKeysSinceThen() {
+    Table table = withDistinctDeadlines(true);
+    assertThat(table.countAt(Bytes.EMPTY, MANY - 3)).isEqualTo(2);
+    assertThat(table.countAt(Bytes.EMPTY, MANY - 4)).isEqualTo(3); // loads the classes
+
+    assertReadsFewKeys(() -> table.countAt(Bytes.EMPTY, MANY - 5), 4);
+    assertReadsFewKeys(() -> table.countAt(Bytes.EMPTY, 1), MANY - 2);
+  }
+
+  @Test
   void hashesWithAnExpiredFieldTakeBoundedMemory() {
     Table table = table(false);
     for (int i = 1; i <= 2_000; i++) {
@@ -110,7 +123,7 @@ class DueCountsTest {
     DueCounts counts = new DueCounts(Long.MIN_VALUE);
     for (long time = 0; time <= 2_000; time += 50) {
       assertThat(counts.advance(time, table)).isTrue();
-      assertThat(counts.under(0)).isEqualTo(time);
+      assertThat(counts.under(0, time, table)).isEqualTo(time);
       assertThat(counts).extracting("groups", MAP).hasSizeLessThanOrEqualTo(256);
     }
   }
