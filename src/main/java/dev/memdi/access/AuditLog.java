@@ -6,8 +6,10 @@ import java.util.function.Consumer;
 
 /** Records failed authentication attempts, denials and the commands of operators. */
 public interface AuditLog {
-  /** How an action ended. */
+  /** How far an action has come. */
   enum Outcome {
+    /** A further line follows, unless the node crashes. */
+    STARTED,
     DONE,
     DENIED,
     FAILED,

@@ -79,6 +79,17 @@ class AuditOutcomesTest {
         .containsExactly("acl|save,,done", "client|unblock,0,done", "slowlog|reset,,done");
   }
 
+  /** The change would outlast a crash, after which no line with its outcome can follow. */
+  @Test
+  void changeOfTheClusterHasALineBeforeItBegins() {
+    assertThat(linesOf("ACL SETUSER auditor on"))
+        .startsWith("acl|setuser,auditor,started")
+        .endsWith("acl|setuser,auditor,done");
+    assertThat(linesOf("CONFIG SET maxmemory 0"))
+        .startsWith("config|set,maxmemory,started")
+        .endsWith("config|set,maxmemory,done");
+  }
+
   private RespNode startDurable() {
     return RespNode.start(
         1, "memdi.node.data = \"%s\", memdi.cluster.durability = sync".formatted(data));

@@ -325,6 +325,11 @@ public final class GuardedNode {
     };
   }
 
+  /** Writes a line for a command that has no outcome yet. Thread-safe. */
+  public void auditStart(String command, String target) {
+    audit.record(caller, command, target, AuditLog.Outcome.STARTED);
+  }
+
   /** The batch has ended, so each of its commands that has no outcome yet gets an unknown one. */
   public void endAudits() {
     audited.forEach(end -> end.accept(AuditLog.Outcome.UNKNOWN));

@@ -16,12 +16,19 @@ public final class AuditedCommand {
 
   private final Supplier<Consumer<Outcome>> begin;
 
-  /** The target is the first argument. The arguments after it may be secret. */
   private AuditedCommand(Call call) {
-    String name = call.command().name();
-    int first = name.contains("|") ? 2 : 1; // after the name of a subcommand
-    String target = call.size() > first ? WireRequest.shortened(call.argument(first)) : "";
-    this.begin = call.client().node().auditOf(name, target);
+    this.begin = call.client().node().auditOf(call.command().name(), target(call));
+  }
+
+  /** The first argument. The arguments after it may be secret. */
+  private static String target(Call call) {
+    int first = call.command().name().contains("|") ? 2 : 1; // after the name of a subcommand
+    return call.size() > first ? WireRequest.shortened(call.argument(first)) : "";
+  }
+
+  /** Writes a line before a change of the cluster, which would outlast a crash of this node. */
+  public static void startsChange(Call call) {
+    call.client().node().auditStart(call.command().name(), target(call));
   }
 
   /** Returns the same plan, which also records how an operator's command ends. */

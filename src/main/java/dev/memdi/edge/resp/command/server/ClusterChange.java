@@ -43,6 +43,7 @@ record ClusterChange(Call call, Feature feature, AdminCommand command) {
     } else if (feature.isIn(call.router().level())) {
       Verdict unknown =
           new Verdict.Impossible(AuditedCommand.NOT_CONFIRMED + ": check it, or retry it");
+      AuditedCommand.startsChange(call);
       var _ =
           call.client()
               .node()

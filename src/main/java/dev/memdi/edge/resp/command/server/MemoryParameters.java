@@ -38,6 +38,7 @@ final class MemoryParameters {
         next.run();
         return;
       }
+      AuditedCommand.startsChange(call);
       CompletionStage<Verdict> answer = call.client().node().administration().execute(command);
       var _ =
           answer.whenComplete((verdict, _) -> {
