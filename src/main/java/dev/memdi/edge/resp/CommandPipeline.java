@@ -327,6 +327,7 @@ final class CommandPipeline {
     own.monitor(_ -> client.database());
     replies.await(1, out);
     client.stats().setBlocking(Optional.of(call));
+    backend.clients().blockedKeys().add(call, 1);
     client.stats().setPaused(backend.clients().publishPause().isOn());
     client.router().block(call);
     if (client.stats().connection().isInputClosed()) {
@@ -343,6 +344,7 @@ final class CommandPipeline {
   }
 
   private void unblock(Plan.Keyed keyed, Outcome outcome, ReplyWriter out) {
+    client.stats().blocking().ifPresent(call -> backend.clients().blockedKeys().add(call, -1));
     client.stats().setBlocking(Optional.empty());
     if (outcome instanceof Outcome.Refused(Refusal why) && why.equals(BlockingCall.CANCELLED)) {
       inbox.close(); // a command without a reply was not executed

@@ -2,6 +2,7 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.Await;
 import dev.memdi.testing.SharesClusters;
 import java.util.ArrayList;
 import java.util.List;
@@ -161,6 +162,12 @@ class BlockingCommandsTest {
     assertThat(List.of(first, ofB, reader, another)).allMatch(it -> it.read().contains("entry"));
     admin.call("DEL", Q);
     assertThat(second.read()).contains("NOGROUP");
+    assertThat(info("total_blocking_keys_on_nokey")).isZero();
+
+    RawRespClient leaving = blocked("BLPOP " + Q + " " + OTHER + " " + Q + " 0");
+    assertThat(info("total_blocking_keys")).isEqualTo(2);
+    leaving.close();
+    Await.that("its keys are forgotten", () -> info("total_blocking_keys") == 0);
   }
 
   @Test

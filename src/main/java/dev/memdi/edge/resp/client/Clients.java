@@ -26,6 +26,7 @@ public final class Clients {
   private final AtomicLong errorLoggedAt = new AtomicLong(); // time of the last log line about one
   private final PublishPause publishPause = new PublishPause();
   private final PendingWrites pendingWrites = new PendingWrites();
+  private final BlockedKeys blockedKeys = new BlockedKeys();
   private volatile long limit;
   private volatile long receivedBefore; // at the last reset of the statistics
   private final Peers peers;
@@ -59,6 +60,10 @@ public final class Clients {
 
   public PendingWrites pendingWrites() {
     return pendingWrites;
+  }
+
+  public BlockedKeys blockedKeys() {
+    return blockedKeys;
   }
 
   public Redirects redirects() {

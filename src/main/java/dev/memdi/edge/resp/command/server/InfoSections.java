@@ -10,7 +10,6 @@ import dev.memdi.edge.resp.cluster.RedisNode;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.CommandStatistics;
 import dev.memdi.edge.resp.dispatch.RespBackend;
-import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.Latencies;
 import dev.memdi.statistics.NodeStatistics.Snapshot;
 import java.time.Duration;
@@ -134,16 +133,8 @@ public final class InfoSections {
     Clients clients = backend.clients();
     lines.putAll(ClusterClients.census(clients));
     lines.put("maxclients", clients.limit());
-    List<BlockingCall> waiting =
-        clients.open().stream().flatMap(client -> client.stats().waiting().stream()).toList();
-    lines.put("total_blocking_keys", countKeys(waiting.stream()));
-    lines.put(
-        "total_blocking_keys_on_nokey", countKeys(waiting.stream().filter(BlockingCall::needsKey)));
+    clients.blockedKeys().describe(lines);
     backend.tracking().describe(lines, new LinkedHashMap<>());
-  }
-
-  private static long countKeys(Stream<BlockingCall> calls) {
-    return calls.flatMap(call -> call.keys().stream()).distinct().count();
   }
 
   private void memory(Map<String, Object> lines) {
