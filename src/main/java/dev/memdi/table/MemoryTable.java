@@ -178,7 +178,7 @@ public final class MemoryTable extends Table {
 
   @Override
   public boolean prepareCount(long shardTime, int keys) {
-    return (timedHashes == 0 && ttls().toList().contains((long) deadlineTree.count()))
+    return (timedHashes == 0 && ttls().toList().contains(deadlineTree.count()))
         || super.prepareCount(shardTime, keys);
   }
 
