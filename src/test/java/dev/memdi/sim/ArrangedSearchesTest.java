@@ -111,6 +111,33 @@ class ArrangedSearchesTest {
         });
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"'PEXPIRE','a:'..i,1000", "'HPEXPIRE','a:'..i,1000,'FIELDS',1,'tag'"})
+  void searchDoesNotWaitForDocumentsThatExpireTogether(String expiry) {
+    assertThat(slicesOfSearchAfterExpiry(16, expiry))
+        .isLessThanOrEqualTo(slicesOfSearchAfterExpiry(1, expiry) + 1);
+  }
+
+  private static long slicesOfSearchAfterExpiry(int slicesOfDocuments, String expiry) {
+    try (SearchRun run = new SearchRun(1, ONE)) {
+      run.write("HSET a:stays tag red");
+      String each = "EVAL for\ti=%d,%d\tdo\tredis.call(%s)end 0";
+      int keys = StoreRules.SOUND.keysPerSlice();
+      for (String command : List.of("'HSET','a:'..i,'tag','red'", expiry)) {
+        for (int i = 0; i < slicesOfDocuments; i++) {
+          run.write(each.formatted(i * keys + 1, (i + 1) * keys, command));
+        }
+      }
+      run.nodes.runMillis(800);
+      Duration slice = Duration.ofMillis(200);
+      run.slowIndexers(slice);
+      run.nodes.runMillis(250);
+      long start = run.world.nanos();
+      assertThat(run.search(RED).total()).isOne();
+      return (run.world.nanos() - start) / slice.toNanos();
+    }
+  }
+
   private static void expire(SearchRun run, String command) {
     run.write("HSET a:1 tag red n 1; " + command);
     long written = run.world.nanos();

@@ -3,8 +3,12 @@ package dev.memdi.search.index;
 import static org.apache.lucene.search.DocIdSetIterator.NO_MORE_DOCS;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.jdk.Digests;
+import dev.memdi.search.query.QueryNode;
 import dev.memdi.search.query.QueryNode.Match;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -26,10 +30,26 @@ final class ExpansionCache {
 
   private static final int ENTRY_BYTES = 200;
   private static final int BIT_SET_BYTES = 56;
+  private static final int WORD_BYTES = 40;
 
-  record Expansion(int field, Bytes text, Match match) {}
+  record Expansion(int field, Bytes text, Match match) {
+    static Expansion ofUnion(List<QueryNode.Tag> tags) {
+      MessageDigest digest = Digests.sha256();
+      for (QueryNode.Tag tag : tags) {
+        digest.update(
+            ByteBuffer.allocate(2 * Integer.BYTES)
+                .putInt(tag.field().position())
+                .putInt(tag.text().length())
+                .array());
+        digest.update(tag.text().array());
+        digest.update(Bytes.utf8(tag.match() + ";").array());
+      }
+      return new Expansion(-1, Bytes.wrap(digest.digest()), Match.WHOLE);
+    }
+  }
 
   private final Map<Expansion, Matches> entries = new HashMap<>();
+  private final Map<Expansion, List<Bytes>> words = new HashMap<>();
   private int documents;
   private long bytes;
 
@@ -39,7 +59,7 @@ final class ExpansionCache {
     return known == null ? null : known.matcher();
   }
 
-  /** Consumes the postings. A full cache drops all earlier expansions. */
+  /** Consumes the postings. */
   void add(Expansion expansion, PostingsEnum postings, int size) throws IOException {
     List<BitSet> digits = new ArrayList<>(); // of the frequency less 1, which is usually 0
     BitSet matches = new BitSet(size);
@@ -53,18 +73,37 @@ final class ExpansionCache {
       }
     }
     long ofBits = postings.cost() == 0 ? 0 : (1L + digits.size()) * (BIT_SET_BYTES + size / 8);
-    long needed = ENTRY_BYTES + expansion.text().length() + ofBits;
+    if (makeRoom(expansion, ofBits, size)) {
+      entries.put(
+          expansion, ofBits == 0 ? Matches.NONE : new Matches(postings.cost(), matches, digits));
+    }
+  }
+
+  /** The first words of an expansion, or null. They may have lost their documents since. */
+  @Nullable List<Bytes> words(Expansion expansion, int size) {
+    return size == documents ? words.get(expansion) : null;
+  }
+
+  void addWords(Expansion expansion, List<Bytes> first, int size) {
+    if (makeRoom(expansion, first.stream().mapToLong(it -> WORD_BYTES + it.length()).sum(), size)) {
+      words.put(expansion, List.copyOf(first));
+    }
+  }
+
+  /** A full cache drops all earlier expansions. */
+  private boolean makeRoom(Expansion expansion, long content, int size) {
+    long needed = ENTRY_BYTES + expansion.text().length() + content;
     long capacity = Math.max(MIN_BYTES, (long) BYTES_PER_DOCUMENT * size);
     if (needed > capacity) {
-      return;
+      return false;
     } else if (size != documents || bytes + needed > capacity) {
       entries.clear();
+      words.clear();
       bytes = 0;
       documents = size;
     }
     bytes += needed;
-    entries.put(
-        expansion, ofBits == 0 ? Matches.NONE : new Matches(postings.cost(), matches, digits));
+    return true;
   }
 
   record Matches(long cost, BitSet documents, List<BitSet> digits) {

@@ -31,7 +31,7 @@ final class HeapSegment extends IndexSegment {
   }
 
   List<AnalyzedDocument> remaining() {
-    return contents.stream().filter(content -> document(content.document.number) != null).toList();
+    return contents.stream().filter(content -> !isRemoved(content.document.number)).toList();
   }
 
   /** A segment that takes over the remaining documents. */

@@ -73,8 +73,14 @@ abstract class IndexSegment {
     removals[removed++] = doc;
   }
 
+  /** Null if it is removed or has expired. */
   final @Nullable IndexedDocument document(int doc) {
-    return documents.get(doc);
+    IndexedDocument document = documents.get(doc);
+    return document == null || document.isExpired() ? null : document;
+  }
+
+  final boolean isRemoved(int doc) {
+    return documents.get(doc) == null;
   }
 
   final int size() {
@@ -87,13 +93,15 @@ abstract class IndexSegment {
 
   /**
    * Counts the remaining documents with a word. A common word's count is kept and only corrected,
-   * or a query with one match would still read all its postings.
+   * or a query with one match would still read all its postings. Only removals correct it, so none
+   * is kept while the index has expired documents.
    */
-  final int count(WordIdentity word, DocumentMatcher.Candidates found, QueryBudget budget)
+  final int count(
+      WordIdentity word, DocumentMatcher.Candidates found, boolean hasExpired, QueryBudget budget)
       throws IOException {
     Count known = counts.remove(word);
     int count = 0;
-    if (known != null && known.size() == size()) {
+    if (!hasExpired && known != null && known.size() == size()) {
       int[] since = Arrays.copyOfRange(removals, known.removed(), removed);
       Arrays.sort(since);
       budget.spend(since.length);
@@ -107,7 +115,7 @@ abstract class IndexSegment {
         count += document(doc) == null ? 0 : 1;
       }
     }
-    if (count > size() / MAX_KEPT_COUNTS) {
+    if (!hasExpired && count > size() / MAX_KEPT_COUNTS) {
       if (counts.size() == MAX_KEPT_COUNTS) {
         counts.clear();
       }

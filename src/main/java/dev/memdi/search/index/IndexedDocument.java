@@ -49,12 +49,19 @@ final class IndexedDocument {
   /** Whether it is left out because it can't be indexed, and not by the index's filter. */
   boolean hasFailed;
 
+  /** Null without a deadline. */
+  DocumentDeadlines.@Nullable Cohort cohort;
+
   IndexedDocument(Key key, long revision, @Nullable ValueDigest digest, int vectorFields) {
     this.key = key;
     this.revision = revision;
     this.digest = digest;
     vectors = new StoredVector[vectorFields][];
     Arrays.fill(vectors, NO_VECTORS);
+  }
+
+  boolean isExpired() {
+    return cohort != null && cohort.isExpired;
   }
 
   boolean isLeftOut() {

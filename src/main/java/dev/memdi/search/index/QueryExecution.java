@@ -62,7 +62,7 @@ final class QueryExecution {
     this.request = request;
     this.values = values;
     this.budget = budget;
-    plan = new QueryPlan(index, query, request, budget);
+    plan = new QueryPlan(index, query, request, values, budget);
     order = HitMerge.order(request.order(), query.knn() != null);
     best = new PriorityQueue<>(order.reversed());
     limit = request.limit();
@@ -82,6 +82,12 @@ final class QueryExecution {
       throw new SearchException(
           "Property `%s` not loaded nor in schema".formatted(SearchException.show(name)));
     }
+    // Before the plan has its scores, which would cost a lookup of many expansions in each segment.
+    boolean readsNextKeys =
+        knn == null
+            && request.order() instanceof Order.ByKey(var after)
+            && after.isPresent()
+            && isDense();
     if (plan.needsCounts() && (knn == null ? request.needsScores() : request.content().scores())) {
       WordCounts counts = request.counts().orElse(null);
       if (WordCounts.WANTED.equals(counts)) {
@@ -90,7 +96,7 @@ final class QueryExecution {
       plan.scoreWith(counts == null ? plan.count(segments) : counts);
     }
     if (knn == null) {
-      collectMatches();
+      collectMatches(readsNextKeys);
     } else {
       collectNearest(knn);
     }
@@ -103,7 +109,7 @@ final class QueryExecution {
     return new IndexAnswer.Hits(total, knn == null ? IndexAnswer.Hits.NOT_KNN : knn.count(), hits);
   }
 
-  private void collectMatches() throws IOException {
+  private void collectMatches(boolean readsNextKeys) throws IOException {
     Key after = request.order() instanceof Order.ByKey byKey ? byKey.after().orElse(null) : null;
     if (query.filter() instanceof QueryNode.All
         && after == null
@@ -112,33 +118,40 @@ final class QueryExecution {
         && !(request.order() instanceof Order.ByField)) {
       // All scores are equal, so the first keys are the first hits.
       total = index.documents();
-      for (var rest = index.byKey().values().iterator(); rest.hasNext() && best.size() < limit; ) {
+      for (var rest = index.byKey().values().iterator();
+          best.size() < Math.min(limit, total) && rest.hasNext(); ) {
         IndexedDocument document = rest.next();
-        budget.spend(16);
-        if (!document.isLeftOut()) {
+        budget.spend(document.isExpired() ? 1 : 16);
+        if (!document.isLeftOut() && !document.isExpired()) {
           offer(hit(document, plan.scoreWithoutWords(document), 0, null));
         }
       }
       return;
     }
-    if (after != null && isDense()) {
+    if (after != null && readsNextKeys) {
       collectPage(after);
       return;
     }
     for (IndexSegment segment : segments) {
       DocumentMatcher matcher = plan.matcher(segment);
       SortKeys sortKeys = sortKeys(segment);
-      matcher.forEach(
-          segment,
-          budget,
-          (document, score) -> {
-            if (after == null || document.key.compareTo(after) > 0) {
-              total++;
-              if (limit > 0) {
-                offer(hit(document, score, 0, sortKeys.of(document)));
-              }
-            }
-          });
+      DocumentMatcher.Test ifLater =
+          doc ->
+              after == null
+                      || Objects.requireNonNull(segment.document(doc)).key.compareTo(after) > 0
+                  ? matcher.test().score(doc)
+                  : DocumentMatcher.NO_MATCH;
+      matcher
+          .with(ifLater)
+          .forEach(
+              segment,
+              budget,
+              (document, score) -> {
+                total++;
+                if (limit > 0) {
+                  offer(hit(document, score, 0, sortKeys.of(document)));
+                }
+              });
     }
   }
 
@@ -162,7 +175,7 @@ final class QueryExecution {
       long taken = 0;
       for (; taken < Math.min(size, most) && rest.hasNext(); taken++) {
         IndexedDocument document = rest.next();
-        if (!document.isLeftOut()) {
+        if (!document.isLeftOut() && !document.isExpired()) {
           next.computeIfAbsent(Objects.requireNonNull(document.segment), _ -> new ArrayList<>())
               .add(document);
         }
@@ -205,7 +218,10 @@ final class QueryExecution {
   }
 
   private void collectNearest(ParsedQuery.Knn knn) throws IOException {
-    List<IndexedDocument> among = query.filter() instanceof QueryNode.All ? null : allMatches();
+    // With mostly expired documents, the list of the others tells whether a graph still pays.
+    boolean isAll =
+        query.filter() instanceof QueryNode.All && index.expiredDocuments() <= index.documents();
+    List<IndexedDocument> among = isAll ? null : allMatches();
     Map<IndexedDocument, Double> nearest = index.vectors(knn.field()).nearest(knn, among, budget);
     ToDoubleFunction<IndexedDocument> distance =
         document -> nearest.getOrDefault(document, Double.NaN);

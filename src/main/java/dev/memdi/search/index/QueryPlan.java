@@ -56,6 +56,7 @@ final class QueryPlan {
   private final IndexRequest.QueryText options;
   private final QueryBudget budget;
   private final TermLookup lookup;
+  private final DocumentWords documentWords;
   private final List<CountedWord> words = new ArrayList<>();
   private final NavigableSet<Bytes> countedNames = new TreeSet<>();
   private final QueryNode query;
@@ -63,7 +64,12 @@ final class QueryPlan {
   private Condition root;
   private WordCounts counts = new WordCounts(1, 1, Map.of());
 
-  QueryPlan(ShardIndex index, ParsedQuery query, IndexRequest.Search request, QueryBudget budget) {
+  QueryPlan(
+      ShardIndex index,
+      ParsedQuery query,
+      IndexRequest.Search request,
+      Function<Key, List<IndexedValue>> values,
+      QueryBudget budget) {
     this.index = index;
     this.query = query.filter();
     this.language = query.language();
@@ -72,6 +78,7 @@ final class QueryPlan {
     lookup =
         new TermLookup(
             budget, request.order() instanceof Order.ByKey(var after) && after.isPresent());
+    documentWords = new DocumentWords(index.definition(), values, budget);
     root = translate(query.filter());
   }
 
@@ -86,21 +93,31 @@ final class QueryPlan {
       CountedWord word = words.get(i);
       frequencies.put(nameOfWord(i), count(word, segments));
       if (isScoredByExpansion(word.node())) {
-        for (Bytes text : lookup.expansions(segments, word.node(), MAX_SCORED_EXPANSIONS)) {
+        boolean hasExpired = index.expiredDocuments() > 0;
+        for (var first :
+            lookup
+                .expansions(segments, word.node(), MAX_SCORED_EXPANSIONS, hasExpired)
+                .entrySet()) {
+          Bytes text = first.getKey();
           budget.reserve(100L + text.length());
           frequencies.put(
-              nameOfWord(i).concat(text), count(expansion(word.node(), text), segments));
+              nameOfWord(i).concat(text), count(expansion(word.node(), text), first.getValue()));
         }
       }
     }
     return new WordCounts(index.documents(), index.length(), frequencies);
   }
 
-  private long count(CountedWord word, List<IndexSegment> segments) throws IOException {
+  private long count(CountedWord word, Iterable<IndexSegment> segments) throws IOException {
     var identity = new IndexSegment.WordIdentity(word.node(), word.isStemmed(), language);
     long documents = 0;
     for (IndexSegment segment : segments) {
-      documents += segment.count(identity, word.frequency().in(segment).candidates(), budget);
+      documents +=
+          segment.count(
+              identity,
+              word.frequency().in(segment).candidates(),
+              index.expiredDocuments() > 0,
+              budget);
       budget.endSegment();
     }
     return documents;
@@ -122,7 +139,10 @@ final class QueryPlan {
 
   private WordPositions positions(IndexSegment segment) {
     return new WordPositions(
-        segment, options.verbatim() ? Optional.empty() : Optional.of(language), budget);
+        segment,
+        options.verbatim() ? Optional.empty() : Optional.of(language),
+        lookup,
+        documentWords);
   }
 
   /** Replaces the matcher of the previous segment. */
@@ -212,10 +232,10 @@ final class QueryPlan {
 
   private Condition union(List<QueryNode> children) {
     if (children.size() >= MANY_TAGS
-        && children.stream()
-            .allMatch(child -> child instanceof QueryNode.Tag tag && tag.match() == Match.WHOLE)) {
+        && children.stream().allMatch(QueryNode.Tag.class::isInstance)) {
       List<QueryNode.Tag> tags = children.stream().map(QueryNode.Tag.class::cast).toList();
-      return segment -> lookup.tags(segment, tags).times(0);
+      var union = ExpansionCache.Expansion.ofUnion(tags);
+      return segment -> lookup.tags(segment, union, tags).times(0);
     }
     List<Condition> parts = children.stream().map(this::translate).toList();
     DoubleBinaryOperator combine = options.scoring() == Scoring.DISMAX ? Math::max : Double::sum;

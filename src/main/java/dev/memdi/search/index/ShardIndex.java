@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -61,6 +62,7 @@ public final class ShardIndex implements AutoCloseable {
   private final Map<Integer, VectorIndex> vectors = new TreeMap<>();
   private final InvertedIndex inverted;
   private final MessageDigest digest = Digests.sha256();
+  private final DocumentDeadlines deadlines = new DocumentDeadlines();
   private long documentBytes;
   private long length;
   private long leftOut;
@@ -90,7 +92,7 @@ public final class ShardIndex implements AutoCloseable {
     var document =
         new IndexedDocument(key, revision, ValueDigest.of(digest, values), vectors.size());
     IndexedDocument old = documents.get(key);
-    if (old != null && Objects.equals(old.digest, document.digest)) {
+    if (old != null && !old.isExpired() && Objects.equals(old.digest, document.digest)) {
       old.revision = revision;
       return;
     }
@@ -148,10 +150,33 @@ public final class ShardIndex implements AutoCloseable {
     unchecked(() -> release(documents.remove(key)));
   }
 
+  /** Sets or clears the deadline of a key that was just put. */
+  public void setDeadline(Key key, OptionalLong deadline) {
+    IndexedDocument document = Objects.requireNonNull(documents.get(key));
+    deadlines.remove(document);
+    deadline.ifPresent(at -> deadlines.add(document, at));
+  }
+
+  /** Hides the documents with a deadline up to then from all results and counts, for good. */
+  public void expire(long stamp) {
+    deadlines.expire(stamp);
+  }
+
+  /** A hidden key that still takes memory, until it is removed. */
+  public @Nullable Key firstExpired() {
+    IndexedDocument first = deadlines.firstExpired();
+    return first == null ? null : first.key;
+  }
+
+  long expiredDocuments() {
+    return deadlines.expired.documents;
+  }
+
   private void release(@Nullable IndexedDocument document) throws IOException {
     if (document == null) {
       return;
     }
+    deadlines.remove(document);
     documentBytes -= DOCUMENT_BYTES + document.key.bytes().length();
     if (document.isLeftOut()) {
       leftOut--;
@@ -242,11 +267,11 @@ public final class ShardIndex implements AutoCloseable {
   }
 
   public long documents() {
-    return documents.size() - leftOut;
+    return documents.size() - leftOut - expiredDocuments();
   }
 
   public long failures() {
-    return failures;
+    return failures - deadlines.expired.failures;
   }
 
   public String lastError() {
@@ -269,7 +294,7 @@ public final class ShardIndex implements AutoCloseable {
   public long bytesAt(double factor) {
     long ofVectors = vectors.values().stream().mapToLong(VectorIndex::bytes).sum();
     return (documents.isEmpty() ? 0 : FIRST_DOCUMENT_BYTES)
-        + (long) (factor * (documentBytes + ofVectors))
+        + (long) (factor * (documentBytes + ofVectors + deadlines.bytes()))
         + inverted.bytesAt(factor);
   }
 
@@ -289,7 +314,7 @@ public final class ShardIndex implements AutoCloseable {
 
   /** The number of words in all documents. */
   long length() {
-    return length;
+    return length - deadlines.expired.length;
   }
 
   NavigableMap<Key, IndexedDocument> byKey() {

@@ -12,10 +12,13 @@ import dev.memdi.search.query.QueryNode;
 import dev.memdi.search.query.QueryNode.Match;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.IOConsumer;
@@ -50,17 +53,41 @@ record TermLookup(QueryBudget budget, boolean isRepeated) {
       return term(segment, TermKind.PLAIN.term(field, text));
     }
     var expansion = new ExpansionCache.Expansion(field.position(), text, match);
+    return kept(segment, expansion, found -> collect(segment, field, text, match, found));
+  }
+
+  private DocumentMatcher kept(
+      IndexSegment segment,
+      ExpansionCache.Expansion expansion,
+      IOConsumer<TermOccurrences> collector)
+      throws IOException {
     DocumentMatcher known = segment.expansions.get(expansion, segment.size());
     if (known != null) {
       budget.spend(16);
       return known;
     }
     var found = new TermOccurrences();
-    expand(segment, field, text, match, FREQS, (_, it) -> collect(it.get(), FREQS, found));
+    collector.accept(found);
     if (isRepeated) {
       segment.expansions.add(expansion, found.postings(), segment.size());
     }
     return DocumentMatcher.of(found.postings());
+  }
+
+  private void collect(
+      IndexSegment segment, IndexField field, Bytes text, Match match, TermOccurrences found)
+      throws IOException {
+    if (match == Match.WHOLE) {
+      budget.spend(16);
+      collect(segment.postings(TermKind.PLAIN.term(field, text), FREQS), FREQS, found);
+    } else {
+      expand(segment, field, text, match, FREQS, (_, it) -> collect(it.get(), FREQS, found));
+    }
+  }
+
+  static boolean matches(TermPattern pattern, BytesRef term) {
+    return pattern.matches(
+        term.bytes, term.offset + TermKind.HEADER_BYTES, term.offset + term.length);
   }
 
   private void expand(
@@ -77,8 +104,7 @@ record TermLookup(QueryBudget budget, boolean isRepeated) {
         TermKind.PLAIN.term(field, pattern.prefix()),
         flags,
         (term, postings) -> {
-          if (!pattern.matches(
-              term.bytes, term.offset + TermKind.HEADER_BYTES, term.offset + term.length)) {
+          if (!matches(pattern, term)) {
             return;
           } else if (pattern.isOpenEnded()
               && segment.hasAny(postings.get())
@@ -91,22 +117,63 @@ record TermLookup(QueryBudget budget, boolean isRepeated) {
         });
   }
 
-  /** The first words of the remaining documents that a prefix or suffix matches. */
-  SortedSet<Bytes> expansions(List<IndexSegment> segments, QueryNode.Word word, int limit)
+  /** The first words of the remaining documents that a word matches, each with its segments. */
+  SortedMap<Bytes, Set<IndexSegment>> expansions(
+      List<IndexSegment> segments, QueryNode.Word word, int limit, boolean hasExpired)
       throws IOException {
-    SortedSet<Bytes> first = new TreeSet<>();
+    NavigableMap<Bytes, Set<IndexSegment>> first = new TreeMap<>();
     for (IndexSegment segment : segments) {
-      IndexSegment.TermVisitor add =
-          (term, postings) -> {
-            if (segment.hasAny(postings.get())
-                && first.add(TermKind.text(term))
-                && first.size() > limit) {
-              first.removeLast();
-            }
-          };
       for (IndexField field : word.fields()) {
-        expand(segment, field, word.text(), word.match(), FREQS, add);
+        for (Bytes text : firstWords(segment, field, word, limit, hasExpired)) {
+          if (first.size() == limit && text.compareTo(first.lastKey()) > 0) {
+            break;
+          }
+          first.computeIfAbsent(text, _ -> new LinkedHashSet<>()).add(segment);
+          if (first.size() > limit) {
+            first.pollLastEntry();
+          }
+        }
       }
+    }
+    return first;
+  }
+
+  private List<Bytes> firstWords(
+      IndexSegment segment, IndexField field, QueryNode.Word word, int limit, boolean hasExpired)
+      throws IOException {
+    var expansion = new ExpansionCache.Expansion(field.position(), word.text(), word.match());
+    List<Bytes> known = segment.expansions.words(expansion, segment.size());
+    if (known != null && segment.removed() == 0 && !hasExpired) {
+      return known;
+    }
+    List<Bytes> first = new ArrayList<>();
+    if (known != null) {
+      for (Bytes text : known) {
+        budget.spend(1);
+        PostingsEnum postings = segment.postings(TermKind.PLAIN.term(field, text), FREQS);
+        if (postings != null && segment.hasAny(postings)) {
+          first.add(text);
+        }
+      }
+      if (known.size() < limit || first.size() == limit) {
+        return first;
+      }
+      first.clear();
+    }
+    expand(
+        segment,
+        field,
+        word.text(),
+        word.match(),
+        FREQS,
+        (term, postings) -> {
+          budget.spend(1);
+          if (first.size() < limit && segment.hasAny(postings.get())) {
+            first.add(TermKind.text(term));
+          }
+        });
+    if (isRepeated) {
+      segment.expansions.addWords(expansion, first, segment.size());
     }
     return first;
   }
@@ -152,13 +219,17 @@ record TermLookup(QueryBudget budget, boolean isRepeated) {
   }
 
   /** Matches any of many tags. One list is much faster than a cursor for each tag. */
-  DocumentMatcher tags(IndexSegment segment, List<QueryNode.Tag> tags) throws IOException {
-    var found = new TermOccurrences();
-    for (QueryNode.Tag tag : tags) {
-      budget.spend(16);
-      collect(segment.postings(TermKind.PLAIN.term(tag.field(), tag.text()), FREQS), FREQS, found);
-    }
-    return DocumentMatcher.of(found.postings());
+  DocumentMatcher tags(
+      IndexSegment segment, ExpansionCache.Expansion union, List<QueryNode.Tag> tags)
+      throws IOException {
+    return kept(
+        segment,
+        union,
+        found -> {
+          for (QueryNode.Tag tag : tags) {
+            collect(segment, tag.field(), tag.text(), tag.match(), found);
+          }
+        });
   }
 
   /** Matches those of the documents that the segment has. */

@@ -276,14 +276,17 @@ final class VectorIndex implements Closeable {
     }
 
     private boolean accepts(StoredVector vector) {
-      return among == null
-          ? !vector.documents.isEmpty()
-          : vector.documents.stream().anyMatch(this::accepts);
+      for (IndexedDocument document : vector.documents) {
+        if (accepts(document)) {
+          return true;
+        }
+      }
+      return false;
     }
 
     private boolean accepts(IndexedDocument document) {
       budget.spend(1);
-      return among == null || mark.equals(document.matchedBy);
+      return among == null ? !document.isExpired() : mark.equals(document.matchedBy);
     }
 
     private double bound() {
@@ -296,8 +299,7 @@ final class VectorIndex implements Closeable {
 
     /** A document with several vectors is offered once, by the nearest of them all. */
     private void offer(StoredVector vector) {
-      double distance =
-          among == null || accepts(vector) ? distance(query, vector, bound(), budget) : Double.NaN;
+      double distance = accepts(vector) ? distance(query, vector, bound(), budget) : Double.NaN;
       for (IndexedDocument document :
           Double.isNaN(distance) ? Set.<IndexedDocument>of() : vector.documents) {
         if (document.vectors[slot].length == 1) {

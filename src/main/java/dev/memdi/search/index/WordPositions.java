@@ -1,5 +1,6 @@
 package dev.memdi.search.index;
 
+import dev.memdi.search.IndexField;
 import dev.memdi.search.Language;
 import dev.memdi.search.query.Proximity;
 import dev.memdi.search.query.QueryNode;
@@ -7,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.lucene.index.PostingsEnum;
@@ -16,8 +18,10 @@ import org.apache.lucene.index.PostingsEnum;
  *
  * @param stemming empty if only the words themselves match
  */
-record WordPositions(IndexSegment segment, Optional<Language> stemming, QueryBudget budget) {
+record WordPositions(
+    IndexSegment segment, Optional<Language> stemming, TermLookup lookup, DocumentWords words) {
   private static final int[] NOWHERE = {};
+  private static final int FEW_WORDS = 64;
 
   /** The ascending positions of a clause's words; none if these words do not match. */
   interface Positions {
@@ -35,9 +39,10 @@ record WordPositions(IndexSegment segment, Optional<Language> stemming, QueryBud
             case QueryNode.Or or -> of(or.children());
             case QueryNode.Maybe maybe -> of(List.of(maybe.child()));
             case QueryNode.Weighted weighted -> of(List.of(weighted.child()));
-            case QueryNode.Word word ->
-                new TermLookup(budget, false)
-                    .positions(segment, word, stemming).stream().map(this::read).toList();
+            case QueryNode.Word word
+                when lookup.isRepeated() && word.match() != QueryNode.Match.WHOLE ->
+                List.of(onPage(word));
+            case QueryNode.Word word -> fromPostings(word);
             default -> List.of();
           };
       if (!parts.isEmpty() || node instanceof QueryNode.Word) {
@@ -64,9 +69,9 @@ record WordPositions(IndexSegment segment, Optional<Language> stemming, QueryBud
       for (Positions clause : clauses) {
         found.add(clause.in(doc));
         bytes += (long) Integer.BYTES * found.getLast().length;
-        budget.reserve((long) Integer.BYTES * found.getLast().length);
+        lookup.budget().reserve((long) Integer.BYTES * found.getLast().length);
       }
-      budget.reserve(-bytes);
+      lookup.budget().reserve(-bytes);
       found.removeIf(positions -> positions.length == 0); // an optional word, or a tag in a union
       return found.size() < 2 || areNear(found, near.proximity())
           ? score
@@ -78,7 +83,7 @@ record WordPositions(IndexSegment segment, Optional<Language> stemming, QueryBud
   private boolean areNear(List<int[]> clauses, Proximity proximity) {
     int[] at = new int[clauses.size()];
     while (true) {
-      budget.spend(at.length);
+      lookup.budget().spend(at.length);
       int first = 0;
       int last = -1;
       for (int i = 0; i < at.length; i++) {
@@ -99,6 +104,33 @@ record WordPositions(IndexSegment segment, Optional<Language> stemming, QueryBud
     }
   }
 
+  /**
+   * A page tests few documents. It reads these, until long ones have cost as much as an expansion.
+   */
+  private Positions onPage(QueryNode.Word word) throws IOException {
+    long[] credit = {segment.size()};
+    for (IndexField field : word.fields()) {
+      credit[0] += lookup.text(segment, field, word.text(), word.match()).cost();
+    }
+    var pattern = new TermPattern(word.text(), word.match(), lookup.budget());
+    List<Positions> expanded = new ArrayList<>();
+    return doc -> {
+      if (expanded.isEmpty()) {
+        IndexedDocument document = Objects.requireNonNull(segment.document(doc));
+        credit[0] -= Math.max(0, document.length - FEW_WORDS);
+        if (credit[0] > 0 && words.canRead(document)) {
+          return words.positions(document, word, pattern);
+        }
+        expanded.addAll(fromPostings(word));
+      }
+      return merge(expanded, false, doc);
+    };
+  }
+
+  private List<Positions> fromPostings(QueryNode.Word word) throws IOException {
+    return lookup.positions(segment, word, stemming).stream().map(this::read).toList();
+  }
+
   private Positions read(PostingsEnum postings) {
     return doc -> {
       int[] found = new int[DocumentMatcher.advance(postings, doc) == doc ? postings.freq() : 0];
@@ -117,7 +149,7 @@ record WordPositions(IndexSegment segment, Optional<Language> stemming, QueryBud
         return NOWHERE;
       }
       IntStream.of(found).forEach(merged::set);
-      budget.spend(1L + found.length + merged.length() / Long.SIZE);
+      lookup.budget().spend(1L + found.length + merged.length() / Long.SIZE);
     }
     return merged.stream().toArray();
   }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ final class DerivedIndex {
   private final DocumentFilter filter;
   private final IndexHost host;
 
-  /** A key or a field disappears at its deadline, which may be before the log removes it. */
+  /** A field disappears at its deadline, which may be before the log removes it. */
   private final NavigableSet<TimedDocument> byDeadline =
       new TreeSet<>(
           Comparator.comparingLong(TimedDocument::deadline).thenComparing(TimedDocument::key));
@@ -86,6 +87,16 @@ final class DerivedIndex {
     }
   }
 
+  /** Frees the memory of some expired documents, which searches already skip. */
+  void sweep() {
+    Key key = index.firstExpired();
+    for (int left = host.rules().keysPerSlice(); left > 0 && key != null; left--) {
+      index.remove(key);
+      schedule(key, StoredValue.NO_DEADLINE);
+      key = index.firstExpired();
+    }
+  }
+
   private void refresh(Key key, DocumentView view, boolean keptRevision) {
     StoredValue stored = view.get(key);
     if (stored == null) {
@@ -97,7 +108,10 @@ final class DerivedIndex {
       }
       long none = StoredValue.NO_DEADLINE;
       long ofField = host.rules().followsFieldExpiry() ? view.nextFieldDeadline(stored) : none;
-      schedule(key, Math.min(ofField, host.rules().followsExpiry() ? stored.deadline() : none));
+      long ofFields = host.rules().followsFieldExpiry() ? stored.endOfFields() : none;
+      long ofKey = Math.min(ofFields, host.rules().followsExpiry() ? stored.deadline() : none);
+      index.setDeadline(key, ofKey == none ? OptionalLong.empty() : OptionalLong.of(ofKey));
+      schedule(key, ofField < ofKey ? ofField : none);
     }
   }
 

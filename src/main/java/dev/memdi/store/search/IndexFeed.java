@@ -7,6 +7,7 @@ import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.engine.EngineException;
 import dev.memdi.search.SearchException;
 import dev.memdi.search.StoredIndex;
+import dev.memdi.store.history.Causes;
 import dev.memdi.store.search.IndexMemory.Origin;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
@@ -38,6 +39,8 @@ public final class IndexFeed {
   public static final Duration INTERVAL = Duration.ofMillis(20);
 
   private static final Logger LOG = LoggerFactory.getLogger(IndexFeed.class);
+  private static final List<List<Cause>> ONLY_EXPIRED =
+      List.of(Causes.of(Cause.EXPIRED), Causes.deleting(Cause.HEXPIRED));
 
   /** An index, and the revision of its definition's key when that was last read. */
   private record Known(IndexHandle handle, long revision) {}
@@ -83,7 +86,7 @@ public final class IndexFeed {
   /** Takes each change of the table: the key's new value, or its removal. */
   public void changed(StoredValue change, List<Cause> causes, boolean wasAbsent) {
     if (follows(causes)) {
-      offer(change, wasAbsent, false);
+      offer(change, wasAbsent, false, change.isRemoval() && ONLY_EXPIRED.contains(causes));
     }
   }
 
@@ -91,10 +94,11 @@ public final class IndexFeed {
   public void loaded(StoredValue change, @Nullable StoredValue before) {
     isLoading = true;
     boolean continues = before != null && before.revision() == change.revision();
-    offer(change, before == null, continues && host.rules().followsContinuedLoads());
+    offer(change, before == null, continues && host.rules().followsContinuedLoads(), false);
   }
 
-  private void offer(StoredValue change, boolean wasAbsent, boolean keepsRevision) {
+  private void offer(
+      StoredValue change, boolean wasAbsent, boolean keepsRevision, boolean hasExpired) {
     if (change.startsWith(StoredIndex.PREFIX)) {
       definitionsChanged = true;
       hasOldDefinitions |= isReplaying();
@@ -105,7 +109,9 @@ public final class IndexFeed {
       for (; entry != null; entry = entry.shorter) {
         for (int i = 0; i < entry.indexes.size(); i++) {
           IndexHandle index = entry.indexes.get(i);
-          index.changed(change, wasAbsent, keepsRevision);
+          if (!hasExpired || !index.expired(stamp.getAsLong())) {
+            index.changed(change, wasAbsent, keepsRevision);
+          }
           if (isReplayed) {
             index.countReplayed();
           }

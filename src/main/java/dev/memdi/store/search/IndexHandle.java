@@ -9,6 +9,7 @@ import dev.memdi.search.shard.IndexRequest;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -39,6 +40,12 @@ public final class IndexHandle {
   private long replayed;
   private long postedRevision;
   private long expiredUntil; // no lock can revive a document with a deadline up to then
+  private long postedStamp;
+
+  /** When an expired key was last removed without being marked. No search gets an earlier stamp. */
+  private long unmarkedAt;
+
+  private final AtomicInteger unanswered = new AtomicInteger();
 
   /** The indexer is a child of the store, so a storage engine is never closed under it. */
   IndexHandle(
@@ -110,7 +117,8 @@ public final class IndexHandle {
     if (isClosed()) {
       search.done().accept(null);
     } else {
-      collected.requests.add(search);
+      unanswered.incrementAndGet();
+      collected.requests.add(search.onEnd(unanswered::decrementAndGet));
       feed.activate(this);
     }
   }
@@ -186,6 +194,20 @@ public final class IndexHandle {
     }
   }
 
+  /**
+   * Takes the removal of an expired key, which the index hides by itself. Returns false if it must
+   * be marked, since a request already has an earlier stamp.
+   */
+  boolean expired(long stamp) {
+    if (!collected.requests.isEmpty() && stamp > expiredUntil) {
+      return false;
+    }
+    removed++;
+    unmarkedAt = Math.max(unmarkedAt, stamp);
+    feed.activate(this);
+    return true;
+  }
+
   /** The latest change is older than the replica. */
   void countReplayed() {
     replayed++;
@@ -201,18 +223,27 @@ public final class IndexHandle {
     boolean hasRequests = !collected.requests.isEmpty();
     // The view of a long build would retain each value that is overwritten, under any prefix.
     boolean hasNews =
-        collected.hasChanges() || (revision != postedRevision && status().progress() < 1);
+        collected.hasChanges()
+            || postedStamp < unmarkedAt
+            || (revision != postedRevision && status().progress() < 1);
     if (hasRequests || hasNews) {
       IndexMemory.Turnover turnover = new IndexMemory.Turnover(created, removed, replayed);
       account.expect(turnover);
-      if (hasRequests || isDue) {
+      // Under a lock, the view may lack keys that its stamp does not hide. No request may use it.
+      boolean lacksKeys = Math.max(expiredUntil, stamp) < unmarkedAt;
+      if (hasRequests || (isDue && (!lacksKeys || unanswered.get() == 0))) {
+        if (hasRequests && lacksKeys) {
+          collected.markAll();
+          unmarkedAt = 0;
+        }
         expiredUntil = Math.max(expiredUntil, stamp);
+        postedStamp = expiredUntil;
         collected.setView(
             new DocumentView(scope, table.view(revision), revision, expiredUntil, turnover));
         inbox.post(collected);
         collected = new IndexUpdate(rules);
         postedRevision = revision;
-        return false;
+        return postedStamp < unmarkedAt;
       }
     }
     return hasNews;
@@ -220,7 +251,7 @@ public final class IndexHandle {
 
   /** Whether it needs no {@link #post} until a change or request arrives, or it falls behind. */
   boolean isIdle() {
-    return !collected.hasChanges() && status().progress() == 1;
+    return !collected.hasChanges() && postedStamp >= unmarkedAt && status().progress() == 1;
   }
 
   boolean isClosed() {

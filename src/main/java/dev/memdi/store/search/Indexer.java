@@ -117,7 +117,10 @@ final class Indexer {
     }
     if (derived == null) {
       refuseAll();
-    } else if (current != null || next != null || derived.index.needsTidying()) {
+    } else if (current != null
+        || next != null
+        || derived.index.needsTidying()
+        || derived.index.firstExpired() != null) {
       inbox.wake();
     }
   }
@@ -162,6 +165,7 @@ final class Indexer {
   private void work(DerivedIndex open) {
     IndexUpdate update = current;
     if (update == null) {
+      open.sweep();
       var _ = open.index.tidy();
       report(open, null);
       return;
@@ -179,6 +183,8 @@ final class Indexer {
       builds |= open.isReconciling();
       left = clock.nanos() - start > SLICE_NANOS ? 0 : left - 1;
     }
+    open.index.expire(update.view().stamp());
+    open.sweep();
     report(open, update);
     if (open.bytes() > bytes) {
       account.grew(builds);

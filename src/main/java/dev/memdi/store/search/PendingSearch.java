@@ -58,6 +58,19 @@ public record PendingSearch(
         });
   }
 
+  /** The same request, which runs {@code first} when it ends. */
+  PendingSearch onEnd(Runnable first) {
+    return new PendingSearch(
+        request,
+        stored,
+        definition,
+        arrivedNanos,
+        answer -> {
+          first.run();
+          done.accept(answer);
+        });
+  }
+
   /** Whether {@code FT.ALTER} had added fields to that definition when this was admitted. */
   boolean isNewerThan(IndexDefinition indexed) {
     return definition.fields().size() > indexed.fields().size();

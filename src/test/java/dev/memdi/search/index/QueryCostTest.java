@@ -55,6 +55,46 @@ class QueryCostTest {
     assertThat(LARGE.steps).isLessThan(12 * SMALL.steps);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "(tea user*)=>{$slop: 1}, BM25STD",
+    "(%tee% *ser*)=>{$slop: 0; $inorder: true}, BM25STD",
+    "tea user*, TFIDF",
+    "tea *ser*, BM25",
+    "@g:{all|a|b|c|d|e|f|g|h|i|j|k|l|m|n|o}, BM25STD",
+    "@g:{group*|a|b|c|d|e|f|g|h|i|j|k|l|m|n|o}, BM25STD"
+  })
+  void laterPageCostsNoMoreAtTenTimesTheDocuments(String query, Scoring scoring) {
+    long[] steps = new long[2];
+    for (int i = 0; i < 2; i++) {
+      try (var index =
+          new IndexFixture(new IndexFactory(Runnable::run, 500, null), "t TEXT g TAG")) {
+        for (int n = 0; n < (i == 0 ? 1000 : 10_000); n++) {
+          index.put(10_000 + n, "tea " + "x ".repeat(n % 3) + "user" + n % 10, "all,group" + n);
+        }
+        index.scoring = scoring;
+        List<Hit> all = index.search(query, new Order.ByKey(Optional.empty()), 10_000).hits();
+        var later = new Order.ByKey(Optional.of(all.get(9).key()));
+        index.search(query, later, 200);
+        index.steps = 0;
+        assertThat(index.search(query, later, 200).hits()).isEqualTo(all.subList(10, 210));
+        steps[i] = index.steps;
+      }
+    }
+    assertThat(steps[1]).isLessThan(steps[0] * 12 / 10);
+  }
+
+  @Test
+  void laterPagesFindThePositionsInLongDocuments() {
+    String query = "(tea user*)=>{$slop: 0}";
+    try (var index =
+        filled(200, i -> "x ".repeat(i) + (i % 3 == 0 ? "tea x user" : "tea user") + i)) {
+      assertThat(IndexFixture.keys(pages(index, query)))
+          .hasSize(133)
+          .allMatch(key -> Integer.parseInt(key) % 3 > 0);
+    }
+  }
+
   @Test
   void commonAndRareExpansionsHaveTheirPositions() {
     IntFunction<String> text =
