@@ -915,7 +915,7 @@ class IndexFeedTest {
       built[timed] = memory.used();
     }
     assertThat(reserved[1] - reserved[0]).isGreaterThan((built[1] - built[0]) * 9 / 10);
-    assertThat(built[1] - built[0]).isEqualTo(200L * (110 + "d:100".length()));
+    assertThat(built[1] - built[0]).isEqualTo(200L * 40 + 110); // they share one deadline
   }
 
   @Test
