@@ -81,14 +81,20 @@ final class History {
   /**
    * Adds a change: the value that is in the table, or that the key was removed.
    *
+   * @param hadExpired whether it only removes a key that was past its deadline
    * @param visibleAt see {@link HistoryRecord#visibleAt}
    */
-  void add(StoredValue change, List<Cause> ofChange, boolean wasAbsent, long visibleAt) {
+  void add(
+      StoredValue change,
+      List<Cause> ofChange,
+      boolean wasAbsent,
+      boolean hadExpired,
+      long visibleAt) {
     HistoryRecord added = ring.add(change, ofChange);
     added.setWasAbsent(wasAbsent);
     added.setVisibleAt(visibleAt);
     if (feed != null) {
-      feed.changed(change, ofChange, wasAbsent);
+      feed.changed(change, ofChange, wasAbsent, hadExpired);
     }
     bytes += weight(added);
     expired += ofChange.contains(Cause.EXPIRED) ? 1 : 0;

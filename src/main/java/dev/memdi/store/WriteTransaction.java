@@ -460,7 +460,8 @@ final class WriteTransaction {
     // A key that was written in between has changed, even if it is absent again.
     StoredValue removed = first.after == null && first.equals(last) ? first.before : null;
     long visibleAt = removed == null ? index : Math.min(index, history.expiredAt(removed));
-    history.add(event(last), causes, first.before == null, visibleAt);
+    boolean hadExpired = removed != null && removed.isDue(stamp());
+    history.add(event(last), causes, first.before == null, hadExpired, visibleAt);
   }
 
   /** The value that is in the table, or a removal. */

@@ -188,6 +188,22 @@ class IndexFeedTest {
     assertThat(store.keys()).isGreaterThan(5_000);
   }
 
+  /** Its removal has the same causes as that of a hash whose last field has expired. */
+  @Test
+  void deletedHashWithAnExpiredFieldLeavesTheIndex() {
+    create("i", "d:");
+    fill(2);
+    step(RandomCalls.of("HSET d:0 other 1"));
+    step(RandomCalls.of("HPEXPIRE d:0 60 FIELDS 1 other"));
+    now = 60;
+    put("unrelated", "x");
+    assertThat(search("*")).containsExactly("d:0 t x", "d:1 t x");
+
+    write(new Operation.Delete(Key.utf8("d:0"), Condition.ALWAYS));
+
+    assertThat(search("*")).containsExactly("d:1 t x");
+  }
+
   @Test
   void searchEndsInItsOwnViewWhileWritesOutrunTheIndexer() {
     create("i", "d:");

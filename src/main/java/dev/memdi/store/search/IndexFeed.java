@@ -7,7 +7,6 @@ import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.engine.EngineException;
 import dev.memdi.search.SearchException;
 import dev.memdi.search.StoredIndex;
-import dev.memdi.store.history.Causes;
 import dev.memdi.store.search.IndexMemory.Origin;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
@@ -39,8 +38,6 @@ public final class IndexFeed {
   public static final Duration INTERVAL = Duration.ofMillis(20);
 
   private static final Logger LOG = LoggerFactory.getLogger(IndexFeed.class);
-  private static final List<List<Cause>> ONLY_EXPIRED =
-      List.of(Causes.of(Cause.EXPIRED), Causes.deleting(Cause.HEXPIRED));
 
   /** An index, and the revision of its definition's key when that was last read. */
   private record Known(IndexHandle handle, long revision) {}
@@ -84,9 +81,10 @@ public final class IndexFeed {
   }
 
   /** Takes each change of the table: the key's new value, or its removal. */
-  public void changed(StoredValue change, List<Cause> causes, boolean wasAbsent) {
+  public void changed(
+      StoredValue change, List<Cause> causes, boolean wasAbsent, boolean hadExpired) {
     if (follows(causes)) {
-      offer(change, wasAbsent, false, change.isRemoval() && ONLY_EXPIRED.contains(causes));
+      offer(change, wasAbsent, false, hadExpired);
     }
   }
 
@@ -98,7 +96,7 @@ public final class IndexFeed {
   }
 
   private void offer(
-      StoredValue change, boolean wasAbsent, boolean keepsRevision, boolean hasExpired) {
+      StoredValue change, boolean wasAbsent, boolean keepsRevision, boolean hadExpired) {
     if (change.startsWith(StoredIndex.PREFIX)) {
       definitionsChanged = true;
       hasOldDefinitions |= isReplaying();
@@ -109,7 +107,7 @@ public final class IndexFeed {
       for (; entry != null; entry = entry.shorter) {
         for (int i = 0; i < entry.indexes.size(); i++) {
           IndexHandle index = entry.indexes.get(i);
-          if (!hasExpired || !index.expired(stamp.getAsLong())) {
+          if (!hadExpired || !index.expired(stamp.getAsLong())) {
             index.changed(change, wasAbsent, keepsRevision);
           }
           if (isReplayed) {
