@@ -9,6 +9,7 @@ import dev.memdi.search.shard.IndexRequest.Scoring;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -49,6 +50,29 @@ class DocumentDeadlinesTest {
       }
       assertAlike(hiding, removing);
       assertThat(hiding.index.keys()).isEqualTo(removing.index.keys());
+    }
+  }
+
+  @Test
+  void graphFindsNoExpiredDocument() {
+    try (var index = new IndexFixture(SCHEMA.replace("FLAT 6", "HNSW 8 EF_CONSTRUCTION 20"))) {
+      for (int i = 0; i < 5000; i++) {
+        put(index, i);
+        index.index.setDeadline(Key.utf8("" + i), OptionalLong.of(i % 10));
+      }
+      index.tidy();
+      index.vector = IndexFixture.floats(100);
+      String nearest = "*=>[KNN 3 @v $q]";
+
+      index.index.expire(1);
+      assertThat(index.keys(nearest)).containsExactlyInAnyOrder("98", "99", "102");
+      index.index.expire(4);
+      assertThat(index.keys(nearest)).containsExactlyInAnyOrder("97", "98", "99");
+      index.index.expire(5);
+      put(index, 100); // shares its vector with the hidden document
+      assertThat(index.keys(nearest)).containsExactlyInAnyOrder("98", "99", "100");
+      index.index.expire(9);
+      assertThat(index.keys(nearest)).containsExactly("100");
     }
   }
 
