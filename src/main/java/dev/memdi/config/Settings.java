@@ -80,7 +80,7 @@ public record Settings(
   /** Whether leaders should gather at the primary, if that many nodes share the replicas. */
   public boolean gathersLeaders(long nodes) {
     return switch (cluster.leaders()) {
-      case AUTO -> nodes <= cluster.replicas() && !node.resp().redirect();
+      case AUTO -> nodes <= cluster.replicas() + 1 && !node.resp().redirect();
       case PRIMARY -> true;
       case SPREAD -> false;
     };

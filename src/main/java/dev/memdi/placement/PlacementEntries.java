@@ -56,7 +56,11 @@ final class PlacementEntries {
       long now) {
     Map<Integer, CatalogEntry> entries = catalog.shards();
     List<CatalogShard> shards = new ArrayList<>();
+    List<CatalogNode> nodes = nodes(catalog, times, now);
+    boolean gathers = PrimaryEntry.read(catalog).gathers();
     for (Keyspace keyspace : keyspaces) {
+      // The primary keeps the shard that coordinates transactions, if that is within its share.
+      String first = gathers && keyspace.shards() >= nodes.size() ? catalog.primary() : "";
       for (int shard = keyspace.first(); shard < keyspace.end(); shard++) {
         CatalogEntry entry = entries.get(shard);
         Key key = ClusterCatalog.keyOfShard(shard);
@@ -64,13 +68,19 @@ final class PlacementEntries {
             entry == null
                 ? ShardAssignment.undecided(now)
                 : assignment(entry, times.of(key, entry.number(SINCE), now));
-        shards.add(new CatalogShard(shard, replicas, keyspace.isOnDisk(), assignment));
+        shards.add(
+            new CatalogShard(
+                shard,
+                replicas,
+                keyspace.isOnDisk(),
+                assignment,
+                shard == keyspace.first() ? first : ""));
       }
     }
     Collection<KeyspaceShards> records = catalog.keyspaces().generations().values();
     return new PlacementCatalog(
         settings,
-        nodes(catalog, times, now),
+        nodes,
         shards,
         records.stream()
             .flatMap(record -> record.retired().stream())

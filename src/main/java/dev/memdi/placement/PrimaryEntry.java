@@ -2,6 +2,7 @@ package dev.memdi.placement;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Seats;
 import dev.memdi.catalog.entry.CatalogEntry;
@@ -21,7 +22,7 @@ import java.util.Locale;
  * </pre>
  */
 final class PrimaryEntry {
-  private static final Key KEY = Key.utf8("primary");
+  private static final Key KEY = ClusterCatalog.PRIMARY;
   private static final String GATHERED = "primary";
 
   private PrimaryEntry() {}
@@ -75,9 +76,12 @@ final class PrimaryEntry {
 
   /**
    * The number of nodes that share the replicas. A node that is away counts while it has any, so a
-   * rolling restart does not change the number.
+   * rolling restart does not change the number. A single shard has no leaders to share.
    */
-  static long sharingNodes(ClusterCatalog catalog) {
+  static long sharingNodes(ClusterCatalog catalog, Keyspaces configured) {
+    if (catalog.keyspaces().shards(configured) == 1) {
+      return 1;
+    }
     Collection<Seats> assignments = catalog.assignments().values();
     return catalog.holders().stream()
         .filter(name -> !NodeEntries.isDraining(catalog.node(name)))

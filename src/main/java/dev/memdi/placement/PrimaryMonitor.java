@@ -5,9 +5,11 @@ import static java.util.Objects.requireNonNull;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
+import dev.memdi.api.Seats;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.cluster.LeaderPreference;
@@ -91,6 +93,7 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
   public record Parts(
       Clock clock,
       LongPredicate gathers,
+      Keyspaces configured,
       Router router,
       Peers peers,
       Primary primary,
@@ -212,7 +215,9 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
       needed = 0; // a rebuilt catalog counts its revisions from the start
     }
     catalog = changed;
-    sharingNodes = PrimaryEntry.sharingNodes(catalog);
+    sharingNodes = PrimaryEntry.sharingNodes(catalog, parts.configured());
+    int first = catalog.keyspaces().serving(parts.configured().byDefault()).first();
+    plan.firstShardIsOn(catalog.assignments().getOrDefault(first, Seats.ANYWHERE).nodes());
     plan.drainingChanged(catalog.draining());
     if (learn(PrimaryEntry.read(catalog))) {
       PeerNote news = PrimaryEntry.note(plan.current());

@@ -249,7 +249,7 @@ final class DriverLoop {
     int first = basis.cluster.catalog().keyspaces().next();
     List<List<InitialVoter>> voters = new ArrayList<>();
     List<Operation.Change> assignments = new ArrayList<>();
-    for (Seats seats : step.assignments()) {
+    for (Seats seats : step.withFirstShardOn(basis.cluster.catalog().primary())) {
       CatalogEntry entry =
           AssignmentEntries.with(
               CatalogEntry.EMPTY, seats, seats.nodes(), "adopted", parts.clock().epochMillis());

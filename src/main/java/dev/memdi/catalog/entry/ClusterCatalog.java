@@ -46,6 +46,9 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
   /** The key of the entry that identifies this catalog and its generation. */
   public static final Key CLUSTER = Key.utf8("cluster");
 
+  /** The key of the entry that names the primary. */
+  public static final Key PRIMARY = Key.utf8("primary");
+
   /** The field of the entry {@code cluster} that a rebuilt catalog has. */
   public static final String GENERATION = "generation";
 
@@ -121,6 +124,11 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
     Map<Integer, Seats> assignments = new TreeMap<>();
     shards().forEach((shard, entry) -> assignments.put(shard, AssignmentEntries.assignment(entry)));
     return assignments;
+  }
+
+  /** The name of the primary; empty before the first one. */
+  public String primary() {
+    return entry(PRIMARY).field("node");
   }
 
   /** The names of the nodes that may be assigned replicas, now or when they are back. */

@@ -247,6 +247,7 @@ public record CatalogActors(
     return new PrimaryMonitor.Parts(
         parts.clock(),
         nodes -> parts.settings().gathersLeaders(nodes),
+        parts.settings().cluster().keyspaces(),
         router,
         node.peers(),
         node.primary(),

@@ -40,6 +40,7 @@ public final class PrimaryPlan {
   private final Map<NodeId, Long> answersSince = new TreeMap<>();
   private ClusterView view = ClusterView.EMPTY;
   private SortedSet<String> draining = Collections.emptySortedSet();
+  private SortedSet<String> withFirstShard = Collections.emptySortedSet();
   private PrimaryRecord current = PrimaryRecord.NONE;
   private long now;
   private long changedAt;
@@ -63,6 +64,11 @@ public final class PrimaryPlan {
   /** The names of the nodes that an operator drains or removes. */
   public void drainingChanged(SortedSet<String> names) {
     draining = names;
+  }
+
+  /** The nodes of the shard that coordinates transactions. They are the better successors. */
+  public void firstShardIsOn(SortedSet<String> names) {
+    withFirstShard = names;
   }
 
   /** The newest record that this node knows. */
@@ -242,6 +248,7 @@ public final class PrimaryPlan {
             .thenComparing(node -> !view.reach().hasBrokenLink(node.id().name()))
             .thenComparing(ClusterView.Node::holdsData)
             .thenComparing(node -> node.id().name().equals(named))
+            .thenComparing(node -> withFirstShard.contains(node.id().name()))
             .thenComparingLong(node -> now - answersSince.getOrDefault(node.id(), now))
             .thenComparing(ClusterView.Node::id, Comparator.reverseOrder()));
   }

@@ -69,7 +69,9 @@ final class SpaceBalance {
   private boolean mayGive(Reason reason, PlacedShard shard, PlacedNode giver) {
     return switch (reason) {
       case FULL -> giver.fill() > NEARLY_FULL;
-      case SPACE -> mayGain(shard, giver, receivers.getFirst());
+      case SPACE ->
+          !giver.name().equals(shard.shard().staysOn())
+              && mayGain(shard, giver, receivers.getFirst());
       default -> situation.inZone(giver.node.zone(), shard.assigned()) > 1;
     };
   }

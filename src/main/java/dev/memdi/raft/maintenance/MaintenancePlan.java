@@ -22,6 +22,7 @@ import dev.memdi.raft.core.log.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -271,7 +272,30 @@ public final class MaintenancePlan {
     boolean gathers =
         core.log().configuration().members().stream()
             .anyMatch(member -> preference.gathersAt(member.id()));
-    return Optional.of(gathers ? preference.primary() : assignment.lead());
+    return gathers
+        ? Optional.of(preference.primary())
+        : deputy(core).or(() -> Optional.of(assignment.lead()));
+  }
+
+  /**
+   * If the primary is the only node without this shard, all such shards have the same voters. They
+   * gather at one of these, so a request for many keys asks only one other node.
+   */
+  private Optional<String> deputy(RaftCore core) {
+    List<Member> voters = core.log().configuration().voters();
+    if (!preference.gathers() || view.holders().nodes().size() > voters.size() + 1) {
+      return Optional.empty();
+    }
+    ReplicaView replicas = replicas(core);
+    return voters.stream()
+        .map(Member::id)
+        .filter(id ->
+            replicas.view().reaches(id)
+                && !replicas.unwanted().contains(id)
+                && !isAvoided(core, id))
+        .map(NodeId::name)
+        .filter(name -> assignment.nodes().contains(name))
+        .min(Comparator.naturalOrder());
   }
 
   /** Replaces a successor whose search indexes are not ready, if another voter can lead. */

@@ -3,7 +3,12 @@ package dev.memdi.resharding.core;
 import dev.memdi.api.Seats;
 import dev.memdi.api.resharding.ReshardingRecord;
 import dev.memdi.api.resharding.ShardGeneration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * The driver's next step for a keyspace. Its write fails if the observed catalog is out of date.
@@ -16,7 +21,22 @@ public sealed interface DriverStep {
   record Update(ReshardingRecord record) implements DriverStep {}
 
   /** Adds a loading generation to the catalog, and then starts the copy. */
-  record Begin(List<Seats> assignments, ReshardingRecord record) implements DriverStep {}
+  record Begin(List<Seats> assignments, ReshardingRecord record) implements DriverStep {
+    /**
+     * The assignments in such an order that the primary has the first shard, which coordinates
+     * transactions. Shards that are known to be larger keep their nodes.
+     */
+    public List<Seats> withFirstShardOn(String primary) {
+      Set<Integer> large = record.failures().largeShards().keySet();
+      List<Seats> ordered = new ArrayList<>(assignments);
+      IntStream.range(0, large.contains(0) ? 0 : ordered.size())
+          .filter(shard -> !large.contains(shard) && ordered.get(shard).nodes().contains(primary))
+          .boxed()
+          .max(Comparator.comparing(shard -> ordered.get(shard).lead().equals(primary)))
+          .ifPresent(shard -> Collections.swap(ordered, 0, shard));
+      return ordered;
+    }
+  }
 
   /** Tries to retire the old generation. */
   record Switch() implements DriverStep {}

@@ -12,6 +12,12 @@ public record Growth(ClusterSurvey cluster, ShardGeneration serving) {
   static final int MAX_SHARDS = 128;
   private static final List<Integer> STEPS = List.of(8, 32, MAX_SHARDS);
 
+  /**
+   * That many nodes get as many shards. These spread evenly with any number of replicas, and writes
+   * form larger batches than with eight.
+   */
+  private static final int FEW = 4;
+
   /** The largest shard in the heap, and in a storage engine. */
   private static final Space MAX_SIZE = new Space(4L << 30, 32L << 30);
 
@@ -40,6 +46,11 @@ public record Growth(ClusterSurvey cluster, ShardGeneration serving) {
         .orElse(0);
   }
 
+  /** Whether an earlier target still holds. Nodes may have joined or left while it waited. */
+  boolean stillNeeds(int shards) {
+    return target() > 0 && (shards >= target() || suffices(shards));
+  }
+
   private boolean spreadsEvenly(int shards) {
     long nodes = usableNodes();
     return cluster.indexBytesPerShard(serving) > 0
@@ -53,11 +64,15 @@ public record Growth(ClusterSurvey cluster, ShardGeneration serving) {
   }
 
   private Stream<Integer> steps() {
-    return STEPS.stream().filter(step -> step > serving.shards());
+    return Stream.concat(Stream.of(FEW).filter(few -> few == usableNodes()), STEPS.stream())
+        .filter(step -> step > serving.shards());
   }
 
   private boolean suffices(int shards) {
-    return usableNodes() <= (long) shards * cluster.replicas()
+    boolean isOutgrown =
+        shards == FEW && usableNodes() > Math.max(FEW, cluster.replicas()) && !spreadsEvenly(FEW);
+    return !isOutgrown
+        && usableNodes() <= (long) shards * cluster.replicas()
         && median() * serving.shards() <= shards;
   }
 

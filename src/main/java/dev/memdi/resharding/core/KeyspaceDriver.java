@@ -130,7 +130,8 @@ public final class KeyspaceDriver {
     boolean isNeedless =
         !record.manual()
             && seen.cluster().obstacle().isEmpty()
-            && (!seen.auto() || new Growth(seen.cluster(), seen.generation()).target() == 0);
+            && (!seen.auto()
+                || !new Growth(seen.cluster(), seen.generation()).stillNeeds(record.target()));
     isNeedless |= record.postponedUntil() > seen.epochMillis(); // 0.4.0 ignores that
     if (isNeedless || record.target() == seen.serving().shards()) {
       return new DriverStep.Update(record.reached(record.target(), Optional.empty()));
