@@ -41,11 +41,11 @@ class ControlledGrowthTest {
     assertThat(first.send("PUT", "/kv/k?keyspace=restored").statusCode()).isBetween(200, 299);
     CLUSTER.add("d").start();
     ReshardingCommands.await(
-        first, "a warning", it -> it.path("warning").asText().contains("needs 8 shards"));
+        first, "a warning", it -> it.path("warning").asText().contains("needs 4 shards"));
     assertThat(ReshardingCommands.status(first).path("shards").asInt()).isOne();
 
     assertThat(ReshardingCommands.command(first, "reshard", "--shards", "auto", "--wait"))
-        .contains("has 8 shards");
+        .contains("has 4 shards");
     assertThat(ReshardingCommands.status(first).path("auto").asBoolean()).isTrue();
     keys.check(first);
 
@@ -58,7 +58,7 @@ class ControlledGrowthTest {
     Commands.Said said = Commands.memdi(node, ("restore " + options + file).split(" "));
 
     assertThat(said.exitCode()).as(said.text()).isZero();
-    assertThat(Commands.memdi(node, "keyspace", "reshard", "restored", "--shards", "8").text())
-        .contains("keeps its 8 shards");
+    assertThat(Commands.memdi(node, "keyspace", "reshard", "restored", "--shards", "4").text())
+        .contains("keeps its 4 shards");
   }
 }

@@ -2,6 +2,9 @@ package dev.memdi.multijvm;
 
 import dev.memdi.testing.Await;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -43,18 +46,32 @@ class RealAutoShardsTest {
       fourth.start();
 
       for (Node node : CLUSTER.nodes()) {
-        ReshardingCommands.awaitEnd(node, 8);
+        ReshardingCommands.awaitEnd(node, 4);
         Await.until(
-            "five to seven eighths of the data at " + node,
+            "three quarters of the data at " + node,
             () -> {
               double share = (double) used(node) / before;
-              return Await.unless(0.55 < share && share < 0.95, "it has " + share);
+              return Await.unless(0.65 < share && share < 0.85, "it has " + share);
             });
       }
+      Await.until("gathered leaders", () -> gathering(first));
       clients.awaitProgress();
       clients.judge();
       keys.check(fourth);
     }
+  }
+
+  /** The leader of the first shard leads all but one. */
+  private static Optional<String> gathering(Node node) throws IOException, InterruptedException {
+    List<String> leaders =
+        node.cluster()
+            .path("shards")
+            .valueStream()
+            .map(it -> it.path("leader").toString())
+            .toList();
+    return Await.unless(
+        leaders.size() == 4 && Collections.frequency(leaders, leaders.getFirst()) == 3,
+        leaders.toString());
   }
 
   private static long used(Node node) throws IOException, InterruptedException {

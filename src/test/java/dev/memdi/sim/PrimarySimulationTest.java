@@ -8,6 +8,7 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
@@ -24,6 +25,7 @@ import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -209,6 +211,48 @@ class PrimarySimulationTest {
     }
   }
 
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void fourNodesGatherAtThePrimaryAndOneOtherNode(long seed) {
+    Scenario four =
+        new Scenario(4, 3, 8, 0, Duration.ZERO, Durability.SYNC, Optional.empty(), Bug.NONE);
+    try (Run run = new Run(seed, four, "auto")) {
+      SimNode killed = run.primary();
+      List<SimNode> nodes = new ArrayList<>(run.world.nodes());
+      nodes.remove(killed);
+      nodes.add(killed); // the first shard is without the node that would succeed by its name
+      for (int shard = 0; shard < 8; shard++) {
+        List<String> seats = new ArrayList<>(nodes.stream().map(SimNode::name).toList());
+        seats.remove(shard % 4);
+        run.assign(shard, seats, seats.get(shard / 4 + 1));
+      }
+      run.staysGatheredOnFour(killed, Duration.ofSeconds(30));
+
+      killed.kill();
+      run.world.run(AFTER_KILL);
+      SimNode successor = run.world.node(run.at(nodes.getFirst()).name().orElseThrow());
+      assertThat(run.cluster.leaderOf(0)).contains(successor);
+      run.staysGatheredOnFour(successor, SETTLED);
+
+      run.cluster.start(killed);
+      run.await("the node returns", () -> run.cluster.isWhole(3), Duration.ofSeconds(30));
+      run.world.run(SETTLED);
+      run.staysGatheredOnFour(successor, SETTLED);
+      assertThat(run.primary()).isSameAs(successor);
+    }
+  }
+
+  @Test
+  void singleShardIsLedByThePrimaryOnAnyNumberOfNodes() {
+    try (Run run = new Run(1, FIVE.ofOneShard(), "auto")) {
+      List<String> seats = List.copyOf(run.cluster.voters(0));
+      String primary = run.primary().name();
+      run.assign(0, seats, seats.get((seats.indexOf(primary) + 1) % 3));
+
+      assertThat(run.world.runUntil(() -> !run.leadsAll(primary), SETTLED)).isFalse();
+    }
+  }
+
   private static final class Run implements AutoCloseable {
     final World world;
     final Cluster cluster;
@@ -239,8 +283,12 @@ class PrimarySimulationTest {
 
     /** Writes the assignment that the balancer would, which simulated nodes do not run. */
     private void adopt(int shard) {
+      assign(shard, List.copyOf(cluster.voters(shard)), "");
+    }
+
+    void assign(int shard, List<String> seats, String lead) {
       CatalogEntry entry =
-          CatalogEntry.EMPTY.with("seats", String.join(",", cluster.voters(shard)));
+          CatalogEntry.EMPTY.with("seats", String.join(",", seats)).with("lead", lead);
       Operation write = Operation.Set.of(ClusterCatalog.keyOfShard(shard), entry.toBytes());
       Cluster.Life life = cluster.lives().iterator().next();
       life.catalog().orElseThrow().router().submit(ClusterCatalog.request(write), _ -> {});
@@ -278,6 +326,25 @@ class PrimarySimulationTest {
     private boolean leadsAll(String node) {
       return IntStream.range(0, cluster.shards())
           .allMatch(shard -> cluster.leaderOf(shard).map(SimNode::name).equals(Optional.of(node)));
+    }
+
+    /** The primary leads six of eight shards, and one other node the rest. Then nothing moves. */
+    void staysGatheredOnFour(SimNode primary, Duration within) {
+      await(
+          "two nodes lead",
+          () ->
+              Collections.frequency(leaders(), Optional.of(primary)) == 6
+                  && !leaders().contains(Optional.<SimNode>empty())
+                  && leaders().stream().distinct().count() == 2,
+          within);
+      List<Optional<SimNode>> before = leaders();
+      assertThat(world.runUntil(() -> !leaders().equals(before), SETTLED))
+          .as("a leader moves")
+          .isFalse();
+    }
+
+    private List<Optional<SimNode>> leaders() {
+      return IntStream.range(0, cluster.shards()).mapToObj(cluster::leaderOf).toList();
     }
 
     /** All other nodes name one successor, which leads all shards. */

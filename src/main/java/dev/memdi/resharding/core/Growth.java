@@ -60,7 +60,13 @@ public record Growth(ClusterSurvey cluster, ShardGeneration serving) {
 
   /** What helps if no copy fits. */
   public Remedy remedy(int wanted) {
-    return Remedy.of(cluster, serving, other -> new Growth(other, serving).fitting(wanted) > 0);
+    return Remedy.of(
+        cluster,
+        serving,
+        other -> {
+          Growth later = new Growth(other, serving);
+          return later.fitting(Math.max(wanted, later.target())) > 0;
+        });
   }
 
   private Stream<Integer> steps() {
@@ -69,11 +75,13 @@ public record Growth(ClusterSurvey cluster, ShardGeneration serving) {
   }
 
   private boolean suffices(int shards) {
-    boolean isOutgrown =
-        shards == FEW && usableNodes() > Math.max(FEW, cluster.replicas()) && !spreadsEvenly(FEW);
-    return !isOutgrown
-        && usableNodes() <= (long) shards * cluster.replicas()
-        && median() * serving.shards() <= shards;
+    return usableNodes() <= maxNodes(shards) && median() * serving.shards() <= shards;
+  }
+
+  private long maxNodes(int shards) {
+    return shards == FEW && !spreadsEvenly(FEW)
+        ? Math.max(FEW, cluster.replicas())
+        : (long) shards * cluster.replicas();
   }
 
   private long usableNodes() {
@@ -102,8 +110,7 @@ public record Growth(ClusterSurvey cluster, ShardGeneration serving) {
    * that step.
    */
   Progress warning(String keyspace) {
-    boolean isNear =
-        usableNodes() >= (long) serving.shards() * cluster.replicas() || median() > 0.5;
+    boolean isNear = usableNodes() >= maxNodes(serving.shards()) || median() > 0.5;
     int next = Math.max(target(), steps().findFirst().orElse(0));
     if (!isNear || next == 0) {
       return Progress.NONE;

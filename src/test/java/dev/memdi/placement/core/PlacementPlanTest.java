@@ -13,6 +13,18 @@ import org.junit.jupiter.api.Test;
 /** When the balancer moves replicas and leaders, and when it holds. */
 class PlacementPlanTest extends PlannedCluster {
   @Test
+  void primaryKeepsTheFirstShardWhenAFourthNodeGetsItsShare() {
+    nodes("a", "b", "c", "d");
+    for (int shard = 0; shard < 4; shard++) {
+      shard(shard, true, "a", "b", "c");
+    }
+    assertMove(next(), 0, Reason.SPACE, "b", "c", "d");
+
+    shards.put(0, new CatalogShard(0, 3, true, shards.get(0).assignment(), "a"));
+    assertMove(next(), 0, Reason.SPACE, "a", "c", "d");
+  }
+
+  @Test
   void shardWithoutAssignmentAdoptsItsVoters() {
     nodes("a", "b", "c");
     shard(0, true, "a", "b", "c");

@@ -204,13 +204,13 @@ class KeyspaceDriverTest {
   }
 
   @Test
-  void fourthNodeBringsEightShardsAfterTenMinutes() {
+  void fourthNodeBringsFourShardsAfterTenMinutes() {
     record = ReshardingRecord.NONE;
     after(0);
     cluster = cluster(4, 333);
     assertThat(List.of(after(60 * MINUTE), after(10 * MINUTE - 1)))
         .hasOnlyElementsOfType(DriverStep.Sleep.class);
-    assertThat(((DriverStep.Begin) after(1)).assignments()).hasSize(8);
+    assertThat(((DriverStep.Begin) after(1)).assignments()).hasSize(4);
   }
 
   @Test
@@ -227,10 +227,24 @@ class KeyspaceDriverTest {
     record = ReshardingRecord.NONE;
     cluster = Surveys.of(cluster(4, 0).nodes(), Optional.of("an upgrade"));
     assertThat(after(0)).isInstanceOf(DriverStep.Sleep.class);
-    assertThat(record.target()).isEqualTo(8);
+    assertThat(record.target()).isEqualTo(4);
     cluster = cluster(3, 0);
     after(0);
     assertThat(record.target()).isZero();
+  }
+
+  @Test
+  void waitingGrowthCopiesOnlyOnceIfAFifthNodeJoins() {
+    record = ReshardingRecord.NONE.started(4);
+    cluster = cluster(5, 0);
+    assertThat(((DriverStep.Begin) after(0)).assignments()).hasSize(8);
+  }
+
+  @Test
+  void storedTargetOfEightShardsHoldsOnFourNodes() {
+    record = ReshardingRecord.NONE.started(8);
+    cluster = cluster(4, 0);
+    assertThat(((DriverStep.Begin) after(0)).assignments()).hasSize(8);
   }
 
   @Test
