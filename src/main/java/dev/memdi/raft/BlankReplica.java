@@ -24,8 +24,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  * leader adds it as a member. If there is a log, that is written first.
  *
  * <p>It sends nothing and has no timer once it knows that the shard exists elsewhere, or has
- * nothing to report or propose. A change of the cluster, or a leader that does not know yet that it
- * is blank, wakes it again.
+ * nothing to report or propose. A change of the cluster wakes it to propose, and a leader that does
+ * not know yet that it is blank wakes it to report.
  */
 final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
   private static final long NOTED = 1;
@@ -40,6 +40,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
   private final Peer self;
   private boolean mayBootstrap;
   private ShardBootstrap bootstrap;
+  private boolean isReported; // a member has answered its report, and no leader has asked since
   private long announcedAt;
   private long askedAt; // by the first node
   private Optional<DurableChange.Created> creating = Optional.empty();
@@ -129,6 +130,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
         if (replica.environment.rules().isMeantFor(invite.to(), self.id())) {
           yield begin(invite.initialVoters(), invite.to());
         }
+        isReported = false;
         wake(); // the leader takes an earlier replica for a member
         yield this;
       }
@@ -160,6 +162,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
         if (creating.isEmpty() && replica.skipTo(dismiss.to())) {
           yield new BlankReplica(replica, log, mayBootstrap); // removed before it was created
         }
+        isReported = false;
         wake(); // the leader does not know that it is blank
         yield this;
       }
@@ -200,11 +203,12 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
 
   /**
    * Other nodes can't know by themselves that it is blank if it has a log, or if the node had
-   * another replica before.
+   * another replica before. A change of the view repeats no answered report: each node would send
+   * one to each other node for nearly each shard, and a leader asks for those that it lacks.
    */
   private List<ShardBootstrap.Send> reports() {
     Peer process = replica.environment.self();
-    return log.isEmpty() && isFirstOfProcess()
+    return isReported || (log.isEmpty() && isFirstOfProcess())
         ? List.of()
         : replica.view().holders().nodes().stream()
             .filter(ClusterView.Node::reachable)
@@ -235,6 +239,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
         mayBootstrap = false;
         replica.write(log.orElseThrow(), new DurableChange.Discarded(), NOTED);
       }
+      isReported = true;
       rest();
     }
     return (mayBootstrap && replica.environment.gate().isOpen())
