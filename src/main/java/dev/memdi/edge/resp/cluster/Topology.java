@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The leaders and replicas of the shards. Every authenticated client may read them, since clients
@@ -26,6 +27,7 @@ public final class Topology {
   private final Administration administration;
   private final NodeId self;
   private final LeaderDirectory leaders;
+  private @Nullable CompletableFuture<List<Status.Shard>> lastQuery; // guarded by this
 
   public Topology(Administration administration, NodeId self, LeaderDirectory leaders) {
     this.administration = administration;
@@ -58,8 +60,19 @@ public final class Topology {
           List<Status.Shard> here = shards(node, keyspace);
           return here.size() == keyspace.shards()
               ? CompletableFuture.completedStage(here)
-              : administration.cluster().thenApply(Status.Cluster::shards);
+              : shardsOfCluster();
         });
+  }
+
+  /**
+   * Callers share the query in flight. It costs a report from each node, and all clients ask at
+   * once when a leader changes.
+   */
+  private synchronized CompletionStage<List<Status.Shard>> shardsOfCluster() {
+    if (lastQuery == null || lastQuery.isDone()) {
+      lastQuery = administration.cluster().thenApply(Status.Cluster::shards).toCompletableFuture();
+    }
+    return lastQuery;
   }
 
   private static List<Status.Shard> shards(Status.Node node, Keyspace keyspace) {
