@@ -273,7 +273,10 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             present -> present.writer().tell(new CatalogWriter.NodesRemoved(unwanted)));
         forwardView();
       }
-      case ConnectionLost lost -> tellReplicas(new ShardReplica.ConnectionLost(lost.node()));
+      case ConnectionLost lost -> {
+        leaders.connectionLost(lost.node());
+        tellReplicas(new ShardReplica.ConnectionLost(lost.node()));
+      }
       case NodeCrashed(NodeId node) -> catalog.ifPresent(present -> present.processEnded(node));
       case PreferenceChanged changed -> {
         preference = changed.preference();
@@ -293,6 +296,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       case AssignmentsChanged changed -> {
         if (!changed.equals(assignments)) {
           assignments = changed;
+          leaders.assignmentsChanged(changed.assignments());
           keyspaces.shards().forEach(this::tellAssignment);
           forwardView();
         }

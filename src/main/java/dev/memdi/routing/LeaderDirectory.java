@@ -3,10 +3,12 @@ package dev.memdi.routing;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.Seats;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.core.log.Peer;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -16,12 +18,25 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class LeaderDirectory {
   private final Map<Integer, NodeId> leaders = new ConcurrentHashMap<>();
   private final Primary primary = new Primary();
+  private final Set<NodeId> disconnected = ConcurrentHashMap.newKeySet();
+  private volatile Map<Integer, Seats> assignments = Map.of();
   private volatile ClusterView view = ClusterView.EMPTY;
   private int firstShard;
 
   public void viewChanged(ClusterView changed) {
     view = changed;
+    disconnected.removeIf(node -> changed.node(node).isEmpty());
     primary.viewChanged(changed);
+  }
+
+  /** The catalog's replica assignments, by shard. */
+  public void assignmentsChanged(Map<Integer, Seats> changed) {
+    assignments = changed;
+  }
+
+  /** The connection to a node has closed, so its process has probably ended. */
+  public void connectionLost(NodeId node) {
+    disconnected.add(node);
   }
 
   /** Called when this node's replica of a shard learns of a change. */
@@ -51,6 +66,25 @@ public final class LeaderDirectory {
    */
   public Optional<NodeId> leader(int shard) {
     return Optional.ofNullable(leaders.get(shard));
+  }
+
+  /**
+   * The node to which node {@code self} should send the clients of a shard. Without a replica, it
+   * is the one that should lead, which knows the real leader. The assignment outlasts that node's
+   * failure, so any sign of one excludes it.
+   */
+  public Optional<NodeId> probableLeader(int shard, String self) {
+    Optional<NodeId> known = leader(shard);
+    if (known.isPresent()) {
+      return known;
+    }
+    ClusterView now = view;
+    return Optional.ofNullable(assignments.get(shard))
+        .filter(seats -> !seats.nodes().contains(self))
+        .flatMap(seats -> now.named(seats.lead()))
+        .map(ClusterView.Node::id)
+        .filter(now::reaches)
+        .filter(node -> !disconnected.contains(node) && !now.reach().silent().contains(node));
   }
 
   /** The node that clients should use. */

@@ -70,7 +70,7 @@ public record Redirection(boolean isOn, NodeId self, LeaderDirectory leaders) {
   /** The address for clients of the shard's leader, if that is another node. */
   private Optional<RedisAddress> elsewhere(int shard) {
     return leaders
-        .leader(shard)
+        .probableLeader(shard, self.name())
         .filter(leader -> !isSelf(leader))
         .flatMap(leader -> leaders.view().named(leader.name()))
         .filter(ClusterView.Node::reachable)

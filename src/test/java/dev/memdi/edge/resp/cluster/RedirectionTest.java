@@ -65,6 +65,22 @@ class RedirectionTest {
     }
   }
 
+  /** Otherwise a client would keep its stale map, and its extra hop, after a replica has moved. */
+  @Test
+  void nodeWithoutAReplicaRedirectsToo() {
+    String settings = "memdi { cluster.shards = 1, placement.report-interval = 1s }";
+    try (RespNode four = RespNode.startRedirecting(4, settings)) {
+      int leader = four.cluster().leaderOf(Key.utf8("key"));
+      String moved = "-MOVED %d 127.0.0.1:%d".formatted(slot("key"), four.port(leader));
+      for (int node = 0; node < 4; node++) {
+        try (RawRespClient client = four.raw(node)) {
+          String expected = node == leader ? "nil" : moved;
+          var _ = Await.value("node " + node, () -> client.call("GET", "key"), expected::equals);
+        }
+      }
+    }
+  }
+
   @Test
   void keysOfSeveralSlotsAreRefusedEvenWhereOneNodeLeadsThem() {
     String other = "near1";
