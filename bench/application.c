@@ -1,10 +1,11 @@
-// The client of application.py: 50 connections that each wait for the replies to one request.
+// The client of application.py and scaling.py: 50 connections, or -c, that each wait for the replies to one request.
 //
-//   application WORK RATE SECONDS KEYS WAITAOF PORT...
+//   application [-c CONNECTIONS] [-m] WORK RATE SECONDS KEYS WAITAOF PORT...
 //
 // WORK is one of WORKS. "fill" sets each key once, however long that takes. RATE 0 is as fast as possible. With another
 // rate, latency counts from the time when a request was due. With WAITAOF 1, each write waits for the fsync of the
 // primary and of a replica. Several ports are Sentinels: a closed connection asks them, and sends its request again.
+// With -m it is a cluster client, for "get", "setex" and "fill": each request borrows a connection to its key's leader.
 // It prints one line of JSON.
 #include <arpa/inet.h>
 #include <netinet/tcp.h>
@@ -16,13 +17,15 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { CONNECTIONS = 50, USERS = 50000, VALUE_BYTES = 200, FILL_PIPELINE = 64, MAX_REQUESTS = 30000000, PATIENCE = 60 };
+enum { USERS = 50000, VALUE_BYTES = 200, FILL_PIPELINE = 64, MAX_REQUESTS = 30000000, PATIENCE = 60 };
+enum { MAX_CONNECTIONS = 2000, MAX_SOCKETS = 1 << 16, SLOTS = 16384 };
 enum { GET, MGET, SETEX, LIMITER, SESSION, ENQUEUE, MIX, FILL };
 static const char *WORKS[] = {"get", "mget", "setex", "limiter", "session", "enqueue", "mix", "fill"};
 static const int PERCENT[] = {55, 10, 15, 10, 5, 5}; // of the mix
 
 struct connection {
   int socket, awaited, received, length;
+  int slot, port; // of a cluster client's request
   double due;
   char request[1 << 15], replies[1 << 16];
 };
@@ -30,10 +33,10 @@ struct sample {
   float due, millis;
 };
 
-static struct connection connections[CONNECTIONS];
+static struct connection connections[MAX_CONNECTIONS], *users[MAX_SOCKETS];
 static char value[VALUE_BYTES + 1], first_error[160], **ports;
-static long keys, filled, errors;
-static int waitaof, port_count, poller;
+static long keys, filled, errors, redirects;
+static int waitaof, port_count, poller, is_cluster;
 
 static double now(void) {
   struct timespec time;
@@ -66,19 +69,32 @@ static int any_of_mix(void) {
   return work;
 }
 
-static void compose(struct connection *c, int work) {
+// CRC-16/XMODEM of the key's name.
+static int slot_of(long key) {
+  char name[32];
+  unsigned crc = 0;
+  sprintf(name, "key:%012ld", key);
+  for (char *at = name; *at; at++) {
+    crc ^= *at << 8;
+    for (int bit = 0; bit < 8; bit++) crc = crc << 1 ^ (crc & 0x8000 ? 0x1021 : 0);
+  }
+  return crc % SLOTS;
+}
+
+// Returns the key of a request that has only one.
+static long compose(struct connection *c, int work) {
   char command[1024];
   long key = random() % keys, user = key % USERS;
   c->length = c->awaited = 0;
   switch (work) {
     case GET:
       ADD("GET\tkey:%012ld", key);
-      return;
+      return key;
     case MGET:
       for (int i = 0, at = sprintf(command, "MGET"); i < 10; i++)
         at += sprintf(command + at, "\tkey:%012ld", random() % keys);
       add(c, command);
-      return;
+      return key;
     case SETEX:
       ADD("SET\tkey:%012ld\t%s\tEX\t3600", key, value);
       break;
@@ -101,9 +117,11 @@ static void compose(struct connection *c, int work) {
       ADD("EXEC");
       break;
     case FILL: // 7,919 is a prime, so each key comes once, and not in order
-      for (int i = 0; i < FILL_PIPELINE && filled < keys; i++) ADD("SET\tkey:%012ld\t%s", filled++ * 7919 % keys, value);
+      for (int i = 0; i < (is_cluster ? 1 : FILL_PIPELINE) && filled < keys; i++)
+        ADD("SET\tkey:%012ld\t%s", key = filled++ * 7919 % keys, value);
   }
   if (waitaof) ADD("WAITAOF\t1\t1\t0");
+  return key;
 }
 
 // ---- connections -----------------------------------------------------------------------------------------------------
@@ -132,6 +150,10 @@ static int primary_of(int sentinel) {
   return 0;
 }
 
+static void watch(int socket) {
+  epoll_ctl(poller, EPOLL_CTL_ADD, socket, &(struct epoll_event){EPOLLIN, {.fd = socket}});
+}
+
 static void open_connection(struct connection *c) {
   static int sentinel; // the last one that has answered
   for (double until = now() + PATIENCE;; sentinel = (sentinel + 1) % port_count, usleep(20000)) {
@@ -139,7 +161,8 @@ static void open_connection(struct connection *c) {
     if (port && (c->socket = open_port(port)) >= 0) break;
     if (port_count == 1 || now() > until) fail("no server accepts a connection");
   }
-  epoll_ctl(poller, EPOLL_CTL_ADD, c->socket, &(struct epoll_event){EPOLLIN, {.ptr = c}});
+  users[c->socket] = c;
+  watch(c->socket);
 }
 
 // Returns the end of the reply, or null if it is incomplete.
@@ -153,14 +176,66 @@ static char *skip_reply(char *reply, char *end) {
   return next;
 }
 
+// ---- a cluster client ------------------------------------------------------------------------------------------------
+
+static int leaders[SLOTS]; // ports
+static int first_idle[1 << 16], next_idle[MAX_SOCKETS]; // for each port a list of sockets, which ends with 0
+
+static void fetch_leaders(void) {
+  static const char question[] = "CLUSTER SLOTS\r\n";
+  static char reply[1 << 20];
+  int opened = open_port(atoi(ports[0])), length = 0, got, from, to, port;
+  if (opened < 0 || write(opened, question, sizeof question - 1) < 0) fail("no server accepts a connection");
+  setsockopt(opened, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){PATIENCE}, sizeof(struct timeval));
+  do {
+    if ((got = read(opened, reply + length, sizeof reply - 1 - length)) <= 0) fail("CLUSTER SLOTS got no reply");
+    reply[length += got] = 0;
+  } while (!skip_reply(reply, reply + length));
+  close(opened);
+  for (char *range = strchr(reply, '\n') + 1; *range; range = skip_reply(range, reply + length)) {
+    if (sscanf(range, "*%*d :%d :%d *%*d $%*d %*s :%d", &from, &to, &port) != 3) fail(reply);
+    while (from <= to) leaders[from++] = port;
+  }
+}
+
+static void borrow_socket(struct connection *c) {
+  c->port = leaders[c->slot];
+  if ((c->socket = first_idle[c->port]))
+    first_idle[c->port] = next_idle[c->socket];
+  else if ((c->socket = open_port(c->port)) >= 0)
+    watch(c->socket);
+  else
+    fail("a leader accepts no connection");
+  users[c->socket] = c;
+}
+
+static void return_socket(struct connection *c) {
+  users[c->socket] = NULL;
+  next_idle[c->socket] = first_idle[c->port];
+  first_idle[c->port] = c->socket;
+}
+
+// Returns whether the reply is a redirect. The first one for a node also brings the leaders of the other slots.
+static int follow_redirect(struct connection *c) {
+  int port;
+  if (*c->replies != '-' || sscanf(c->replies, "-MOVED %*d %*[^:]:%d", &port) != 1) return 0;
+  if (leaders[c->slot] != port) fetch_leaders();
+  leaders[c->slot] = port;
+  return ++redirects;
+}
+
+// ---- replies ---------------------------------------------------------------------------------------------------------
+
 // A failed write shows as a closed connection.
 static void send_request(struct connection *c) {
   c->received = 0;
+  if (is_cluster) borrow_socket(c);
   if (write(c->socket, c->request, c->length) != c->length) shutdown(c->socket, SHUT_RDWR);
 }
 
 // Returns whether the last reply to the request has come.
 static int receive(struct connection *c) {
+  if (!c) fail("the server has closed an idle connection");
   int got = read(c->socket, c->replies + c->received, sizeof c->replies - 1 - c->received);
   if (got <= 0) {
     if (port_count == 1) fail("the server has closed a connection");
@@ -174,6 +249,10 @@ static int receive(struct connection *c) {
   *end = 0;
   for (int i = 0; next && i < c->awaited; i++) next = skip_reply(next, end);
   if (!next) errors = errors_before; // they are read again with the rest
+  if (next && is_cluster) {
+    return_socket(c);
+    if (follow_redirect(c)) return errors = errors_before, send_request(c), 0;
+  }
   return next && c->awaited && !(c->awaited = 0);
 }
 
@@ -194,6 +273,7 @@ static void report(struct sample *samples, long count, double seconds) {
   qsort(samples, count, sizeof *samples, by_millis);
   printf("{\"per_second\": %.0f, \"p50_ms\": %.1f, \"p99_ms\": %.1f, \"errors\": %ld, \"first_error\": \"%s\", ",
          count / seconds, samples[count / 2].millis, samples[count * 99 / 100].millis, errors, first_error);
+  printf("\"requests\": %ld, \"redirects\": %ld, ", count, redirects);
   printf("\"p999_ms\": %.1f, \"p99_ms_by_second\": {", samples[count * 999 / 1000].millis);
   qsort(samples, count, sizeof *samples, by_second);
   for (long first = 0, end = 0; first < count; first = end) {
@@ -204,32 +284,41 @@ static void report(struct sample *samples, long count, double seconds) {
 }
 
 int main(int argc, char **argv) {
-  int work = 0;
+  int work = 0, callers = 50;
+  for (int option; (option = getopt(argc, argv, "c:m")) > 0;) {
+    if (option == 'c') callers = atoi(optarg);
+    is_cluster |= option == 'm';
+  }
+  argc -= optind - 1, argv += optind - 1;
+  if (callers < 1 || callers > MAX_CONNECTIONS) fail("-c must be from 1 to 2000");
   while (argc > 6 && work <= FILL && strcmp(argv[1], WORKS[work])) work++;
-  if (argc <= 6 || work > FILL) fail("usage: application WORK RATE SECONDS KEYS WAITAOF PORT...");
+  if (argc <= 6 || work > FILL) fail("usage: application [-c N] [-m] WORK RATE SECONDS KEYS WAITAOF PORT...");
   double rate = atof(argv[2]), seconds = atof(argv[3]);
   keys = atol(argv[4]), waitaof = atoi(argv[5]), ports = argv + 6, port_count = argc - 6, poller = epoll_create1(0);
   signal(SIGPIPE, SIG_IGN);
   srandom(getpid());
   for (int i = 0; i < VALUE_BYTES; i++) value[i] = 'a' + random() % 26;
-  struct connection *idle[CONNECTIONS];
-  int idlers = 0;
-  for (; idlers < CONNECTIONS; idlers++) open_connection(idle[idlers] = connections + idlers);
+  struct connection *idle[callers];
+  int idlers = callers;
+  for (int i = 0; i < callers; i++) idle[i] = connections + i;
+  for (int i = 0; i < callers && !is_cluster; i++) open_connection(idle[i]);
+  if (is_cluster) fetch_leaders();
   struct sample *samples = malloc(MAX_REQUESTS * sizeof *samples);
   long sent = 0, done = 0;
   double start = now(), answered = start, time = start;
-  for (int goes_on = 1; goes_on || idlers < CONNECTIONS; time = now()) {
+  for (int goes_on = 1; goes_on || idlers < callers; time = now()) {
     while ((goes_on = sent < MAX_REQUESTS && (work == FILL ? filled < keys : time < start + seconds)) && idlers &&
            (!rate || start + sent / rate <= time)) {
       struct connection *c = idle[--idlers];
       c->due = rate ? start + sent / rate : time;
-      compose(c, work == MIX ? any_of_mix() : work);
+      long key = compose(c, work == MIX ? any_of_mix() : work);
+      if (is_cluster) c->slot = slot_of(key);
       send_request(c);
       sent++;
     }
-    struct epoll_event ready[CONNECTIONS];
-    for (int count = epoll_wait(poller, ready, CONNECTIONS, 1); count-- > 0;) {
-      struct connection *c = ready[count].data.ptr;
+    struct epoll_event ready[callers];
+    for (int count = epoll_wait(poller, ready, callers, 1); count-- > 0;) {
+      struct connection *c = users[ready[count].data.fd];
       if (receive(c)) {
         answered = now();
         samples[done++] = (struct sample){c->due - start, (answered - c->due) * 1000};

@@ -37,8 +37,8 @@ class Client:
         self.program, self.keys = os.path.join(folder, "application"), keys
         subprocess.run(["gcc", "-O2", "-o", self.program, os.path.join(HERE, "application.c")], check=True)
 
-    def start(self, work, rate, seconds, ports, waitaof=False):
-        words = [work, rate, seconds, self.keys, int(waitaof), *ports]
+    def start(self, work, rate, seconds, ports, waitaof=False, options=()):
+        words = [*options, work, rate, seconds, self.keys, int(waitaof), *ports]
         return subprocess.Popen([self.program, *map(str, words)], stdout=subprocess.PIPE, text=True)
 
     def run(self, system, work, seconds, rate=0, port=None):

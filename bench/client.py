@@ -64,7 +64,10 @@ class Callers:
 
     def run(self, work, callers, seconds, prefix):
         self.process.stdin.write("%s %d %d %s\n" % (work, callers, seconds, prefix))
-        return json.loads(self.answer())
+        result = json.loads(self.answer())
+        if "error" in result:
+            raise SystemExit("bench/peers/Callers.java: " + result["error"])
+        return result
 
     def close(self):
         self.process.stdin.close()

@@ -27,6 +27,10 @@ class Callers {
   }
 
   public static void main(String[] args) throws Exception {
+    Thread.setDefaultUncaughtExceptionHandler((_, failure) -> { // or the run would wait for that caller
+      System.out.println("{\"error\": \"" + failure.toString().replaceAll("[\"\\\\\\s]", " ") + "\"}");
+      System.exit(1);
+    });
     Thread.Builder threads = args[2].equals("virtual") ? Thread.ofVirtual() : Thread.ofPlatform();
     Store store = args[0].equals("memdi") ? memdi(args[1]) : lettuce(args[1]);
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in));
