@@ -22,14 +22,14 @@ import argparse, itertools, json, os, resource, signal, socket, subprocess, sys,
 
 from application import Client, result_of
 from client import Callers, class_path
-from cluster import ROOT, Node, get, ready, wait
+from cluster import ROOT, Node, ready, wait
 from loads import java
 from systems import await_ports, end
 from write_cost import tasks
 
 CLIENTS = ("sentinel", "cluster", "java", "valkey", "mix")
-COPIES, SLOTS, MAX_NODES = 3, 16384, 16
-SETTLED_SECONDS = 6
+COPIES, SLOTS, MAX_NODES, TURN_SECONDS = 3, 16384, 16, 2
+EVEN_TURNS, UNEVEN_TURNS, MAX_TURNS = 3, 20, 200  # a new leader measures its load for 30 s before its shard moves
 SHORT_DELAYS = ("memdi.resharding.grow-after=4s", "memdi.resharding.drop-after=2s", "memdi.placement.report-interval=2s")
 STARTED = time.monotonic()
 
@@ -39,13 +39,16 @@ def say(text):
 
 
 def ask(port, command):
-    """For replies that are one line or one string."""
-    with socket.create_connection(("127.0.0.1", port), 60) as connection, connection.makefile("rb") as reply:
-        connection.sendall(command.encode() + b"\r\n")
-        line = reply.readline().decode()
+    def read(reply):
+        line = reply.readline().decode().strip()
         if line[:1] in ("", "-"):
             raise ValueError("%s: %s" % (command, line))
-        return reply.read(int(line[1:])).decode() if line[0] == "$" else line
+        if line[0] == "*":
+            return [read(reply) for _ in range(int(line[1:]))]
+        return reply.read(int(line[1:]) + 2)[:-2].decode() if line[0] == "$" else line[1:]
+    with socket.create_connection(("127.0.0.1", port), 60) as connection, connection.makefile("rb") as reply:
+        connection.sendall(command.encode() + b"\r\n")
+        return read(reply)
 
 
 class GrowingMemdi:
@@ -62,35 +65,26 @@ class GrowingMemdi:
                                    ["--data", own, "--resp", "127.0.0.1:%d" % (self.resp + i), *self.more]))
 
     def settle(self, load):
-        """Returns when each node holds a replica, and nothing has moved for a while. Small shards move only under load."""
-        count, last, since = len(self.nodes), None, 0
-
-        def settled():
-            nonlocal last, since
-            if any(process.poll() is not None for process in self.processes()):
-                sys.exit("a node has ended")
-            layout = ready(self.nodes) and self.layout()
-            if layout != last:
-                last, since = layout, time.monotonic()
-                if layout:
-                    say("%2d nodes, shards %s" % (count, " ".join("%s(%s)" % (lead, ",".join(on)) for lead, on in layout)))
-            if layout:
-                load()
-            return (layout and all(leader and len(voters) == COPIES for leader, voters in layout)
-                    and len({name for _, voters in layout for name in voters}) == count
-                    and time.monotonic() - since > SETTLED_SECONDS)
-        wait("%d nodes with data" % count, settled, 600)
-
-    def cluster(self):
-        return json.loads(get(self.port, "/cluster", 30)[1])
+        """Runs the load, since small shards move only under one, until each node has a replica and nothing moves."""
+        last, turns = None, 0
+        for _ in range(MAX_TURNS):
+            layout = self.layout()
+            last, turns = layout, turns + 1 if layout == last else 0
+            if not turns:
+                say("%2d nodes, shards %s" % (len(self.nodes), " ".join(",".join(map(str, nodes)) for nodes in layout)))
+            held = [sum(i in nodes for nodes in layout) for i in range(len(self.nodes))]
+            is_whole = min(held) > 0 and all(len(nodes) == COPIES for nodes in layout)
+            if is_whole and turns >= (EVEN_TURNS if max(held) - min(held) < 2 else UNEVEN_TURNS):
+                return
+            load()
+        sys.exit("the replicas have not come to rest on all nodes")
 
     def layout(self):
-        """The leader and the replicas of each shard."""
-        return [((shard.get("leader") or {}).get("node"), sorted(r["node"] for r in shard["replicas"]))
-                for shard in self.cluster()["shards"]]
+        """The nodes of each shard, with the leader first."""
+        return [[int(node[1]) - self.resp for node in slots[2:]] for slots in ask(self.resp, "CLUSTER SLOTS")]
 
     def primary(self):
-        return self.resp + [node.name for node in self.nodes].index(self.cluster()["primary"])
+        return int(ask(self.resp, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")[1])
 
     def processes(self):
         return [node.process for node in self.nodes]
@@ -156,12 +150,13 @@ def cost(system, load):
             "jit": round(compilers / (compilers + sum(nodes)), 2), "redirects": row.get("redirects", 0)}
 
 
+def works_of(clients):
+    return [(client, work) for client in clients for work in (["mix"] if client == "mix" else ["setex", "get"])]
+
+
 class Loads:
     def __init__(self, folder, args):
         self.client, self.args, self.java = Client(folder, args.keys), args, None
-
-    def works(self, clients):
-        return [(client, work) for client in clients for work in (["mix"] if client == "mix" else ["setex", "get"])]
 
     def prepare(self, system, client, work, seconds):
         """Returns the load, which has yet to start."""
@@ -178,7 +173,7 @@ class Loads:
 
     def measure(self, system, clients):
         """The works take turns. Each figure is that of the round with the median time of the busiest node."""
-        works, turn = self.works(clients), self.args.seconds
+        works, turn = works_of(clients), self.args.seconds
         rounds = [[cost(system, self.prepare(system, client, work, turn)) for client, work in works]
                   for _ in range(self.args.rounds)]
         return {"%s, %s" % work: sorted(rows, key=lambda row: row["busiest_us"])[(len(rows) - 1) // 2]
@@ -197,22 +192,24 @@ def record(found, count, rows):
 
 def of_memdi(folder, loads, clients, found, args):
     memdi = GrowingMemdi(folder, args.base_port, args.more)
-    works = itertools.cycle(loads.works(clients))
+    works = itertools.cycle(works_of(clients))
     try:
         for count in args.nodes:
             memdi.add(count)
-            wait("%d nodes" % count, lambda: ready(memdi.nodes), 300)
+            wait("%d nodes" % count, lambda: ready(memdi.nodes) and memdi.primary(), 300)
             if count == args.nodes[0]:
                 loads.prepare(memdi, "sentinel" if {"sentinel", "mix"} & set(clients) else "cluster", "fill", 0)()
-            warm_until = time.monotonic() + args.warm
+            turns = []
 
             def load():
-                loads.prepare(memdi, *next(works), args.seconds)()
+                turns.append(loads.prepare(memdi, *next(works), TURN_SECONDS)())
             memdi.settle(load)
-            while time.monotonic() < warm_until:
+            while len(turns) * TURN_SECONDS < args.warm:
                 load()
+            layout = found.setdefault("layouts", {})[count] = memdi.layout()
             record(found, count, loads.measure(memdi, clients))
-            found.setdefault("layouts", {})[count] = memdi.layout()
+            if memdi.layout() != layout:
+                say("a replica or a leader has moved during these measurements")
     finally:
         if loads.java:
             loads.java.process.kill()
@@ -238,7 +235,7 @@ def main():
     parser.add_argument("--all-callers", type=int)
     parser.add_argument("--keys", type=int, default=50_000)
     parser.add_argument("--warm", type=int, default=70, help="the least seconds of load at each size before it is measured")
-    parser.add_argument("--seconds", type=int, default=2, help="of one turn")
+    parser.add_argument("--seconds", type=int, default=2, help="of one measurement")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--base-port", type=int, default=4301, help="96 ports from there on, and the same plus 10,000")
     parser.add_argument("--out", help="a file for the result")
