@@ -92,6 +92,10 @@ final class PlacedNode {
     return load;
   }
 
+  int shards() {
+    return assignedShards;
+  }
+
   boolean isAssigned() {
     return assignedShards > 0;
   }

@@ -3,7 +3,9 @@ package dev.memdi.placement.core;
 import dev.memdi.placement.core.Decision.Reassign;
 import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -13,6 +15,9 @@ import java.util.Optional;
 final class SpaceBalance {
   static final double NEARLY_FULL = 0.85;
 
+  /** From this many requests a second on, a shard is worth moving however small it is. */
+  static final long BUSY = 500;
+
   private final Situation situation;
   private final double mean;
 
@@ -20,11 +25,13 @@ final class SpaceBalance {
   private final List<PlacedNode> receivers;
 
   private final Space largestCapacity;
+  private final Map<String, Integer> leads = new HashMap<>();
   private Optional<Reassign> best = Optional.empty();
   private double bestGain;
 
   SpaceBalance(Situation situation) {
     this.situation = situation;
+    situation.shards.forEach(shard -> leads.merge(shard.assignment().lead(), 1, Integer::sum));
     this.mean =
         situation.nodes.values().stream()
             .filter(PlacedNode::isOpen)
@@ -127,13 +134,30 @@ final class SpaceBalance {
   /** By how much the sum of the squares of both fills falls; 0 if the move is not worth it. */
   private double gainOfSpace(PlacedShard shard, PlacedNode giver, PlacedNode receiver) {
     Space size = shard.size();
-    long gap = situation.rules.minGap();
+    boolean relieves =
+        giver.shards() > receiver.shards() + 1
+            && shard.report().filter(it -> it.isLoadSteady() && it.load() >= BUSY).isPresent();
+    long gap = relieves ? 0 : situation.rules.minGap();
     Space more = size.plus(new Space(size.memory() > 0 ? gap : 0, size.disk() > 0 ? gap : 0));
     double before = giver.fill();
     double after = receiver.fillWith(size);
     boolean isGain =
         giver.fillWithout(size) < before
             && situation.rules.isGain(before, receiver.fillWith(more), mean);
-    return isGain ? Math.max(Double.MIN_VALUE, (after - receiver.fill()) * (before - after)) : 0;
+    double weight = relieves ? weightOfLeaders(shard, giver, receiver) : 1;
+    double gain = weight * (after - receiver.fill()) * (before - after);
+    return isGain ? Math.max(Double.MIN_VALUE, gain) : 0;
+  }
+
+  /**
+   * Prefers moves that spread the leaders. The receiver succeeds a giver that leads, and the leader
+   * then stays while the shard rests.
+   */
+  private double weightOfLeaders(PlacedShard shard, PlacedNode giver, PlacedNode receiver) {
+    if (!shard.assignment().lead().equals(giver.name())) {
+      return 1;
+    }
+    int more = leads.getOrDefault(giver.name(), 0) - leads.getOrDefault(receiver.name(), 0);
+    return more > 1 ? 4 : 0.25;
   }
 }

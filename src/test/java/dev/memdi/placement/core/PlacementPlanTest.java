@@ -81,6 +81,47 @@ class PlacementPlanTest extends PlannedCluster {
     assertThat(((Reassign) next()).after().why()).isEqualTo(Reason.FULL);
   }
 
+  /**
+   * Six nodes with eight shards of 1 MiB, whose leaders are 2, 2, 1, 1, 1, 1; and three new nodes.
+   */
+  private void nineNodesWithSmallShards(long load, boolean isLoadSteady) {
+    nodes("a", "b", "c", "d", "e", "f", "g", "h", "i");
+    for (int i = 0; i < 8; i++) {
+      shard(i, true, i % 2 == 0 ? new String[] {"a", "b", "c"} : new String[] {"d", "e", "f"});
+      List<String> voters = shards.get(i).assignment().nodes();
+      told.put(i, new ShardReport(i, 1, space(1 << 20), load, voters, voters, 0, isLoadSteady));
+    }
+  }
+
+  @Test
+  void smallShardsMoveOnlyUnderASteadyLoad() {
+    nineNodesWithSmallShards(SpaceBalance.BUSY - 1, true);
+    assertHolds(next(), Cause.BALANCED);
+    nineNodesWithSmallShards(SpaceBalance.BUSY, false);
+    assertHolds(next(), Cause.BALANCED);
+  }
+
+  @Test
+  void busySmallShardsSpreadTheirReplicasAndLeadersOverNewNodes() {
+    nineNodesWithSmallShards(SpaceBalance.BUSY, true);
+    int moves = 0;
+    for (; next() instanceof Reassign move; moves++) {
+      assertThat(moves).isLessThan(8);
+      int shard = move.shard();
+      List<String> voters = move.after().nodes();
+      shards.put(shard, new CatalogShard(shard, 3, true, move.after()));
+      told.put(
+          shard,
+          new ShardReport(shard, 1, space(1 << 20), SpaceBalance.BUSY, voters, voters, 0, true));
+    }
+
+    List<ShardAssignment> all = shards.values().stream().map(CatalogShard::assignment).toList();
+    assertThat(all.stream().map(ShardAssignment::lead)).doesNotHaveDuplicates();
+    assertThat(nodes.keySet())
+        .allSatisfy(node ->
+            assertThat(all).filteredOn(it -> it.nodes().contains(node)).hasSizeBetween(2, 3));
+  }
+
   @Test
   void reshardingDelaysMovesForSpaceButNoDrain() {
     nodes("a", "b", "c", "d");
