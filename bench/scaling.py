@@ -14,8 +14,9 @@ clients: sentinel  SET and GET at the primary
                    other nodes. They have `appendfsync always`, and WAITAOF follows each write
          mix       the mix of application.py at the primary, always with 50 connections
 
-Each caller waits for its reply. A larger cluster serves more of them, so --callers counts for each node, and
---all-callers fixes their number instead. "jit" is the compilers' share of the nodes' CPU time: raise --warm if it is high.
+Each caller waits for its reply. A larger cluster serves more of them, so --callers counts for each node. The callers
+of a shard share its log entries and fsyncs, so the cost of a write depends on their number: `--per leader` keeps that
+about constant, and `--per cluster` the sum. "jit" is the compilers' share of the CPU time: raise --warm if it is high.
 With `-- --set memdi.node.resp.redirect=on`, leave out sentinel and mix. Needs gcc, valkey-server and Linux.
 """
 import argparse, itertools, json, os, resource, signal, socket, subprocess, sys, tempfile, time
@@ -83,6 +84,9 @@ class GrowingMemdi:
         """The nodes of each shard, with the leader first."""
         return [[int(node[1]) - self.resp for node in slots[2:]] for slots in ask(self.resp, "CLUSTER SLOTS")]
 
+    def leaders(self):
+        return len({nodes[0] for nodes in self.layout()})
+
     def primary(self):
         return int(ask(self.resp, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")[1])
 
@@ -122,6 +126,9 @@ class ValkeyCluster:
             "cluster_state:ok" in ask(port, "CLUSTER INFO") and ask(port, "INFO replication").count("state=online") == COPIES - 1
             for port in self.ports[:self.count]))
 
+    def leaders(self):
+        return self.count
+
     def processes(self):
         return self.running
 
@@ -160,7 +167,7 @@ class Loads:
 
     def prepare(self, system, client, work, seconds):
         """Returns the load, which has yet to start."""
-        callers = self.args.all_callers or self.args.callers * len(system.machines())
+        callers = self.args.callers * {"node": len(system.machines()), "leader": system.leaders(), "cluster": 1}[self.args.per]
         if client == "java":
             if not self.java:  # it stays while the cluster grows, so it has to find the new leaders
                 self.java = Callers("memdi", system.resp, "virtual", java(), class_path())
@@ -231,10 +238,10 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--nodes", default="3,6,9", type=lambda text: sorted(map(int, text.split(","))))
     parser.add_argument("--clients", default="sentinel,cluster,java,valkey", type=lambda text: text.split(","))
-    parser.add_argument("--callers", type=int, default=50, help="for each node")
-    parser.add_argument("--all-callers", type=int)
+    parser.add_argument("--callers", type=int, default=50)
+    parser.add_argument("--per", choices=("node", "leader", "cluster"), default="node")
     parser.add_argument("--keys", type=int, default=50_000)
-    parser.add_argument("--warm", type=int, default=70, help="the least seconds of load at each size before it is measured")
+    parser.add_argument("--warm", type=int, default=80, help="the least seconds of load at each size before it is measured")
     parser.add_argument("--seconds", type=int, default=2, help="of one measurement")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--base-port", type=int, default=4301, help="96 ports from there on, and the same plus 10,000")

@@ -90,7 +90,7 @@ class Callers {
     for (int i = 0; i < callers; i++) {
       int caller = i;
       threads.start(() -> {
-        long[] own = new long[1 << 16];
+        long[] own = new long[1 << 10];
         int count = 0;
         for (long now = System.nanoTime(); now < end; ) {
           String key = prefix + ThreadLocalRandom.current().nextInt(KEYS);
