@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * rounds. The second round waits for locked keys, so it misses no transaction that had committed.
  *
  * <p>A shard that is read after all others needs no second round: its read is that moment. No shard
- * needs one if this node's replicas had applied all the values before the first round began. Its
- * start is then that moment.
+ * needs one if all the values were applied before the first round began, by this node's replicas or
+ * by the leaders that answered earlier reads. Its start is then that moment.
  */
 final class DoubleRead {
   private static final int MAX_FAILURES = 2;
@@ -34,7 +35,7 @@ final class DoubleRead {
     final int shard;
     final List<Operation.Read> reads = new ArrayList<>();
     final List<Key> keys = new ArrayList<>();
-    long appliedBefore; // by this node's replica, before any shard was read
+    long appliedBefore; // by some replica, before any shard was read
     @Nullable Outcome first;
     @Nullable Outcome second;
 
@@ -77,6 +78,7 @@ final class DoubleRead {
 
   private final ExecRouting routing;
   private final List<DirectReads> direct;
+  private final AtomicLongArray reported;
   private final Request request;
   private final Submission submission;
   private final List<ShardPart> parts = new ArrayList<>();
@@ -84,8 +86,17 @@ final class DoubleRead {
   private final AtomicInteger unanswered = new AtomicInteger();
   private int failures;
 
-  /** The request is one that this class {@link #takes}. */
-  DoubleRead(ExecRouting routing, List<DirectReads> direct, Submission submission) {
+  /**
+   * @param reported each shard's revision in a recent linearizable read. All reads of a router
+   *     share it
+   * @param submission one that this class {@link #takes}
+   */
+  DoubleRead(
+      ExecRouting routing,
+      List<DirectReads> direct,
+      AtomicLongArray reported,
+      Submission submission) {
+    this.reported = reported;
     this.routing = routing;
     this.direct = direct;
     this.request = submission.request();
@@ -130,7 +141,8 @@ final class DoubleRead {
 
   void start() {
     for (ShardPart part : parts) {
-      part.appliedBefore = direct.get(part.shard).appliedIndex();
+      part.appliedBefore =
+          Math.max(direct.get(part.shard).appliedIndex(), reported.get(part.shard));
     }
     List<ShardPart> elsewhere = new ArrayList<>();
     for (ShardPart part : parts) {
@@ -178,6 +190,11 @@ final class DoubleRead {
       if (!(part.first instanceof Outcome.Done)) {
         submission.complete(Objects.requireNonNull(part.first));
         return;
+      }
+      // not the maximum: after an accepted loss, the shard may be behind an earlier report
+      if (request.consistency() == Consistency.LINEARIZABLE
+          && part.revision() != part.appliedBefore) {
+        reported.set(part.shard, part.revision());
       }
     }
     boolean needless = parts.stream().allMatch(ShardPart::isOlderThanRead);

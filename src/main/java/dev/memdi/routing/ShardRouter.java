@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -53,6 +54,7 @@ public final class ShardRouter extends NodeRouter {
 
   private final List<ActorRef<ShardSession.Command>> sessions;
   private final List<DirectReads> reads;
+  private final AtomicLongArray reportedRevisions;
   private final Keyspace keyspace;
   private final long answerBytes;
   private final ClusterLimits limits;
@@ -72,6 +74,7 @@ public final class ShardRouter extends NodeRouter {
     this.partMemory = partMemory;
     this.sessions = List.copyOf(sessions);
     this.reads = List.copyOf(reads);
+    this.reportedRevisions = new AtomicLongArray(sessions.size());
     this.keyspace = keyspace;
     this.answerBytes = answerBytes;
     this.limits = limits;
@@ -151,7 +154,8 @@ public final class ShardRouter extends NodeRouter {
       inParts(
           submission,
           (whole, sender) ->
-              new DoubleRead(new ExecRouting(shards(), sender), reads, whole).start());
+              new DoubleRead(new ExecRouting(shards(), sender), reads, reportedRevisions, whole)
+                  .start());
     } else {
       coordinators.submit(withAck(submission));
     }

@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,8 @@ class DoubleReadTest {
   private final List<DirectReads> replicas =
       List.of(new DirectReads(new Stopped(0, 0)), new DirectReads(new Stopped(0, 0)));
 
+  private final AtomicLongArray reported = new AtomicLongArray(2);
+
   private void start(Consistency consistency) {
     var read =
         new Operation.ReadEach(KEYS.stream().<Operation.Read>map(Operation.Get::new).toList());
@@ -51,6 +54,7 @@ class DoubleReadTest {
             new ExecRouting(
                 2, (shard, it) -> sent.add(new Sent(shard, it.operation(), it.whenDone()))),
             replicas,
+            reported,
             new Submission(
                 new Request(read, Ack.QUORUM, consistency, Duration.ofSeconds(1)), outcomes::add))
         .start();
@@ -155,6 +159,34 @@ class DoubleReadTest {
       one.whenDone.accept(done(new Result.Many(results)));
     }
     assertThat(sent).hasSize(asked);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, 0", "11, 2", "5, 2"}) // unchanged, written since, and after an accepted loss
+  void valuesThatAnEarlierReadCoversNeedNoSecondRoundWithoutAReplica(long revision, int asked) {
+    start(Consistency.LINEARIZABLE);
+    answerFirstRound(10);
+    answerSecondRound(10, UNCHANGED);
+
+    start(Consistency.LINEARIZABLE);
+    answerFirstRound(revision);
+
+    assertThat(sent).hasSize(asked);
+    assertThat(outcomes).hasSize(asked == 0 ? 2 : 1);
+  }
+
+  @Test
+  void aReadThatEndsDuringAnotherDoesNotCoverIt() {
+    start(Consistency.LINEARIZABLE);
+    List<Sent> slow = List.of(sent.remove(), sent.remove());
+    start(Consistency.LINEARIZABLE);
+    answerFirstRound(10);
+    answerSecondRound(10, UNCHANGED);
+
+    sent.addAll(slow);
+    answerFirstRound(10);
+
+    assertThat(sent).hasSize(2);
   }
 
   @Test
