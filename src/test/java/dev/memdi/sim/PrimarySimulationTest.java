@@ -243,6 +243,19 @@ class PrimarySimulationTest {
   }
 
   @Test
+  void shardsThatThePrimaryLacksGatherInALargeClusterIfTheSettingSaysSo() {
+    try (Run run = new Run(1, FIVE, "primary")) {
+      List<String> seats = new ArrayList<>(run.world.nodes().stream().map(SimNode::name).toList());
+      seats.remove(run.primary().name());
+      IntStream.range(0, 3)
+          .forEach(shard -> run.assign(shard, seats.subList(0, 3), seats.get(shard)));
+
+      run.await("one node leads", () -> run.leadsAll(seats.getFirst()), Duration.ofSeconds(30));
+      assertThat(run.world.runUntil(() -> !run.leadsAll(seats.getFirst()), SETTLED)).isFalse();
+    }
+  }
+
+  @Test
   void singleShardIsLedByThePrimaryOnAnyNumberOfNodes() {
     try (Run run = new Run(1, FIVE.ofOneShard(), "auto")) {
       List<String> seats = List.copyOf(run.cluster.voters(0));

@@ -279,11 +279,14 @@ public final class MaintenancePlan {
 
   /**
    * If the primary is the only node without this shard, all such shards have the same voters. They
-   * gather at one of these, so a request for many keys asks only one other node.
+   * gather at one of these, so a request for many keys asks only one other node. Larger clusters
+   * give up their even load for that only if the settings say so.
    */
   private Optional<String> deputy(RaftCore core) {
     List<Member> voters = core.log().configuration().voters();
-    if (!preference.gathers() || view.holders().nodes().size() > voters.size() + 1) {
+    boolean isSmall = view.holders().nodes().size() <= voters.size() + 1;
+    if (!preference.gathers()
+        || !(isSmall || settings.get().leaders() == ClusterSettings.Leaders.PRIMARY)) {
       return Optional.empty();
     }
     ReplicaView replicas = replicas(core);
