@@ -280,12 +280,14 @@ public final class MaintenancePlan {
   /**
    * If the primary is the only node without this shard, all such shards have the same voters. They
    * gather at one of these, so a request for many keys asks only one other node. Larger clusters
-   * give up their even load for that only if the settings say so.
+   * give up their even load for that only if the settings say so. An earlier release would hand the
+   * leadership back to the assigned leader.
    */
   private Optional<String> deputy(RaftCore core) {
     List<Member> voters = core.log().configuration().voters();
     boolean isSmall = view.holders().nodes().size() <= voters.size() + 1;
     if (!preference.gathers()
+        || !Feature.DEPUTIES.isOnAll(view)
         || !(isSmall || settings.get().leaders() == ClusterSettings.Leaders.PRIMARY)) {
       return Optional.empty();
     }

@@ -67,7 +67,20 @@ class MaintenancePlanTest {
   }
 
   private static ClusterView.Node seen(Peer peer) {
-    return new ClusterView.Node(peer.id(), peer.address(), Optional.empty(), true, false);
+    return seen(peer, 0);
+  }
+
+  private static ClusterView.Node seen(Peer peer, int level) {
+    return new ClusterView.Node(
+        peer.id(),
+        peer.address(),
+        Optional.empty(),
+        Optional.empty(),
+        true,
+        false,
+        Optional.empty(),
+        false,
+        level);
   }
 
   /** The cluster has a third node, and operators have removed {@code unwanted}. */
@@ -180,6 +193,29 @@ class MaintenancePlanTest {
     assertThat(inTheLongRun()).isEmpty();
     gathersAt(SPARE.id().name());
     assertThat(inTheLongRun()).as("that one has no replica").isEqualTo(TO_OTHER);
+  }
+
+  /** An earlier release would hand the leadership back to the assigned leader, again and again. */
+  @Test
+  void deputyLeadsOnlyOnceAllNodesPreferIt() {
+    lead();
+    gathersAt(SPARE.id().name());
+
+    otherIsAssignedToLead(ClusterView.Node.LATEST);
+    assertThat(inTheLongRun()).as("this node is the deputy").isEmpty();
+    otherIsAssignedToLead(10);
+    assertThat(inTheLongRun()).isEqualTo(TO_OTHER);
+  }
+
+  private void otherIsAssignedToLead(int itsLevel) {
+    int latest = ClusterView.Node.LATEST;
+    String other = Stage.OTHER.id().name();
+    maintenance.viewChanged(
+        new ClusterView(
+            List.of(seen(Stage.SELF, latest), seen(Stage.OTHER, itsLevel), seen(SPARE, latest))),
+        new TreeSet<>(),
+        new Seats(new TreeSet<>(List.of(Stage.SELF.id().name(), other)), other),
+        now);
   }
 
   @Test
