@@ -56,6 +56,7 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
   private final TimerScheduler<Command> timers;
   private final NodeId self;
   private final RandomGenerator random;
+  private final Consumer<NodeId> opened;
   private final Consumer<NodeId> lost;
   private final Consumer<NodeId> dead;
   private final Map<NodeId, Probe> probes = new TreeMap<>();
@@ -101,6 +102,7 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
       TimerScheduler<Command> timers,
       NodeId self,
       RandomGenerator random,
+      Consumer<NodeId> opened,
       Consumer<NodeId> lost,
       Consumer<NodeId> dead) {
     super(context);
@@ -108,6 +110,7 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
     this.timers = timers;
     this.self = self;
     this.random = random;
+    this.opened = opened;
     this.lost = lost;
     this.dead = dead;
   }
@@ -115,15 +118,20 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
   /**
    * Has no connections until it receives a view.
    *
+   * @param opened called with a node that has accepted a connection
    * @param lost called with a node whose connection ended, once for each connection
    * @param dead called with a node whose connection ended and that has refused several new ones
    *     since: this incarnation is over
    */
   public static Behavior<Command> create(
-      NodeId self, RandomGenerator random, Consumer<NodeId> lost, Consumer<NodeId> dead) {
+      NodeId self,
+      RandomGenerator random,
+      Consumer<NodeId> opened,
+      Consumer<NodeId> lost,
+      Consumer<NodeId> dead) {
     return Behaviors.setup(context ->
         Behaviors.withTimers(
-            timers -> new CrashDetector(context, timers, self, random, lost, dead)));
+            timers -> new CrashDetector(context, timers, self, random, opened, lost, dead)));
   }
 
   @Override
@@ -188,7 +196,10 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
 
   private Probe hear(NodeId node, Probe probe, ProbeConnection.Event event) {
     return switch (event) {
-      case ProbeConnection.Event.Opened opened -> probe.opened();
+      case ProbeConnection.Event.Opened _ -> {
+        opened.accept(node);
+        yield probe.opened();
+      }
       case ProbeConnection.Event.Lost broken -> {
         lost.accept(node);
         connectLater(node, 0);

@@ -154,6 +154,7 @@ final class ClusterAdapter implements MembershipActions {
             CrashDetector.create(
                 self,
                 new SplittableRandom(~self.incarnation()),
+                opened -> guardian.tell(new NodeGuardian.ConnectionOpened(opened)),
                 lost -> guardian.tell(new NodeGuardian.ConnectionLost(lost)),
                 dead -> {
                   downing.tell(new Downing.Dead(dead));

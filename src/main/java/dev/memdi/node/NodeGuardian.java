@@ -82,6 +82,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   /** Removes these incarnations from every shard, because an operator asked for it. */
   public record RemoveNodes(SortedSet<NodeId> nodes) implements Command {}
 
+  /** A node has accepted a connection. */
+  public record ConnectionOpened(NodeId node) implements Command {}
+
   /** The connection to a node closed. */
   public record ConnectionLost(NodeId node) implements Command {}
 
@@ -273,6 +276,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             present -> present.writer().tell(new CatalogWriter.NodesRemoved(unwanted)));
         forwardView();
       }
+      case ConnectionOpened(NodeId node) -> leaders.connectionOpened(node);
       case ConnectionLost lost -> {
         leaders.connectionLost(lost.node());
         tellReplicas(new ShardReplica.ConnectionLost(lost.node()));

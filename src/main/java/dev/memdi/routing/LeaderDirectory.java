@@ -39,6 +39,11 @@ public final class LeaderDirectory {
     disconnected.add(node);
   }
 
+  /** A connection also breaks while its node lives. */
+  public void connectionOpened(NodeId node) {
+    disconnected.remove(node);
+  }
+
   /** Called when this node's replica of a shard learns of a change. */
   public synchronized void leaderChanged(LeaderChange change) {
     leaders.compute(change.shard(), (_, _) -> change.leader().map(Peer::id).orElse(null));

@@ -46,6 +46,7 @@ class CrashDetectorTest {
   private static final NodeId SELF = new NodeId("self", 1);
   private static final NodeId OTHER = new NodeId("other", 1);
 
+  private final TestProbe<NodeId> opened = KIT.createTestProbe(NodeId.class);
   private final TestProbe<NodeId> lost = KIT.createTestProbe(NodeId.class);
   private final TestProbe<NodeId> dead = KIT.createTestProbe(NodeId.class);
   private final List<Socket> open = new ArrayList<>(); // or the garbage collector closes them
@@ -61,7 +62,9 @@ class CrashDetectorTest {
   void listen() throws IOException {
     peer = new ServerSocket(Ports.free(), 50, InetAddress.getLoopbackAddress());
     lifelines =
-        KIT.spawn(CrashDetector.create(SELF, new Random(1), lost.ref()::tell, dead.ref()::tell));
+        KIT.spawn(
+            CrashDetector.create(
+                SELF, new Random(1), opened.ref()::tell, lost.ref()::tell, dead.ref()::tell));
   }
 
   @AfterEach
@@ -82,6 +85,18 @@ class CrashDetectorTest {
 
     peer.accept().close();
     lost.expectMessage(OTHER);
+  }
+
+  @Test
+  void eachNewConnectionIsReported() throws IOException {
+    view(self(), other());
+    try (Socket _ = peer.accept()) {
+      opened.expectMessage(OTHER);
+    }
+    lost.expectMessage(OTHER);
+
+    open.add(peer.accept());
+    opened.expectMessage(OTHER);
   }
 
   @Test
@@ -188,7 +203,8 @@ class CrashDetectorTest {
             Behaviors.monitor(
                 CrashDetector.Command.class,
                 overheard.ref(),
-                CrashDetector.create(SELF, new Random(1), lost.ref()::tell, dead.ref()::tell)));
+                CrashDetector.create(
+                    SELF, new Random(1), opened.ref()::tell, lost.ref()::tell, dead.ref()::tell)));
     view(self(), other());
     overheard.fishForMessage(
         Duration.ofSeconds(30),

@@ -134,7 +134,8 @@ class RealClusterTest {
             Behaviors.monitor(
                 CrashDetector.Command.class,
                 overheard.ref(),
-                CrashDetector.create(A, new Random(1), lost.ref()::tell, dead.ref()::tell)));
+                CrashDetector.create(
+                    A, new Random(1), _ -> {}, lost.ref()::tell, dead.ref()::tell)));
     lifelines.tell(new CrashDetector.ViewChanged(both));
     overheard.fishForMessage(
         RealNode.PATIENCE,

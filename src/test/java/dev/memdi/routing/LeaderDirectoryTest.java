@@ -55,6 +55,14 @@ class LeaderDirectoryTest {
     assertThat(leaders.probableLeader(0, "d")).contains(restarted);
   }
 
+  /** A firewall may reset an idle connection. */
+  @Test
+  void livingNodeIsNamedAgainOnceItAcceptsAConnection() {
+    leaders.connectionLost(A);
+    leaders.connectionOpened(A);
+    assertThat(leaders.probableLeader(0, "d")).contains(A);
+  }
+
   @Test
   void silentOrUnreachableNodeIsNotNamed() {
     leaders.viewChanged(new ClusterView(List.of(node(A, true)), new Reach(List.of(A), List.of())));
