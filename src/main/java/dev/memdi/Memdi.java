@@ -35,6 +35,7 @@ import dev.memdi.node.engine.DiskGuard;
 import dev.memdi.node.engine.NodeEngines;
 import dev.memdi.node.partition.LeaderlessMeters;
 import dev.memdi.node.parts.HeapWatch;
+import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.parts.SystemClock;
 import dev.memdi.node.readiness.ReadinessMonitor;
 import dev.memdi.node.readiness.ReadinessWait;
@@ -142,7 +143,7 @@ public final class Memdi implements Extension {
     NodeStatistics.of(system).countKeysBy(board);
     NodeMeters.register(NodeStatistics.of(system), meters);
     ClientMemory clientMemory = ClientMemory.of(system, settings);
-    clientMemory.account().countData(memory::used);
+    NodeParts.count(memory, clientMemory.account());
     NodeMeters.register(clientMemory, meters);
     IndexMeters.register(board, meters);
     HeapWatch.start(system, clientMemory.guard(), new SystemClock());

@@ -123,6 +123,9 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
             });
         out.putList(shortage.inEngine(), shard -> out.putVarint(shard));
         out.putBoolean(shortage.diskIsFull());
+        if (shortage.borrowed() > 0) { // only with Feature.LOANS
+          out.putVarint(shortage.borrowed());
+        }
       }
     }
   }
@@ -219,7 +222,9 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
       bytes.put(readShard(in), in.takeSigned());
     }
     List<Integer> inEngine = in.takeList("shards", () -> readShard(in));
-    return new Shortage(bytes, new TreeSet<>(inEngine), in.takeBoolean());
+    boolean diskIsFull = in.takeBoolean();
+    long borrowed = in.remaining() > 0 ? in.takeVarint() : 0;
+    return new Shortage(bytes, new TreeSet<>(inEngine), diskIsFull, borrowed);
   }
 
   private static int readShard(ByteReader in) {

@@ -53,13 +53,15 @@ final class FullNodes {
   }
 
   /**
-   * A change of the disk is reported at once, since the leaders have no estimate of it. So is the
-   * end of a shortage: the last report would refuse writes until it expires.
+   * A change of the disk or a loan is reported at once, since the leaders have no estimate of it.
+   * So is the end of a shortage: the last report would refuse writes until it expires.
    */
   void changed(ClusterView view) {
     Shortage own = board.shortage();
     boolean hasEnded = own.equals(Shortage.NONE) && !lastReport.equals(Shortage.NONE);
-    if (hasEnded || own.diskIsFull() != lastReport.diskIsFull()) {
+    if (hasEnded
+        || own.diskIsFull() != lastReport.diskIsFull()
+        || own.borrowed() != lastReport.borrowed()) {
       report(own, view);
     }
   }

@@ -46,7 +46,7 @@ public final class ChildAccount {
   }
 
   public long used() {
-    return used.get();
+    return use == Use.RESHARDING ? used.get() + account.loan() : used.get();
   }
 
   /** What it may hold at the moment. That changes with the data and the other children. */

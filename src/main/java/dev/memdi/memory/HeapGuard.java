@@ -62,6 +62,15 @@ public final class HeapGuard {
     void closeSoon();
   }
 
+  /** Learns the size of the heap after each collection. */
+  interface Listener {
+    /**
+     * @param isLive whether the size includes little or no garbage
+     * @param isNearlyFull whether the guard acts
+     */
+    void measured(long bytes, boolean isLive, boolean isNearlyFull);
+  }
+
   private record Reading(long used, long max, long at) {
     boolean exceeds(double share) {
       return used > share * max;
@@ -70,6 +79,7 @@ public final class HeapGuard {
 
   private record Weighed(Connection connection, boolean anonymous, long bytes) {}
 
+  private final Listener listener;
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
   private final LongAdder refusals = new LongAdder();
   private final LongAdder disconnects = new LongAdder();
@@ -80,6 +90,14 @@ public final class HeapGuard {
   private volatile boolean isCertain; // that reading is not one of garbage
   private long loggedAt;
   private long closedAt;
+
+  public HeapGuard() {
+    this((_, _, _) -> {});
+  }
+
+  HeapGuard(Listener listener) {
+    this.listener = listener;
+  }
 
   /** {@code collect} asks for a garbage collection, and must not block. */
   public synchronized void start(LongSupplier nanos, Runnable collect) {
@@ -113,10 +131,12 @@ public final class HeapGuard {
 
     nearlyFull = now.exceeds(NEARLY_FULL) ? now : null;
     if (nearlyFull == null) {
+      listener.measured(used, complete, false);
       return;
     }
     boolean staysCritical = now.exceeds(CRITICAL) && before != null && before.exceeds(CRITICAL);
     isCertain = complete || staysCritical; // a concurrent cycle keeps what is allocated meanwhile
+    listener.measured(used, isCertain, isCertain);
     // The memory of closed connections shows only after a while, or after a complete collection.
     if (complete || (staysCritical && now.at - closedAt >= FRESH_NANOS)) {
       long left = now.used - closeHeaviest(now);
@@ -132,6 +152,7 @@ public final class HeapGuard {
    * nearly-full state. A high value requests a collection.
    */
   public synchronized void bounded(long used, long max) {
+    listener.measured(used, false, false);
     if (used > NEARLY_FULL * max) {
       collect.run();
 

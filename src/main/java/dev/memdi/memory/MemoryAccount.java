@@ -36,11 +36,15 @@ public final class MemoryAccount implements Extension {
   private final List<ChildAccount> children =
       Stream.of(Use.values()).map(use -> new ChildAccount(this, use)).toList();
 
-  private final HeapGuard guard = new HeapGuard();
+  private final HeapGuard guard = new HeapGuard(this::measured);
   private final AtomicBoolean checking = new AtomicBoolean();
   private volatile MemoryRules rules;
   private volatile long commandLimit;
   private volatile LongSupplier data = () -> 0;
+  private volatile LongSupplier loan = () -> 0;
+  private volatile LongSupplier borrowed = () -> 0;
+  private volatile boolean recallsLoan; // until the loan has been returned
+  private volatile double scale = 1; // see MemoryRules.loanLimit
 
   /** {@code timer} runs a task after a delay. */
   public MemoryAccount(MemoryRules rules, BiConsumer<Duration, Runnable> timer) {
@@ -92,7 +96,70 @@ public final class MemoryAccount implements Extension {
 
   /** See {@link MemoryRules#affordable}. */
   public long affordable() {
-    return rules.affordable(commandLimit, dataBytes(), use -> child(use).used());
+    return present().affordable(commandLimit(commandLimit), dataBytes(), use -> child(use).used());
+  }
+
+  /** What remains of a limit for commands, which run on other nodes too, beside all loans. */
+  public long commandLimit(long configured) {
+    return MemoryRules.commandLimit(configured, borrowed.getAsLong());
+  }
+
+  /** Whether a resharding has borrowed from the reserve of this node or of another one. */
+  public boolean isLending() {
+    return borrowed.getAsLong() > 0;
+  }
+
+  /**
+   * Names the thread-safe sources of the loan's size.
+   *
+   * @param ofReserve the most that the loan of any node takes beyond that node's limit for data
+   */
+  public void countLoan(LongSupplier bytes, LongSupplier ofReserve) {
+    loan = bytes;
+    borrowed = ofReserve;
+  }
+
+  long loan() {
+    return loan.getAsLong();
+  }
+
+  /** The data and the loan. */
+  public long tableBytes() {
+    return dataBytes() + loan();
+  }
+
+  private MemoryRules present() {
+    return rules.beside(dataBytes(), loan());
+  }
+
+  private long loanLimit() {
+    if (recallsLoan && loan() == 0) {
+      recallsLoan = false;
+    }
+    long lasting =
+        child(Use.STATE).used() + child(Use.CONNECTIONS).used() + child(Use.SNAPSHOTS).used();
+    return recallsLoan ? 0 : rules.loanLimit(dataBytes(), lasting, scale);
+  }
+
+  /** Asks for the loan back. The driver cancels a copy that needs it at its next survey. */
+  public void recallLoan() {
+    if (!recallsLoan && tableBytes() > Math.max(dataBytes(), rules.data())) {
+      recallsLoan = true;
+      child(Use.RESHARDING).refused();
+    }
+  }
+
+  /** A size with garbage is only an upper bound, so it can only lower the scale. */
+  private void measured(long heapBytes, boolean isLive, boolean isNearlyFull) {
+    long tables = tableBytes();
+    if (tables > rules.data() / 2) { // smaller ones would be lost in the node's other needs
+      long others = children.stream().mapToLong(ChildAccount::used).sum() - loan();
+      double now = rules.scale(tables, others, heapBytes);
+      scale = isLive ? now : Math.min(scale, now);
+    }
+    if (isNearlyFull) {
+      recallLoan();
+    }
   }
 
   /** Names the source of the data's size, which must be thread-safe. */
@@ -127,12 +194,14 @@ public final class MemoryAccount implements Extension {
   }
 
   long limit(Use use) {
-    return rules.limit(use, dataBytes(), other -> child(other).used());
+    return use == Use.RESHARDING
+        ? loanLimit()
+        : present().limit(use, dataBytes(), other -> child(other).used());
   }
 
   /** Whether the snapshots in transit can't grow further, even if all other work yields. */
   public boolean lacksMemoryForSnapshots() {
-    return !rules.holdsSnapshots(dataBytes(), child(Use.SNAPSHOTS).used());
+    return !present().holdsSnapshots(tableBytes(), child(Use.SNAPSHOTS).used());
   }
 
   /**
@@ -140,11 +209,12 @@ public final class MemoryAccount implements Extension {
    * slowly, so it counts as taken.
    */
   public boolean lacksMemoryForTable(long missing) {
-    long borrowed = 0;
+    MemoryRules now = present();
+    long taken = tableBytes();
     for (Use use : List.of(Use.CONNECTIONS, Use.STATE, Use.REQUESTS)) {
-      borrowed += Math.max(0, child(use).used() - rules.guarantee(use));
+      taken += Math.max(0, child(use).used() - now.guarantee(use));
     }
-    return !rules.holdsSnapshots(dataBytes() + borrowed, child(Use.SNAPSHOTS).used() + missing);
+    return !now.holdsSnapshots(taken, child(Use.SNAPSHOTS).used() + missing);
   }
 
   /**
@@ -152,9 +222,11 @@ public final class MemoryAccount implements Extension {
    * alive. A few never stop writes, even if a user has given the data nearly all of the heap.
    */
   public boolean awaitsSnapshots() {
-    return child(Use.SNAPSHOTS).used() > rules.total() / 8 && lacksMemoryForSnapshots();
+    long few = rules.total() / (loan() > 0 && tableBytes() > rules.data() ? 32 : 8);
+    return child(Use.SNAPSHOTS).used() > few && lacksMemoryForSnapshots();
   }
 
+  /** The copy of a resharding yields before clients do, so its loan does not count. */
   private long recalled() {
     return rules.recalled(dataBytes(), child(Use.STATE).used() + child(Use.CONNECTIONS).used());
   }

@@ -25,6 +25,12 @@ public record MemoryRules(long heap, long data, long clientMemory) {
   /** G1 marks without a break above this part of the heap. */
   private static final double MAX_FILL = 0.85;
 
+  /** With a loan, the tables may take this part of the heap that the node does not need itself. */
+  private static final double MAX_WITH_LOAN = 0.89;
+
+  /** During a loan, a command may still use this much, and a twelfth of its limit. */
+  private static final long MIN_COMMAND = 8 << 20;
+
   private static final Use[] USES = Use.values();
 
   /** The heap that the data and all children may use together. */
@@ -39,7 +45,7 @@ public record MemoryRules(long heap, long data, long clientMemory) {
       case LOGS, REPLICATION -> reserve / 8;
       case REQUESTS, REPLIES -> reserve / 16;
       case ANONYMOUS -> reserve / 32;
-      case SNAPSHOTS, CONDITIONS, SCRIPTS -> 0;
+      case SNAPSHOTS, CONDITIONS, SCRIPTS, RESHARDING -> 0;
       case SEARCHES, TRACKING, STATE, CONNECTIONS -> reserve / 64;
     };
   }
@@ -47,7 +53,7 @@ public record MemoryRules(long heap, long data, long clientMemory) {
   /** Requests leave two thirds, since each becomes an entry here and on other nodes. */
   private static double share(Use use) {
     return switch (use) {
-      case ANONYMOUS -> 0;
+      case ANONYMOUS, RESHARDING -> 0;
       case LOGS, TRACKING, SEARCHES, REPLIES, CONDITIONS, SCRIPTS -> 1 / 4.0;
       case REQUESTS -> 1 / 3.0;
       case REPLICATION -> 1 / 2.0;
@@ -60,9 +66,43 @@ public record MemoryRules(long heap, long data, long clientMemory) {
     return switch (use) {
       case REPLIES, STATE -> clientMemory;
       case SEARCHES, ANONYMOUS -> clientMemory / 4;
-      case LOGS, TRACKING, REQUESTS, CONDITIONS, SCRIPTS, REPLICATION, CONNECTIONS, SNAPSHOTS ->
-          NO_CAP;
+      default -> NO_CAP;
     };
+  }
+
+  /** The loading and retired shards of a resharding count as data only beyond this size. */
+  public long lendable() {
+    return Math.max(0, (long) (MAX_WITH_LOAN * (heap - OWN_NEEDS)) - data);
+  }
+
+  /**
+   * The size above which a copy must yield. It does so a margin before the data would reach their
+   * limit through it, and before clients or snapshots lose memory that they can't return soon.
+   *
+   * @param lasting the bytes of these clients and snapshots
+   * @param scale the real size of the tables, as a multiple of their counted size
+   */
+  public long loanLimit(long dataBytes, long lasting, double scale) {
+    long tables = data + lendable() - Math.max(data / 20, lasting);
+    return Math.clamp((long) (tables / scale) - dataBytes, 0, lendable());
+  }
+
+  /** The {@code scale} of tables that count that much, if the live heap is that large. */
+  double scale(long tables, long otherChildren, long live) {
+    return Math.max(1, (double) (live - OWN_NEEDS - otherChildren) / tables);
+  }
+
+  /** The rules during a loan. What it takes beyond the data's limit shrinks all guarantees. */
+  public MemoryRules beside(long dataBytes, long loan) {
+    return loan == 0 || dataBytes + loan <= data
+        ? this
+        : new MemoryRules(heap, dataBytes + loan, clientMemory);
+  }
+
+  /** What remains of the limit for commands while a node has borrowed that much of its reserve. */
+  public static long commandLimit(long configured, long borrowed) {
+    long min = Math.min(configured, Math.max(MIN_COMMAND, configured / 12));
+    return Math.max(min, configured - borrowed);
   }
 
   /** The most that a child may hold while the data and the other children hold that much. */
@@ -90,10 +130,10 @@ public record MemoryRules(long heap, long data, long clientMemory) {
    * node it may always reach the limit for commands, whatever a user has configured.
    */
   public long affordable(long commandLimit, long dataBytes, ToLongFunction<Use> held) {
-    long free =
-        Math.max(total() - dataBytes - guarantee(Use.LOGS), commandLimit + commandLimit / 8);
+    long tables = dataBytes + held.applyAsLong(Use.RESHARDING);
+    long free = Math.max(total() - tables - guarantee(Use.LOGS), commandLimit + commandLimit / 8);
     for (Use use : USES) {
-      free -= use == Use.LOGS ? 0 : held.applyAsLong(use);
+      free -= use == Use.LOGS || use == Use.RESHARDING ? 0 : held.applyAsLong(use);
     }
     return free - held.applyAsLong(Use.REPLIES);
   }

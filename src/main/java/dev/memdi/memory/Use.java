@@ -26,7 +26,9 @@ public enum Use {
   /** The heap of open connections while they are idle. */
   CONNECTIONS("new HTTP clients are rejected"),
   /** The input and the state of clients that have not authenticated. */
-  ANONYMOUS("requests of clients that have not authenticated are refused");
+  ANONYMOUS("requests of clients that have not authenticated are refused"),
+  /** The loan: shards that a resharding loads, or has retired. The data's tables count it. */
+  RESHARDING("the copy of a resharding is cancelled");
 
   /** What an operator notices while this child has no free memory. */
   final String shortage;

@@ -199,8 +199,11 @@ final class CoreDriver {
             && message.term() == core.term()
             && tableBytes() > Math.max(arriving / 2, account.rules().data() / 32)
             && account.lacksMemoryForTable(snapshots.missingBytes());
+    if (lacksMemory) {
+      account.recallLoan(); // a cancelled copy may free enough while this replica is silent
+    }
     if (lacksMemory
-        && account.dataBytes() + arriving + snapshots.missingBytes() > account.rules().total()) {
+        && account.tableBytes() + arriving + snapshots.missingBytes() > account.rules().total()) {
       replacement.exceedsHeap();
     }
     var action = replacement.on(message, lacksMemory, core.parameters().quorumNanos());

@@ -19,6 +19,9 @@ final class ReplicaMemory {
   /** An entry is also in the journal's buffer, and then in the table. */
   private static final int COPIES = 3;
 
+  /** A sixteenth of the smallest limit that a loan leaves to a command. */
+  private static final long MIN_RESERVATION = 512 << 10;
+
   /** For the bursts that a leader delays. */
   final Reservation delayed;
 
@@ -118,6 +121,11 @@ final class ReplicaMemory {
   boolean canDelay(long bytes) {
     long size = MemoryAccount.sizeOf(bytes);
     return delayed.bytes() + size <= account.rules().total() / 128 || delayed.child().fits(size);
+  }
+
+  /** Whether an allowance lets a write use all its memory. During a loan, that is less. */
+  boolean isReservation(long allowance) {
+    return isHuge(allowance) || (allowance >= MIN_RESERVATION && account.isLending());
   }
 
   boolean isHuge(long bytes) {

@@ -137,7 +137,7 @@ final class WriteAdmission {
    * one such write at a time, but together they could pass the limit by far.
    */
   private boolean mayCopy(Replicator.Write write) {
-    return memory.isHuge(BurstDecoder.lastAllowance(write.burst()))
+    return memory.isReservation(BurstDecoder.lastAllowance(write.burst()))
         && environment.memory().hasLittleCapacity(shard);
   }
 
@@ -230,10 +230,11 @@ final class WriteAdmission {
             || (admission == Admission.CHECK_ROOM && table.appliedIndex() < write.awaited));
   }
 
-  /** Eviction frees no disk soon enough, so a full one still refuses writes. */
+  /** Eviction frees no disk soon enough, and no memory for a copy, so these are still refused. */
   private Replicator.Write marked(Replicator.Write write, Admission admission) {
     return admission == Admission.CHECK_ROOM
-            || environment.memory().room(shard) == WriteBounds.Room.DISK_FULL
+            || (shard < Keyspaces.SYSTEM_SHARD
+                && environment.memory().room(shard) != WriteBounds.Room.FREE)
         ? markIfNearlyFull(markIfFull(write))
         : markIfNearlyFull(write);
   }

@@ -118,6 +118,7 @@ final class NodeSurveys {
         });
     out.putList(node.backups(), out::putInt);
     node.replicas().values().forEach(replica -> put(out, replica.indexes()));
+    out.putVarint(node.ceiling());
     return out.toBytes();
   }
 
@@ -137,7 +138,8 @@ final class NodeSurveys {
     if (in.remaining() > 0) { // 0.4.0 ends here
       replicas.replaceAll((_, it) -> new NodeSpace.Replica(it.keys(), it.size(), takeIndexes(in)));
     }
-    return new NodeSpace(name, version, zone, used, capacity, replicas, backups);
+    long ceiling = in.remaining() > 0 ? in.takeVarint() : 0; // 0.5.0 ends here
+    return new NodeSpace(name, version, zone, used, capacity, replicas, backups, ceiling);
   }
 
   private static void put(ByteWriter out, ReplicaIndexes indexes) {

@@ -1,5 +1,6 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.Refusal;
 import dev.memdi.config.Settings;
 import dev.memdi.memory.ChildAccount;
 import dev.memdi.memory.HeapGuard;
@@ -59,6 +60,10 @@ public final class ClientMemory implements Extension {
   @SuppressWarnings("ArrayAsKeyOfSetOrMap") // by identity
   private final Map<byte[], Integer> references = new HashMap<>();
 
+  /** Refuses a command that would fit if no resharding had borrowed memory. */
+  public static final Refusal LENT =
+      new Refusal.Busy("the memory that a resharding leaves for large commands");
+
   private final MemoryAccount account;
   private final ChildAccount child;
   private final Reservation paid; // for used and reserved
@@ -108,7 +113,8 @@ public final class ClientMemory implements Extension {
 
   /** The heap for requests and their copies. A lowered limit for commands does not shrink it. */
   public long memoryForRequests() {
-    return Math.max(commandMemory, Runtime.getRuntime().maxMemory() / 4) + freeForData();
+    long usual = Math.max(commandMemory, Runtime.getRuntime().maxMemory() / 4);
+    return account.commandLimit(usual) + freeForData();
   }
 
   public MemoryAccount account() {

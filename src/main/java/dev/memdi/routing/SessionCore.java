@@ -236,7 +236,7 @@ final class SessionCore {
     if (Freeze.isPaused(outcome)) {
       pauses.refused(pending, now);
     } else if (excess == null || pending.submission().pacing() == Pacing.SPLIT) {
-      complete(pending, outcome, now);
+      complete(pending, window.blamingLoan(outcome), now);
     } else if (excess.limit() <= window.maxAnswerBytes()) {
       reservations.answerTooLarge(pending, excess);
     } else { // a node without data may have a lower limit than the shard

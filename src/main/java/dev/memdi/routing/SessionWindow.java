@@ -1,8 +1,11 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.Assurance;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.Result;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.command.control.ControlCodec;
@@ -50,6 +53,7 @@ final class SessionWindow {
   private int level = ClusterLimits.UNKNOWN;
   private Limits own; // as last read from the configuration
   private Limits inForce; // in the whole cluster
+  private long commandLimit; // what the loans of reshardings leave of the limit in force
   private boolean forwards = true; // whether another node leads the shard
   private long bytes;
   private long exemptBytes; // a part of bytes
@@ -61,6 +65,7 @@ final class SessionWindow {
     this.configured = configured;
     this.own = configured.get();
     this.inForce = own.in(view);
+    this.commandLimit = inForce.commandMemory();
     this.capacity = own.sessionPendingBytes();
   }
 
@@ -69,11 +74,17 @@ final class SessionWindow {
     level = ClusterLimits.levelOf(view);
     own = configured.get();
     inForce = own.in(view);
+    commandLimit = presentCommandLimit();
   }
 
-  /** Follows the limit for values, which is a live setting. Returns whether it has changed. */
+  private long presentCommandLimit() {
+    return memory.account().commandLimit(inForce.commandMemory());
+  }
+
+  /** Follows the live limit for values, and the loans. Returns whether the bounds have changed. */
   boolean followSettings() {
-    boolean changed = own.value() != configured.get().value();
+    boolean changed =
+        own.value() != configured.get().value() || commandLimit != presentCommandLimit();
     if (changed) {
       viewChanged(view);
     }
@@ -93,7 +104,39 @@ final class SessionWindow {
   }
 
   WriteBounds bounds() {
-    return inForce.bounds(level);
+    WriteBounds usual = inForce.bounds(level);
+    long heap = Math.min(usual.memory(), presentCommandLimit());
+    return new WriteBounds(usual.value(), usual.operation(), heap, usual.room());
+  }
+
+  /** A command that lacks only the memory of a loan is not too large: it may be retried later. */
+  Outcome blamingLoan(Outcome outcome) {
+    if (!memory.account().isLending()) {
+      return outcome;
+    }
+    return switch (outcome) {
+      case Outcome.Refused(Refusal why) -> new Outcome.Refused(blamingLoan(why));
+      case Outcome.Done(Result.Many(var results), Assurance assurance) ->
+          new Outcome.Done(
+              new Result.Many(results.stream().map(this::blamingLoan).toList()), assurance);
+      default -> outcome;
+    };
+  }
+
+  private Result blamingLoan(Result result) {
+    return result instanceof Result.Failed(Refusal why)
+        ? new Result.Failed(blamingLoan(why))
+        : result;
+  }
+
+  private Refusal blamingLoan(Refusal why) {
+    return why instanceof Refusal.TooLarge(String what, long size, long limit)
+            && what.equals(Refusal.TooLarge.MEMORY)
+            && limit < size
+            && size <= inForce.commandMemory()
+            && memory.account().isLending()
+        ? ClientMemory.LENT
+        : why;
   }
 
   long maxAnswerBytes() {
@@ -183,7 +226,8 @@ final class SessionWindow {
             !restores && pending.operation() instanceof Operation.Write write
                 ? MessageCopies.byKind(write, contended)
                 : 0);
-    return MessageCopies.refusal(bounds(), pending.bytes(), memory.freeForData(), copies);
+    return MessageCopies.refusal(bounds(), pending.bytes(), memory.freeForData(), copies)
+        .map(this::blamingLoan);
   }
 
   /** A patient write waits in its backlog, and its edge has paid for it. */

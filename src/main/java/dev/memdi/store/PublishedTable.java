@@ -230,7 +230,7 @@ public final class PublishedTable {
                   shardTime,
                   shardTime,
                   budget,
-                  bounds.commandMemory())
+                  bounds.commandMemory().getAsLong())
               .read(call, bounds.answerBytes(), accesses);
       return asksStore[0] ? null : result;
     }
@@ -253,7 +253,7 @@ public final class PublishedTable {
               bounds.pageBytes(),
               bounds.answerBytes(),
               budget,
-              bounds.commandMemory());
+              bounds.commandMemory().getAsLong());
     }
   }
 

@@ -247,7 +247,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
     this.session = session;
     this.publishedTable = publishedTable;
     this.state = new StateMachine(shard, bounds.historyBytes(), rules, table);
-    state.limitMemory(bounds.commandMemory());
+    state.limitMemory(bounds.commandMemory().getAsLong());
     ActorRef<Command> self = context.getSelf();
     publishedTable.runTableTasksBy(
         task -> self.tell(new Run(() -> task.accept(table, state.appliedIndex()))));

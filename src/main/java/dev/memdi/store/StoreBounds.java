@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * @param pieceBytes size at which a message is divided, where it can be
  * @param pageBytes size at which a page of a scan ends
  * @param answerLimit largest answer to one operation
- * @param commandMemory the heap that one read may use
+ * @param commandMemory the heap that one read may use at the moment
  * @param parkedWatches how many watches may wait for a change at once
  * @param watchPatience how long a watch waits for a change before it gets an empty answer
  * @param waitingReads how many reads may wait for the removal of expired keys
@@ -23,7 +23,7 @@ public record StoreBounds(
     int pieceBytes,
     long pageBytes,
     LongSupplier answerLimit,
-    long commandMemory,
+    LongSupplier commandMemory,
     int parkedWatches,
     Duration watchPatience,
     int waitingReads,
@@ -35,7 +35,7 @@ public record StoreBounds(
           128 << 10,
           4 << 20,
           () -> 32 << 20,
-          1 << 30,
+          () -> 1 << 30,
           4096,
           Duration.ofSeconds(5),
           65_536,
@@ -80,7 +80,7 @@ public record StoreBounds(
     return answerLimit.getAsLong();
   }
 
-  public StoreBounds withCommandMemory(long bytes) {
+  public StoreBounds withCommandMemory(LongSupplier bytes) {
     return new StoreBounds(
         historyBytes,
         chunkBytes,

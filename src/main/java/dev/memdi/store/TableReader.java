@@ -51,7 +51,7 @@ final class TableReader {
   private final Supplier<KeyAccesses> accesses;
   private final LoopBudget budget;
   private final KeyUses.Match due = this::isDue; // so that no read allocates it
-  private long memory = StoreBounds.DEFAULT.commandMemory();
+  private long memory = StoreBounds.DEFAULT.commandMemory().getAsLong();
   private long dueBy; // the shard time for that match
 
   TableReader(

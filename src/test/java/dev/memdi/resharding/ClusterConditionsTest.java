@@ -69,7 +69,8 @@ class ClusterConditionsTest {
                     4,
                     new NodeSpace.Replica(
                         5, new Space(6, 7), new ReplicaIndexes(9, 10, 11, 12, 13)))),
-            List.of(8)));
+            List.of(8),
+            14));
   }
 
   private ClusterSurvey survey() {

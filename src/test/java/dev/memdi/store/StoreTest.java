@@ -345,7 +345,8 @@ class StoreTest {
 
   @Test
   void tooManyWaitingReadsAreRefused() {
-    StoreBounds one = new StoreBounds(0, 1, 1, 1, () -> 1, 1, 1, Duration.ofSeconds(1), 1, 20_000);
+    StoreBounds one =
+        new StoreBounds(0, 1, 1, 1, () -> 1, () -> 1, 1, Duration.ofSeconds(1), 1, 20_000);
     TestStore narrow = new TestStore(StoreRules.SOUND, one);
     narrow.lead(1000).apply(1000, set("a", "1", 50));
     narrow.answers();

@@ -123,7 +123,7 @@ class WatchTest {
   void ofTooManyTheOneThatWaitedLongestIsSentAway() {
     StoreBounds narrow =
         new StoreBounds(
-            1000, 1000, 1000, 1000, () -> 1000, 1000, 2, Duration.ofSeconds(5), 10, 20_000);
+            1000, 1000, 1000, 1000, () -> 1000, () -> 1000, 2, Duration.ofSeconds(5), 10, 20_000);
     TestStore store = new TestStore(StoreRules.SOUND, narrow);
     store.watch("a", 1);
     store.watch("b", 1);

@@ -24,6 +24,7 @@ public interface ReshardingRules {
     DEADLINES_ARE_SHIFTED,
     SLOW_CLOCKS_ARE_AWAITED,
     FAST_CLOCKS_ARE_NOTICED,
+    COPY_BORROWS,
 
     // routers
     ROUTERS_SWITCH_AFTER_THE_COMMIT,
@@ -39,6 +40,7 @@ public interface ReshardingRules {
 
     // the driver
     CANCEL_ASKS_THE_OLD_SHARD,
+    COPY_YIELDS_TO_MEMORY,
     OLD_SESSIONS_ARE_CLOSED
   }
 }

@@ -207,7 +207,7 @@ public final class ConditionalWrites {
     long bytes = bytes(request, _ -> true);
     return bytes > 2 * ROUND_BYTES
         && !storesNoValue(request.write())
-        && COPIES * bytes > account.rules().spare(account.dataBytes());
+        && COPIES * bytes > account.rules().spare(account.tableBytes());
   }
 
   /** Deletions and the checks of linearizable reads copy a value no more often than a read. */

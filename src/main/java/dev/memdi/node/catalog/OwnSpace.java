@@ -44,7 +44,7 @@ record OwnSpace(NodeParts parts, Function<ShardGeneration, Optional<ShardRouter>
         node.version(),
         parts.settings().node().zone(),
         new Space(
-            Math.max(0, parts.memory().used()),
+            Math.max(0, parts.memory().used() + parts.memory().loan()),
             own.map(it -> it.report().used().disk()).orElse(0L)),
         new Space(
             parts.memory().limit(), own.map(it -> it.capacity().disk()).orElse(Long.MAX_VALUE)),
@@ -53,6 +53,7 @@ record OwnSpace(NodeParts parts, Function<ShardGeneration, Optional<ShardRouter>
             .flatMap(shards -> shards.retired().stream())
             .filter(old -> routers.apply(old).filter(ShardRouter::hasOpenSnapshots).isPresent())
             .map(ShardGeneration::first)
-            .toList());
+            .toList(),
+        Math.max(0, parts.memory().ceiling()));
   }
 }

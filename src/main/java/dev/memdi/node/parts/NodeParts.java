@@ -9,6 +9,8 @@ import dev.memdi.catalog.rebuild.GenerationRules;
 import dev.memdi.cluster.transport.DirectTransport;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Use;
 import dev.memdi.node.storage.CatalogFiles;
 import dev.memdi.node.storage.KeyspaceRecords;
 import dev.memdi.placement.NodeDescription;
@@ -69,6 +71,13 @@ public record NodeParts(
     KeyspaceEngines engines) {
   /** The name of the system actor that is the parent of a node's actors. */
   public static final String GUARDIAN = "memdi";
+
+  /** Lets a node's account count its data, and lend to the copies of reshardings. */
+  public static void count(DataMemory memory, MemoryAccount account) {
+    account.countData(memory::used);
+    account.countLoan(memory::loan, memory::borrowed);
+    memory.lend(account.rules().lendable(), account.child(Use.RESHARDING)::limit);
+  }
 
   /** Updates the limits that depend on the other nodes. */
   public void limitsFollow(ClusterView view) {

@@ -376,7 +376,7 @@ public final class ShardSpawner {
     StoreBounds bounds =
         StoreBounds.DEFAULT
             .withAnswerLimit(() -> parts.live().limits().message())
-            .withCommandMemory(limits.commandMemory())
+            .withCommandMemory(() -> caches.account().commandLimit(limits.commandMemory()))
             .withHistoryBytes(parts.settings().store().historyBytes())
             .withLoopWork(parts.settings().store().loopWork())
             .withChunkBytes(parts.settings().raft().snapshot().chunkBytes());

@@ -5,6 +5,7 @@ import dev.memdi.api.EngineNames;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Quota;
+import dev.memdi.api.resharding.ReshardingRules;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
@@ -206,16 +207,15 @@ public final class ShardedKeyspace {
     if (record.id() == 0) {
       host.leaders().firstShardIs(record.serving().first());
     }
+    // the serving one last, or both would count for a moment, and a cache would evict
+    running.keySet().stream()
+        .sorted(Comparator.comparing(record.serving()::equals))
+        .forEach(this::markStandby);
     running.forEach((generation, actors) -> {
       if (record.isObsolete(generation, catalog) && dropped.add(generation)) {
         router.remove(generation);
       }
       parts.board().shardStates().set(actors.keyspace, stateOf(generation));
-      for (int shard = generation.first();
-          shard < generation.end() && !dropped.contains(generation);
-          shard++) {
-        parts.memory().share(shard).standsBy(!generation.equals(record.serving()));
-      }
       if (isSaved && dropped.contains(generation) && !mayHaveForeignData(actors)) {
         actors.delete();
       }
@@ -252,6 +252,13 @@ public final class ShardedKeyspace {
     return exists.orElse(true);
   }
 
+  private void markStandby(ShardGeneration generation) {
+    boolean borrows = parts.storeRules().resharding().follows(ReshardingRules.Rule.COPY_BORROWS);
+    for (int shard = generation.first(); shard < generation.end(); shard++) {
+      parts.memory().share(shard).standsBy(borrows && !generation.equals(record.serving()));
+    }
+  }
+
   private ShardState stateOf(ShardGeneration generation) {
     if (dropped.contains(generation)) {
       return ShardState.DROPPED;
@@ -285,6 +292,9 @@ public final class ShardedKeyspace {
     RunningGeneration actors =
         new RunningGeneration(keyspace, quota, generation.first() == initial.first());
     actors.allowBootstrap(mayBootstrap(generation));
+    if (!generation.equals(record.serving())) {
+      markStandby(generation); // before its replicas recover their tables
+    }
     // engines are found by name, which may have changed or be shared after a rebuild of the catalog
     created.ifPresent(first ->
         parts

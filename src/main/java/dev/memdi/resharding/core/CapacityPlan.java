@@ -37,6 +37,9 @@ public record CapacityPlan(List<Seats> assignments, List<Demand> demands) {
   /** A copy may be this much larger than its source, since more shards cost more. */
   private static final double COPY_MARGIN = 0.05;
 
+  /** A copy borrows only if it leaves this much of the loan, since it is cancelled at its end. */
+  private static final double LOAN_MARGIN = 0.02;
+
   /** Each new replica counts as this much more fill, so that empty shards spread evenly too. */
   private static final double REPLICA_WEIGHT = 0.001;
 
@@ -67,6 +70,14 @@ public record CapacityPlan(List<Seats> assignments, List<Demand> demands) {
       return new Limit(
           Math.clamp(memory + COPY_MARGIN, START_LIMIT, FillPolicy.MAX_BY_RESHARDING - 0.02),
           Math.clamp(disk + COPY_MARGIN, START_LIMIT, 1));
+    }
+
+    /** This limit with the node's loan. After the drop, the node must be within {@code later}. */
+    Limit borrowing(NodeSpace node, ShardGeneration from, Limit later, double margin) {
+      double capacity = (double) node.capacity().memory();
+      double dropped = node.held(from).memory() / capacity;
+      double lent = Math.min(node.ceiling() / capacity - margin, later.memory + dropped);
+      return new Limit(Math.max(memory, lent), disk);
     }
 
     Limit raised(double by) {
@@ -119,15 +130,34 @@ public record CapacityPlan(List<Seats> assignments, List<Demand> demands) {
     }
   }
 
-  /** Prefers nodes that are equally full after the drop, since the balancer then moves nothing. */
+  /** Borrows from the nodes' reserves only if nothing else fits, and only to use added nodes. */
   public static CapacityPlan of(ClusterSurvey cluster, ShardSizes sizes) {
-    CapacityPlan balanced = place(cluster, sizes, demand -> demand.fillWithout(sizes.from()));
-    return balanced.fits() ? balanced : tightest(cluster, sizes);
+    Function<NodeSpace, Limit> limits = limits(cluster, sizes.from());
+    CapacityPlan plan = within(cluster, sizes, limits);
+    if (plan.fits() || !usesAddedNodes(cluster, sizes, cluster.candidates().size())) {
+      return plan;
+    }
+    Limit later = Limit.ofAddedNodes(cluster, sizes.from());
+    return within(
+        cluster,
+        sizes,
+        node -> limits.apply(node).borrowing(node, sizes.from(), later, LOAN_MARGIN));
   }
 
-  /** The plan that keeps all nodes as far below their limits as possible during the copy. */
-  static CapacityPlan tightest(ClusterSurvey cluster, ShardSizes sizes) {
-    return place(cluster, sizes, Demand::excess);
+  /** The balancer may have moved replicas to added nodes already, so their number decides. */
+  private static boolean usesAddedNodes(ClusterSurvey cluster, ShardSizes sizes, long nodes) {
+    int before = sizes.from().shards();
+    return sizes.shards() > before && nodes > Math.max(cluster.replicas(), before);
+  }
+
+  /**
+   * Prefers nodes that are equally full after the drop, since the balancer then moves nothing.
+   * Otherwise it keeps all nodes as far below their limits as possible during the copy.
+   */
+  private static CapacityPlan within(
+      ClusterSurvey cluster, ShardSizes sizes, Function<NodeSpace, Limit> limits) {
+    CapacityPlan balanced = place(cluster, sizes, limits, it -> it.fillWithout(sizes.from()));
+    return balanced.fits() ? balanced : place(cluster, sizes, limits, Demand::excess);
   }
 
   private static Function<NodeSpace, Limit> limits(ClusterSurvey cluster, ShardGeneration from) {
@@ -136,8 +166,10 @@ public record CapacityPlan(List<Seats> assignments, List<Demand> demands) {
   }
 
   private static CapacityPlan place(
-      ClusterSurvey cluster, ShardSizes estimate, ToDoubleFunction<Demand> fill) {
-    Function<NodeSpace, Limit> limits = limits(cluster, estimate.from());
+      ClusterSurvey cluster,
+      ShardSizes estimate,
+      Function<NodeSpace, Limit> limits,
+      ToDoubleFunction<Demand> fill) {
     SortedMap<String, Demand> demands = new TreeMap<>();
     cluster
         .candidates()
@@ -185,6 +217,14 @@ public record CapacityPlan(List<Seats> assignments, List<Demand> demands) {
   static Optional<String> overflow(ClusterSurvey cluster, ShardSizes estimate, ShardGeneration to) {
     List<Space> sizes = estimate.in(cluster);
     Function<NodeSpace, Limit> limits = limits(cluster, estimate.from());
+    Limit later = Limit.ofAddedNodes(cluster, estimate.from()).raised(CANCEL_MARGIN);
+    long holders =
+        IntStream.range(to.first(), to.end())
+            .mapToObj(shard -> cluster.assignments().getOrDefault(shard, Seats.ANYWHERE))
+            .flatMap(seats -> seats.nodes().stream())
+            .distinct()
+            .count();
+    boolean mayBorrow = usesAddedNodes(cluster, estimate, holders);
     for (NodeSpace node : cluster.nodes()) {
       Space expected =
           IntStream.range(0, to.shards())
@@ -198,6 +238,7 @@ public record CapacityPlan(List<Seats> assignments, List<Demand> demands) {
               .reduce(Space.NONE, Space::plus);
       Space loaded = node.held(to);
       Limit limit = limits.apply(node).raised(CANCEL_MARGIN);
+      limit = mayBorrow ? limit.borrowing(node, estimate.from(), later, 0) : limit;
       Optional<String> shortage =
           new Demand(node.using(node.used().minus(loaded)), limit, expected.max(loaded), 0)
               .describe(true)
@@ -211,11 +252,6 @@ public record CapacityPlan(List<Seats> assignments, List<Demand> demands) {
 
   boolean fits() {
     return shortage().isEmpty();
-  }
-
-  /** Whether a node with the usual limit has less than that part of its space to spare. */
-  boolean isTighterThan(double margin) {
-    return demands.stream().anyMatch(it -> it.limit.equals(Limit.USUAL) && it.excess() > -margin);
   }
 
   /** A line for each node and resource that the copy needs. */

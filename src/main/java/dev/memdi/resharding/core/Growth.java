@@ -21,9 +21,6 @@ public record Growth(ClusterSurvey cluster, ShardGeneration serving) {
   /** The largest shard in the heap, and in a storage engine. */
   private static final Space MAX_SIZE = new Space(4L << 30, 32L << 30);
 
-  /** The status warns if a second copy would come this close to a node's limit. */
-  private static final double WARNING_MARGIN = 0.1;
-
   /**
    * The smallest step that gives each node a replica and makes the shards small enough; 0 if none
    * is needed.
@@ -106,8 +103,8 @@ public record Growth(ClusterSurvey cluster, ShardGeneration serving) {
   }
 
   /**
-   * Warns if the space for the next step runs out, and one more node or twice the data would need
-   * that step.
+   * Warns if the space for the next step has run out, and one more node or twice the data would
+   * need that step.
    */
   Progress warning(String keyspace) {
     boolean isNear = usableNodes() >= maxNodes(serving.shards()) || median() > 0.5;
@@ -116,18 +113,18 @@ public record Growth(ClusterSurvey cluster, ShardGeneration serving) {
       return Progress.NONE;
     }
     String text =
-        "Keyspace %1$s %2$s the space to grow to %3$d shards, which needs a second copy of its data."
-            + "%5$s See memdi keyspace reshard %1$s --shards %3$d --dry-run. To keep it as it is, use --shards %4$d.";
-    if (fitting(next) == 0) {
-      Remedy remedy = remedy(next);
-      String advice =
-          (target() > 0 ? " %s." : " When it needs more nodes: %s.").formatted(remedy.text());
-      return Progress.warning(text.formatted(keyspace, "lacks", next, serving.shards(), advice))
-          .needing(target() > 0 ? remedy.nodes() : 0);
+        "Keyspace %1$s lacks the space to grow to %2$d shards, which needs a second copy of its data."
+            + "%4$s See memdi keyspace reshard %1$s --shards %2$d --dry-run. To keep it as it is, use --shards %3$d.";
+    if (fitting(next) > 0) {
+      return Progress.NONE;
     }
-    return CapacityPlan.tightest(cluster, ShardSizes.even(serving, next))
-            .isTighterThan(WARNING_MARGIN)
-        ? Progress.warning(text.formatted(keyspace, "will soon lack", next, serving.shards(), ""))
-        : Progress.NONE;
+    Remedy remedy = remedy(next);
+    if (target() == 0 && median() <= 0.5 && remedy.nodes() == 1) {
+      return Progress.NONE; // the one node that needs the step also makes its copy fit
+    }
+    String advice =
+        (target() > 0 ? " %s." : " When it needs more nodes: %s.").formatted(remedy.text());
+    return Progress.warning(text.formatted(keyspace, next, serving.shards(), advice))
+        .needing(target() > 0 ? remedy.nodes() : 0);
   }
 }

@@ -257,7 +257,8 @@ public final class KeyspaceDriver {
     long standstill =
         attempt.standstill.of(copy.ready() ? -1 : Math.min(copy.copied(), copy.total()), now);
     Optional<String> overflow =
-        CapacityPlan.overflow(seen.cluster(), seen.sizes(), loading.generation());
+        CapacityPlan.overflow(seen.cluster(), seen.sizes(), loading.generation())
+            .filter(_ -> rules.follows(Rule.COPY_YIELDS_TO_MEMORY));
     attempt.lacksSpace = overflow.isPresent();
     return !copy.ready() && standstill >= STALLED_AFTER
         ? Optional.of(

@@ -11,9 +11,10 @@ import java.util.TreeMap;
 /**
  * A node's answer to the driver's survey.
  *
- * @param used counted as for the node's limits, so without the logs in its heap
+ * @param used counted as for the node's limits, so without the logs in its heap, but with its loan
  * @param replicas by the numbers of their shards
  * @param backups the retired generations from which it serves a backup, by their first shards
+ * @param ceiling the memory that it may use with a loan from its heap's reserve; 0 without one
  */
 public record NodeSpace(
     String name,
@@ -22,7 +23,8 @@ public record NodeSpace(
     Space used,
     Space capacity,
     SortedMap<Integer, Replica> replicas,
-    List<Integer> backups) {
+    List<Integer> backups,
+    long ceiling) {
 
   /** The size of a replica. In a storage engine, only its search indexes take memory. */
   public record Replica(long keys, Space size, ReplicaIndexes indexes) {}
@@ -30,7 +32,7 @@ public record NodeSpace(
   /** A node like this one that has just joined. */
   NodeSpace emptyAs(String otherName) {
     return new NodeSpace(
-        otherName, version, zone, Space.NONE, capacity, new TreeMap<>(), List.of());
+        otherName, version, zone, Space.NONE, capacity, new TreeMap<>(), List.of(), 0);
   }
 
   /** This node if a generation had only that part of its size. */
@@ -40,7 +42,7 @@ public record NodeSpace(
         .subMap(generation.first(), generation.end())
         .replaceAll((_, it) -> new Replica(it.keys, it.size.times(part), it.indexes));
     Space left = used.minus(held(generation).times(1 - part));
-    return new NodeSpace(name, version, zone, left, capacity, smaller, backups);
+    return new NodeSpace(name, version, zone, left, capacity, smaller, backups, ceiling);
   }
 
   Collection<Replica> replicasOf(ShardGeneration generation) {
@@ -48,7 +50,7 @@ public record NodeSpace(
   }
 
   NodeSpace using(Space other) {
-    return new NodeSpace(name, version, zone, other, capacity, replicas, backups);
+    return new NodeSpace(name, version, zone, other, capacity, replicas, backups, ceiling);
   }
 
   /** The space of this node's replicas of a generation. */

@@ -335,7 +335,8 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
         || (mayBeOfNeighbours(outcome) && group.reachesBeyond(group.numbers[0]))) {
       overflowed = true;
     } else if (group.shard == SEVERAL_SHARDS
-        && outcome instanceof Outcome.Refused(Refusal.TooLarge _)) {
+        && outcome instanceof Outcome.Refused(Refusal why)
+        && isTooLarge(why)) {
       readInParts = batch.commandOf(answered);
       overflowed = true;
     } else if (outcome instanceof Outcome.Done) {
@@ -352,10 +353,12 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
     }
   }
 
+  private static boolean isTooLarge(Refusal why) {
+    return why instanceof Refusal.TooLarge || why.equals(ClientMemory.LENT);
+  }
+
   private static boolean mayBeOfNeighbours(Outcome outcome) {
     return outcome instanceof Outcome.Refused(Refusal why)
-        && (why instanceof Refusal.TooLarge
-            || why instanceof Refusal.Invalid
-            || FeatureCheck.isOfLevel(why));
+        && (isTooLarge(why) || why instanceof Refusal.Invalid || FeatureCheck.isOfLevel(why));
   }
 }

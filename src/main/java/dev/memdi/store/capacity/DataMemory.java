@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,10 @@ import org.jspecify.annotations.Nullable;
  * node has its own engines, so its reports say which limit applies to a shard.
  *
  * <p>A keyspace with large indexes is full a little earlier: see {@link FillPolicy}.
+ *
+ * <p>The shards that a resharding loads or has retired count only as far as they exceed a
+ * <i>loan</i> from the heap's reserve. So a copy neither evicts keys nor makes the node refuse
+ * writes.
  *
  * <p>Nodes of earlier versions publish no limit, and can't read a log in which writes were refused
  * for lack of memory. While there is such a node, there is no limit.
@@ -56,12 +61,24 @@ public final class DataMemory implements IndexMemory.NodeHeap {
 
     private Share() {}
 
-    public void changed(long byBytes) {
+    public synchronized void changed(long byBytes) {
       bytes.addAndGet(byBytes);
+      count(isStandby ? 0 : byBytes, isStandby ? byBytes : 0);
+    }
+
+    /** Standby shards count together, as far as they exceed the loan. */
+    private long servingBytes() {
+      return isStandby ? 0 : bytes.get();
+    }
+
+    private void count(long ofServing, long ofStandby) {
+      long beyond = ofStandby == 0 ? 0 : standby.addAndGet(ofStandby) - lendable;
+      long byBytes = ofServing + Math.max(0, beyond) - Math.max(0, beyond - ofStandby);
       long now = used.addAndGet(byBytes);
       if ((now >= limit && now - byBytes < limit)
           || (now < FillPolicy.RELIEVED * limit && now - byBytes >= FillPolicy.RELIEVED * limit)
-          || (isNearlyFull(now) && !isNearlyFull(now - byBytes) && actsEarly())) {
+          || (isNearlyFull(now) && !isNearlyFull(now - byBytes) && actsEarly())
+          || borrowingHasChanged()) {
         listener.run();
       }
     }
@@ -87,8 +104,17 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     }
 
     /** Whether the shard is the copy of a resharding, or was replaced by one. */
-    public void standsBy(boolean now) {
-      isStandby = now;
+    public synchronized void standsBy(boolean now) {
+      if (now != isStandby) {
+        isStandby = now;
+        long moved = now ? bytes.get() : -bytes.get();
+        count(-moved, moved);
+      }
+    }
+
+    @Override
+    public boolean isStandby() {
+      return isStandby;
     }
 
     /** The part of a node's limit from which it takes no more data; infinite if there is none. */
@@ -136,6 +162,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
 
   private final long limit;
   private final AtomicLong used = new AtomicLong();
+  private final AtomicLong standby = new AtomicLong();
   private final AtomicLong reserved = new AtomicLong();
   private final AtomicInteger unsizedIndexes = new AtomicInteger();
   private final AtomicLong indexes = new AtomicLong();
@@ -147,6 +174,11 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   private volatile boolean diskFullHere;
   private volatile boolean othersAreFull;
   private volatile boolean allKnowFullDisks = true;
+  private volatile boolean allKnowLoans = true;
+  private volatile long lendable;
+  private volatile LongSupplier loanLimit = () -> 0;
+  private volatile long lastBorrowed;
+  private volatile long borrowedByOthers;
   private volatile Runnable listener = () -> {};
   private volatile long smallest; // of all limits; negative while there is no limit
 
@@ -154,6 +186,58 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   public DataMemory(long limit) {
     this.limit = limit;
     this.smallest = limit;
+  }
+
+  /**
+   * Lets standby shards borrow up to that many bytes. Call it before any shard has data.
+   *
+   * @param allowed the part that a copy may have at the moment
+   */
+  public void lend(long bytes, LongSupplier allowed) {
+    lendable = bytes;
+    loanLimit = allowed;
+  }
+
+  /** The bytes of standby shards that are not a part of {@link #used}. */
+  public long loan() {
+    return Math.min(standby.get(), lendable);
+  }
+
+  /** The size that all tables together may reach through a copy; 0 if this node lends nothing. */
+  public long ceiling() {
+    long allowed = allKnowLoans ? loanLimit.getAsLong() : 0;
+    return allowed == 0 ? 0 : used.get() + loan() - standby.get() + allowed;
+  }
+
+  /** What the loan takes beyond the limit. It is rounded up, since each change is reported. */
+  private long borrowedHere() {
+    long loan = loan();
+    long step = Math.max(1, limit / 16);
+    return loan <= 0
+        ? 0
+        : Math.ceilDiv(Math.clamp(used.get() + loan - limit, 0, loan), step) * step;
+  }
+
+  private boolean borrowingHasChanged() {
+    long now = borrowedHere();
+    if (now == lastBorrowed) {
+      return false;
+    }
+    lastBorrowed = now;
+    return true;
+  }
+
+  /** The most that the loan of any node takes beyond that node's limit. */
+  public long borrowed() {
+    return Math.max(borrowedHere(), borrowedByOthers);
+  }
+
+  /** Whether a copy must stop at once, without waiting for the driver to cancel it. */
+  private boolean exceedsLoan() {
+    long loan = loan();
+    return loan > 0
+        && used.get() + loan >= FillPolicy.MAX_BY_RESHARDING * limit
+        && standby.get() > loanLimit.getAsLong();
   }
 
   @Override
@@ -187,6 +271,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   public void viewChanged(ClusterView view) {
     boolean known = view.nodes().stream().allMatch(node -> node.memory().isPresent());
     allKnowFullDisks = Feature.FULL_DISKS.isOnAll(view);
+    allKnowLoans = Feature.LOANS.isOnAll(view);
     limits =
         view.holders().nodes().stream()
             .map(node -> new Limit(node.id().name(), node.memory().orElse(Long.MAX_VALUE)))
@@ -211,34 +296,40 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   public Shortage shortage() {
     boolean heapIsFull = isFullHere() || (isNearlyFull(used.get()) && actsEarly());
     boolean diskIsFull = diskFullHere;
-    if (!heapIsFull && !diskIsFull) {
+    long borrowed = allKnowLoans ? borrowedHere() : 0;
+    if (!heapIsFull && !diskIsFull && borrowed == 0) {
       return Shortage.NONE;
     }
     Map<Integer, Long> bytes = new TreeMap<>();
     Set<Integer> inEngine = new TreeSet<>();
     shares.forEach((shard, share) -> {
-      bytes.put(shard, share.bytes.get());
+      bytes.put(shard, share.servingBytes());
       if (share.isInEngine()) {
         inEngine.add(shard);
       }
     });
-    return new Shortage(heapIsFull ? bytes : Map.of(), inEngine, diskIsFull);
+    long beyondLoan = standby.get() - lendable;
+    if (beyondLoan > 0) {
+      bytes.put(Shortage.BEYOND_LOAN, beyondLoan);
+    }
+    return new Shortage(heapIsFull ? bytes : Map.of(), inEngine, diskIsFull, borrowed);
   }
 
   /** Records the latest {@linkplain #shortage reports} of the other nodes that are full. */
   public void reported(Map<String, Shortage> byNode) {
     reported = new TreeMap<>(byNode);
+    borrowedByOthers = byNode.values().stream().mapToLong(Shortage::borrowed).max().orElse(0);
     othersAreFull = !byNode.entrySet().stream().allMatch(it -> isEarly(it.getKey(), it.getValue()));
   }
 
-  /** Whether a node has sent that report only for the sake of eviction. */
+  /** Whether a node has sent that report only for the sake of eviction, or of its loan. */
   private boolean isEarly(String node, Shortage report) {
     long held = report.heap().values().stream().mapToLong(Long::longValue).sum();
     return !report.diskIsFull()
         && limits.stream()
             .anyMatch(it ->
                 it.node().equals(node)
-                    && held >= FillPolicy.NEARLY_FULL * it.bytes()
+                    && (held >= FillPolicy.NEARLY_FULL * it.bytes() || report.borrowed() > 0)
                     && held < it.bytes());
   }
 
@@ -359,7 +450,8 @@ public final class DataMemory implements IndexMemory.NodeHeap {
         hasLargeIndexes() && (used.get() >= FillPolicy.NEARLY_FULL * min || !reported.isEmpty());
     return (min >= 0 && (used.get() + reserved.get() >= min || limitsIndexed))
         || diskFullHere
-        || othersAreFull;
+        || othersAreFull
+        || exceedsLoan();
   }
 
   /**
@@ -368,12 +460,12 @@ public final class DataMemory implements IndexMemory.NodeHeap {
    */
   public boolean hasLittleCapacity(int shard) {
     long min = smallest;
-    return min >= 0 && used.get() > min - min / 3 && stores(shard).isEmpty();
+    return min >= 0 && used.get() + loan() > min - min / 3 && stores(shard).isEmpty();
   }
 
   /** What this node's data lack of the smallest limit. */
   public long freeBytes() {
-    return Math.max(0, smallest - used.get());
+    return Math.max(0, smallest - used.get() - loan());
   }
 
   /** Whether this node is at its own limit. */
@@ -389,7 +481,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   public Room room(int shard) {
     Room room = roomWithoutEviction(shard);
     Share share = room == Room.FULL ? shares.get(shard) : null;
-    return share != null && share.evicts.getAsBoolean() ? Room.FREE : room;
+    return share != null && !share.isStandby && share.evicts.getAsBoolean() ? Room.FREE : room;
   }
 
   private Room roomWithoutEviction(int shard) {
@@ -424,9 +516,11 @@ public final class DataMemory implements IndexMemory.NodeHeap {
       return share.isInEngine() && diskFullHere;
     }
     long needed = used.get() + (share.isStandby ? 0 : reserved.get());
+    double maxFill = share.maxFill(share.isInEngine());
     return lack == Room.FULL
         && smallest >= 0
-        && needed >= share.maxFill(share.isInEngine()) * limit;
+        && (needed >= maxFill * limit
+            || (share.isStandby && Double.isFinite(maxFill) && exceedsLoan()));
   }
 
   /** The names of the nodes whose disk or heap limits the shard. This node may be missing. */
@@ -470,11 +564,15 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     for (Map.Entry<Integer, Share> shard : shares.entrySet()) {
       Share share = shard.getValue();
       boolean counts = report.heap().isEmpty() ? share.here : isAlike(shard.getKey(), report);
-      held += counts && share.holders.test(node.node()) ? share.bytes.get() : 0;
+      held += counts && share.holders.test(node.node()) ? share.servingBytes() : 0;
     }
     long unseen = 0;
     long heldThen = 0;
     for (Map.Entry<Integer, Long> shard : report.heap().entrySet()) {
+      Share share = shares.get(shard.getKey());
+      if (share != null && share.isStandby) {
+        continue; // the report is from the other side of a switch, and would count the keys twice
+      }
       unseen += isAlike(shard.getKey(), report) ? 0 : shard.getValue();
       heldThen += isAlike(shard.getKey(), report) ? shard.getValue() : 0;
     }

@@ -55,6 +55,9 @@ public final class IndexMemory {
     void indexChanged(long byBytes);
 
     boolean isInEngine();
+
+    /** Whether a resharding loads the shard, or has retired it. */
+    boolean isStandby();
   }
 
   /** Remembers which indexes have not fitted, beyond the life of their replicas. */
@@ -369,7 +372,8 @@ public final class IndexMemory {
     void reserve(long finalBytes) {
       synchronized (IndexMemory.this) {
         long before = wanted;
-        wanted = Math.max(0, finalBytes - ofDocuments);
+        // the index of a copy takes the loan, so it must not stop the writes of clients
+        wanted = share.isStandby() ? 0 : Math.max(0, finalBytes - ofDocuments);
         group.wanted += wanted - before;
         long needed = memory.used() + reserved - group.reserved + group.wanted;
         boolean reserves =

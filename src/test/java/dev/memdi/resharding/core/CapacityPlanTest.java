@@ -134,7 +134,7 @@ class CapacityPlanTest {
           new NodeSpace.Replica(
               1, new Space((shard == 3 ? 200 : others) << 30, 0), ReplicaIndexes.NONE));
     }
-    var node = new NodeSpace("n0", "", "", Space.NONE, CAPACITY, replicas, List.of());
+    var node = new NodeSpace("n0", "", "", Space.NONE, CAPACITY, replicas, List.of(), 0);
 
     assertThat(
             new Growth(Surveys.of(List.of(node), Optional.empty()), new ShardGeneration(0, 8))

@@ -168,7 +168,8 @@ class KeyspaceDriverTest {
     retire(OPEN, old(Map.of(), 0));
     cluster =
         Surveys.of(
-            List.of(new NodeSpace("n0", "", "", Space.NONE, CAPACITY, new TreeMap<>(), List.of(0))),
+            List.of(
+                new NodeSpace("n0", "", "", Space.NONE, CAPACITY, new TreeMap<>(), List.of(0), 0)),
             Optional.empty());
     assertThat(after(MINUTE)).isInstanceOf(DriverStep.Sleep.class);
     cluster = cluster(3, 100);

@@ -38,7 +38,8 @@ final class Surveys {
               i < 3 ? shard : Space.NONE,
               capacity,
               new TreeMap<>(i < 3 ? Map.of(0, replica) : Map.of()),
-              List.of()));
+              List.of(),
+              0));
     }
     return of(nodes, Optional.empty());
   }
@@ -56,7 +57,7 @@ final class Surveys {
       Space used =
           replicas.values().stream().map(NodeSpace.Replica::size).reduce(Space.NONE, Space::plus);
       return new NodeSpace(
-          node.name(), "", node.zone(), used, node.capacity(), replicas, List.of());
+          node.name(), "", node.zone(), used, node.capacity(), replicas, List.of(), node.ceiling());
     });
     return new ClusterSurvey(
         nodes,

@@ -80,7 +80,8 @@ final class AggregateCommand {
   }
 
   static long maxBytes(Call call) {
-    return call.backend().live().limits().commandMemory() / PART_OF_MEMORY;
+    long configured = call.backend().live().limits().commandMemory();
+    return call.backend().memory().account().commandLimit(configured) / PART_OF_MEMORY;
   }
 
   static CompletableFuture<ReplyValue> run(Call call) {

@@ -162,7 +162,7 @@ public final class SearchCommands {
         new IndexReads.Options(
             timeout,
             backend.live().limits().message(),
-            backend.live().limits().commandMemory(),
+            backend.memory().account().commandLimit(backend.live().limits().commandMemory()),
             backend.memory(),
             call.client().searches(backend.memory().account()),
             call.client()::closeIfGone,
