@@ -40,7 +40,15 @@ record Crowd(Layout layout, int fillPercent, boolean spread, Event event, List<G
     PAUSED_FOLLOWER,
     /** A follower has missed more writes than the log keeps, and returns as the clients come. */
     SNAPSHOT,
-    BACKUP
+    BACKUP,
+    /** Three of four nodes have the keyspace, and have copied most of it for the fourth. */
+    COPY,
+    /** The same copy serves. The retired shard keeps its loan, which can't yield. */
+    RETIRED_SHARD;
+
+    boolean isLoan() {
+      return this == COPY || this == RETIRED_SHARD;
+    }
   }
 
   enum Protocol {

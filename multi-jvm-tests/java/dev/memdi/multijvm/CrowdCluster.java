@@ -1,5 +1,7 @@
 package dev.memdi.multijvm;
 
+import java.util.function.Predicate;
+import com.fasterxml.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Ports;
@@ -140,7 +142,27 @@ final class CrowdCluster {
   void dropKeyspace(String name) {
     operate("keyspace", "drop", name, "--yes");
     awaitOnEachNode(
-        "free " + name, node -> assertThat(dataBytes(node)).isLessThan(limitBytes(node) / 50));
+        "free " + name, node -> assertThat(dataBytes(node) + loanBytes(node)).isLessThan(limitBytes(node) / 50));
+  }
+
+  /** Starts a copy into four shards, and returns its status when it has come that far, or failed. */
+  JsonNode reshard(String keyspace, Predicate<JsonNode> reached) {
+    Node first = nodes.getFirst();
+    operate("keyspace", "reshard", keyspace, "--shards", "4");
+    return Await.success(
+        "the copy of " + keyspace,
+        () -> {
+          JsonNode status =
+              first
+                  .json("/cluster/reshardings")
+                  .path("keyspaces")
+                  .valueStream()
+                  .filter(it -> it.path("keyspace").asText().equals(keyspace))
+                  .findFirst()
+                  .orElseThrow();
+          assertThat(reached.test(status) || status.path("failures").asInt() > 0).as("%s", status).isTrue();
+          return status;
+        });
   }
 
   private void operate(String... arguments) {
@@ -252,6 +274,10 @@ final class CrowdCluster {
 
   static long dataBytes(Node node) throws IOException {
     return metric(node, "memdi_memory_used_bytes");
+  }
+
+  static long loanBytes(Node node) throws IOException {
+    return metric(node, "memdi_account_used_bytes\\{.*child=\"resharding\".*");
   }
 
   /** Returns the sum of the series whose names and labels match the pattern. */

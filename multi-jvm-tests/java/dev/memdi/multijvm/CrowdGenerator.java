@@ -1,5 +1,6 @@
 package dev.memdi.multijvm;
 
+import java.util.stream.Stream;
 import dev.memdi.edge.resp.ExampleRequests;
 import dev.memdi.edge.resp.ExampleRequests.Example;
 import dev.memdi.edge.resp.dispatch.Command;
@@ -107,11 +108,26 @@ final class CrowdGenerator {
     return new CrowdGenerator(seed, heapBytes).crowd();
   }
 
+  /** Draws a crowd that meets the loan of a resharding, and so needs four nodes. */
+  static Crowd drawDuringLoan(long seed, long heapBytes) {
+    return new CrowdGenerator(seed, heapBytes).crowdDuringLoan();
+  }
+
+  private Crowd crowdDuringLoan() {
+    Layout layout = oneOf(List.of(Layout.ONE_SHARD_IN_MEMORY, Layout.ONE_SHARD_ON_DISK));
+    int fill = oneOf(List.of(90, 90, random.nextInt(65, 91)));
+    return crowd(layout, fill, oneOf(List.of(Event.COPY, Event.RETIRED_SHARD)));
+  }
+
   private Crowd crowd() {
     // With one copy, the keys of a paused node are unavailable, and no node is as full as planned.
     Layout layout = oneOf(List.of(Layout.values()).subList(0, Layout.values().length - 1));
     int fill = oneOf(List.of(0, 55, 80, 95, 100, random.nextInt(101), random.nextInt(101)));
-    Event event = random.nextInt(3) == 0 ? Event.NO_EVENT : oneOf(List.of(Event.values()));
+    List<Event> events = Stream.of(Event.values()).filter(event -> !event.isLoan()).toList();
+    return crowd(layout, fill, random.nextInt(3) == 0 ? Event.NO_EVENT : oneOf(events));
+  }
+
+  private Crowd crowd(Layout layout, int fill, Event event) {
     List<Group> groups = new ArrayList<>();
     int kinds = random.nextInt(2, 4);
     for (int i = 0; i < kinds; i++) {

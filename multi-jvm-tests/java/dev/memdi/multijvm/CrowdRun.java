@@ -1,5 +1,6 @@
 package dev.memdi.multijvm;
 
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -105,6 +106,8 @@ final class CrowdRun {
     } else if (crowd.event() == Event.PAUSED_FOLLOWER) {
       follower.pause();
       running.remove(follower);
+    } else if (crowd.event().isLoan()) {
+      borrow(nodes.getFirst(), keyspace);
     }
     running.forEach(witness::watch);
     Path file = cluster.folder().resolve(keyspace + ".backup");
@@ -123,6 +126,22 @@ final class CrowdRun {
       cluster.assertAlive();
       notes.add("backup with exit code " + backup.get(2, TimeUnit.MINUTES).exitCode());
       Files.deleteIfExists(file);
+    }
+  }
+
+  /** A large key of the crowd's data may cancel the first copy. The clients then meet the next. */
+  private void borrow(Node leader, String keyspace) throws IOException {
+    JsonNode status =
+        cluster.reshard(
+            keyspace,
+            it ->
+                it.path("retiredShards").asInt() > 0
+                    || (crowd.event() == Event.COPY
+                        && it.path("copiedBytes").asLong() > 0.7 * it.path("totalBytes").asLong()));
+    long loan = CrowdCluster.loanBytes(leader);
+    notes.add("a loan of %d MiB".formatted(loan >> 20));
+    if (status.path("failures").asInt() == 0) {
+      assertThat(loan).as("the loan").isGreaterThan(CrowdCluster.limitBytes(leader) / 4);
     }
   }
 

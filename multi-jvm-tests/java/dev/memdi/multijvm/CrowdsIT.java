@@ -12,17 +12,24 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/** Random crowds at three nodes with default settings. */
+/** Random crowds at three nodes with default settings, and at four during a resharding. */
 @Tag("long")
 class CrowdsIT extends ServingCrowds {
-  private static final Shape DEFAULT_NODES = new Shape(3, HEAP_MIB, false);
-
   @TestFactory
   Stream<DynamicTest> nodesSurviveRandomCrowds() {
+    return draw(TestProfile.size(4, 30), false);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> nodesSurviveRandomCrowdsDuringALoan() {
+    return draw(TestProfile.size(1, 10), true);
+  }
+
+  private static Stream<DynamicTest> draw(long usualCount, boolean duringLoan) {
     long first = Long.getLong("crowd.seed", TestProfile.firstSeed());
     long minutes = Long.getLong("crowd.minutes", 0);
     long count =
-        Long.getLong("crowd.count", minutes > 0 ? Long.MAX_VALUE : TestProfile.size(4, 30));
+        Long.getLong("crowd.count", minutes > 0 ? Long.MAX_VALUE : usualCount);
     long end = System.nanoTime() + Duration.ofMinutes(minutes).toNanos();
     String listed = System.getProperty("crowd.seeds", "");
     AtomicBoolean failed = new AtomicBoolean();
@@ -38,18 +45,19 @@ class CrowdsIT extends ServingCrowds {
                 "seed " + seed,
                 () -> {
                   boolean failedEarlier = failed.getAndSet(true);
-                  serve(seed);
+                  serve(seed, duringLoan);
                   failed.set(failedEarlier);
                 }));
   }
 
-  private static void serve(long seed) throws Exception {
-    Crowd crowd = CrowdGenerator.draw(seed, (long) HEAP_MIB * MIB);
+  private static void serve(long seed, boolean duringLoan) throws Exception {
+    long heap = (long) HEAP_MIB * MIB;
+    Crowd crowd = duringLoan ? CrowdGenerator.drawDuringLoan(seed, heap) : CrowdGenerator.draw(seed, heap);
     Duration time = Duration.ofSeconds(Math.round(7 * Math.sqrt(HEAP_MIB / 256.0)));
     String what =
-        ("seed %d (%s). To repeat it, run CrowdsIT#nodesSurviveRandomCrowds with -Dcrowd.seed=%d"
+        ("seed %d (%s). To repeat it, run CrowdsIT#nodesSurviveRandomCrowds%s with -Dcrowd.seed=%d"
                 + " -Dcrowd.count=1 -Dcrowd.heap=%s -Dtest.loops=%d")
-            .formatted(seed, crowd, seed, HEAP, CrowdCluster.LOOPS);
-    on(DEFAULT_NODES, what, nodes -> CrowdRun.serve(nodes, "seed " + seed, crowd, time));
+            .formatted(seed, crowd, duringLoan ? "DuringALoan" : "", seed, HEAP, CrowdCluster.LOOPS);
+    on(new Shape(duringLoan ? 4 : 3, HEAP_MIB, false), what, nodes -> CrowdRun.serve(nodes, "seed " + seed, crowd, time));
   }
 }

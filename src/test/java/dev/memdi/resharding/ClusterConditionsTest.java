@@ -1,5 +1,7 @@
 package dev.memdi.resharding;
 
+import dev.memdi.api.Bytes;
+import java.util.Arrays;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -82,6 +84,13 @@ class ClusterConditionsTest {
   void answerSurvivesItsEncoding() {
     assertThat(NodeSurveys.decode("a", NodeSurveys.encode(answers.getFirst())))
         .isEqualTo(answers.getFirst());
+  }
+
+  @Test
+  void nodeOfAnEarlierReleaseLendsNothing() {
+    byte[] answer = NodeSurveys.encode(answers.getFirst()).array();
+    Bytes withoutCeiling = Bytes.wrap(Arrays.copyOf(answer, answer.length - 1));
+    assertThat(NodeSurveys.decode("a", withoutCeiling).ceiling()).isZero();
   }
 
   @Test

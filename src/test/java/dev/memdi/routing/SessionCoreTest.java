@@ -441,6 +441,27 @@ class SessionCoreTest {
     return outcome;
   }
 
+  @Test
+  void loanLowersTheBoundInTheLogAndWhatExceedsItIsBusy() {
+    seeCluster(ClusterView.Node.LATEST);
+    write();
+    long usual = onlySentWrite().bounds().memory();
+    memory.account().countLoan(() -> 0, () -> usual / 2);
+
+    for (long needed : List.of(usual, usual + 1)) {
+      CompletableFuture<Outcome> outcome = addTransaction();
+      LoggedCommand.Client sent = onlySentWrite();
+      assertThat(sent.bounds().memory()).isEqualTo(usual - usual / 2);
+      Refusal why = new Refusal.TooLarge(Refusal.TooLarge.MEMORY, needed, sent.bounds().memory());
+      answer(sent.sequence(), new Outcome.Refused(why));
+      assertThat(outcome).isCompletedWithValue(new Outcome.Refused(needed > usual ? why : ClientMemory.LENT));
+    }
+
+    memory.account().countLoan(() -> 0, () -> 0);
+    write();
+    assertThat(onlySentWrite().bounds().memory()).isEqualTo(usual);
+  }
+
   private void seeCluster(int level) {
     var _ = core.viewChanged(new ClusterView(List.of(ClusterLimitsTest.node(level))));
   }

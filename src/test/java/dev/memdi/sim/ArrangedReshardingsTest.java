@@ -80,7 +80,17 @@ class ArrangedReshardingsTest {
               "watch resumes at unequal shards",
               ArrangedReshardingsTest::watchResumesAtUnequalShards,
               bug(Rule.WATCHES_DRAIN_ALL_OLD_SHARDS, CounterWatch.CHECK),
-              bug(Rule.WATCHES_CONTINUE_AT_THE_OPENING, CounterWatch.CHECK)));
+              bug(Rule.WATCHES_CONTINUE_AT_THE_OPENING, CounterWatch.CHECK)),
+          new Schedule(
+              "clients fill the nodes during a loan",
+              LoanSimulationTest.FOUR_NODES,
+              LoanSimulationTest::clientsFillTheNodesDuringALoan,
+              List.of(bug(Rule.COPY_BORROWS, LoanSimulationTest.NOT_DATA))),
+          new Schedule(
+              "heap fills during a loan",
+              LoanSimulationTest.FOUR_NODES,
+              LoanSimulationTest::heapFillsDuringALoan,
+              List.of(bug(Rule.COPY_YIELDS_TO_MEMORY, LoanSimulationTest.YIELDS))));
 
   /** Rarer races, and schedules that wait for timeouts of the driver. */
   private static final List<Schedule> LONG_SCHEDULES =
@@ -147,13 +157,13 @@ class ArrangedReshardingsTest {
               ArrangedReshardingsTest::newClockRunsFast,
               bug(Rule.FAST_CLOCKS_ARE_NOTICED, NOT_EARLY)));
 
-  record Schedule(String name, Consumer<ReshardingRun> script, List<Planted> bugs) {
+  record Schedule(String name, Scenario scenario, Consumer<ReshardingRun> script, List<Planted> bugs) {
     Schedule(String name, Consumer<ReshardingRun> script, Planted... bugs) {
-      this(name, script, List.of(bugs));
+      this(name, TWO_SHARDS, script, List.of(bugs));
     }
 
     void run(long seed, Bug bug) {
-      try (ReshardingRun run = new ReshardingRun(seed, TWO_SHARDS.with(bug), SETTINGS)) {
+      try (ReshardingRun run = new ReshardingRun(seed, scenario.with(bug), SETTINGS)) {
         script.accept(run);
       }
     }

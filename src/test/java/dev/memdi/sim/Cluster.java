@@ -1,5 +1,10 @@
 package dev.memdi.sim;
 
+import java.util.Set;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.MemoryRules;
+import java.util.function.ToLongFunction;
+import java.util.Objects;
 import static dev.memdi.api.EngineNames.MEMORY;
 
 import com.typesafe.config.Config;
@@ -119,6 +124,7 @@ final class Cluster {
   private final TreeMap<String, CatalogFiles> catalogFiles = new TreeMap<>();
   private final Map<CatalogFiles, KeyspaceRecords> notes = new HashMap<>(); // on the same disk
   private final TreeMap<String, DataMemory> memories = new TreeMap<>();
+  private final TreeMap<String, MemoryAccount> lenders = new TreeMap<>();
   private final TreeMap<String, Life> lives = new TreeMap<>();
   private final TreeSet<NodeId> stoppedGracefully = new TreeSet<>();
   private final TreeMap<NodeId, Boolean> members = new TreeMap<>(); // and whether each is reachable
@@ -231,6 +237,9 @@ final class Cluster {
     Clock clock = new SimClock(machine);
     DataMemory memory = new DataMemory(MEMORY_BYTES);
     memories.put(machine.name(), memory);
+    if (!lenders.isEmpty()) {
+      lend(machine.name());
+    }
     return new NodeParts(
         new Peer(id, address),
         LiveSettings.fixed(settingsOf(name)),
@@ -574,13 +583,47 @@ final class Cluster {
 
   /** From now on, tables count in their nodes' memory. Real nodes have their board for that. */
   void countTablesInMemory() {
+    countTablesInMemory(StateMachine::footprint);
+  }
+
+  /** From now on, that many keys fill a node's data, which may take half of its heap. */
+  void lendMemory(int keys) {
+    memories.keySet().forEach(this::lend);
+    countTablesInMemory(state -> state.keys() * (MEMORY_BYTES / keys));
+    releaseDroppedTables(new TreeSet<>());
+  }
+
+  private void releaseDroppedTables(Set<Integer> seen) {
+    List<Integer> listed = listedShards().boxed().toList();
+    seen.addAll(listed);
+    for (int shard : seen) {
+      if (!listed.contains(shard)) {
+        memories.values().forEach(it -> it.share(shard).changed(-it.tableBytes(shard)));
+      }
+    }
+    world.schedule(Duration.ofMillis(100), () -> releaseDroppedTables(seen));
+  }
+
+  private void lend(String node) {
+    var rules = new MemoryRules(2 * MEMORY_BYTES, MEMORY_BYTES, MemoryRules.NO_CAP);
+    MemoryAccount account = new MemoryAccount(rules, (_, _) -> {});
+    NodeParts.count(Objects.requireNonNull(memories.get(node)), account);
+    lenders.put(node, account);
+  }
+
+  /** The account that decides a node's loan after {@link #lendMemory}. */
+  MemoryAccount lender(SimNode machine) {
+    return Objects.requireNonNull(lenders.get(machine.name()));
+  }
+
+  private void countTablesInMemory(ToLongFunction<StateMachine> size) {
     watchers.checkAlso(
         new Invariant() {
           @Override
           public void applied(int shard, String node, long index, StateMachine state) {
             DataMemory memory = memories.get(node);
             memory.share(shard).heldBy(true, _ -> true);
-            memory.share(shard).changed(state.footprint() - memory.tableBytes(shard));
+            memory.share(shard).changed(size.applyAsLong(state) - memory.tableBytes(shard));
           }
         });
   }

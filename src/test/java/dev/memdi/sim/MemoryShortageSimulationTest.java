@@ -122,6 +122,19 @@ class MemoryShortageSimulationTest {
     assertThat(cluster.replicaOn(0, follower.name())).isEqualTo(before);
   }
 
+  @Test
+  void followerRecallsALoanAndKeepsItsReplicaIfThatFreesEnough() {
+    var before = cluster.replicaOn(0, follower.name());
+    MemoryAccount account = account(follower);
+    account.countLoan(account.rules()::total, () -> 0);
+    letFollowerMissWrites();
+    await(() -> account.child(Use.RESHARDING).limit() == 0);
+    account.countLoan(() -> 0, () -> 0);
+
+    assertHasAll(follower, LARGE + 1);
+    assertThat(cluster.replicaOn(0, follower.name())).isEqualTo(before);
+  }
+
   private Reservation exhaustSnapshots() {
     Reservation others = account(follower).reserve(Use.SNAPSHOTS);
     others.set(account(follower).rules().total());

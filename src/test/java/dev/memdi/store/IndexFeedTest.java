@@ -635,6 +635,25 @@ class IndexFeedTest {
     assertThat(memory.room(1)).isEqualTo(WriteBounds.Room.FREE);
   }
 
+  @Test
+  void buildInTheCopyOfAReshardingStopsNoWrites() {
+    memory.lend(LIMIT, () -> LIMIT);
+    memory.share(0).standsBy(true);
+    memory.share(1).heldBy(true, _ -> false);
+    memory.share(1).changed(LIMIT - 1);
+    startedAt = 1_000;
+    store = store(Optional.empty());
+    fill(1000);
+    create("i", "d:");
+    store.pass(IndexFeed.INTERVAL.toMillis());
+    store.index(5);
+    assertThat(memory.room(1)).isEqualTo(WriteBounds.Room.FREE);
+
+    store.index(ALL);
+    assertThat(states()).containsExactly(IndexStatus.State.READY);
+    assertThat(memory.loan()).isPositive();
+  }
+
   @ParameterizedTest(name = "catches up before the replay: {0}")
   @ValueSource(booleans = {false, true})
   void rebuildIsUnsizedUntilItHasReservedItsMemory(boolean catchesUpFirst) {

@@ -25,6 +25,36 @@ class CapacityPlanTest {
     assertThat(plan(cluster(nodes, tooMuch), 8).shortage()).isPresent();
   }
 
+  @ParameterizedTest
+  @CsvSource({"850, 0", "900, 0", "970, 0", "980, 1", "1000, 1"})
+  void loanLetsThreeFullNodesUseAFourth(long used, int missing) {
+    Growth growth = new Growth(Surveys.lending(cluster(4, used)), OLD);
+    assertThat(growth.fitting(4)).isEqualTo(missing == 0 ? 4 : 0);
+    assertThat(growth.warning("k").missingNodes()).isEqualTo(missing);
+  }
+
+  /** The balancer may have moved a replica to the fifth node before the copy begins. */
+  @ParameterizedTest
+  @CsvSource({"n3", "n4"})
+  void loanLetsFourNodesAtNinetyPercentUseAFifth(String last) {
+    ClusterSurvey five = cluster(5, 0);
+    five = Surveys.with(five, 0, 300, ReplicaIndexes.NONE, "n0", "n1", "n2");
+    five = Surveys.with(five, 1, 300, ReplicaIndexes.NONE, "n0", "n1", "n3");
+    five = Surveys.with(five, 2, 300, ReplicaIndexes.NONE, "n0", "n2", "n3");
+    five = Surveys.with(five, 3, 300, ReplicaIndexes.NONE, "n1", "n2", last);
+    ShardGeneration four = new ShardGeneration(0, 4);
+
+    assertThat(new Growth(five, four).fitting(8)).isZero();
+    assertThat(new Growth(Surveys.lending(five), four).fitting(8)).isEqualTo(8);
+  }
+
+  @Test
+  void planBorrowsOnlyForAddedNodesAndIfNothingElseFits() {
+    assertThat(plan(Surveys.lending(cluster(3, 600)), 8).fits()).isFalse();
+    assertThat(plan(Surveys.lending(cluster(6, 900)), 8).assignments())
+        .isEqualTo(plan(cluster(6, 900), 8).assignments());
+  }
+
   private static CapacityPlan plan(ClusterSurvey cluster, int shards) {
     return CapacityPlan.of(cluster, ShardSizes.even(OLD, shards));
   }
@@ -117,9 +147,10 @@ class CapacityPlanTest {
   }
 
   @Test
-  void warningComesBeforeTheSpaceIsGone() {
-    assertThat(new Growth(cluster(3, 333), OLD).warning("k").warning()).isEmpty();
-    assertThat(new Growth(cluster(3, 370), OLD).warning("k").warning()).contains("will soon lack");
+  void warningComesOnlyIfOneMoreNodeWouldNotHelp() {
+    assertThat(new Growth(Surveys.lending(cluster(3, 900)), OLD).warning("k").warning()).isEmpty();
+    assertThat(new Growth(Surveys.lending(cluster(3, 1_000)), OLD).warning("k").warning())
+        .contains("When it needs more nodes: Add 2 more nodes");
     assertThat(new Growth(cluster(3, 500), OLD).warning("k").warning()).contains("lacks");
     assertThat(new Growth(cluster(1, 500), OLD).warning("k").warning()).isEmpty();
   }

@@ -69,6 +69,15 @@ final class Surveys {
         cluster.obstacle());
   }
 
+  /** The same cluster, whose nodes lend as they do by default. */
+  static ClusterSurvey lending(ClusterSurvey cluster) {
+    List<NodeSpace> nodes = new ArrayList<>(cluster.nodes());
+    nodes.replaceAll(it ->
+        new NodeSpace(it.name(), "", it.zone(), it.used(), it.capacity(), it.replicas(), List.of(),
+            Math.min(it.used().memory() + 780 * MIB, 1_730 * MIB)));
+    return of(nodes, Optional.empty());
+  }
+
   /** The shards 1024 and 1025 are assigned to all nodes. */
   static ClusterSurvey of(List<NodeSpace> nodes, Optional<String> obstacle) {
     SortedSet<String> names = new TreeSet<>(nodes.stream().map(NodeSpace::name).toList());

@@ -1,5 +1,6 @@
 package dev.memdi.store.capacity;
 
+import dev.memdi.api.feature.Feature;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
@@ -62,6 +63,47 @@ class DataMemoryTest {
 
   private boolean isFull(int shard) {
     return memory.room(shard) == Room.FULL;
+  }
+
+  private void borrow() {
+    memory.lend(78, () -> 78);
+    shard(0, 90, "n0", "n1");
+    shard(1, 68, "n0", "n1").standsBy(true);
+  }
+
+  @Test
+  void nodeOffersAndReportsALoanOnlyIfAllNodesKnowLoans() {
+    borrow();
+    level = Feature.LOANS.level() - 1;
+    nodesWith(100, 100);
+    assertThat(memory.ceiling()).isZero();
+    assertThat(memory.shortage()).isEqualTo(Shortage.NONE);
+
+    level = Feature.LOANS.level();
+    nodesWith(100, 100);
+    assertThat(memory.ceiling()).isEqualTo(168);
+    assertThat(memory.shortage().borrowed()).isEqualTo(60);
+  }
+
+  @Test
+  void loanOfAnotherNodeEvictsNothing() {
+    nodesWith(100, 100);
+    borrow();
+    memory.reported(Map.of("n1", new Shortage(Map.of(0, 90L, 1, 0L), Set.of(), false, 60)));
+    assertThat(memory.fill(0)).isEqualTo(0.9);
+    assertThat(memory.mayBeFull()).isFalse();
+  }
+
+  @Test
+  void addedNodeCountsNoReportFromBeforeTheSwitchTwice() {
+    nodesWith(100, 100);
+    shard(0, 0, "n1").standsBy(true);
+    shard(1, 45, "n0", "n1");
+    memory.reported(Map.of("n1", new Shortage(Map.of(0, 90L, 1, 0L), Set.of(), false, 60)));
+    assertThat(memory.fill(1)).isEqualTo(0.45);
+
+    memory.reported(Map.of("n1", new Shortage(Map.of(1, 45L, 2, 43L, Shortage.BEYOND_LOAN, 12L), Set.of(), false, 78)));
+    assertThat(isFull(1)).isTrue();
   }
 
   @Test

@@ -1,0 +1,172 @@
+package dev.memdi.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Shortage;
+import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.node.parts.NodeParts;
+import dev.memdi.store.capacity.DataMemory;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A node at 90 %, which gets three quarters of its data again. Its heap has 256 MiB. */
+class LoanTest {
+  private static final long MIB = 1 << 20;
+  private static final long HEAP = 256 * MIB;
+  private static final int OLD = 0;
+  private static final int NEW = 1;
+
+  private MemoryAccount account;
+  private DataMemory memory;
+
+  @BeforeEach
+  void borrow() {
+    borrowIn(HEAP);
+  }
+
+  private void borrowIn(long heap) {
+    long limit = (heap - 32 * MIB) / 2;
+    account = new MemoryAccount(new MemoryRules(heap, limit, MemoryRules.NO_CAP), (_, _) -> {});
+    memory = new DataMemory(limit);
+    NodeParts.count(memory, account);
+    List.of(OLD, NEW).forEach(shard -> memory.share(shard).heldBy(true, _ -> true));
+    memory.share(NEW).standsBy(true);
+    grow(OLD, 0.9);
+    grow(NEW, 0.675);
+  }
+
+  private void grow(int shard, double part) {
+    memory.share(shard).changed((long) (part * memory.limit()));
+  }
+
+  private boolean copyYields() {
+    boolean isRefused = memory.room(NEW) == Room.FULL;
+    assertThat(account.tableBytes() > memory.ceiling()).as("the survey").isEqualTo(isRefused);
+    return isRefused;
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.memdi.memory.MemoryRulesTest#heaps")
+  void childrenAndACommandFitBesideTheLoan(long heap) {
+    borrowIn(heap);
+    assertThat(copyYields()).isFalse();
+    assertThat(memory.room(OLD)).isEqualTo(Room.FREE);
+    long configured = (heap - 32 * MIB) / 3;
+    long command = account.commandLimit(configured);
+    assertThat(command).isGreaterThanOrEqualTo(8 * MIB);
+    assertThat(account.child(Use.REQUESTS).limit()).isGreaterThan(heap / 200);
+    assertThat(account.affordable()).isBetween(8 * MIB, account.rules().total() - account.tableBytes());
+
+    long sum = account.tableBytes();
+    for (ChildAccount child : account.children()) {
+      long all = child.use() == Use.RESHARDING ? 0 : child.limit();
+      account.reserve(child.use()).set(all);
+      sum += all;
+    }
+    assertThat(sum).isLessThanOrEqualTo(account.rules().total());
+    assertThat(sum + command).isLessThanOrEqualTo(Math.max(heap - 24 * MIB, heap / 10 * 9));
+  }
+
+  @Test
+  void copyFromFourNodesToFiveFitsIntoTheLargestHeap() {
+    borrowIn(64L << 30);
+    grow(NEW, 0.075);
+    assertThat(copyYields()).isFalse();
+    assertThat(account.child(Use.REQUESTS).limit()).isGreaterThan(256 * MIB);
+  }
+
+  @Test
+  void neitherTheCopyNorItsIndexesCountAsDataBeforeOrAfterTheSwitch() {
+    memory.share(NEW).indexChanged(5 * MIB);
+    assertThat(memory.used()).isEqualTo(memory.tableBytes(OLD));
+    assertThat(account.child(Use.RESHARDING).used()).isEqualTo(memory.tableBytes(NEW));
+
+    long tables = account.tableBytes();
+    memory.share(OLD).standsBy(true);
+    memory.share(NEW).standsBy(false);
+    assertThat(account.tableBytes()).isEqualTo(tables);
+    assertThat(memory.used()).isLessThan((long) (0.9 * memory.limit()));
+
+    memory.share(OLD).changed(-memory.tableBytes(OLD));
+    assertThat(memory.used()).isEqualTo(account.tableBytes()).isEqualTo(memory.tableBytes(NEW));
+    assertThat(account.isLending()).isFalse();
+  }
+
+  /** Sessions of Java clients keep a retired shard for ten minutes. */
+  @Test
+  void writesStopBeforeTheyAndARetiredShardFillTheHeap() {
+    memory.share(OLD).standsBy(true);
+    memory.share(NEW).standsBy(false);
+    while (memory.room(NEW) == Room.FREE) {
+      grow(NEW, 0.001);
+    }
+    assertThat((double) account.tableBytes() / (HEAP - 32 * MIB)).isBetween(0.88, 0.9);
+    assertThat(memory.shortage().heap().values().stream().mapToLong(it -> it).sum())
+        .isEqualTo(memory.used());
+  }
+
+  @Test
+  void copyYieldsBeforeWritesAreRefused() {
+    grow(NEW, 0.08);
+    assertThat(copyYields()).isFalse();
+    grow(OLD, 0.09);
+    assertThat(copyYields()).isTrue();
+    assertThat(memory.room(OLD)).isEqualTo(Room.FREE);
+  }
+
+  @Test
+  void copyOfACacheYieldsToConnections() {
+    memory.share(NEW).relievedBy(() -> true);
+    account.reserve(Use.CONNECTIONS).set(20 * MIB);
+    assertThat(copyYields()).isFalse();
+    account.reserve(Use.STATE).set(5 * MIB);
+    assertThat(copyYields()).isTrue();
+  }
+
+  @Test
+  void copyYieldsOnlyIfTheHeapIsCertainlyFull() {
+    account.guard().bounded(HEAP, HEAP);
+    account.guard().collected(HEAP / 100 * 93, HEAP, false);
+    assertThat(copyYields()).isFalse();
+
+    account.guard().collected(HEAP / 100 * 93, HEAP, true);
+    account.guard().bounded(HEAP / 2, HEAP);
+    assertThat(copyYields()).isTrue();
+    assertThat(account.child(Use.RESHARDING).refusals()).isOne();
+
+    grow(NEW, -0.675);
+    assertThat(memory.ceiling()).isGreaterThan((long) (1.6 * memory.limit()));
+  }
+
+  @Test
+  void underestimatedDataGetASmallerLoanUntilTheHeapShowsOtherwise() {
+    grow(NEW, -0.675);
+    account.guard().collected(32 * MIB + memory.used() * 5 / 4, HEAP, true);
+    account.guard().bounded(HEAP / 4 * 3, HEAP);
+    assertThat((double) memory.ceiling() / memory.limit()).isBetween(1.35, 1.4);
+
+    account.guard().bounded(32 * MIB + memory.used(), HEAP);
+    assertThat(memory.ceiling()).isGreaterThan((long) (1.6 * memory.limit()));
+  }
+
+  @Test
+  void raisedLimitLeavesNothingToLend() {
+    assertThat(new MemoryRules(HEAP, 200 * MIB, MemoryRules.NO_CAP).loanLimit(0, 0, 1)).isZero();
+  }
+
+  @Test
+  void commandsOfANodeWithoutALoanFitIntoTheNodesThatHaveOne() {
+    long borrowed = memory.shortage().borrowed();
+    long ofBorrower = account.commandLimit(74 * MIB);
+    grow(NEW, -0.675);
+    assertThat(account.commandLimit(74 * MIB)).isEqualTo(74 * MIB);
+
+    memory.reported(Map.of("other", new Shortage(Map.of(), Set.of(), false, borrowed)));
+    assertThat(account.commandLimit(74 * MIB)).isEqualTo(ofBorrower).isLessThan(12 * MIB);
+  }
+}
