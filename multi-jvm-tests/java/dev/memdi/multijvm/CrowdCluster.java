@@ -1,9 +1,8 @@
 package dev.memdi.multijvm;
 
-import java.util.function.Predicate;
-import com.fasterxml.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.Ports;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.testing.Await;
@@ -18,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -74,7 +74,7 @@ final class CrowdCluster {
 
   private Map<String, String> settings() {
     Map<String, String> settings = new TreeMap<>();
-    settings.put("memdi.cluster.expect", Integer.toString(shape.nodes()));
+    settings.put("memdi.cluster.expect", Integer.toString(Math.min(3, shape.nodes())));
     settings.put("memdi.node.grpc.enabled", "on");
     settings.put(EventLoopChoice.SETTING, Integer.toString(LOOPS));
     if (shape.patient()) {
@@ -142,10 +142,13 @@ final class CrowdCluster {
   void dropKeyspace(String name) {
     operate("keyspace", "drop", name, "--yes");
     awaitOnEachNode(
-        "free " + name, node -> assertThat(dataBytes(node) + loanBytes(node)).isLessThan(limitBytes(node) / 50));
+        "free " + name,
+        node -> assertThat(dataBytes(node) + loanBytes(node)).isLessThan(limitBytes(node) / 50));
   }
 
-  /** Starts a copy into four shards, and returns its status when it has come that far, or failed. */
+  /**
+   * Starts a copy into four shards, and returns its status when it has come that far, or failed.
+   */
   JsonNode reshard(String keyspace, Predicate<JsonNode> reached) {
     Node first = nodes.getFirst();
     operate("keyspace", "reshard", keyspace, "--shards", "4");
@@ -160,7 +163,9 @@ final class CrowdCluster {
                   .filter(it -> it.path("keyspace").asText().equals(keyspace))
                   .findFirst()
                   .orElseThrow();
-          assertThat(reached.test(status) || status.path("failures").asInt() > 0).as("%s", status).isTrue();
+          assertThat(reached.test(status) || status.path("failures").asInt() > 0)
+              .as("%s", status)
+              .isTrue();
           return status;
         });
   }

@@ -1,6 +1,5 @@
 package dev.memdi.multijvm;
 
-import java.util.stream.Stream;
 import dev.memdi.edge.resp.ExampleRequests;
 import dev.memdi.edge.resp.ExampleRequests.Example;
 import dev.memdi.edge.resp.dispatch.Command;
@@ -16,6 +15,7 @@ import dev.memdi.multijvm.CrowdCall.Template;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /** Draws a {@link Crowd}. A seed gives the same crowd for the same heap and command table. */
 final class CrowdGenerator {

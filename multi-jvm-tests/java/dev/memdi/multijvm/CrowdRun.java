@@ -1,6 +1,5 @@
 package dev.memdi.multijvm;
 
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,6 +7,7 @@ import dev.memdi.command.WireReply;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.multijvm.Crowd.Event;
 import dev.memdi.multijvm.Crowd.Group;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -28,8 +28,7 @@ class CrowdsIT extends ServingCrowds {
   private static Stream<DynamicTest> draw(long usualCount, boolean duringLoan) {
     long first = Long.getLong("crowd.seed", TestProfile.firstSeed());
     long minutes = Long.getLong("crowd.minutes", 0);
-    long count =
-        Long.getLong("crowd.count", minutes > 0 ? Long.MAX_VALUE : usualCount);
+    long count = Long.getLong("crowd.count", minutes > 0 ? Long.MAX_VALUE : usualCount);
     long end = System.nanoTime() + Duration.ofMinutes(minutes).toNanos();
     String listed = System.getProperty("crowd.seeds", "");
     AtomicBoolean failed = new AtomicBoolean();
@@ -52,12 +51,17 @@ class CrowdsIT extends ServingCrowds {
 
   private static void serve(long seed, boolean duringLoan) throws Exception {
     long heap = (long) HEAP_MIB * MIB;
-    Crowd crowd = duringLoan ? CrowdGenerator.drawDuringLoan(seed, heap) : CrowdGenerator.draw(seed, heap);
+    Crowd crowd =
+        duringLoan ? CrowdGenerator.drawDuringLoan(seed, heap) : CrowdGenerator.draw(seed, heap);
     Duration time = Duration.ofSeconds(Math.round(7 * Math.sqrt(HEAP_MIB / 256.0)));
     String what =
         ("seed %d (%s). To repeat it, run CrowdsIT#nodesSurviveRandomCrowds%s with -Dcrowd.seed=%d"
                 + " -Dcrowd.count=1 -Dcrowd.heap=%s -Dtest.loops=%d")
-            .formatted(seed, crowd, duringLoan ? "DuringALoan" : "", seed, HEAP, CrowdCluster.LOOPS);
-    on(new Shape(duringLoan ? 4 : 3, HEAP_MIB, false), what, nodes -> CrowdRun.serve(nodes, "seed " + seed, crowd, time));
+            .formatted(
+                seed, crowd, duringLoan ? "DuringALoan" : "", seed, HEAP, CrowdCluster.LOOPS);
+    on(
+        new Shape(duringLoan ? 4 : 3, HEAP_MIB, false),
+        what,
+        nodes -> CrowdRun.serve(nodes, "seed " + seed, crowd, time));
   }
 }

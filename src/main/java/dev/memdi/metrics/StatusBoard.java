@@ -108,7 +108,8 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
     settings.keyspaces().inOrder().forEach(this::created);
     catalog = shard(Keyspaces.SYSTEM_SHARD, settings.keyspaces().system());
     Gauge.builder("memdi.memory.used.bytes", memory::used)
-        .description("Heap that data takes, without the loan of a resharding; with an engine, only the recent changes")
+        .description(
+            "Heap that data takes, without the loan of a resharding; with an engine, only the recent changes")
         .register(registry);
     Gauge.builder("memdi.memory.limit.bytes", memory::limit)
         .description("The setting memdi.limits.memory")

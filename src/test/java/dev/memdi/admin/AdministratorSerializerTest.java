@@ -151,7 +151,9 @@ class AdministratorSerializerTest {
     roundtrip(
         new Administrator.Full(
             b, new Shortage(Map.of(0, 5L, 1 << 24, 1L << 40), Set.of(1, 7), true)));
-    roundtrip(new Administrator.Full(b, new Shortage(Map.of(Shortage.BEYOND_LOAN, 5L), Set.of(), false, 9)));
+    roundtrip(
+        new Administrator.Full(
+            b, new Shortage(Map.of(Shortage.BEYOND_LOAN, 5L), Set.of(), false, 9)));
   }
 
   /** Such a report ends after the shards. */

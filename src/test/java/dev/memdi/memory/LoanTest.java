@@ -60,7 +60,8 @@ class LoanTest {
     long command = account.commandLimit(configured);
     assertThat(command).isGreaterThanOrEqualTo(8 * MIB);
     assertThat(account.child(Use.REQUESTS).limit()).isGreaterThan(heap / 200);
-    assertThat(account.affordable()).isBetween(8 * MIB, account.rules().total() - account.tableBytes());
+    assertThat(account.affordable())
+        .isBetween(8 * MIB, account.rules().total() - account.tableBytes());
 
     long sum = account.tableBytes();
     for (ChildAccount child : account.children()) {

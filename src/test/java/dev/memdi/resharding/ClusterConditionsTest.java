@@ -1,10 +1,9 @@
 package dev.memdi.resharding;
 
-import dev.memdi.api.Bytes;
-import java.util.Arrays;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
@@ -22,6 +21,7 @@ import dev.memdi.placement.core.Space;
 import dev.memdi.resharding.core.ClusterSurvey;
 import dev.memdi.resharding.core.NodeSpace;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

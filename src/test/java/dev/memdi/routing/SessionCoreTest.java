@@ -454,7 +454,8 @@ class SessionCoreTest {
       assertThat(sent.bounds().memory()).isEqualTo(usual - usual / 2);
       Refusal why = new Refusal.TooLarge(Refusal.TooLarge.MEMORY, needed, sent.bounds().memory());
       answer(sent.sequence(), new Outcome.Refused(why));
-      assertThat(outcome).isCompletedWithValue(new Outcome.Refused(needed > usual ? why : ClientMemory.LENT));
+      assertThat(outcome)
+          .isCompletedWithValue(new Outcome.Refused(needed > usual ? why : ClientMemory.LENT));
     }
 
     memory.account().countLoan(() -> 0, () -> 0);

@@ -157,7 +157,8 @@ class ArrangedReshardingsTest {
               ArrangedReshardingsTest::newClockRunsFast,
               bug(Rule.FAST_CLOCKS_ARE_NOTICED, NOT_EARLY)));
 
-  record Schedule(String name, Scenario scenario, Consumer<ReshardingRun> script, List<Planted> bugs) {
+  record Schedule(
+      String name, Scenario scenario, Consumer<ReshardingRun> script, List<Planted> bugs) {
     Schedule(String name, Consumer<ReshardingRun> script, Planted... bugs) {
       this(name, TWO_SHARDS, script, List.of(bugs));
     }

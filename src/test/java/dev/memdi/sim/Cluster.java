@@ -1,10 +1,5 @@
 package dev.memdi.sim;
 
-import java.util.Set;
-import dev.memdi.memory.MemoryAccount;
-import dev.memdi.memory.MemoryRules;
-import java.util.function.ToLongFunction;
-import java.util.Objects;
 import static dev.memdi.api.EngineNames.MEMORY;
 
 import com.typesafe.config.Config;
@@ -26,6 +21,8 @@ import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.cluster.transport.DirectTransport;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.MemoryRules;
 import dev.memdi.node.NodeGuardian;
 import dev.memdi.node.catalog.CatalogActors;
 import dev.memdi.node.parts.NodeParts;
@@ -55,11 +52,14 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;

@@ -1,19 +1,19 @@
 package dev.memdi.sim;
 
-import dev.memdi.sim.engine.SimNode;
-import dev.memdi.api.Durability;
-import dev.memdi.api.Keyspaces;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Durability;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Use;
 import dev.memdi.sim.ReshardingRun.Phase;
+import dev.memdi.sim.engine.SimNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -63,9 +63,11 @@ class LoanSimulationTest {
       fill(run);
       run.reshard(4);
       run.runTo(Phase.READY);
+      assertThat(run.reshardings.status(run.anyNode()).lastFailure()).isEmpty();
       SimNode follower =
           run.cluster.lives().stream()
-              .filter(life -> life != run.leaderOf(0) && life != run.leaderOf(Keyspaces.SYSTEM_SHARD))
+              .filter(
+                  life -> life != run.leaderOf(0) && life != run.leaderOf(Keyspaces.SYSTEM_SHARD))
               .map(Cluster.Life::machine)
               .filter(machine -> run.cluster.lender(machine).dataBytes() > 0)
               .findFirst()
@@ -88,10 +90,14 @@ class LoanSimulationTest {
   private static void fill(ReshardingRun run) {
     run.cluster.lendMemory(FULL);
     write(run, 0, 900);
+    run.await(
+        "the followers have the keys",
+        () -> accounts(run).stream().filter(it -> it.dataBytes() > 0).count() == 3);
   }
 
   private static void write(ReshardingRun run, int from, int to) {
-    String pairs = IntStream.range(from, to).mapToObj(i -> " k" + i + " v").collect(Collectors.joining());
+    String pairs =
+        IntStream.range(from, to).mapToObj(i -> " k" + i + " v").collect(Collectors.joining());
     run.call("MSET" + pairs);
   }
 

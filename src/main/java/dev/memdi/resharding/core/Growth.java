@@ -112,9 +112,6 @@ public record Growth(ClusterSurvey cluster, ShardGeneration serving) {
     if (!isNear || next == 0) {
       return Progress.NONE;
     }
-    String text =
-        "Keyspace %1$s lacks the space to grow to %2$d shards, which needs a second copy of its data."
-            + "%4$s See memdi keyspace reshard %1$s --shards %2$d --dry-run. To keep it as it is, use --shards %3$d.";
     if (fitting(next) > 0) {
       return Progress.NONE;
     }
@@ -124,7 +121,10 @@ public record Growth(ClusterSurvey cluster, ShardGeneration serving) {
     }
     String advice =
         (target() > 0 ? " %s." : " When it needs more nodes: %s.").formatted(remedy.text());
-    return Progress.warning(text.formatted(keyspace, next, serving.shards(), advice))
-        .needing(target() > 0 ? remedy.nodes() : 0);
+    String text =
+        ("Keyspace %1$s lacks the space to grow to %2$d shards, which needs a second copy of its data."
+                + "%4$s See memdi keyspace reshard %1$s --shards %2$d --dry-run. To keep it as it is, use --shards %3$d.")
+            .formatted(keyspace, next, serving.shards(), advice);
+    return Progress.warning(text).needing(target() > 0 ? remedy.nodes() : 0);
   }
 }

@@ -73,7 +73,14 @@ final class Surveys {
   static ClusterSurvey lending(ClusterSurvey cluster) {
     List<NodeSpace> nodes = new ArrayList<>(cluster.nodes());
     nodes.replaceAll(it ->
-        new NodeSpace(it.name(), "", it.zone(), it.used(), it.capacity(), it.replicas(), List.of(),
+        new NodeSpace(
+            it.name(),
+            "",
+            it.zone(),
+            it.used(),
+            it.capacity(),
+            it.replicas(),
+            List.of(),
             Math.min(it.used().memory() + 780 * MIB, 1_730 * MIB)));
     return of(nodes, Optional.empty());
   }

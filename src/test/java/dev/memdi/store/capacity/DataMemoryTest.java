@@ -1,12 +1,12 @@
 package dev.memdi.store.capacity;
 
-import dev.memdi.api.feature.Feature;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Shortage;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.engine.SimEngine;
 import dev.memdi.table.layered.FlushRules;
@@ -102,7 +102,10 @@ class DataMemoryTest {
     memory.reported(Map.of("n1", new Shortage(Map.of(0, 90L, 1, 0L), Set.of(), false, 60)));
     assertThat(memory.fill(1)).isEqualTo(0.45);
 
-    memory.reported(Map.of("n1", new Shortage(Map.of(1, 45L, 2, 43L, Shortage.BEYOND_LOAN, 12L), Set.of(), false, 78)));
+    memory.reported(
+        Map.of(
+            "n1",
+            new Shortage(Map.of(1, 45L, 2, 43L, Shortage.BEYOND_LOAN, 12L), Set.of(), false, 78)));
     assertThat(isFull(1)).isTrue();
   }
 
