@@ -43,7 +43,7 @@ record Crowd(Layout layout, int fillPercent, boolean spread, Event event, List<G
     BACKUP,
     /** Three of four nodes have the keyspace, and have copied most of it for the fourth. */
     COPY,
-    /** The same copy serves. The retired shard keeps its loan, which can't yield. */
+    /** The same copy serves. The retired shard still has its loan. */
     RETIRED_SHARD;
 
     boolean isLoan() {

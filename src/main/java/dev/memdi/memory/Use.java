@@ -28,7 +28,7 @@ public enum Use {
   /** The input and the state of clients that have not authenticated. */
   ANONYMOUS("requests of clients that have not authenticated are refused"),
   /** The loan: shards that a resharding loads, or has retired. The data's tables count it. */
-  RESHARDING("the copy of a resharding is cancelled");
+  RESHARDING("a copy is cancelled, and retired shards are dropped early");
 
   /** What an operator notices while this child has no free memory. */
   final String shortage;

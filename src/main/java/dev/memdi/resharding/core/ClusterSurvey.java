@@ -1,5 +1,6 @@
 package dev.memdi.resharding.core;
 
+import dev.memdi.api.FillPolicy;
 import dev.memdi.api.Seats;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.placement.core.Space;
@@ -95,6 +96,12 @@ public record ClusterSurvey(
 
   Stream<NodeSpace.Replica> replicasOf(int shard) {
     return nodes.stream().flatMap(node -> Stream.ofNullable(node.replicas().get(shard)));
+  }
+
+  /** The nodes that hold more than they could without a loan. */
+  Stream<NodeSpace> borrowers() {
+    return nodes.stream()
+        .filter(it -> it.used().memory() > FillPolicy.MAX_BY_RESHARDING * it.capacity().memory());
   }
 
   boolean hasBackup(ShardGeneration retired) {

@@ -310,7 +310,9 @@ public final class KeyspaceDriver {
       return ""; // nothing is left to wait for
     }
     boolean isLost = silence.of(seemsLost ? old.first() : Age.NONE, now) >= MINUTE && seemsLost;
-    if (now - retiredAt.computeIfAbsent(old.first(), _ -> now) < dropAfter) {
+    // The delay only spares slow watches a gap, and delayed writes an unknown outcome.
+    boolean isRecalled = seen.cluster().borrowers().anyMatch(node -> node.ceiling() == 0);
+    if (now - retiredAt.computeIfAbsent(old.first(), _ -> now) < dropAfter && !isRecalled) {
       return "the old shards stay for memdi.resharding.drop-after";
     } else if ((isSilent && !isLost) || !othersAnswer) {
       return "a shard or a node does not answer";
@@ -336,7 +338,8 @@ public final class KeyspaceDriver {
   /** Without a target, only automatic growth and the drop of retired shards remain. */
   private DriverStep rest(Observation seen, String kept, long now) {
     ClusterSurvey cluster = seen.cluster();
-    long sleep = kept.isEmpty() ? Math.min(growAfter, MINUTE) : Math.min(dropAfter, 5 * SECOND);
+    long whileKept = cluster.borrowers().findAny().isPresent() ? SECOND : 5 * SECOND;
+    long sleep = kept.isEmpty() ? Math.min(growAfter, MINUTE) : Math.min(dropAfter, whileKept);
     if (!seen.auto()) {
       return report(seen, Progress.waiting(kept), sleep, now);
     }

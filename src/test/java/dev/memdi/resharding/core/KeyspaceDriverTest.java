@@ -177,6 +177,17 @@ class KeyspaceDriverTest {
   }
 
   @Test
+  void retiredShardsAreDroppedAtOnceIfANodeRecallsTheirLoan() {
+    retire(OPEN, new ShardStatus(OPEN, 0, 0, SessionMarks.NONE, 0));
+    cluster = Surveys.lending(cluster(3, 1_575));
+    assertThat(after(0)).isEqualTo(new DriverStep.Sleep(1_000));
+    cluster = cluster(3, 1_000);
+    assertThat(after(0)).isInstanceOf(DriverStep.Sleep.class);
+    cluster = cluster(3, 1_575);
+    assertThat(after(0)).isInstanceOf(DriverStep.Drop.class);
+  }
+
+  @Test
   void silentRetiredShardsAreDroppedOnlyIfTheyWereInMemory() {
     retire(OPEN);
     assertThat(List.of(after(0), after(60 * MINUTE))).hasOnlyElementsOfType(DriverStep.Sleep.class);
