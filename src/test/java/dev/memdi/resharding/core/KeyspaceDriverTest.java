@@ -178,7 +178,7 @@ class KeyspaceDriverTest {
 
   @Test
   void retiredShardsAreDroppedAtOnceIfANodeRecallsTheirLoan() {
-    retire(OPEN, new ShardStatus(OPEN, 0, 0, SessionMarks.NONE, 0));
+    retire(OPEN, old(Map.of(), 0));
     cluster = Surveys.lending(cluster(3, 1_575));
     assertThat(after(0)).isEqualTo(new DriverStep.Sleep(1_000));
     cluster = cluster(3, 1_000);
