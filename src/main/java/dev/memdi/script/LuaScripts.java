@@ -214,8 +214,9 @@ public final class LuaScripts {
     } catch (ScriptAbort e) {
       return new Outcome.Refused(e.refusal);
     } catch (LuaLimitException e) {
+      boolean lacksLoan = e.kind() == LuaLimitException.Kind.MEMORY && host.account().isLending();
       return new Outcome.Refused(
-          e.kind() == LuaLimitException.Kind.UNPAID
+          e.kind() == LuaLimitException.Kind.UNPAID || lacksLoan
               ? ScriptMemory.FULL
               : Refusal.Invalid.ofCommand("ERR " + advice(e) + OwnRefusals.SCRIPT_LIMIT));
     } finally {

@@ -36,6 +36,15 @@ class ScriptMemoryTest {
   }
 
   @Test
+  void scriptBeyondItsLimitIsBusyWhileALoanLowersThat() {
+    String keeps32Mb = KEEPS_8_MB.replace("80", "320");
+    assertThat(shard.eval(keeps32Mb)).contains("raise memdi.limits.command-memory");
+
+    shard.account().countLoan(() -> 0, () -> 1);
+    assertThat(shard.eval(keeps32Mb)).startsWith("refused BUSY");
+  }
+
+  @Test
   void scriptIsRefusedOnlyWhileOthersHoldTheHeapThatItKeeps() {
     Reservation others = shard.account().reserve(Use.STATE);
     MemoryRules rules = shard.account().rules();
