@@ -112,6 +112,19 @@ class LoanTest {
   }
 
   @Test
+  void dataDoNotGrowWhileAFullHeapWaitsForARetiredShard() {
+    memory.share(OLD).standsBy(true);
+    memory.share(NEW).standsBy(false);
+    account.guard().collected(HEAP / 100 * 92, HEAP, true);
+    assertThat(memory.room(NEW)).isEqualTo(Room.FULL);
+    assertThat(memory.shortage().heap()).containsEntry(Shortage.BEYOND_LOAN, memory.limit());
+
+    grow(OLD, -0.9);
+    assertThat(memory.room(NEW)).isEqualTo(Room.FREE);
+    assertThat(memory.shortage()).isEqualTo(Shortage.NONE);
+  }
+
+  @Test
   void copyYieldsBeforeWritesAreRefused() {
     grow(NEW, 0.08);
     assertThat(copyYields()).isFalse();

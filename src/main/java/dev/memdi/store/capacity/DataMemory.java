@@ -240,6 +240,11 @@ public final class DataMemory implements IndexMemory.NodeHeap {
         && standby.get() > loanLimit.getAsLong();
   }
 
+  /** Until a recalled loan is back, the real heap has no memory for more data. */
+  private boolean awaitsLoan() {
+    return exceedsLoan() && loanLimit.getAsLong() == 0;
+  }
+
   @Override
   public Share share(int shard) {
     return shares.computeIfAbsent(shard, _ -> new Share());
@@ -294,7 +299,10 @@ public final class DataMemory implements IndexMemory.NodeHeap {
 
   /** This node's report for the others. */
   public Shortage shortage() {
-    boolean heapIsFull = isFullHere() || (isNearlyFull(used.get()) && actsEarly());
+    // A cache would evict for such a report, and its eviction bounds its growth anyway.
+    boolean awaitsLoan =
+        awaitsLoan() && shares.values().stream().noneMatch(it -> it.evicts.getAsBoolean());
+    boolean heapIsFull = awaitsLoan || isFullHere() || (isNearlyFull(used.get()) && actsEarly());
     boolean diskIsFull = diskFullHere;
     long borrowed = allKnowLoans ? borrowedHere() : 0;
     if (!heapIsFull && !diskIsFull && borrowed == 0) {
@@ -308,7 +316,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
         inEngine.add(shard);
       }
     });
-    long beyondLoan = standby.get() - lendable;
+    long beyondLoan = awaitsLoan ? limit : standby.get() - lendable;
     if (beyondLoan > 0) {
       bytes.put(Shortage.BEYOND_LOAN, beyondLoan);
     }
@@ -520,7 +528,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     return lack == Room.FULL
         && smallest >= 0
         && (needed >= maxFill * limit
-            || (share.isStandby && Double.isFinite(maxFill) && exceedsLoan()));
+            || (Double.isFinite(maxFill) && (share.isStandby ? exceedsLoan() : awaitsLoan())));
   }
 
   /** The names of the nodes whose disk or heap limits the shard. This node may be missing. */
