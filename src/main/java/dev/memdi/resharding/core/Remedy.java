@@ -39,7 +39,7 @@ public record Remedy(int nodes, String text) {
     return new Remedy(
         nodes,
         text
-            + ", or shrink the keyspace by %d %% to %s, a cache by its quota"
+            + ", or shrink the keyspace by %d %% to %s. For a cache, lower its quota"
                 .formatted(100 * cuts / STEPS, ByteSize.text(left / unit * unit)));
   }
 

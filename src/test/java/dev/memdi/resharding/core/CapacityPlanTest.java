@@ -71,7 +71,9 @@ class CapacityPlanTest {
   void remedyNamesTheMissingNodesAndTheSizeThatFits(int nodes, long used, int more, int cut) {
     var warning = new Growth(cluster(nodes, used), OLD).warning("k");
     assertThat(warning.missingNodes()).isEqualTo(more);
-    assertThat(warning.warning()).contains("Add " + more + " more node", "by " + cut + " %");
+    assertThat(warning.warning())
+        .contains("Add " + more + " more node", "by " + cut + " %")
+        .contains(". For a cache, lower its quota.");
     assertThat(plan(cluster(nodes + more, used), 8).fits()).isTrue();
     assertThat(plan(cluster(nodes, used * (100 - cut) / 100), 8).fits()).isTrue();
   }
