@@ -3,6 +3,7 @@ package dev.memdi.multijvm;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.memdi.documents.ShellPage;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -22,10 +23,12 @@ class TourIT {
   @Test
   void readmeCommandsPrintWhatThePageShows(@TempDir Path directory) throws Exception {
     assumeThat(ShellPage.run("command -v grpcurl || true")).as("grpcurl").isNotBlank();
+    Path readme = Path.of("README.md");
+    Files.writeString(directory.resolve("shop.conf"), ShellPage.example(readme, "hocon"));
     try (PageRunner runner = new PageRunner(directory)) {
       // First, since it leaves the cluster whole for the next page.
       ShellPage.compare(Path.of("docs", "grpc.md"), runner);
-      ShellPage.compare(Path.of("README.md"), runner);
+      ShellPage.compare(readme, runner);
     }
   }
 

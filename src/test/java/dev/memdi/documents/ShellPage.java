@@ -92,6 +92,13 @@ public final class ShellPage {
     return rest.subList(0, rest.indexOf(FENCE));
   }
 
+  /** Returns the text of the page's first block in that language. */
+  public static String example(Path page, String language) throws IOException {
+    List<String> lines = Files.readAllLines(page);
+    assertThat(lines).as("the lines of %s", page).contains(FENCE + language);
+    return String.join("\n", block(lines, lines.indexOf(FENCE + language))) + "\n";
+  }
+
   /** Every command of a page, of both kinds of blocks. */
   public static List<String> commands(Path page) throws Exception {
     List<String> commands = new ArrayList<>();

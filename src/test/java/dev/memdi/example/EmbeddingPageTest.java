@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.config.Settings;
+import dev.memdi.documents.ShellPage;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -56,6 +57,14 @@ class EmbeddingPageTest {
       Files.writeString(file, now);
     }
     assertThat(page).isEqualTo(now);
+  }
+
+  @Test
+  void readmeShowsTheTestKitAsItIsTested() throws IOException {
+    String shown = ShellPage.example(Path.of("README.md"), "java");
+
+    assertThat(body("src/test/java/dev/memdi/example/PartitionedCounterTest.java"))
+        .containsIgnoringWhitespaces("class PartitionedCounterTest {" + shown + "}");
   }
 
   /** What somebody starts with who copies it works with this build. */
@@ -125,10 +134,7 @@ class EmbeddingPageTest {
 
   /** The first of that language. */
   private static String block(String language) throws IOException {
-    String page = Files.readString(PAGE);
-    String fence = "```" + language + "\n";
-    int begin = page.indexOf(fence) + fence.length();
-    return page.substring(begin, page.indexOf("```", begin));
+    return ShellPage.example(PAGE, language);
   }
 
   private static String version(String pom, String artifact) {
