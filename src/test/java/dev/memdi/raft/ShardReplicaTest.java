@@ -277,7 +277,9 @@ class ShardReplicaTest {
     assertThat(proposesIn(replica, Duration.ofMinutes(1))).as("nothing has changed").isFalse();
 
     replica.tell(LoneReplica.view(Stage.SELF, Stage.OTHER, new Peer(FOURTH, "127.0.0.1:4")));
-    assertThat(proposesIn(replica, Duration.ofMillis(200))).as("the cluster changed").isTrue();
+    assertThat(proposesIn(replica, Duration.ofMillis(200)))
+        .as("the cluster changed, but a log records that the shard exists")
+        .isEqualTo(!hasLog);
 
     replica.tell(hears(new ShardBootstrap.Message.Exists(LoneReplica.ballot(0), others)));
     assertThat(proposesIn(replica, Duration.ofMinutes(1))).isFalse();
@@ -333,6 +335,7 @@ class ShardReplicaTest {
     assertThat(bootstraps(replica.tell(preVote(1, ALL)))).isEmpty();
     replica.tell(LoneReplica.view(Stage.SELF, Stage.OTHER, Stage.THIRD));
     int before = replica.said.size();
+    replica.tell(new ShardReplica.Dismiss(Stage.SELF.id(), ALL.lineage(), 1)); // a leader asks
     replica.await(ShardReplica.BootstrapMessage.class::isInstance, Duration.ofMillis(200));
     assertThat(bootstraps(replica.said.subList(before, replica.said.size())))
         .hasOnlyElementsOfType(ShardBootstrap.Message.Blank.class);
