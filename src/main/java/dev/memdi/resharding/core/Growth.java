@@ -108,7 +108,8 @@ public record Growth(ClusterSurvey cluster, ShardGeneration serving) {
    */
   Progress warning(String keyspace) {
     boolean isNear = usableNodes() >= maxNodes(serving.shards()) || median() > 0.5;
-    int next = Math.max(target(), steps().findFirst().orElse(0));
+    int needed = target() > 0 ? target() : new Growth(cluster.withMoreNodes(1), serving).target();
+    int next = needed > 0 ? needed : steps().findFirst().orElse(0);
     if (!isNear || next == 0) {
       return Progress.NONE;
     }
