@@ -65,7 +65,7 @@ final class SessionWindow {
     this.configured = configured;
     this.own = configured.get();
     this.inForce = own.in(view);
-    this.commandLimit = inForce.commandMemory();
+    this.commandLimit = presentCommandLimit();
     this.capacity = own.sessionPendingBytes();
   }
 

@@ -405,7 +405,7 @@ final class ReadExecutor {
 
   private Outcome outcome(NumberedRead one, long at, Assurance assurance) {
     long allowed = Allowance.of(one.sequence());
-    state.limitReads(bounds.commandMemory().getAsLong()); // a resharding's loan lowers it
+    state.limitMemory(bounds.commandMemory().getAsLong()); // a resharding's loan lowers it
     return TableReader.outcome(
         state.read(one.read(), at, bounds.pageBytes(), bounds.answerBytes(), allowed), assurance);
   }

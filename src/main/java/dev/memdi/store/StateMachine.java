@@ -413,11 +413,6 @@ public final class StateMachine implements WaitedKeys.Source {
   /** Sets the heap for one read, and for kept results. Writes bring their own bound. */
   public void limitMemory(long memory) {
     sessions.fitTo(memory);
-    limitReads(memory);
-  }
-
-  /** Sets the heap that one read may use. No log entry depends on it. */
-  void limitReads(long memory) {
     reader.limitMemory(memory);
   }
 

@@ -444,6 +444,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   private void apply(List<CommittedEntry> committed) {
     listener.applying(state);
+    state.limitMemory(bounds.commandMemory().getAsLong()); // a resharding's loan lowers it
     evictor.followPolicy();
     long before = state.appliedIndex();
     entries = committed;

@@ -344,6 +344,22 @@ class StoreTest {
   }
 
   @Test
+  void storeThatStartsDuringALoanKeepsTheUsualResultsAfterIt() {
+    long[] memory = {8 << 20};
+    TestStore late =
+        new TestStore(StoreRules.SOUND, StoreBounds.DEFAULT.withCommandMemory(() -> memory[0]));
+    memory[0] = 1 << 30;
+    late.apply(0, new Operation.Append(key("k"), Bytes.wrap(new byte[5 << 20])));
+    for (long edge : List.of(2L, 3L, 2L)) {
+      Burst append = TestShard.burst(edge, 1, 1, new Operation.Append(key("k"), Bytes.EMPTY));
+      late.tell(
+          new Store.Apply(List.of(late.entry(0, List.of(append), List.of(late.edge.getRef())))));
+    }
+
+    assertThat(late.answers()).hasSize(4).doesNotContain("1 unknown");
+  }
+
+  @Test
   void tooManyWaitingReadsAreRefused() {
     StoreBounds one =
         new StoreBounds(0, 1, 1, 1, () -> 1, () -> 1, 1, Duration.ofSeconds(1), 1, 20_000);
