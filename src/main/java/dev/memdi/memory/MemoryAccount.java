@@ -110,6 +110,15 @@ public final class MemoryAccount implements Extension {
   }
 
   /**
+   * Whether the loans leave no memory for the copies of such an answer. Like the default of {@code
+   * memdi.limits.message}, it may take a third of the limit for commands.
+   */
+  public boolean hasLentMemoryFor(long answerBytes) {
+    return isLending()
+        && answerBytes > Math.max(MemoryRules.MIN_COMMAND, commandLimit(commandLimit) / 3);
+  }
+
+  /**
    * Names the thread-safe sources of the loan's size.
    *
    * @param ofReserve the most that the loan of any node takes beyond that node's limit for data

@@ -49,6 +49,8 @@ public record PartMemory(ClientMemory memory, Executor executor, Clock clock) {
             whole.complete(failure);
           } else if (whole.pacing() == Pacing.SPLIT) {
             whole.refuse(Allowance.refusal(bytes, ClientMemory.SMALL));
+          } else if (memory.account().hasLentMemoryFor(bytes)) {
+            whole.refuse(ClientMemory.LENT);
           } else {
             repeatWhenGranted(whole, sender, read, bytes);
           }

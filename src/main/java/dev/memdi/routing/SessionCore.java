@@ -237,6 +237,9 @@ final class SessionCore {
       pauses.refused(pending, now);
     } else if (excess == null || pending.submission().pacing() == Pacing.SPLIT) {
       complete(pending, window.blamingLoan(outcome), now);
+    } else if (excess.size() <= window.maxAnswerBytes()
+        && memory.account().hasLentMemoryFor(excess.size())) {
+      complete(pending, new Outcome.Refused(ClientMemory.LENT), now);
     } else if (excess.limit() <= window.maxAnswerBytes()) {
       reservations.answerTooLarge(pending, excess);
     } else { // a node without data may have a lower limit than the shard

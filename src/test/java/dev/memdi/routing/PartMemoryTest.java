@@ -91,6 +91,16 @@ class PartMemoryTest {
   }
 
   @Test
+  void hugeReadIsBusyDuringALoan() {
+    memory.account().countLoan(() -> 0, () -> 1);
+    read();
+    shards.forEach(it -> it.remove().refuse(Allowance.refusal(8 << 20, ClientMemory.SMALL)));
+
+    assertThat(outcomes).containsExactly(new Outcome.Refused(ClientMemory.LENT));
+    assertThat(memory.used()).isZero();
+  }
+
+  @Test
   void readWithPartsAboveTheirAllowanceIsRepeatedUnderOneReservation() {
     read();
     for (Queue<Submission> shard : shards) {

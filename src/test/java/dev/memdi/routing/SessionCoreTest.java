@@ -463,6 +463,20 @@ class SessionCoreTest {
     assertThat(onlySentWrite().bounds().memory()).isEqualTo(usual);
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, 16, false", "1, 16, true", "1, 5, false"})
+  void hugeAnswerIsBusyDuringALoan(long borrowed, int mebibytes, boolean isBusy) {
+    seeCluster(ClusterView.Node.LATEST);
+    memory.account().countLoan(() -> 0, () -> borrowed);
+    List<Outcome> outcomes = new ArrayList<>();
+    assertThat(core.add(new Submission(pop(), outcomes::add).with(Pacing.WAIT), 0)).isEmpty();
+    answer(1, new Outcome.Refused(Allowance.refusal(mebibytes << 20, onlySentWrite().allowance())));
+
+    assertThat(outcomes)
+        .isEqualTo(isBusy ? List.of(new Outcome.Refused(ClientMemory.LENT)) : List.of());
+    assertThat(granted).hasSize(isBusy ? 0 : 1);
+  }
+
   private void seeCluster(int level) {
     var _ = core.viewChanged(new ClusterView(List.of(ClusterLimitsTest.node(level))));
   }
