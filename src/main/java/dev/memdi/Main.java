@@ -1,6 +1,7 @@
 package dev.memdi;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.cli.HelpCommand;
 import dev.memdi.cli.UnknownCommand;
 import dev.memdi.cli.VersionCommand;
@@ -35,6 +36,7 @@ import dev.memdi.node.ProcessHalt;
 import dev.memdi.node.engine.NodeEngines;
 import dev.memdi.node.logging.GrpcLog;
 import dev.memdi.node.lookup.RegistryServer;
+import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.parts.ProcessMemory;
 import dev.memdi.node.startup.ConfigurationCheck;
 import dev.memdi.node.startup.InitialAccess;
@@ -110,7 +112,8 @@ public final class Main implements Runnable {
     if (settings.node().grpc().enabled()) {
       GrpcLog.forward();
     }
-    process.limitStopOf(Memdi.start(whole).system());
+    Config alone = whole.withValue(NodeParts.OWNS_HEAP, ConfigValueFactory.fromAnyRef(true));
+    process.limitStopOf(Memdi.start(alone).system());
   }
 
   private static void startRegistry(Config config) {

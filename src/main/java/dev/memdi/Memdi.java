@@ -143,7 +143,8 @@ public final class Memdi implements Extension {
     NodeStatistics.of(system).countKeysBy(board);
     NodeMeters.register(NodeStatistics.of(system), meters);
     ClientMemory clientMemory = ClientMemory.of(system, settings);
-    NodeParts.count(memory, clientMemory.account());
+    NodeParts.count(
+        memory, clientMemory.account(), system.settings().config().hasPath(NodeParts.OWNS_HEAP));
     NodeMeters.register(clientMemory, meters);
     IndexMeters.register(board, meters);
     HeapWatch.start(system, clientMemory.guard(), new SystemClock());

@@ -20,6 +20,9 @@ public record Shortage(
   /** In {@code heap}, the loading and retired shards as far as they exceed the loan. */
   public static final int BEYOND_LOAN = Integer.MAX_VALUE;
 
+  /** In {@code heap}, the whole limit while a loan fills the real heap. No cache evicts for it. */
+  public static final int AWAITS_LOAN = BEYOND_LOAN - 1;
+
   /** A node that has free capacity. */
   public static final Shortage NONE = new Shortage(Map.of(), Set.of(), false);
 

@@ -44,6 +44,7 @@ public final class MemoryAccount implements Extension {
   private volatile LongSupplier loan = () -> 0;
   private volatile LongSupplier borrowed = () -> 0;
   private volatile boolean recallsLoan; // until the loan has been returned
+  private volatile boolean isHeapFull; // from an action of the guard until it is within the total
   private volatile double scale = 1; // see MemoryRules.loanLimit
 
   /** {@code timer} runs a task after a delay. */
@@ -166,9 +167,15 @@ public final class MemoryAccount implements Extension {
       double now = rules.scale(tables, others, heapBytes);
       scale = isLive ? now : Math.min(scale, now);
     }
+    isHeapFull = isNearlyFull || (isHeapFull && heapBytes > rules.total());
     if (isNearlyFull) {
       recallLoan();
     }
+  }
+
+  /** Whether the guard has acted, and no collection has shown a recovery of the real heap since. */
+  public boolean isHeapFull() {
+    return isHeapFull;
   }
 
   /** Names the source of the data's size, which must be thread-safe. */

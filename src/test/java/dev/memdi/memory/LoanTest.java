@@ -33,7 +33,7 @@ class LoanTest {
     long limit = (heap - 32 * MIB) / 2;
     account = new MemoryAccount(new MemoryRules(heap, limit, MemoryRules.NO_CAP), (_, _) -> {});
     memory = new DataMemory(limit);
-    NodeParts.count(memory, account);
+    NodeParts.count(memory, account, /* ownsHeap= */ true);
     List.of(OLD, NEW).forEach(shard -> memory.share(shard).heldBy(true, _ -> true));
     memory.share(NEW).standsBy(true);
     grow(OLD, 0.9);
@@ -117,11 +117,41 @@ class LoanTest {
     memory.share(NEW).standsBy(false);
     account.guard().collected(HEAP / 100 * 92, HEAP, true);
     assertThat(memory.room(NEW)).isEqualTo(Room.FULL);
-    assertThat(memory.shortage().heap()).containsEntry(Shortage.BEYOND_LOAN, memory.limit());
+    assertThat(memory.shortage().heap()).containsValue(memory.limit());
 
     grow(OLD, -0.9);
     assertThat(memory.room(NEW)).isEqualTo(Room.FREE);
     assertThat(memory.shortage()).isEqualTo(Shortage.NONE);
+  }
+
+  /** Sessions of Java clients keep a retired shard for ten minutes, also after a recall. */
+  @Test
+  void writesResumeWhenTheHeapHasRecoveredBesideARetiredShard() {
+    memory.share(OLD).standsBy(true);
+    memory.share(NEW).standsBy(false);
+    account.guard().collected(HEAP / 100 * 92, HEAP, true);
+    account.guard().bounded(HEAP / 100 * 88, HEAP);
+    assertThat(memory.room(NEW)).isEqualTo(Room.FULL);
+
+    account.guard().bounded(HEAP / 100 * 84, HEAP);
+    assertThat(memory.room(NEW)).isEqualTo(Room.FREE);
+    assertThat(memory.shortage().heap()).isEmpty();
+    assertThat(memory.ceiling()).as("the driver still drops the shard early").isZero();
+  }
+
+  @Test
+  void recallForASnapshotStopsOnlyTheCopy() {
+    account.recallLoan();
+    assertThat(copyYields()).isTrue();
+    assertThat(memory.room(OLD)).isEqualTo(Room.FREE);
+    assertThat(memory.shortage().heap()).doesNotContainValue(memory.limit());
+  }
+
+  @Test
+  void fullHeapWithACacheStopsTheWritesOfOtherLeadersToo() {
+    memory.share(2).relievedBy(() -> true);
+    account.guard().collected(HEAP / 100 * 92, HEAP, true);
+    assertThat(memory.shortage().heap()).containsValue(memory.limit());
   }
 
   @Test

@@ -607,7 +607,7 @@ final class Cluster {
   private void lend(String node) {
     var rules = new MemoryRules(2 * MEMORY_BYTES, MEMORY_BYTES, MemoryRules.NO_CAP);
     MemoryAccount account = new MemoryAccount(rules, (_, _) -> {});
-    NodeParts.count(Objects.requireNonNull(memories.get(node)), account);
+    NodeParts.count(Objects.requireNonNull(memories.get(node)), account, /* ownsHeap= */ true);
     lenders.put(node, account);
   }
 

@@ -637,7 +637,7 @@ class IndexFeedTest {
 
   @Test
   void buildInTheCopyOfAReshardingStopsNoWrites() {
-    memory.lend(LIMIT, () -> LIMIT);
+    memory.lend(LIMIT, () -> LIMIT, () -> false);
     memory.share(0).standsBy(true);
     memory.share(1).heldBy(true, _ -> false);
     memory.share(1).changed(LIMIT - 1);

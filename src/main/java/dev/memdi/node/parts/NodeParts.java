@@ -72,11 +72,21 @@ public record NodeParts(
   /** The name of the system actor that is the parent of a node's actors. */
   public static final String GUARDIAN = "memdi";
 
-  /** Lets a node's account count its data, and lend to the copies of reshardings. */
-  public static void count(DataMemory memory, MemoryAccount account) {
+  /** The configuration has this key only in memdi's own process. */
+  public static final String OWNS_HEAP = "memdi-owns-heap";
+
+  /**
+   * Lets a node's account count its data, and lend to the copies of reshardings.
+   *
+   * @param ownsHeap false beside an application, whose memory the reserve may be
+   */
+  public static void count(DataMemory memory, MemoryAccount account, boolean ownsHeap) {
     account.countData(memory::used);
     account.countLoan(memory::loan, memory::borrowed);
-    memory.lend(account.rules().lendable(), account.child(Use.RESHARDING)::limit);
+    if (ownsHeap) {
+      memory.lend(
+          account.rules().lendable(), account.child(Use.RESHARDING)::limit, account::isHeapFull);
+    }
   }
 
   /** Updates the limits that depend on the other nodes. */

@@ -177,6 +177,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   private volatile boolean allKnowLoans = true;
   private volatile long lendable;
   private volatile LongSupplier loanLimit = () -> 0;
+  private volatile BooleanSupplier isHeapFull = () -> false;
   private volatile long lastBorrowed;
   private volatile long borrowedByOthers;
   private volatile Runnable listener = () -> {};
@@ -192,8 +193,10 @@ public final class DataMemory implements IndexMemory.NodeHeap {
    * Lets standby shards borrow up to that many bytes. Call it before any shard has data.
    *
    * @param allowed the part that a copy may have at the moment
+   * @param isFull whether the real heap is full
    */
-  public void lend(long bytes, LongSupplier allowed) {
+  public void lend(long bytes, LongSupplier allowed, BooleanSupplier isFull) {
+    isHeapFull = isFull;
     lendable = bytes;
     loanLimit = allowed;
   }
@@ -240,9 +243,9 @@ public final class DataMemory implements IndexMemory.NodeHeap {
         && standby.get() > loanLimit.getAsLong();
   }
 
-  /** Until a recalled loan is back, the real heap has no memory for more data. */
+  /** Whether the real heap has no memory for more data beside a recalled loan. */
   private boolean awaitsLoan() {
-    return exceedsLoan() && loanLimit.getAsLong() == 0;
+    return exceedsLoan() && isHeapFull.getAsBoolean();
   }
 
   @Override
@@ -299,9 +302,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
 
   /** This node's report for the others. */
   public Shortage shortage() {
-    // A cache would evict for such a report, and its eviction bounds its growth anyway.
-    boolean awaitsLoan =
-        awaitsLoan() && shares.values().stream().noneMatch(it -> it.evicts.getAsBoolean());
+    boolean awaitsLoan = allKnowLoans && awaitsLoan(); // earlier releases would evict for it
     boolean heapIsFull = awaitsLoan || isFullHere() || (isNearlyFull(used.get()) && actsEarly());
     boolean diskIsFull = diskFullHere;
     long borrowed = allKnowLoans ? borrowedHere() : 0;
@@ -316,7 +317,10 @@ public final class DataMemory implements IndexMemory.NodeHeap {
         inEngine.add(shard);
       }
     });
-    long beyondLoan = awaitsLoan ? limit : standby.get() - lendable;
+    if (awaitsLoan) {
+      bytes.put(Shortage.AWAITS_LOAN, limit);
+    }
+    long beyondLoan = standby.get() - lendable;
     if (beyondLoan > 0) {
       bytes.put(Shortage.BEYOND_LOAN, beyondLoan);
     }
@@ -580,6 +584,8 @@ public final class DataMemory implements IndexMemory.NodeHeap {
       Share share = shares.get(shard.getKey());
       if (share != null && share.isStandby) {
         continue; // the report is from the other side of a switch, and would count the keys twice
+      } else if (evicting && shard.getKey() == Shortage.AWAITS_LOAN) {
+        continue;
       }
       unseen += isAlike(shard.getKey(), report) ? 0 : shard.getValue();
       heldThen += isAlike(shard.getKey(), report) ? shard.getValue() : 0;

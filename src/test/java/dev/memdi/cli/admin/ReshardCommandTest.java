@@ -110,15 +110,9 @@ class ReshardCommandTest {
                 .shards())
         .isOne();
 
+    fill("orders", 200); // a server would lend, but these nodes share their heap
+    assertRefused("orders --shards 2", 1, "MiB free below 80 % of its 32.0 MiB");
     output(new KeyspaceCommand.Drop(), "orders --yes");
-  }
-
-  @Test
-  void copyThatUsesNoFurtherNodeGetsNoLoan() {
-    output(new KeyspaceCommand.Create(), "spread --shards 3");
-    fill("spread", 200);
-    assertRefused("spread --shards 1", 1, "MiB free below 80 % of its 32.0 MiB");
-    output(new KeyspaceCommand.Drop(), "spread --yes");
   }
 
   @Test

@@ -66,7 +66,7 @@ class DataMemoryTest {
   }
 
   private void borrow() {
-    memory.lend(78, () -> 78);
+    memory.lend(78, () -> 78, () -> false);
     shard(0, 90, "n0", "n1");
     shard(1, 68, "n0", "n1").standsBy(true);
   }
@@ -92,6 +92,11 @@ class DataMemoryTest {
     memory.reported(Map.of("n1", new Shortage(Map.of(0, 90L, 1, 0L), Set.of(), false, 60)));
     assertThat(memory.fill(0)).isEqualTo(0.9);
     assertThat(memory.mayBeFull()).isFalse();
+
+    Map<Integer, Long> full = Map.of(0, 90L, 1, 0L, Shortage.AWAITS_LOAN, 100L);
+    memory.reported(Map.of("n1", new Shortage(full, Set.of(), false, 60)));
+    assertThat(memory.fill(0)).isEqualTo(0.9);
+    assertThat(isFull(0)).isTrue();
   }
 
   @Test
