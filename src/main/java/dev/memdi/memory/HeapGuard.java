@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +81,7 @@ public final class HeapGuard {
   private record Weighed(Connection connection, boolean anonymous, long bytes) {}
 
   private final Listener listener;
+  private final LongPredicate isLent; // whether a resharding has the memory for such a request
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
   private final LongAdder refusals = new LongAdder();
   private final LongAdder disconnects = new LongAdder();
@@ -92,10 +94,11 @@ public final class HeapGuard {
   private long closedAt;
 
   public HeapGuard() {
-    this((_, _, _) -> {});
+    this((_, _, _) -> {}, _ -> false);
   }
 
-  HeapGuard(Listener listener) {
+  HeapGuard(Listener listener, LongPredicate isLent) {
+    this.isLent = isLent;
     this.listener = listener;
   }
 
@@ -216,8 +219,11 @@ public final class HeapGuard {
     return all.subList(0, closed);
   }
 
-  /** Whether a request of that size must be refused. If so, it is counted and logged. */
+  /** Whether a request of that size must be refused. A full heap counts and logs that. */
   public boolean refuses(long bytes) {
+    if (bytes > SMALL && isLent.test(bytes)) {
+      return true;
+    }
     Reading heap = bytes > SMALL ? nearlyFull : null;
     if (heap == null || !isCertain) {
       return false;

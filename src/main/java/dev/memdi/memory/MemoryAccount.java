@@ -1,5 +1,6 @@
 package dev.memdi.memory;
 
+import dev.memdi.api.Refusal;
 import dev.memdi.config.Settings;
 import dev.memdi.table.HeapUse;
 import java.time.Duration;
@@ -19,6 +20,13 @@ public final class MemoryAccount implements Extension {
   /** The interval of the checks while requests wait, or while the data recalls memory. */
   static final Duration CHECK = Duration.ofMillis(250);
 
+  /** Refuses a command that would fit if no resharding had borrowed memory. */
+  public static final Refusal LENT =
+      new Refusal.Busy("the memory that a resharding leaves for large commands");
+
+  /** A loan leaves this much to a request or an answer, which suffices for a page of a scan. */
+  private static final long MIN_MESSAGE = 5 << 20;
+
   private static final ExtensionId<MemoryAccount> ID =
       new ExtensionId<>() {
         @Override
@@ -36,7 +44,7 @@ public final class MemoryAccount implements Extension {
   private final List<ChildAccount> children =
       Stream.of(Use.values()).map(use -> new ChildAccount(this, use)).toList();
 
-  private final HeapGuard guard = new HeapGuard(this::measured);
+  private final HeapGuard guard = new HeapGuard(this::measured, this::hasLentMemoryFor);
   private final AtomicBoolean checking = new AtomicBoolean();
   private volatile MemoryRules rules;
   private volatile long commandLimit;
@@ -111,12 +119,11 @@ public final class MemoryAccount implements Extension {
   }
 
   /**
-   * Whether the loans leave no memory for the copies of such an answer. Like the default of {@code
+   * Whether the loans leave no memory for the copies of such a message. Like the default of {@code
    * memdi.limits.message}, it may take a third of the limit for commands.
    */
-  public boolean hasLentMemoryFor(long answerBytes) {
-    return isLending()
-        && answerBytes > Math.max(MemoryRules.MIN_COMMAND, commandLimit(commandLimit) / 3);
+  public boolean hasLentMemoryFor(long messageBytes) {
+    return isLending() && messageBytes > Math.max(MIN_MESSAGE, commandLimit(commandLimit) / 3);
   }
 
   /**

@@ -29,7 +29,7 @@ public record MemoryRules(long heap, long data, long clientMemory) {
   private static final double MAX_WITH_LOAN = 0.89;
 
   /** During a loan, a command may still use this much, and a twelfth of its limit. */
-  static final long MIN_COMMAND = 8 << 20;
+  private static final long MIN_COMMAND = 8 << 20;
 
   private static final Use[] USES = Use.values();
 

@@ -69,6 +69,7 @@ final class Backlog {
       return refusal instanceof Refusal.Busy busy
           && !busy.isLackOfRoom()
           && !busy.equals(Refusal.Busy.RATE)
+          && !busy.equals(MemoryAccount.LENT) // it would delay all others until the loan is back
           && (now - arrivedAt < timeout || core.progress().anyWithin(timeout, now));
     }
 

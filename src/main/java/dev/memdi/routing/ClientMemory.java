@@ -1,6 +1,5 @@
 package dev.memdi.routing;
 
-import dev.memdi.api.Refusal;
 import dev.memdi.config.Settings;
 import dev.memdi.memory.ChildAccount;
 import dev.memdi.memory.HeapGuard;
@@ -59,10 +58,6 @@ public final class ClientMemory implements Extension {
 
   @SuppressWarnings("ArrayAsKeyOfSetOrMap") // by identity
   private final Map<byte[], Integer> references = new HashMap<>();
-
-  /** Refuses a command that would fit if no resharding had borrowed memory. */
-  public static final Refusal LENT =
-      new Refusal.Busy("the memory that a resharding leaves for large commands");
 
   private final MemoryAccount account;
   private final ChildAccount child;

@@ -7,6 +7,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
 import dev.memdi.routing.ExecRouting.Sender;
@@ -50,7 +51,7 @@ public record PartMemory(ClientMemory memory, Executor executor, Clock clock) {
           } else if (whole.pacing() == Pacing.SPLIT) {
             whole.refuse(Allowance.refusal(bytes, ClientMemory.SMALL));
           } else if (memory.account().hasLentMemoryFor(bytes)) {
-            whole.refuse(ClientMemory.LENT);
+            whole.refuse(MemoryAccount.LENT);
           } else {
             repeatWhenGranted(whole, sender, read, bytes);
           }

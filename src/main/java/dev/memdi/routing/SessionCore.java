@@ -16,6 +16,7 @@ import dev.memdi.command.Popped;
 import dev.memdi.command.control.ControlCodec;
 import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Limits;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.routing.PendingOperation.Encoding;
 import dev.memdi.routing.SessionWindow.Size;
 import dev.memdi.routing.ShardProgress.Progress;
@@ -239,7 +240,7 @@ final class SessionCore {
       complete(pending, window.blamingLoan(outcome), now);
     } else if (excess.size() <= window.maxAnswerBytes()
         && memory.account().hasLentMemoryFor(excess.size())) {
-      complete(pending, new Outcome.Refused(ClientMemory.LENT), now);
+      complete(pending, new Outcome.Refused(MemoryAccount.LENT), now);
     } else if (excess.limit() <= window.maxAnswerBytes()) {
       reservations.answerTooLarge(pending, excess);
     } else { // a node without data may have a lower limit than the shard

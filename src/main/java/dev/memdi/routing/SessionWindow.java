@@ -135,7 +135,7 @@ final class SessionWindow {
             && limit < size
             && size <= inForce.commandMemory()
             && memory.account().isLending()
-        ? ClientMemory.LENT
+        ? MemoryAccount.LENT
         : why;
   }
 

@@ -19,6 +19,7 @@ import dev.memdi.lua.LuaState;
 import dev.memdi.lua.LuaTable;
 import dev.memdi.lua.LuaValues;
 import dev.memdi.lua.library.StandardLibrary;
+import dev.memdi.memory.MemoryAccount;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
@@ -216,9 +217,11 @@ public final class LuaScripts {
     } catch (LuaLimitException e) {
       boolean lacksLoan = e.kind() == LuaLimitException.Kind.MEMORY && host.account().isLending();
       return new Outcome.Refused(
-          e.kind() == LuaLimitException.Kind.UNPAID || lacksLoan
+          e.kind() == LuaLimitException.Kind.UNPAID
               ? ScriptMemory.FULL
-              : Refusal.Invalid.ofCommand("ERR " + advice(e) + OwnRefusals.SCRIPT_LIMIT));
+              : lacksLoan
+                  ? MemoryAccount.LENT
+                  : Refusal.Invalid.ofCommand("ERR " + advice(e) + OwnRefusals.SCRIPT_LIMIT));
     } finally {
       keys.countSteps(lua.stepsUsed());
       longScripts.ended(id, lua.stepsUsed());

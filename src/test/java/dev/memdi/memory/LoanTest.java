@@ -199,6 +199,15 @@ class LoanTest {
   }
 
   @Test
+  void edgesReadNoHugeRequestDuringALoan() {
+    assertThat(account.guard().refuses(4 * MIB)).isFalse();
+    assertThat(account.guard().refuses(8 * MIB)).isTrue();
+
+    grow(NEW, -0.675);
+    assertThat(account.guard().refuses(16 * MIB)).isFalse();
+  }
+
+  @Test
   void raisedLimitLeavesNothingToLend() {
     assertThat(new MemoryRules(HEAP, 200 * MIB, MemoryRules.NO_CAP).loanLimit(0, 0, 1)).isZero();
   }

@@ -16,6 +16,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.memory.Accounts;
+import dev.memdi.memory.MemoryAccount;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -96,7 +97,7 @@ class PartMemoryTest {
     read();
     shards.forEach(it -> it.remove().refuse(Allowance.refusal(8 << 20, ClientMemory.SMALL)));
 
-    assertThat(outcomes).containsExactly(new Outcome.Refused(ClientMemory.LENT));
+    assertThat(outcomes).containsExactly(new Outcome.Refused(MemoryAccount.LENT));
     assertThat(memory.used()).isZero();
   }
 

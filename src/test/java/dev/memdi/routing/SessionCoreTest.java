@@ -455,7 +455,7 @@ class SessionCoreTest {
       Refusal why = new Refusal.TooLarge(Refusal.TooLarge.MEMORY, needed, sent.bounds().memory());
       answer(sent.sequence(), new Outcome.Refused(why));
       assertThat(outcome)
-          .isCompletedWithValue(new Outcome.Refused(needed > usual ? why : ClientMemory.LENT));
+          .isCompletedWithValue(new Outcome.Refused(needed > usual ? why : MemoryAccount.LENT));
     }
 
     memory.account().countLoan(() -> 0, () -> 0);
@@ -473,8 +473,21 @@ class SessionCoreTest {
     answer(1, new Outcome.Refused(Allowance.refusal(mebibytes << 20, onlySentWrite().allowance())));
 
     assertThat(outcomes)
-        .isEqualTo(isBusy ? List.of(new Outcome.Refused(ClientMemory.LENT)) : List.of());
+        .isEqualTo(isBusy ? List.of(new Outcome.Refused(MemoryAccount.LENT)) : List.of());
     assertThat(granted).hasSize(isBusy ? 0 : 1);
+  }
+
+  /** A loan lasts for minutes, and each retry would pause the other requests of the shard. */
+  @Test
+  void backlogDoesNotRetryWhatALoanRefuses() {
+    seeCluster(ClusterView.Node.LATEST);
+    Backlog backlog = new Backlog(core, memory.account(), new ManualClock());
+    List<Outcome> outcomes = new ArrayList<>();
+    backlog.add(new Submission(pop().patiently(), outcomes::add));
+    answer(onlySentWrite().sequence(), new Outcome.Refused(MemoryAccount.LENT));
+
+    assertThat(outcomes).containsExactly(new Outcome.Refused(MemoryAccount.LENT));
+    assertThat(backlog.isEmpty()).isTrue();
   }
 
   private void seeCluster(int level) {

@@ -41,7 +41,7 @@ class ScriptMemoryTest {
     assertThat(shard.eval(keeps32Mb)).contains("raise memdi.limits.command-memory");
 
     shard.account().countLoan(() -> 0, () -> 1);
-    assertThat(shard.eval(keeps32Mb)).startsWith("refused BUSY");
+    assertThat(shard.eval(keeps32Mb)).startsWith("refused BUSY").contains("resharding");
   }
 
   @Test

@@ -14,6 +14,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.registry.KeyUses;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.Pacing;
@@ -354,7 +355,7 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
   }
 
   private static boolean isTooLarge(Refusal why) {
-    return why instanceof Refusal.TooLarge || why.equals(ClientMemory.LENT);
+    return why instanceof Refusal.TooLarge || why.equals(MemoryAccount.LENT);
   }
 
   private static boolean mayBeOfNeighbours(Outcome outcome) {
