@@ -1,7 +1,13 @@
 package dev.memdi.multijvm;
 
+import static dev.memdi.multijvm.CrowdGenerator.GET;
+import static dev.memdi.multijvm.CrowdGenerator.PUBLISH;
+import static dev.memdi.multijvm.CrowdGenerator.SUBSCRIBE;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import dev.memdi.multijvm.Crowd.Event;
+import dev.memdi.multijvm.Crowd.Group;
+import dev.memdi.multijvm.Crowd.Layout;
 import dev.memdi.multijvm.CrowdCluster.Shape;
 import dev.memdi.testing.TestProfile;
 import java.time.Duration;
@@ -10,6 +16,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** Random crowds at three nodes with default settings, and at four during a resharding. */
@@ -23,6 +30,24 @@ class CrowdsIT extends ServingCrowds {
   @TestFactory
   Stream<DynamicTest> nodesSurviveRandomCrowdsDuringALoan() {
     return draw(TestProfile.size(1, 10), true);
+  }
+
+  @Test
+  @Tag("soak")
+  void nodesSurviveHugeRepliesAndMessagesDuringALoan() throws Exception {
+    Crowd crowd =
+        Crowd.of(
+                Layout.ONE_SHARD_IN_MEMORY,
+                90,
+                Group.of(40, GET, 15_000_000).times(10),
+                Group.of(40, PUBLISH, 15_000_000).times(10),
+                Group.of(60, PUBLISH, 5_000_000).times(10),
+                Group.of(50, SUBSCRIBE, 0).thatRead(Crowd.Reading.SLOWLY))
+            .with(Event.RETIRED_SHARD);
+    on(
+        new Shape(4, HEAP_MIB, false),
+        crowd.toString(),
+        nodes -> CrowdRun.serve(nodes, test, crowd, Duration.ofSeconds(7)));
   }
 
   private static Stream<DynamicTest> draw(long usualCount, boolean duringLoan) {

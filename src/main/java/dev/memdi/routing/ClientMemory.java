@@ -309,18 +309,24 @@ public final class ClientMemory implements Extension {
   /**
    * Closes clients above 1.5 times the budget, subscribers first, even if they are not slow. Pushed
    * messages and answers from an earlier release take no reservations, so nothing else bounds them.
-   * The largest client does not count, so that a sole client is always served.
+   * The largest client does not count, so that a sole client is always served. During a loan, most
+   * of it does: all subscribers may share the same messages.
    */
   private void enforceHardLimit() {
-    long max = Math.max(limit(), pace()) / 2 * 3;
-    while (used - queued > max
-        && used - queued - holders.stream().mapToLong(Account::output).max().orElse(0) > max) {
+    long floor = account.commandLimit(pace());
+    long max = Math.max(limit(), floor) / 2 * 3;
+    long exempt = account.isLending() ? floor : Long.MAX_VALUE;
+    while (used - queued > max && used - queued - Math.min(exempt, largestOutput()) > max) {
       Collections.max(
               holders,
               Comparator.comparing((Account account) -> account.getsMessages)
                   .thenComparingLong(account -> account.output() * (1 + account.checks)))
           .evict();
     }
+  }
+
+  private long largestOutput() {
+    return holders.stream().mapToLong(Account::output).max().orElse(0);
   }
 
   /** The memory that one connection holds. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.memory.Accounts;
 import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.MemoryRules;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,22 @@ class ClientMemoryTest {
   private static void check(ClientMemory.Account account, long bytesPerCheck) {
     for (int i = 1; i <= ClientMemory.SLOW_CHECKS; i++) {
       account.check(i * bytesPerCheck);
+    }
+  }
+
+  @Test
+  void loanBoundsTheMessagesThatSubscribersShare() {
+    var account =
+        new MemoryAccount(new MemoryRules(256 << 20, 112 << 20, MemoryRules.NO_CAP), (_, _) -> {});
+    ClientMemory replies = new ClientMemory(account, timers::add);
+    account.countData(() -> 100 << 20);
+    account.countLoan(() -> 80 << 20, () -> 68 << 20);
+    List<ClientMemory.Account> subscribers = List.of(replies.open(_ -> {}), replies.open(_ -> {}));
+    byte[] message = new byte[1 << 20];
+    for (int i = 0; i < 32; i++) {
+      byte[] next = message.clone();
+      subscribers.forEach(it -> it.retain(next));
+      assertThat(replies.used()).isLessThanOrEqualTo(24 << 20);
     }
   }
 

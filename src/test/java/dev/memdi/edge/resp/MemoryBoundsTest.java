@@ -184,6 +184,28 @@ class MemoryBoundsTest {
   }
 
   @Test
+  void loanRefusesLargeRepliesAndMessagesButNoDeletion() {
+    String settings =
+        """
+        memdi.limits { command-memory = 192MiB, value = 16MiB, session-pending-bytes = 32MiB }
+        memdi.raft.pending-bytes = 64MiB
+        """;
+    try (RespNode lender = RespNode.start(1, settings);
+        RawRespClient user = lender.raw(0)) {
+      String mebibyte = "x".repeat(1 << 20);
+      assertThat(user.call("SET", "string", mebibyte.repeat(12))).isEqualTo("+OK");
+      IntStream.range(0, 12).forEach(i -> user.call("HSET", "hash", "" + i, mebibyte));
+      MemoryAccount.of(lender.cluster().node(0).system()).countLoan(() -> 0, () -> 192 << 20);
+
+      String busy = "-BUSY " + MemoryAccount.LENT.message();
+      assertThat(user.call("HGETALL", "hash")).isEqualTo(busy);
+      assertThat(user.call("PUBLISH", "news", mebibyte)).isEqualTo(busy);
+      assertThat(user.call("PUBLISH", "news", LARGE)).isEqualTo(":0");
+      assertThat(user.call("DEL", "string", "hash")).isEqualTo(":2");
+    }
+  }
+
+  @Test
   void largeRequestsAndTransactionsWaitForMemoryWhileSmallOnesPass() {
     MemoryAccount account = MemoryAccount.of(node.cluster().node(0).system());
     ChildAccount requests = account.child(Use.REQUESTS);

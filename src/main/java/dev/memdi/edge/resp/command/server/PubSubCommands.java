@@ -6,6 +6,7 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
+import dev.memdi.command.CommandException;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.edge.resp.client.ChannelKind;
@@ -17,6 +18,7 @@ import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Flag;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.memory.MemoryAccount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -24,6 +26,8 @@ import java.util.function.Supplier;
 
 /** Commands that publish messages and subscribe to channels. */
 public final class PubSubCommands {
+  /** Unlike requests, the messages of all other nodes arrive at once, and can't wait for memory. */
+  private static final int MESSAGE_WEIGHT = 8;
 
   private PubSubCommands() {}
 
@@ -67,6 +71,10 @@ public final class PubSubCommands {
     Bytes channel = call.argument(1);
     GuardedNode node = call.client().node();
     node.checkPublish(channel); // before a transaction queues it
+    long weight = (long) MESSAGE_WEIGHT * call.argument(2).length();
+    if (call.backend().memory().account().hasLentMemoryFor(weight)) {
+      throw new CommandException(MemoryAccount.LENT);
+    }
     return shared(call, () -> Reply.integer(node.publish(sharded, channel, call.argument(2))));
   }
 
