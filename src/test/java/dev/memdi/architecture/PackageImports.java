@@ -192,6 +192,7 @@ record PackageImports(String name, List<String> mayImport) {
               "script", // and loads libraries before it deletes anything
               "edge.resp", // and checks the rules of users against its table
               "document",
+              "memory", // a restore waits for the end of a loan
               "raft", // the archiver receives pages of logs
               "recovery.salvage",
               "recovery.replay",

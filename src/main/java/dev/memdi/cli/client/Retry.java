@@ -1,6 +1,7 @@
 package dev.memdi.cli.client;
 
 import dev.memdi.admin.json.Endpoint;
+import dev.memdi.memory.MemoryAccount;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -38,7 +39,9 @@ public final class Retry {
         return;
       } catch (IOException e) {
         boolean isPermanent = e instanceof NodeClient.RefusedException no && !no.isTransient();
-        if (isPermanent || System.nanoTime() - begun > patience.toNanos()) {
+        if (String.valueOf(e.getMessage()).contains(MemoryAccount.LENT.message())) {
+          begun = System.nanoTime(); // a resharding may take hours, but it ends by itself
+        } else if (isPermanent || System.nanoTime() - begun > patience.toNanos()) {
           throw e;
         }
       }

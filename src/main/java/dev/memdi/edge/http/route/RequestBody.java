@@ -6,6 +6,7 @@ import dev.memdi.api.codec.DecodeBudget;
 import dev.memdi.api.jdk.Failures;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.memory.Intake;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
 import java.time.Duration;
@@ -84,9 +85,15 @@ public final class RequestBody {
         total -> {
           long more = Math.min(total, limit) - held.get();
           if (more > UNCOUNTED_ITEMS && !take(more)) {
-            throw new Rejection(Problem.noCapacity());
+            throw new Rejection(noCapacity());
           }
         });
+  }
+
+  /** A restore or an import waits for the end of a loan, so it must learn of that. */
+  private Problem noCapacity() {
+    boolean isLent = backend.memory().account().hasLentMemoryFor(held.get());
+    return isLent ? Problem.of(MemoryAccount.LENT) : Problem.noCapacity();
   }
 
   private boolean take(long bytes) {
@@ -252,7 +259,7 @@ public final class RequestBody {
       if (bytes.size() + (long) chunk.size() > limit + more) {
         return Optional.of(Problem.tooLong(what, limit));
       }
-      return takeArrived(chunk.size()) ? Optional.empty() : Optional.of(Problem.noCapacity());
+      return takeArrived(chunk.size()) ? Optional.empty() : Optional.of(noCapacity());
     }
 
     Bytes bytes() {

@@ -47,6 +47,23 @@ class LargeBodiesTest extends HttpEdgeFixture {
   }
 
   @Test
+  void refusalOfAPageNamesTheLoan() {
+    MemoryAccount account = MemoryAccount.of(system());
+    account.countLoan(() -> 0, () -> Long.MAX_VALUE / 2);
+    try {
+      int bytes =
+          (int)
+                  Math.max(
+                      5 << 20, account.commandLimit(settings().get().limits().commandMemory()) / 3)
+              + 1;
+      assertThat(restore(List.of(entry("k", bytes))).is(429).text())
+          .contains(MemoryAccount.LENT.message());
+    } finally {
+      account.countLoan(() -> 0, () -> 0);
+    }
+  }
+
+  @Test
   void largeBodyIsRefusedWhileTheHeapIsNearlyFull() {
     String value = "x".repeat(200_000);
     HeapGuard guard = ClientMemory.of(system(), settings().get()).guard();
