@@ -126,6 +126,13 @@ public final class MemoryAccount implements Extension {
     return isLending() && messageBytes > Math.max(MIN_MESSAGE, commandLimit(commandLimit) / 3);
   }
 
+  /** Refuses a command that needs more than a limit which the loans may have lowered. */
+  public Refusal lackOfMemory(long needed, long limit) {
+    return needed - limit <= borrowed.getAsLong()
+        ? LENT
+        : new Refusal.TooLarge(Refusal.TooLarge.MEMORY, needed, limit);
+  }
+
   /**
    * Names the thread-safe sources of the loan's size.
    *

@@ -8,6 +8,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Pacing;
 import dev.memdi.routing.PinnedRouter;
@@ -62,8 +63,7 @@ public final class PacedRouter extends PinnedRouter {
   public void submit(Submission submission) {
     long copies = copies(submission);
     if (copies > MIN_COUNTED && copies > memory.memoryForRequests()) {
-      submission.refuse(
-          new Refusal.TooLarge(Refusal.TooLarge.MEMORY, copies, memory.memoryForRequests()));
+      submission.refuse(memory.account().lackOfMemory(copies, memory.memoryForRequests()));
     } else if (submission.operation() instanceof Operation.Read
         ? submission.pacing() != Pacing.EXEMPT
         : submission.pacing().delaysWrites()) {
@@ -91,6 +91,8 @@ public final class PacedRouter extends PinnedRouter {
       submission.complete(outcome);
     } else if (size > allowed && submission.pacing() == Pacing.SPLIT) {
       submission.refuse(Allowance.refusal(size, allowed));
+    } else if (memory.account().hasLentMemoryFor(size)) {
+      submission.refuse(MemoryAccount.LENT);
     } else {
       reserveAndRetry(submission, size);
     }

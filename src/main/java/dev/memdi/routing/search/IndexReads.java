@@ -6,6 +6,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.jdk.Failures;
 import dev.memdi.command.CommandException;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
@@ -192,6 +193,7 @@ public final class IndexReads {
   private static boolean isTooLarge(Throwable failure) {
     return Failures.causeOf(failure) instanceof CommandException error
         && (error.refusal() instanceof Refusal.TooLarge
+            || MemoryAccount.LENT.equals(error.refusal())
             || error.line().startsWith(IndexAnswer.Failure.TOO_LARGE));
   }
 

@@ -13,6 +13,7 @@ import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.registry.IndexCommand;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Router;
@@ -194,7 +195,7 @@ final class ShardRounds {
 
   private CommandException tooLarge(long bytes) {
     return new CommandException(
-        new Refusal.TooLarge(Refusal.TooLarge.MEMORY, bytes, options.commandMemory()));
+        options.memory().account().lackOfMemory(bytes, options.commandMemory()));
   }
 
   /**
@@ -353,7 +354,10 @@ final class ShardRounds {
                 new CommandException(SearchException.show(index) + IndexReads.NO_SUCH_INDEX)));
     for (IndexAnswer answer : answers) { // after the check, since an error may reveal the schema
       if (answer.body() instanceof IndexAnswer.Failure(String line)) {
-        throw new CommandException(line);
+        boolean isLent =
+            line.startsWith(IndexAnswer.Failure.TOO_LARGE)
+                && options.memory().account().isLending();
+        throw isLent ? new CommandException(MemoryAccount.LENT) : new CommandException(line);
       }
     }
     return answers.stream().map(IndexAnswer::body).toList();

@@ -22,6 +22,7 @@ import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.CommandException;
 import dev.memdi.memory.Accounts;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Use;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.NodeRouter;
@@ -77,6 +78,18 @@ class IndexReadsTest {
   private long now;
   private int requests;
   private int loaded;
+
+  @Test
+  void searchThatLacksOnlyALoanIsBusy() {
+    memory = 100_000;
+    clients.account().countLoan(() -> 0, () -> 1 << 20);
+    assertThatThrownBy(() -> search("* LIMIT 0 1000"))
+        .hasMessageContaining("BUSY " + MemoryAccount.LENT.message());
+
+    clients.account().countLoan(() -> 0, () -> 1);
+    assertThatThrownBy(() -> search("* LIMIT 0 1000"))
+        .hasMessageContaining(Refusal.TooLarge.MEMORY);
+  }
 
   @Test
   void evenlySpreadPageTakesOneRoundAndLoadsFewDocuments() {

@@ -11,9 +11,9 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.DecodeBudget;
 import dev.memdi.config.Limits;
+import dev.memdi.memory.MemoryAccount;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -155,11 +155,10 @@ public final class Json {
    * Refuses a body whose text would not fit into that much heap. One character beyond Latin-1
    * doubles the size of each copy of its string.
    */
-  static void checkHeap(Bytes body, long freeMemory) {
+  static void checkHeap(Bytes body, long freeMemory, MemoryAccount account) {
     long needed = (long) COPIES_OF_WIDE_TEXT * body.length();
     if (needed > freeMemory && mayHaveWideText(body)) {
-      throw new Rejection(
-          Problem.of(new Refusal.TooLarge(Refusal.TooLarge.MEMORY, needed, freeMemory)));
+      throw new Rejection(Problem.of(account.lackOfMemory(needed, freeMemory)));
     }
   }
 

@@ -63,7 +63,8 @@ public record RequestContext(
   public CompletionStage<JsonFields> json() {
     return body.read("the body", limits().message())
         .thenApply(bytes -> {
-          Json.checkHeap(bytes, backend().memory().memoryForRequests());
+          Json.checkHeap(
+              bytes, backend().memory().memoryForRequests(), backend().memory().account());
           return Json.read(bytes, body.decodeBudget(), limits());
         });
   }

@@ -1,6 +1,5 @@
 package dev.memdi.edge.resp.dispatch;
 
-import dev.memdi.api.Refusal;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.ClientChannels;
 import dev.memdi.edge.resp.client.ConnectionMemory;
@@ -100,7 +99,7 @@ final class Retention {
       long bytes = (long) KEY_BYTES * call.keys().size();
       if (bytes > freeMemory) {
         throw new CommandException(
-            new Refusal.TooLarge(Refusal.TooLarge.MEMORY, bytes, freeMemory));
+            call.backend().memory().account().lackOfMemory(bytes, freeMemory));
       }
     }
   }

@@ -9,6 +9,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.DecodeBudget;
 import dev.memdi.config.FixedLimits;
 import dev.memdi.config.Limits;
+import dev.memdi.memory.Accounts;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Base64;
@@ -17,9 +18,9 @@ import org.junit.jupiter.api.Test;
 class JsonTest {
   @Test
   void bodyWithWideTextNeedsMemoryForItsCopies() {
-    Json.checkHeap(Bytes.utf8("e".repeat(200)), 1000);
+    Json.checkHeap(Bytes.utf8("e".repeat(200)), 1000, Accounts.ample());
 
-    assertThatThrownBy(() -> Json.checkHeap(Bytes.utf8("é".repeat(100)), 1000))
+    assertThatThrownBy(() -> Json.checkHeap(Bytes.utf8("é".repeat(100)), 1000, Accounts.ample()))
         .isInstanceOf(Rejection.class);
   }
 
