@@ -57,9 +57,14 @@ public record Growth(ClusterSurvey cluster, ShardGeneration serving) {
 
   /** What helps if no copy fits. */
   public Remedy remedy(int wanted) {
+    return remedy(wanted, false);
+  }
+
+  private Remedy remedy(int wanted, boolean awaitsNode) {
     return Remedy.of(
         cluster,
         serving,
+        awaitsNode,
         other -> {
           Growth later = new Growth(other, serving);
           return later.fitting(Math.max(wanted, later.target())) > 0;
@@ -116,8 +121,9 @@ public record Growth(ClusterSurvey cluster, ShardGeneration serving) {
     if (fitting(next) > 0) {
       return Progress.NONE;
     }
-    Remedy remedy = remedy(next);
-    if (target() == 0 && median() <= 0.5 && remedy.nodes() == 1) {
+    boolean awaitsNode = target() == 0 && median() <= 0.5;
+    Remedy remedy = remedy(next, awaitsNode);
+    if (awaitsNode && remedy.nodes() == 1) {
       return Progress.NONE; // the one node that needs the step also makes its copy fit
     }
     String advice =

@@ -16,16 +16,21 @@ public record Remedy(int nodes, String text) {
   private static final int STEPS = 20;
 
   public static Remedy of(ClusterSurvey cluster, ShardSizes sizes) {
-    return of(cluster, sizes.from(), other -> CapacityPlan.of(other, sizes).fits());
+    return of(cluster, sizes.from(), false, other -> CapacityPlan.of(other, sizes).fits());
   }
 
-  static Remedy of(ClusterSurvey cluster, ShardGeneration from, Predicate<ClusterSurvey> fits) {
+  /** {@code awaitsNode}: no copy is needed before one more node has joined. */
+  static Remedy of(
+      ClusterSurvey cluster,
+      ShardGeneration from,
+      boolean awaitsNode,
+      Predicate<ClusterSurvey> fits) {
     int nodes =
         first(
             cluster.nodes().size() + cluster.replicas(),
             more -> fits.test(cluster.withMoreNodes(more)));
-    int cuts =
-        first(STEPS - 1, steps -> fits.test(cluster.shrunk(from, 1 - (double) steps / STEPS)));
+    ClusterSurvey then = awaitsNode ? cluster.withMoreNodes(1) : cluster;
+    int cuts = first(STEPS - 1, steps -> fits.test(then.shrunk(from, 1 - (double) steps / STEPS)));
     String text =
         nodes == 0
             ? "Give the nodes more space"
@@ -39,7 +44,8 @@ public record Remedy(int nodes, String text) {
     return new Remedy(
         nodes,
         text
-            + ", or shrink the keyspace by %d %% to %s. For a cache, lower its quota"
+            + (awaitsNode ? ", or add a node and" : ", or")
+            + " shrink the keyspace by %d %% to %s. For a cache, lower its quota"
                 .formatted(100 * cuts / STEPS, ByteSize.text(left / unit * unit)));
   }
 

@@ -152,7 +152,8 @@ class CapacityPlanTest {
   void warningComesOnlyIfOneMoreNodeWouldNotHelp() {
     assertThat(new Growth(Surveys.lending(cluster(3, 900)), OLD).warning("k").warning()).isEmpty();
     assertThat(new Growth(Surveys.lending(cluster(3, 1_000)), OLD).warning("k").warning())
-        .contains("grow to 4 shards", "When it needs more nodes: Add 2 more nodes");
+        .contains("grow to 4 shards", "When it needs more nodes: Add 2 more nodes")
+        .contains("or add a node and shrink the keyspace by 5 %");
     assertThat(new Growth(cluster(3, 500), OLD).warning("k").warning()).contains("lacks");
     assertThat(new Growth(cluster(1, 500), OLD).warning("k").warning()).isEmpty();
   }
