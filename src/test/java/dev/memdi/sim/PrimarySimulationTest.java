@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -226,18 +227,26 @@ class PrimarySimulationTest {
         seats.remove(shard % 4);
         run.assign(shard, seats, seats.get(shard / 4 + 1));
       }
-      run.staysGatheredOnFour(killed, Duration.ofSeconds(30));
+      IntPredicate hasMoved =
+          shard ->
+              run.cluster.voters(shard).size() == 3
+                  && !run.cluster.voters(shard).contains(nodes.get(shard % 4).name());
+      run.await(
+          "the replicas move",
+          () -> IntStream.range(0, 8).allMatch(hasMoved),
+          Duration.ofSeconds(30));
+      run.staysGatheredOnFour(killed);
 
       killed.kill();
       run.world.run(AFTER_KILL);
       SimNode successor = run.world.node(run.at(nodes.getFirst()).name().orElseThrow());
       assertThat(run.cluster.leaderOf(0)).contains(successor);
-      run.staysGatheredOnFour(successor, SETTLED);
+      run.staysGatheredOnFour(successor);
 
       run.cluster.start(killed);
       run.await("the node returns", () -> run.cluster.isWhole(3), Duration.ofSeconds(30));
       run.world.run(SETTLED);
-      run.staysGatheredOnFour(successor, SETTLED);
+      run.staysGatheredOnFour(successor);
       assertThat(run.primary()).isSameAs(successor);
     }
   }
@@ -341,15 +350,18 @@ class PrimarySimulationTest {
           .allMatch(shard -> cluster.leaderOf(shard).map(SimNode::name).equals(Optional.of(node)));
     }
 
-    /** The primary leads six of eight shards, and one other node the rest. Then nothing moves. */
-    void staysGatheredOnFour(SimNode primary, Duration within) {
+    /** The primary leads six of eight shards, and the first other node the rest, for good. */
+    void staysGatheredOnFour(SimNode primary) {
+      Optional<SimNode> deputy =
+          world.nodes().stream()
+              .filter(node -> node != primary && cluster.life(node).isPresent())
+              .findFirst();
       await(
           "two nodes lead",
           () ->
               Collections.frequency(leaders(), Optional.of(primary)) == 6
-                  && !leaders().contains(Optional.<SimNode>empty())
-                  && leaders().stream().distinct().count() == 2,
-          within);
+                  && Collections.frequency(leaders(), deputy) == 2,
+          SETTLED);
       List<Optional<SimNode>> before = leaders();
       assertThat(world.runUntil(() -> !leaders().equals(before), SETTLED))
           .as("a leader moves")
