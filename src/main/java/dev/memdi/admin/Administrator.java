@@ -6,9 +6,9 @@ import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Finding;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
-import dev.memdi.api.Shortage;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
+import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.raft.core.log.Peer;
@@ -135,7 +135,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
   record Leave(NodeId node) implements Remote {}
 
   /** The sender's heap or disk is full, or no longer. Earlier versions don't know this message. */
-  record Full(NodeId node, Shortage shortage) implements Remote {}
+  record Full(NodeId node, SpaceReport shortage) implements Remote {}
 
   private record ShortageChanged() implements Command {}
 

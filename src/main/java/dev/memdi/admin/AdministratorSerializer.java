@@ -4,12 +4,12 @@ import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Finding;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
-import dev.memdi.api.Shortage;
 import dev.memdi.api.Status;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.FindingCodec;
 import dev.memdi.api.codec.StatusCodec;
+import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.cluster.transport.ActorMessageSerializer;
 import dev.memdi.cluster.transport.RefCodec;
 import dev.memdi.routing.StoredData;
@@ -112,7 +112,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
       case Administrator.Unwant unwant ->
           out.putList(unwant.nodes(), node -> StatusCodec.writeNodeId(node, out));
       case Administrator.Leave leave -> StatusCodec.writeNodeId(leave.node(), out);
-      case Administrator.Full(NodeId node, Shortage shortage) -> {
+      case Administrator.Full(NodeId node, SpaceReport shortage) -> {
         StatusCodec.writeNodeId(node, out);
         out.putVarint(shortage.heap().size());
         shortage
@@ -215,7 +215,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
     return in.takeList("keyspaces", in::takeText);
   }
 
-  private static Shortage readShortage(ByteReader in) {
+  private static SpaceReport readShortage(ByteReader in) {
     int count = in.takeCount("shards");
     Map<Integer, Long> bytes = new TreeMap<>();
     for (int i = 0; i < count; i++) {
@@ -224,7 +224,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
     List<Integer> inEngine = in.takeList("shards", () -> readShard(in));
     boolean diskIsFull = in.takeBoolean();
     long borrowed = in.remaining() > 0 ? in.takeVarint() : 0;
-    return new Shortage(bytes, new TreeSet<>(inEngine), diskIsFull, borrowed);
+    return new SpaceReport(bytes, new TreeSet<>(inEngine), diskIsFull, borrowed);
   }
 
   private static int readShard(ByteReader in) {

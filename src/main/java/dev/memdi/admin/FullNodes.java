@@ -2,8 +2,8 @@ package dev.memdi.admin;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
-import dev.memdi.api.Shortage;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.api.resharding.SpaceReport;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -20,8 +20,8 @@ final class FullNodes {
   private final NodeReport board;
   private final NodeRefs refs;
   private final SortedMap<String, Integer> ticksLeft = new TreeMap<>();
-  private final SortedMap<String, Shortage> reports = new TreeMap<>();
-  private Shortage lastReport = Shortage.NONE;
+  private final SortedMap<String, SpaceReport> reports = new TreeMap<>();
+  private SpaceReport lastReport = SpaceReport.NONE;
 
   FullNodes(NodeId self, NodeReport board, NodeRefs refs) {
     this.self = self;
@@ -37,7 +37,7 @@ final class FullNodes {
 
   /** Whether a report has still to end, or to be repeated. */
   boolean needsTicks() {
-    return !ticksLeft.isEmpty() || !board.shortage().equals(Shortage.NONE);
+    return !ticksLeft.isEmpty() || !board.shortage().equals(SpaceReport.NONE);
   }
 
   void tick(ClusterView view) {
@@ -46,8 +46,8 @@ final class FullNodes {
       reports.keySet().retainAll(ticksLeft.keySet());
       board.fullNodes(reports);
     }
-    Shortage own = board.shortage();
-    if (!own.equals(Shortage.NONE)) {
+    SpaceReport own = board.shortage();
+    if (!own.equals(SpaceReport.NONE)) {
       report(own, view);
     }
   }
@@ -57,8 +57,8 @@ final class FullNodes {
    * So is the end of a shortage: the last report would refuse writes until it expires.
    */
   void changed(ClusterView view) {
-    Shortage own = board.shortage();
-    boolean hasEnded = own.equals(Shortage.NONE) && !lastReport.equals(Shortage.NONE);
+    SpaceReport own = board.shortage();
+    boolean hasEnded = own.equals(SpaceReport.NONE) && !lastReport.equals(SpaceReport.NONE);
     if (hasEnded
         || own.diskIsFull() != lastReport.diskIsFull()
         || own.borrowed() != lastReport.borrowed()) {
@@ -66,7 +66,7 @@ final class FullNodes {
     }
   }
 
-  private void report(Shortage own, ClusterView view) {
+  private void report(SpaceReport own, ClusterView view) {
     lastReport = own;
     view.nodes().stream()
         .filter(node -> !node.id().equals(self) && Feature.FULL_DISKS.isOn(node))

@@ -4,9 +4,9 @@ import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Findings;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeUsage;
-import dev.memdi.api.Shortage;
 import dev.memdi.api.Status;
 import dev.memdi.api.resharding.ReplicaIndexes;
+import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.raft.environment.UnreadyIndexes;
 import dev.memdi.routing.Latencies;
 import java.util.List;
@@ -47,13 +47,13 @@ public interface NodeReport {
   void dropped(LeaderlessReport keyspace);
 
   /** Whether this node's heap or disk is full, and which shards that limits. */
-  Shortage shortage();
+  SpaceReport shortage();
 
   /** Runs {@code changed} on any thread when the {@link #shortage} may need a report. */
   void onShortage(Runnable changed);
 
   /** Receives the recent reports of other full nodes: see {@link #shortage}. */
-  void fullNodes(Map<String, Shortage> byNode);
+  void fullNodes(Map<String, SpaceReport> byNode);
 
   /** The disk space that this node's replica of a shard takes. */
   long diskBytes(int shard);

@@ -13,9 +13,9 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.ReplicaCopy;
-import dev.memdi.api.Shortage;
 import dev.memdi.api.Status;
 import dev.memdi.api.resharding.ReplicaIndexes;
+import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.LogHealth;
@@ -161,7 +161,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   }
 
   @Override
-  public Shortage shortage() {
+  public SpaceReport shortage() {
     return memory.shortage();
   }
 
@@ -171,7 +171,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   }
 
   @Override
-  public void fullNodes(Map<String, Shortage> byNode) {
+  public void fullNodes(Map<String, SpaceReport> byNode) {
     memory.reported(byNode);
   }
 

@@ -13,10 +13,10 @@ import dev.memdi.api.NodeLoad;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.ReplicaCopy;
 import dev.memdi.api.Revision;
-import dev.memdi.api.Shortage;
 import dev.memdi.api.Status;
 import dev.memdi.api.codec.ApiArbitraries;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.routing.StoredData;
 import java.io.NotSerializableException;
 import java.time.Duration;
@@ -150,10 +150,10 @@ class AdministratorSerializerTest {
             7, KIT.<Administrator.Command>createTestProbe().getRef(), "carts"));
     roundtrip(
         new Administrator.Full(
-            b, new Shortage(Map.of(0, 5L, 1 << 24, 1L << 40), Set.of(1, 7), true)));
+            b, new SpaceReport(Map.of(0, 5L, 1 << 24, 1L << 40), Set.of(1, 7), true)));
     roundtrip(
         new Administrator.Full(
-            b, new Shortage(Map.of(Shortage.BEYOND_LOAN, 5L), Set.of(), false, 9)));
+            b, new SpaceReport(Map.of(SpaceReport.BEYOND_LOAN, 5L), Set.of(), false, 9)));
   }
 
   /** Such a report ends after the shards. */

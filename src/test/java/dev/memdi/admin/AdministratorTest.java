@@ -19,8 +19,8 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Revision;
-import dev.memdi.api.Shortage;
 import dev.memdi.api.Status;
+import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.routing.Administration.Verdict;
@@ -62,9 +62,9 @@ class AdministratorTest {
   private final LinkedBlockingQueue<Object> told = new LinkedBlockingQueue<>();
   private volatile Status.Node board =
       node("a", leader(0, 1, "a", "b", "c"), follower(1, 1, "b", "a", "b", "c"));
-  private volatile Shortage shares = Shortage.NONE;
+  private volatile SpaceReport shares = SpaceReport.NONE;
   private volatile Runnable shortageChanged = () -> {};
-  private volatile Map<String, Shortage> fullNodes = Map.of();
+  private volatile Map<String, SpaceReport> fullNodes = Map.of();
   private final Findings findings = new Findings();
   private final ActorRef<Administrator.Command> administrator =
       kit.spawn(
@@ -93,7 +93,7 @@ class AdministratorTest {
     }
 
     @Override
-    public Shortage shortage() {
+    public SpaceReport shortage() {
       return shares;
     }
 
@@ -103,7 +103,7 @@ class AdministratorTest {
     }
 
     @Override
-    public void fullNodes(Map<String, Shortage> byNode) {
+    public void fullNodes(Map<String, SpaceReport> byNode) {
       fullNodes = Map.copyOf(byNode);
     }
   }
@@ -233,7 +233,7 @@ class AdministratorTest {
 
   @Test
   void fullNodeReportsItsShardsToNodesThatKnowSuchReports() throws Exception {
-    shares = new Shortage(Map.of(0, 100L), Set.of(), false);
+    shares = new SpaceReport(Map.of(0, 100L), Set.of(), false);
     see(withLaterB(view("a", "b", "c", "d")));
     awaitAdministrator();
 
@@ -249,14 +249,14 @@ class AdministratorTest {
     see(withLaterB(THREE));
     awaitAdministrator();
 
-    shares = new Shortage(Map.of(), Set.of(0), true);
+    shares = new SpaceReport(Map.of(), Set.of(0), true);
     shortageChanged.run();
     colleague("b").expectMessage(new Administrator.Full(id("a"), shares));
     awaitAdministrator();
     time.timePasses(Administrator.TICK);
     colleague("b").expectMessage(new Administrator.Full(id("a"), shares));
 
-    shares = Shortage.NONE;
+    shares = SpaceReport.NONE;
     shortageChanged.run();
     colleague("b").expectMessage(new Administrator.Full(id("a"), shares));
     colleague("c").expectNoMessage(Duration.ZERO);
@@ -264,17 +264,17 @@ class AdministratorTest {
 
   @Test
   void endOfAFullHeapIsReportedAtOnce() throws Exception {
-    shares = new Shortage(Map.of(0, 100L), Set.of(), false);
+    shares = new SpaceReport(Map.of(0, 100L), Set.of(), false);
     see(withLaterB(THREE));
     awaitAdministrator();
     time.timePasses(Administrator.TICK);
     colleague("b").expectMessage(new Administrator.Full(id("a"), shares));
 
-    shares = Shortage.NONE;
+    shares = SpaceReport.NONE;
     shortageChanged.run();
     shortageChanged.run();
 
-    colleague("b").expectMessage(new Administrator.Full(id("a"), Shortage.NONE));
+    colleague("b").expectMessage(new Administrator.Full(id("a"), SpaceReport.NONE));
     awaitAdministrator();
     colleague("b").expectNoMessage(Duration.ZERO);
   }
@@ -283,7 +283,7 @@ class AdministratorTest {
   void reportOfAFullNodeEndsUnlessItIsRepeated() throws Exception {
     see(THREE);
     administrator.tell(
-        new Administrator.Full(id("b"), new Shortage(Map.of(0, 100L), Set.of(), false)));
+        new Administrator.Full(id("b"), new SpaceReport(Map.of(0, 100L), Set.of(), false)));
     for (int i = 0; i < FullNodes.TICKS; i++) {
       awaitAdministrator();
       assertThat(fullNodes).containsOnlyKeys("b");

@@ -4,9 +4,9 @@ import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Findings;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeUsage;
-import dev.memdi.api.Shortage;
 import dev.memdi.api.Status;
 import dev.memdi.api.resharding.ReplicaIndexes;
+import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.raft.environment.UnreadyIndexes;
 import dev.memdi.routing.Latencies;
 import java.util.List;
@@ -44,15 +44,15 @@ public interface StubReport extends NodeReport {
   default void dropped(LeaderlessReport keyspace) {}
 
   @Override
-  default Shortage shortage() {
-    return Shortage.NONE;
+  default SpaceReport shortage() {
+    return SpaceReport.NONE;
   }
 
   @Override
   default void onShortage(Runnable changed) {}
 
   @Override
-  default void fullNodes(Map<String, Shortage> byNode) {}
+  default void fullNodes(Map<String, SpaceReport> byNode) {}
 
   @Override
   default long diskBytes(int shard) {

@@ -2,8 +2,8 @@ package dev.memdi.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.api.Shortage;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.store.capacity.DataMemory;
 import java.util.List;
@@ -121,7 +121,7 @@ class LoanTest {
 
     grow(OLD, -0.9);
     assertThat(memory.room(NEW)).isEqualTo(Room.FREE);
-    assertThat(memory.shortage()).isEqualTo(Shortage.NONE);
+    assertThat(memory.shortage()).isEqualTo(SpaceReport.NONE);
   }
 
   /** Sessions of Java clients keep a retired shard for ten minutes, also after a recall. */
@@ -219,7 +219,7 @@ class LoanTest {
     grow(NEW, -0.675);
     assertThat(account.commandLimit(74 * MIB)).isEqualTo(74 * MIB);
 
-    memory.reported(Map.of("other", new Shortage(Map.of(), Set.of(), false, borrowed)));
+    memory.reported(Map.of("other", new SpaceReport(Map.of(), Set.of(), false, borrowed)));
     assertThat(account.commandLimit(74 * MIB)).isEqualTo(ofBorrower).isLessThan(12 * MIB);
   }
 }

@@ -4,10 +4,10 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.FillPolicy;
 import dev.memdi.api.FillPolicy.Neighbour;
 import dev.memdi.api.Keyspaces;
-import dev.memdi.api.Shortage;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.store.search.IndexMemory;
 import dev.memdi.table.layered.ReplicaStores;
 import java.util.ArrayList;
@@ -170,7 +170,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   private final Map<Integer, Share> shares = new ConcurrentHashMap<>();
   private final KeySamples samples = new KeySamples();
   private volatile List<Limit> limits = List.of();
-  private volatile Map<String, Shortage> reported = Map.of();
+  private volatile Map<String, SpaceReport> reported = Map.of();
   private volatile boolean diskFullHere;
   private volatile boolean othersAreFull;
   private volatile boolean allKnowFullDisks = true;
@@ -301,13 +301,13 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   }
 
   /** This node's report for the others. */
-  public Shortage shortage() {
+  public SpaceReport shortage() {
     boolean awaitsLoan = allKnowLoans && awaitsLoan(); // earlier releases would evict for it
     boolean heapIsFull = awaitsLoan || isFullHere() || (isNearlyFull(used.get()) && actsEarly());
     boolean diskIsFull = diskFullHere;
     long borrowed = allKnowLoans ? borrowedHere() : 0;
     if (!heapIsFull && !diskIsFull && borrowed == 0) {
-      return Shortage.NONE;
+      return SpaceReport.NONE;
     }
     Map<Integer, Long> bytes = new TreeMap<>();
     Set<Integer> inEngine = new TreeSet<>();
@@ -318,24 +318,24 @@ public final class DataMemory implements IndexMemory.NodeHeap {
       }
     });
     if (awaitsLoan) {
-      bytes.put(Shortage.AWAITS_LOAN, limit);
+      bytes.put(SpaceReport.AWAITS_LOAN, limit);
     }
     long beyondLoan = standby.get() - lendable;
     if (beyondLoan > 0) {
-      bytes.put(Shortage.BEYOND_LOAN, beyondLoan);
+      bytes.put(SpaceReport.BEYOND_LOAN, beyondLoan);
     }
-    return new Shortage(heapIsFull ? bytes : Map.of(), inEngine, diskIsFull, borrowed);
+    return new SpaceReport(heapIsFull ? bytes : Map.of(), inEngine, diskIsFull, borrowed);
   }
 
   /** Records the latest {@linkplain #shortage reports} of the other nodes that are full. */
-  public void reported(Map<String, Shortage> byNode) {
+  public void reported(Map<String, SpaceReport> byNode) {
     reported = new TreeMap<>(byNode);
-    borrowedByOthers = byNode.values().stream().mapToLong(Shortage::borrowed).max().orElse(0);
+    borrowedByOthers = byNode.values().stream().mapToLong(SpaceReport::borrowed).max().orElse(0);
     othersAreFull = !byNode.entrySet().stream().allMatch(it -> isEarly(it.getKey(), it.getValue()));
   }
 
   /** Whether a node has sent that report only for the sake of eviction, or of its loan. */
-  private boolean isEarly(String node, Shortage report) {
+  private boolean isEarly(String node, SpaceReport report) {
     long held = report.heap().values().stream().mapToLong(Long::longValue).sum();
     return !report.diskIsFull()
         && limits.stream()
@@ -432,7 +432,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     }
     double fill = share.here ? (double) used.get() / limit / share.maxFill(share.isInEngine()) : 0;
     for (Limit node : limits) {
-      Shortage report = reported.getOrDefault(node.node(), Shortage.NONE);
+      SpaceReport report = reported.getOrDefault(node.node(), SpaceReport.NONE);
       if (share.holders.test(node.node())) {
         double maxFill = share.maxFill(isInEngine(shard, share, report));
         fill = Math.max(fill, heldBy(node, report, true) / node.bytes() / maxFill);
@@ -445,7 +445,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   Set<Integer> onFullNodesWith(int shard, double fill) {
     Set<Integer> shards = new TreeSet<>();
     for (Limit node : limits) {
-      Shortage report = reported.getOrDefault(node.node(), Shortage.NONE);
+      SpaceReport report = reported.getOrDefault(node.node(), SpaceReport.NONE);
       IntPredicate holds =
           any -> report.heap().getOrDefault(any, 0L) > 0 && !report.inEngine().contains(any);
       if (holds.test(shard) && heldBy(node, report, true) >= fill * node.bytes()) {
@@ -543,7 +543,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     }
     List<String> full = new ArrayList<>();
     for (Limit node : limits) {
-      Shortage report = reported.getOrDefault(node.node(), Shortage.NONE);
+      SpaceReport report = reported.getOrDefault(node.node(), SpaceReport.NONE);
       boolean inEngine = isInEngine(shard, share, report);
       if (share.holders.test(node.node())
           && (lack == Room.DISK_FULL
@@ -555,11 +555,11 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     return full;
   }
 
-  private static boolean isInEngine(int shard, Share share, Shortage report) {
-    return report.equals(Shortage.NONE) ? share.isInEngine() : report.inEngine().contains(shard);
+  private static boolean isInEngine(int shard, Share share, SpaceReport report) {
+    return report.equals(SpaceReport.NONE) ? share.isInEngine() : report.inEngine().contains(shard);
   }
 
-  private boolean isHeapFull(Limit node, Shortage report, double maxFill) {
+  private boolean isHeapFull(Limit node, SpaceReport report, double maxFill) {
     double max = maxFill * node.bytes();
     if (smallest < 0 || (report.heap().isEmpty() && used.get() < max)) {
       return false;
@@ -571,7 +571,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
    * Estimates the bytes in a node's heap. With {@code evicting}, the shards that this node can't
    * see are assumed to have shrunk like the others. Otherwise a leader would also evict their part.
    */
-  private double heldBy(Limit node, Shortage report, boolean evicting) {
+  private double heldBy(Limit node, SpaceReport report, boolean evicting) {
     long held = 0;
     for (Map.Entry<Integer, Share> shard : shares.entrySet()) {
       Share share = shard.getValue();
@@ -584,7 +584,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
       Share share = shares.get(shard.getKey());
       if (share != null && share.isStandby) {
         continue; // the report is from the other side of a switch, and would count the keys twice
-      } else if (evicting && shard.getKey() == Shortage.AWAITS_LOAN) {
+      } else if (evicting && shard.getKey() == SpaceReport.AWAITS_LOAN) {
         continue;
       }
       unseen += isAlike(shard.getKey(), report) ? 0 : shard.getValue();
@@ -594,7 +594,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   }
 
   /** Whether the shard takes the same heap here as on the reporting node. Deltas differ. */
-  private boolean isAlike(int shard, Shortage report) {
+  private boolean isAlike(int shard, SpaceReport report) {
     Share share = shares.get(shard);
     return share != null && share.here && !share.isInEngine() && !report.inEngine().contains(shard);
   }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
-import dev.memdi.api.Shortage;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.engine.SimEngine;
 import dev.memdi.table.layered.FlushRules;
 import dev.memdi.table.layered.ReplicaStores;
@@ -77,7 +77,7 @@ class DataMemoryTest {
     level = Feature.LOANS.level() - 1;
     nodesWith(100, 100);
     assertThat(memory.ceiling()).isZero();
-    assertThat(memory.shortage()).isEqualTo(Shortage.NONE);
+    assertThat(memory.shortage()).isEqualTo(SpaceReport.NONE);
 
     level = Feature.LOANS.level();
     nodesWith(100, 100);
@@ -89,12 +89,12 @@ class DataMemoryTest {
   void loanOfAnotherNodeEvictsNothing() {
     nodesWith(100, 100);
     borrow();
-    memory.reported(Map.of("n1", new Shortage(Map.of(0, 90L, 1, 0L), Set.of(), false, 60)));
+    memory.reported(Map.of("n1", new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(), false, 60)));
     assertThat(memory.fill(0)).isEqualTo(0.9);
     assertThat(memory.mayBeFull()).isFalse();
 
-    Map<Integer, Long> full = Map.of(0, 90L, 1, 0L, Shortage.AWAITS_LOAN, 100L);
-    memory.reported(Map.of("n1", new Shortage(full, Set.of(), false, 60)));
+    Map<Integer, Long> full = Map.of(0, 90L, 1, 0L, SpaceReport.AWAITS_LOAN, 100L);
+    memory.reported(Map.of("n1", new SpaceReport(full, Set.of(), false, 60)));
     assertThat(memory.fill(0)).isEqualTo(0.9);
     assertThat(isFull(0)).isTrue();
   }
@@ -104,13 +104,14 @@ class DataMemoryTest {
     nodesWith(100, 100);
     shard(0, 0, "n1").standsBy(true);
     shard(1, 45, "n0", "n1");
-    memory.reported(Map.of("n1", new Shortage(Map.of(0, 90L, 1, 0L), Set.of(), false, 60)));
+    memory.reported(Map.of("n1", new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(), false, 60)));
     assertThat(memory.fill(1)).isEqualTo(0.45);
 
     memory.reported(
         Map.of(
             "n1",
-            new Shortage(Map.of(1, 45L, 2, 43L, Shortage.BEYOND_LOAN, 12L), Set.of(), false, 78)));
+            new SpaceReport(
+                Map.of(1, 45L, 2, 43L, SpaceReport.BEYOND_LOAN, 12L), Set.of(), false, 78)));
     assertThat(isFull(1)).isTrue();
   }
 
@@ -128,7 +129,7 @@ class DataMemoryTest {
 
     documents.indexChanged(-30);
     assertThat(isFull(1)).isFalse();
-    memory.reported(Map.of("n1", new Shortage(Map.of(1, 45L, 7, 41L), Set.of(1), false)));
+    memory.reported(Map.of("n1", new SpaceReport(Map.of(1, 45L, 7, 41L), Set.of(1), false)));
     assertThat(memory.nodesThatLack(Room.FULL, 1)).containsExactly("n1");
     assertThat(isFull(0)).isFalse();
   }
@@ -166,7 +167,7 @@ class DataMemoryTest {
   void nodeThatCanEvictReportsEarlyAndHasMemoryForEdges() {
     DataMemory.Share cache = shard(0, 86, "n0", "n1");
     nodesWith(100, 100);
-    assertThat(memory.shortage()).isEqualTo(Shortage.NONE);
+    assertThat(memory.shortage()).isEqualTo(SpaceReport.NONE);
     cache.relievedBy(() -> true);
     assertThat(memory.shortage().heap()).isEqualTo(Map.of(0, 86L));
 
@@ -179,7 +180,7 @@ class DataMemoryTest {
   void leaderEvictsOnlyItsPartOfAnotherNodesExcess() {
     DataMemory.Share cache = shard(0, 20, "n0", "n1");
     nodesWith(100, 100);
-    memory.reported(Map.of("n1", new Shortage(Map.of(0, 20L, 1, 76L), Set.of(), false)));
+    memory.reported(Map.of("n1", new SpaceReport(Map.of(0, 20L, 1, 76L), Set.of(), false)));
     assertThat(memory.mayBeFull()).isFalse();
     assertThat(memory.fill(0)).isEqualTo(0.96);
 
@@ -200,7 +201,7 @@ class DataMemoryTest {
     memory.diskIsFull(true);
     assertThat(memory.room(0)).isEqualTo(Room.FREE);
     assertThat(memory.room(1)).isEqualTo(Room.DISK_FULL);
-    assertThat(memory.shortage()).isEqualTo(new Shortage(Map.of(), Set.of(1), true));
+    assertThat(memory.shortage()).isEqualTo(new SpaceReport(Map.of(), Set.of(1), true));
 
     memory.diskIsFull(false);
     assertThat(memory.mayBeFull()).isFalse();
@@ -214,7 +215,7 @@ class DataMemoryTest {
     shard(3, 1, "n0", "n1"); // this node has not changed to the engine yet
     nodesWith(100, 100);
 
-    memory.reported(Map.of("n1", new Shortage(Map.of(), Set.of(1, 2, 3), true)));
+    memory.reported(Map.of("n1", new SpaceReport(Map.of(), Set.of(1, 2, 3), true)));
 
     assertThat(IntStream.range(0, 4).mapToObj(memory::room))
         .containsExactly(Room.FREE, Room.DISK_FULL, Room.FREE, Room.DISK_FULL);
@@ -228,7 +229,8 @@ class DataMemoryTest {
     shard(2, 5, "n0", "n1");
     nodesWith(100, 100);
 
-    memory.reported(Map.of("n1", new Shortage(Map.of(0, 96L, 1, 3L, 2, 1L), Set.of(1, 2), false)));
+    memory.reported(
+        Map.of("n1", new SpaceReport(Map.of(0, 96L, 1, 3L, 2, 1L), Set.of(1, 2), false)));
 
     assertThat(IntStream.range(0, 3).mapToObj(memory::room))
         .containsExactly(Room.FULL, Room.FREE, Room.FREE);
@@ -280,7 +282,7 @@ class DataMemoryTest {
   void isFullAtItsLimitUntilSomethingIsDeleted() {
     DataMemory.Share share = shard(0, 99, "n0");
     assertThat(isFull(0)).isFalse();
-    assertThat(memory.shortage()).isEqualTo(Shortage.NONE);
+    assertThat(memory.shortage()).isEqualTo(SpaceReport.NONE);
     share.changed(1);
     assertThat(isFull(0)).isTrue();
     assertThat(memory.shortage().heap()).isEqualTo(Map.of(0, 100L));
@@ -329,7 +331,7 @@ class DataMemoryTest {
     shard(1, 10, "n0");
     nodesWith(100, 100);
 
-    memory.reported(Map.of("n1", new Shortage(Map.of(0, 10L, 2, 90L), Set.of(), false)));
+    memory.reported(Map.of("n1", new SpaceReport(Map.of(0, 10L, 2, 90L), Set.of(), false)));
     assertThat(isFull(0)).isTrue();
     assertThat(isFull(1)).isFalse();
 

@@ -9,7 +9,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Quota;
-import dev.memdi.api.Shortage;
+import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.store.capacity.ShardPressure.Admission;
 import dev.memdi.store.eviction.Evictor;
 import dev.memdi.store.eviction.KeyAccesses;
@@ -153,8 +153,8 @@ class ShardPressureTest {
     assertThat(hot.cutoff(own, 0)).as("with another keyspace").contains(KeySample.Cutoff.NONE);
   }
 
-  private static Map<String, Shortage> fullOf(Map<Integer, Long> shards) {
-    return Map.of("full", new Shortage(shards, Set.of(), false));
+  private static Map<String, SpaceReport> fullOf(Map<Integer, Long> shards) {
+    return Map.of("full", new SpaceReport(shards, Set.of(), false));
   }
 
   @Test
