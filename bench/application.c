@@ -1,12 +1,12 @@
-// The client of application.py and scaling.py: 50 connections, or -c, that each wait for the replies to one request.
+// The client of several benchmarks: 50 connections, or -c, that each wait for the replies to one request.
 //
-//   application [-c CONNECTIONS] [-m] WORK RATE SECONDS KEYS WAITAOF PORT...
+//   application [-c CONNECTIONS] [-m] [-r] WORK RATE SECONDS KEYS WAITAOF PORT...
 //
 // WORK is one of WORKS. "fill" sets each key once, however long that takes. RATE 0 is as fast as possible. With another
 // rate, latency counts from the time when a request was due. With WAITAOF 1, each write waits for the fsync of the
 // primary and of a replica. Several ports are Sentinels: a closed connection asks them, and sends its request again.
 // With -m it is a cluster client, for "get", "setex" and "fill": each request borrows a connection to its key's leader.
-// It prints one line of JSON.
+// With -r, values are random and compress to a half. SIGINT ends the run early. It prints one line of JSON.
 #include <arpa/inet.h>
 #include <netinet/tcp.h>
 #include <signal.h>
@@ -18,7 +18,7 @@
 #include <unistd.h>
 
 enum { USERS = 50000, VALUE_BYTES = 200, FILL_PIPELINE = 64, MAX_REQUESTS = 30000000, PATIENCE = 60 };
-enum { MAX_CONNECTIONS = 2000, MAX_SOCKETS = 1 << 16, SLOTS = 16384 };
+enum { MAX_CONNECTIONS = 2000, MAX_SOCKETS = 1 << 16, SLOTS = 16384, RANDOM_BYTES = 1 << 26 };
 enum { GET, MGET, SETEX, LIMITER, SESSION, ENQUEUE, MIX, FILL };
 static const char *WORKS[] = {"get", "mget", "setex", "limiter", "session", "enqueue", "mix", "fill"};
 static const int PERCENT[] = {55, 10, 15, 10, 5, 5}; // of the mix
@@ -34,9 +34,10 @@ struct sample {
 };
 
 static struct connection connections[MAX_CONNECTIONS], *users[MAX_SOCKETS];
-static char value[VALUE_BYTES + 1], first_error[160], **ports;
+static char value[VALUE_BYTES + 1], first_error[160], **ports, *random_text;
 static long keys, filled, errors, redirects;
 static int waitaof, port_count, poller, is_cluster;
+static volatile sig_atomic_t is_interrupted;
 
 static double now(void) {
   struct timespec time;
@@ -48,6 +49,8 @@ static void fail(const char *why) {
   fprintf(stderr, "application: %s\n", why);
   exit(1);
 }
+
+static void interrupt(int signal) { is_interrupted = 1; }
 
 // ---- requests --------------------------------------------------------------------------------------------------------
 
@@ -62,6 +65,15 @@ static void add(struct connection *c, char *command) {
 }
 
 #define ADD(...) (sprintf(command, __VA_ARGS__), add(c, command))
+
+static void make_random_text(void) {
+  random_text = malloc(RANDOM_BYTES + VALUE_BYTES);
+  for (int i = 0; i < RANDOM_BYTES + VALUE_BYTES; i++) random_text[i] = "0123456789abcdef"[random() % 16];
+}
+
+static char *next_value(void) {
+  return random_text ? memcpy(value, random_text + random() % RANDOM_BYTES, VALUE_BYTES) : value;
+}
 
 static int any_of_mix(void) {
   int work = 0;
@@ -96,7 +108,7 @@ static long compose(struct connection *c, int work) {
       add(c, command);
       return key;
     case SETEX:
-      ADD("SET\tkey:%012ld\t%s\tEX\t3600", key, value);
+      ADD("SET\tkey:%012ld\t%s\tEX\t3600", key, next_value());
       break;
     case LIMITER:
       ADD("EVAL\tlocal n=redis.call('incr',KEYS[1]) if n==1 then redis.call('expire',KEYS[1],60) end return n"
@@ -104,7 +116,7 @@ static long compose(struct connection *c, int work) {
       break;
     case SESSION:
       ADD("MULTI");
-      ADD("HSET\tsession:%ld\tseen\t%ld\tdata\t%s", user, key, value);
+      ADD("HSET\tsession:%ld\tseen\t%ld\tdata\t%s", user, key, next_value());
       ADD("EXPIRE\tsession:%ld\t1800", user);
       ADD("ZADD\tonline\t%ld\t%ld", key, user);
       ADD("EXEC");
@@ -112,13 +124,13 @@ static long compose(struct connection *c, int work) {
     case ENQUEUE:
       ADD("MULTI");
       ADD("SADD\tqueues\tdefault");
-      ADD("LPUSH\tqueue:default\t%s", value);
+      ADD("LPUSH\tqueue:default\t%s", next_value());
       ADD("LTRIM\tqueue:default\t0\t999");
       ADD("EXEC");
       break;
     case FILL: // 7,919 is a prime, so each key comes once, and not in order
       for (int i = 0; i < (is_cluster ? 1 : FILL_PIPELINE) && filled < keys; i++)
-        ADD("SET\tkey:%012ld\t%s", key = filled++ * 7919 % keys, value);
+        ADD("SET\tkey:%012ld\t%s", key = filled++ * 7919 % keys, next_value());
   }
   if (waitaof) ADD("WAITAOF\t1\t1\t0");
   return key;
@@ -273,7 +285,7 @@ static void report(struct sample *samples, long count, double seconds) {
   qsort(samples, count, sizeof *samples, by_millis);
   printf("{\"per_second\": %.0f, \"p50_ms\": %.1f, \"p99_ms\": %.1f, \"errors\": %ld, \"first_error\": \"%s\", ",
          count / seconds, samples[count / 2].millis, samples[count * 99 / 100].millis, errors, first_error);
-  printf("\"requests\": %ld, \"redirects\": %ld, ", count, redirects);
+  printf("\"requests\": %ld, \"redirects\": %ld, \"longest_ms\": %.0f, ", count, redirects, samples[count - 1].millis);
   printf("\"p999_ms\": %.1f, \"p99_ms_by_second\": {", samples[count * 999 / 1000].millis);
   qsort(samples, count, sizeof *samples, by_second);
   for (long first = 0, end = 0; first < count; first = end) {
@@ -285,17 +297,19 @@ static void report(struct sample *samples, long count, double seconds) {
 
 int main(int argc, char **argv) {
   int work = 0, callers = 50;
-  for (int option; (option = getopt(argc, argv, "c:m")) > 0;) {
+  for (int option; (option = getopt(argc, argv, "c:mr")) > 0;) {
     if (option == 'c') callers = atoi(optarg);
+    if (option == 'r') make_random_text();
     is_cluster |= option == 'm';
   }
   argc -= optind - 1, argv += optind - 1;
   if (callers < 1 || callers > MAX_CONNECTIONS) fail("-c must be from 1 to 2000");
   while (argc > 6 && work <= FILL && strcmp(argv[1], WORKS[work])) work++;
-  if (argc <= 6 || work > FILL) fail("usage: application [-c N] [-m] WORK RATE SECONDS KEYS WAITAOF PORT...");
+  if (argc <= 6 || work > FILL) fail("usage: application [-c N] [-m] [-r] WORK RATE SECONDS KEYS WAITAOF PORT...");
   double rate = atof(argv[2]), seconds = atof(argv[3]);
   keys = atol(argv[4]), waitaof = atoi(argv[5]), ports = argv + 6, port_count = argc - 6, poller = epoll_create1(0);
   signal(SIGPIPE, SIG_IGN);
+  signal(SIGINT, interrupt);
   srandom(getpid());
   for (int i = 0; i < VALUE_BYTES; i++) value[i] = 'a' + random() % 26;
   struct connection *idle[callers];
@@ -307,8 +321,9 @@ int main(int argc, char **argv) {
   long sent = 0, done = 0;
   double start = now(), answered = start, time = start;
   for (int goes_on = 1; goes_on || idlers < callers; time = now()) {
-    while ((goes_on = sent < MAX_REQUESTS && (work == FILL ? filled < keys : time < start + seconds)) && idlers &&
-           (!rate || start + sent / rate <= time)) {
+    while ((goes_on = !is_interrupted && sent < MAX_REQUESTS &&
+                      (work == FILL ? filled < keys : time < start + seconds)) &&
+           idlers && (!rate || start + sent / rate <= time)) {
       struct connection *c = idle[--idlers];
       c->due = rate ? start + sent / rate : time;
       long key = compose(c, work == MIX ? any_of_mix() : work);

@@ -10,17 +10,16 @@ replicas and `appendfsync always`, and WAITAOF follows each write. So both have 
 parts: cluster   three nodes: the first 20 s, each work at the primary, a fixed rate, the mix at another node, BullMQ
        restarts  the same nodes at a third of their rate: a rolling restart, and kill -9 of the primary
        shards    the mix on three nodes with eight shards
-       large     the mix on one node on disk with ten million keys, beside one Valkey; it needs 12 GB
 
 The systems take turns, since the speed of a shared machine drifts. Each figure is that of the round with the median ratio.
 A turn begins when both systems are idle, since one's snapshot or collection would otherwise slow the other.
-It takes about 30 minutes on two cores. Needs gcc, valkey-server, Node.js and npm, and Linux.
+It takes about 25 minutes on two cores. Needs gcc, valkey-server, Node.js and npm, and Linux.
 """
 import argparse, json, os, signal, subprocess, tempfile, time
 
 from cluster import EIGHT_SHARDS, ROOT, get, wait, whole
 from loads import HERE, median_round
-from systems import Memdi, OneMemdi, Valkey, end
+from systems import Memdi, Valkey, end
 
 WORKS = ("mix", "get", "mget", "setex", "limiter", "session", "enqueue")
 FIXED_RATE = 3000
@@ -198,21 +197,9 @@ def of_three_nodes(folder, parts, running, args):
     return found
 
 
-def large(folder, _, running, args):
-    client = Client(folder, 10 * args.keys)
-    valkey = started(Valkey(folder), running)
-    client.prepare(valkey, args.warm)
-    memdi = started(OneMemdi(folder, ["--data", os.path.join(folder, "memdi")], heap=8192), running)
-    client.prepare(memdi, args.warm / 2)
-    return (compare("large, mix", memdi, valkey, args.rounds, lambda it: client.run(it, "mix", TURN_SECONDS))
-            | compare("large, fixed rate", memdi, valkey, 3,
-                      lambda it: client.run(it, "mix", FIXED_RATE_SECONDS, FIXED_RATE)))
-
-
 def main():
-    groups = ((of_three_nodes, {"cluster", "restarts", "shards"}), (large, {"large"}))
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--only", default="cluster,restarts,shards,large")
+    parser.add_argument("--only", default="cluster,restarts,shards")
     parser.add_argument("--keys", type=int, default=1_000_000)
     parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--warm", type=int, default=90, help="the seconds of load after the keys are set")
@@ -220,25 +207,24 @@ def main():
     parser.add_argument("--out", help="a file for the result")
     args = parser.parse_args()
     parts = set(args.only.split(","))
-    if parts - {part for _, group in groups for part in group}:
-        parser.error("the parts are cluster, restarts, shards and large")
+    if parts - {"cluster", "restarts", "shards"}:
+        parser.error("the parts are cluster, restarts and shards")
     target = os.path.join(ROOT, "target")
     subprocess.run([os.path.join(ROOT, "memdi"), "--version"], check=True)  # builds what is not built
     subprocess.run([os.path.join(ROOT, "src", "packaging", "start-cache"), target], check=True)
     commit = subprocess.run(["git", "rev-parse", "--short", "HEAD"], cwd=ROOT, stdout=subprocess.PIPE, text=True).stdout
     found = {"how": "%s, commit %s; --keys %d --rounds %d --warm %d; %d cores" % (
         time.strftime("%Y-%m-%d"), commit.strip(), args.keys, args.rounds, args.warm, os.cpu_count())}
-    for measure, group in groups:
-        running = []
-        with tempfile.TemporaryDirectory(prefix="application-", dir=target) as folder:
-            try:
-                found |= measure(folder, parts & group, running, args) if parts & group else {}
-            finally:
-                for system in running:
-                    end(system)
-        if args.out:
-            with open(args.out, "w") as file:
-                print(json.dumps(found, indent=1), file=file)
+    running = []
+    with tempfile.TemporaryDirectory(prefix="application-", dir=target) as folder:
+        try:
+            found |= of_three_nodes(folder, parts, running, args)
+        finally:
+            for system in running:
+                end(system)
+    if args.out:
+        with open(args.out, "w") as file:
+            print(json.dumps(found, indent=1), file=file)
 
 
 if __name__ == "__main__":
