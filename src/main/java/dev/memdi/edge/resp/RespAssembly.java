@@ -164,7 +164,7 @@ public final class RespAssembly {
     backend.statistics().sample(0, backend.clock().nanos());
     Runnable apply = () -> backend.shared().parameters().apply(backend, () -> {});
     backend.live().listen(apply);
-    backend.access().listen(() -> edge.forEachConnection(Connection::closeIfUserRemoved));
+    backend.access().listen(edge.sweep(Connection::closeIfUserRemoved));
     apply.run();
     backend.subscriptions().join(channels);
     backend.clients().publishPause().askThrough(node.routers());

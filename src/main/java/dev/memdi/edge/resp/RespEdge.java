@@ -91,8 +91,7 @@ public final class RespEdge {
     this.node = node;
     this.threads = threads;
     this.tls = tls;
-    this.failovers =
-        new FailoverWatch(backend, node, () -> forEachConnection(Connection::checkOutage));
+    this.failovers = new FailoverWatch(backend, node, sweep(Connection::checkOutage));
   }
 
   /** Starts to accept connections without a socket, until the actor system has stopped. */
@@ -159,14 +158,14 @@ public final class RespEdge {
     return rejecting && isFull();
   }
 
-  void forEachConnection(Consumer<Connection> action) {
-    connections.forEach(channel -> onHandler(channel, action));
+  Runnable sweep(Consumer<Connection> check) {
+    return new ConnectionSweep(connections, channel -> withHandler(channel, check));
   }
 
   void closeIdleConnections() {
     long limit = backend.settings().node().resp().idleTimeout().toSeconds();
     if (limit > 0) {
-      forEachConnection(connection -> connection.checkIdle(limit));
+      connections.forEach(channel -> onHandler(channel, it -> it.checkIdle(limit)));
     }
   }
 
@@ -329,13 +328,13 @@ public final class RespEdge {
    * Runs on the channel's event loop, since the handler is ready only when the channel is active.
    */
   private static void onHandler(Channel channel, Consumer<Connection> what) {
-    channel
-        .eventLoop()
-        .execute(() -> {
-          Connection connection = channel.pipeline().get(Connection.class);
-          if (connection != null) {
-            what.accept(connection);
-          }
-        });
+    channel.eventLoop().execute(() -> withHandler(channel, what));
+  }
+
+  private static void withHandler(Channel channel, Consumer<Connection> what) {
+    Connection connection = channel.pipeline().get(Connection.class);
+    if (connection != null) {
+      what.accept(connection);
+    }
   }
 }
