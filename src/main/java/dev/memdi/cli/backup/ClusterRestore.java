@@ -34,8 +34,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Prepares the keyspaces of a cluster for a checked backup, and writes its keys. */
 final class ClusterRestore {
-  private static final Retry RETRY = new Retry(Duration.ofMinutes(1));
-
   /** The shards that are written at a time. The JDK keeps five idle connections to a node. */
   private static final int LANES = 4;
 
@@ -58,6 +56,7 @@ final class ClusterRestore {
   private final CheckedBackup backup;
   private final Plan plan;
   private final ProgressPrinter progress;
+  private final Retry retry;
   private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
 
   /** One copy of each definition of a search index, by its keyspace and name. */
@@ -73,6 +72,7 @@ final class ClusterRestore {
     this.backup = backup;
     this.plan = plan;
     this.progress = progress;
+    this.retry = new Retry(Duration.ofMinutes(1), progress::print);
   }
 
   /** Returns the number of keys. Throws unless all are written, and says how many were. */
@@ -82,7 +82,7 @@ final class ClusterRestore {
         KeyspaceList.create(
             node,
             plan.engine.map(it -> KeyspaceList.withEngine(missing, it)).orElse(missing),
-            RETRY);
+            retry);
       }
       for (String name : plan.names.values()) {
         KeyspaceGrowth.await(node, name, progress::print);
@@ -209,7 +209,7 @@ final class ClusterRestore {
       }
       String query = "?timeout=15s&keyspace=" + name + "&above=" + floor(names.getKey());
       try {
-        RETRY.run(() -> node.send(Endpoint.RAISE_REVISIONS.with(query)));
+        retry.run(() -> node.send(Endpoint.RAISE_REVISIONS.with(query)));
       } catch (NodeClient.RefusedException e) {
         if (e.isTransient()) {
           throw e;
@@ -247,6 +247,7 @@ final class ClusterRestore {
             source.shard().number(),
             new RestoredKeys(
                 node,
+                retry,
                 Objects.requireNonNull(there.get(first)),
                 first < Keyspaces.FIRST_LEADERLESS,
                 plan.keepDeadlines

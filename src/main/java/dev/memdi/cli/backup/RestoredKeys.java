@@ -30,8 +30,6 @@ import java.util.stream.IntStream;
  * may have been written by then. One thread at a time may use it.
  */
 public final class RestoredKeys {
-  private static final Retry RETRY = new Retry(Duration.ofMinutes(1));
-
   private static final Map<String, String> ABSENT = Map.of("If-None-Match", "*");
   private static final Map<String, String> PRESENT = Map.of("If-Match", "*");
 
@@ -47,6 +45,7 @@ public final class RestoredKeys {
   private static final int MAX_KEYS_WITH_CONTEXTS = 64;
 
   private final NodeClient node;
+  private final Retry retry;
   private final Part.Keyspace keyspace;
   private final boolean hasLeaders;
   private final RestoredTtls ttls;
@@ -60,11 +59,13 @@ public final class RestoredKeys {
    */
   public RestoredKeys(
       NodeClient node,
+      Retry retry,
       Part.Keyspace keyspace,
       boolean hasLeaders,
       RestoredTtls ttls,
       BiConsumer<Key, String> failures) {
     this.node = node;
+    this.retry = retry;
     this.keyspace = keyspace;
     this.hasLeaders = hasLeaders;
     this.ttls = ttls;
@@ -304,9 +305,9 @@ public final class RestoredKeys {
   }
 
   /** Retries a write until it is done, or refused because of its keys or its size. */
-  private static Optional<RefusedException> refusalOf(Retry.Attempt write) throws IOException {
+  private Optional<RefusedException> refusalOf(Retry.Attempt write) throws IOException {
     try {
-      RETRY.run(write);
+      retry.run(write);
       return Optional.empty();
     } catch (RefusedException e) {
       if ((e.isSizeRelated() && !e.is("no-such-keyspace"))

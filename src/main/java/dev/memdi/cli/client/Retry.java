@@ -4,6 +4,8 @@ import dev.memdi.admin.json.Endpoint;
 import dev.memdi.memory.MemoryAccount;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /** Retries a request for a limited time while its error may be temporary. */
 public final class Retry {
@@ -11,9 +13,17 @@ public final class Retry {
   private static final long MAX_PAUSE_MILLIS = 2_000;
 
   private final Duration patience;
+  private final Consumer<String> notices;
+  private final AtomicBoolean hasWaitedForLoan = new AtomicBoolean();
 
   public Retry(Duration patience) {
+    this(patience, _ -> {});
+  }
+
+  /** {@code notices} learns once that requests wait for a resharding. */
+  public Retry(Duration patience, Consumer<String> notices) {
     this.patience = patience;
+    this.notices = notices;
   }
 
   /** Reads a route that a command polls. The node may restart meanwhile. */
@@ -41,6 +51,10 @@ public final class Retry {
         boolean isPermanent = e instanceof NodeClient.RefusedException no && !no.isTransient();
         if (String.valueOf(e.getMessage()).contains(MemoryAccount.LENT.message())) {
           begun = System.nanoTime(); // a resharding may take hours, but it ends by itself
+          if (!hasWaitedForLoan.getAndSet(true)) {
+            notices.accept(
+                "a large value waits until a resharding returns its memory: see memdi status");
+          }
         } else if (isPermanent || System.nanoTime() - begun > patience.toNanos()) {
           throw e;
         }

@@ -20,6 +20,7 @@ import dev.memdi.testkit.MemdiTestKit;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -137,6 +138,7 @@ class NodeAuthenticationTest {
       assertThatThrownBy(() ->
               new RestoredKeys(
                       client,
+                      new Retry(Duration.ofMinutes(1)),
                       new Part.Keyspace("default", 1, new TreeMap<>()),
                       true,
                       RestoredTtls.RESTARTED,

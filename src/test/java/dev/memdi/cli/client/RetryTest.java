@@ -1,11 +1,13 @@
 package dev.memdi.cli.client;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.cli.client.NodeClient.RefusedException;
 import dev.memdi.memory.MemoryAccount;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,12 +22,14 @@ class RetryTest {
                 new IOException(lent),
                 new IOException("no answer"))
             .iterator();
+    List<String> notices = new ArrayList<>();
 
     assertThatThrownBy(() ->
-            new Retry(Duration.ZERO)
+            new Retry(Duration.ZERO, notices::add)
                 .run(() -> {
                   throw failures.next();
                 }))
         .hasMessage("no answer");
+    assertThat(notices).singleElement().asString().contains("resharding");
   }
 }
