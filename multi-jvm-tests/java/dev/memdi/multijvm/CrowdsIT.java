@@ -2,14 +2,18 @@ package dev.memdi.multijvm;
 
 import static dev.memdi.multijvm.CrowdGenerator.GET;
 import static dev.memdi.multijvm.CrowdGenerator.PUBLISH;
+import static dev.memdi.multijvm.CrowdGenerator.SET;
 import static dev.memdi.multijvm.CrowdGenerator.SUBSCRIBE;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.memdi.multijvm.Crowd.Event;
 import dev.memdi.multijvm.Crowd.Group;
 import dev.memdi.multijvm.Crowd.Layout;
+import dev.memdi.multijvm.CrowdCall.Data;
+import dev.memdi.multijvm.CrowdCall.Template;
 import dev.memdi.multijvm.CrowdCluster.Shape;
 import dev.memdi.testing.TestProfile;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
@@ -44,6 +48,28 @@ class CrowdsIT extends ServingCrowds {
                 Group.of(60, PUBLISH, 5_000_000).times(10),
                 Group.of(50, SUBSCRIBE, 0).thatRead(Crowd.Reading.SLOWLY))
             .with(Event.RETIRED_SHARD);
+    serveAtFourNodes(crowd);
+  }
+
+  @Test
+  @Tag("soak")
+  void nodesSurviveWatchersAndPublishingScriptsDuringALoan() throws Exception {
+    Crowd crowd =
+        Crowd.of(
+                Layout.ONE_SHARD_IN_MEMORY,
+                90,
+                Group.of(20, PUBLISH, 4_000_000).in(Crowd.Form.SCRIPT, 1).times(10),
+                Group.of(40, PUBLISH, 600_000).in(Crowd.Form.SCRIPT, 4).times(10),
+                Group.of(50, SUBSCRIBE, 0).thatRead(Crowd.Reading.SLOWLY),
+                Group.of(2, SET, 1_500_000).times(10),
+                Group.of(100, new Template(Data.NONE, CrowdCall.WATCH_CHANGES), 0)
+                    .over(Crowd.Protocol.HTTP)
+                    .thatRead(Crowd.Reading.SLOWLY))
+            .with(Event.RETIRED_SHARD);
+    serveAtFourNodes(crowd);
+  }
+
+  private void serveAtFourNodes(Crowd crowd) throws IOException {
     on(
         new Shape(4, HEAP_MIB, false),
         crowd.toString(),

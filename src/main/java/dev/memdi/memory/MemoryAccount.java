@@ -113,6 +113,11 @@ public final class MemoryAccount implements Extension {
     return MemoryRules.commandLimit(configured, borrowed.getAsLong());
   }
 
+  /** The heap for the rows that change in one round of a copy. Two rounds exist at a time. */
+  public long changeLimit(long configured) {
+    return Math.min(configured / 4, commandLimit(configured) / 2);
+  }
+
   /** Whether a resharding has borrowed from the reserve of this node or of another one. */
   public boolean isLending() {
     return borrowed.getAsLong() > 0;
@@ -124,6 +129,16 @@ public final class MemoryAccount implements Extension {
    */
   public boolean hasLentMemoryFor(long messageBytes) {
     return isLending() && messageBytes > Math.max(MIN_MESSAGE, commandLimit(commandLimit) / 3);
+  }
+
+  /** Unlike requests, the messages of all other nodes arrive at once, and can't wait for memory. */
+  public boolean hasLentMemoryForPublishing(long messageBytes) {
+    return hasLentMemoryFor(8 * messageBytes);
+  }
+
+  /** Whether a copy may send a row of that size, which it can't split and holds three times. */
+  public boolean holdsCopiesOf(long rowBytes) {
+    return !hasLentMemoryFor(rowBytes) || tableBytes() + 3 * sizeOf(rowBytes) <= rules.total();
   }
 
   /** Refuses a command that needs more than a limit which the loans may have lowered. */
@@ -182,9 +197,13 @@ public final class MemoryAccount implements Extension {
       scale = isLive ? now : Math.min(scale, now);
     }
     isHeapFull = isNearlyFull || (isHeapFull && heapBytes > rules.total());
-    if (isNearlyFull) {
-      recallLoan();
+    if (isNearlyFull || (isLive && heapBytes > rules.total() && areClientsWaiting())) {
+      recallLoan(); // which takes a second or two, so it must begin before the guard closes clients
     }
+  }
+
+  private boolean areClientsWaiting() {
+    return !child(Use.REQUESTS).fits(0) || !child(Use.REPLIES).fits(0);
   }
 
   /** Whether the guard has acted, and no collection has shown a recovery of the real heap since. */

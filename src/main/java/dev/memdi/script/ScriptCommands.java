@@ -21,6 +21,7 @@ import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.command.scan.ScanCommands;
 import dev.memdi.command.set.IntegerOrder;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.script.ScriptPermissions.Denial;
 import java.util.List;
 import java.util.Optional;
@@ -348,6 +349,9 @@ final class ScriptCommands {
 
     Bytes channel = in.argument(1);
     Bytes message = in.argument(2);
+    if (host.account().hasLentMemoryForPublishing(message.length())) {
+      throw new ScriptAbort(MemoryAccount.LENT);
+    }
     run.keys.countSteps(STEPS_PER_PUBLISHED_BYTE * ((long) channel.length() + message.length()));
     run.keys.hold(HEAP_OF_MESSAGE + channel.length() + message.length());
     run.keys.afterCommit(() -> host.publish(sharded, channel, message));

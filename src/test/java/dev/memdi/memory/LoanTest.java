@@ -12,6 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A node at 90 %, which gets three quarters of its data again. Its heap has 256 MiB. */
@@ -48,6 +49,39 @@ class LoanTest {
     boolean isRefused = memory.room(NEW) == Room.FULL;
     assertThat(account.tableBytes() > memory.ceiling()).as("the survey").isEqualTo(isRefused);
     return isRefused;
+  }
+
+  @Test
+  void changesOfTwoRoundsFitIntoTheLimitForACommand() {
+    long configured = (HEAP - 32 * MIB) / 3;
+    assertThat(2 * account.changeLimit(configured))
+        .isLessThanOrEqualTo(account.commandLimit(configured));
+    grow(NEW, -0.675);
+    assertThat(account.changeLimit(configured)).isEqualTo(configured / 4);
+  }
+
+  @Test
+  void hugeRowIsCopiedOnlyWhileTheLoanLeavesMemoryForIt() {
+    assertThat(account.holdsCopiesOf(4 * MIB)).isTrue();
+    assertThat(account.holdsCopiesOf(15 * MIB)).isFalse();
+    grow(NEW, -0.2);
+    assertThat(account.holdsCopiesOf(15 * MIB)).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"REQUESTS", "REPLIES"})
+  void copyYieldsBeforeTheGuardActsIfClientsWaitInAHeapAboveTheTotal(Use use) {
+    account.guard().collected(220 * MIB, HEAP, true);
+    assertThat(copyYields()).as("without a crowd").isFalse();
+
+    account.reserve(use).set(account.child(use).limit() + 1);
+    account.guard().collected(210 * MIB, HEAP, true);
+    account.guard().bounded(225 * MIB, HEAP);
+    assertThat(copyYields()).as("within the total, or with garbage").isFalse();
+
+    account.guard().collected(220 * MIB, HEAP, true);
+    assertThat(copyYields()).isTrue();
+    assertThat(account.isHeapFull()).isFalse();
   }
 
   @ParameterizedTest

@@ -45,6 +45,15 @@ class ScriptMemoryTest {
   }
 
   @Test
+  void scriptThatPublishesALargeMessageIsBusyDuringALoan() {
+    String script = "return redis.pcall('publish', 'news', ('x'):rep(%d))";
+    shard.account().countLoan(() -> 0, () -> Long.MAX_VALUE / 2);
+
+    assertThat(shard.eval(script.formatted(700_000))).startsWith("refused BUSY");
+    assertThat(shard.eval(script.formatted(600_000))).isEqualTo(":0");
+  }
+
+  @Test
   void scriptIsRefusedOnlyWhileOthersHoldTheHeapThatItKeeps() {
     Reservation others = shard.account().reserve(Use.STATE);
     MemoryRules rules = shard.account().rules();

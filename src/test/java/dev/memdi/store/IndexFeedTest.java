@@ -574,7 +574,7 @@ class IndexFeedTest {
   private final class Copy {
     private final TestStore source = store;
     private final LoadPage page = new LoadPage(0);
-    private final TableFeed feed = new TableFeed(LIMIT);
+    private final TableFeed feed = new TableFeed(() -> LIMIT);
     private final TableCopy rows =
         new TableCopy(
             new ShardGeneration(1, 1), new TreeMap<>(Map.of(0, page)), 500, ReshardingRules.ALL);

@@ -314,7 +314,7 @@ class TableCopyTest {
   private static final class Shard {
     final Table table;
     final TestShard log;
-    final TableFeed feed = new TableFeed(1 << 20);
+    final TableFeed feed = new TableFeed(() -> 1 << 20);
     final SortedMap<Integer, LoadPage> pages = new TreeMap<>();
 
     Shard(Table table) {

@@ -136,7 +136,8 @@ public final class ShardSpawner {
             parts.clock(),
             new CopyService.Setup(
                 pace,
-                parts.settings().limits().commandMemory() / 4,
+                () -> caches.account().changeLimit(parts.settings().limits().commandMemory()),
+                caches.account()::holdsCopiesOf,
                 parts.storeRules().resharding()));
   }
 

@@ -84,7 +84,6 @@ final class Copier {
   private final Collection<Copier> onThisNode; // of the same attempt, including this one
   private final TaskScope scope;
   private final ShardCalls newShards;
-  private final Optional<PublishedTable> replica;
   private final TableFeed feed;
   private final List<Integer> targets;
   private final int pageBytes;
@@ -92,6 +91,7 @@ final class Copier {
   private final SortedMap<Integer, LoadStream> streams = new TreeMap<>();
   private final TableCopy copy;
   private final List<Waiter> waiters = new ArrayList<>();
+  private Optional<PublishedTable> replica;
   private Stage stage = Stage.MEASURING_CLOCKS;
   private @Nullable Round round;
   private @Nullable Copied copied;
@@ -122,8 +122,9 @@ final class Copier {
     this.scope = new TaskScope(worker, this::ended);
     this.newShards = new ShardCalls(to.router(), scope);
     this.replica = from.tables().apply(source);
+    int shards = from.generation().shards();
     this.feed =
-        new TableFeed(Math.max(MIN_CHANGE_BYTES, setup.changeBytes() / from.generation().shards()));
+        new TableFeed(() -> Math.max(MIN_CHANGE_BYTES, setup.changeBytes().getAsLong() / shards));
     this.targets = TableCopy.targets(source, from.generation(), to.generation());
     this.pageBytes =
         Math.clamp(
@@ -213,10 +214,18 @@ final class Copier {
       fail(newShards.nameOf(target) + " was used by an earlier attempt");
     }
     long millis = shift.of(target, lead);
-    LoadPage page = new LoadPage(follows(Rule.DEADLINES_ARE_SHIFTED) ? millis : 0);
+    LoadPage page = new LoadPage(follows(Rule.DEADLINES_ARE_SHIFTED) ? millis : 0, this::checkRow);
     pages.put(target, page);
     streams.put(
         target, new LoadStream(newShards, source, target, page, status.appliedIndex(), millis));
+  }
+
+  private void checkRow(long bytes) {
+    if (!setup.holdsRow().test(bytes)) {
+      throw new TaskScope.Failure(
+          "a value of %d MiB does not fit beside the copy; add more nodes, or raise the heap (-Xmx)"
+              .formatted(bytes >> 20));
+    }
   }
 
   private void resume() {
@@ -253,6 +262,13 @@ final class Copier {
     round.proceed();
   }
 
+  /** A load may outlast the copier, so its callback must not hold the round and its view. */
+  private void loadApplied() {
+    if (round != null) {
+      round.proceed();
+    }
+  }
+
   private void pause() {
     stage = Stage.PAUSED;
     long pause = ++pauses;
@@ -284,6 +300,7 @@ final class Copier {
       round = null;
     }
     replica.ifPresent(store -> store.withTable((table, _) -> feed.close(table)));
+    replica = Optional.empty(); // if it was deleted, the account counts its heap as free
     waiters.forEach(waiter -> waiter.scope().fail(why.orElse("the copy was stopped")));
     waiters.clear();
   }
@@ -335,7 +352,7 @@ final class Copier {
     }
 
     private void send(int minBytes) {
-      streams.values().forEach(stream -> stream.send(minBytes, this::proceed));
+      streams.values().forEach(stream -> stream.send(minBytes, Copier.this::loadApplied));
     }
 
     /** Returns false if this round has nothing more to write. */

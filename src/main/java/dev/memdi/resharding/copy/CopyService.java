@@ -21,6 +21,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
@@ -32,8 +34,10 @@ public final class CopyService implements CopyAttempt.Starter {
    * What the copiers of a node share.
    *
    * @param changeBytes the heap for the changed rows of one round, in all old shards of a keyspace
+   * @param holdsRow whether the heap can hold the copies of a row of that size
    */
-  public record Setup(MovePace pace, long changeBytes, ReshardingRules rules) {}
+  public record Setup(
+      MovePace pace, LongSupplier changeBytes, LongPredicate holdsRow, ReshardingRules rules) {}
 
   /** This node's copiers of one attempt, by their old shards. */
   private static final class Copiers {

@@ -14,6 +14,18 @@ import org.slf4j.LoggerFactory;
 final class TaskScope {
   private static final Logger LOG = LoggerFactory.getLogger(TaskScope.class);
 
+  /** Ends the scope of the task that throws it. */
+  static final class Failure extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final String why;
+
+    Failure(String why) {
+      super(why, null, false, false);
+      this.why = why;
+    }
+  }
+
   private final CopyWorker worker;
   private final Consumer<Optional<String>> whenEnded;
   private boolean ended;
@@ -62,6 +74,8 @@ final class TaskScope {
       if (!ended) {
         task.run();
       }
+    } catch (Failure e) {
+      fail(e.why);
     } catch (EngineException e) {
       fail("the storage engine has failed: " + e.getMessage());
     } catch (RuntimeException e) {

@@ -5,6 +5,7 @@ import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.table.Cell;
 import dev.memdi.table.RowCodec;
 import dev.memdi.table.StoredValue;
+import java.util.function.LongConsumer;
 
 /**
  * Encodes the rows of the next load for one new shard. Logs store this format.
@@ -27,11 +28,18 @@ public final class LoadPage {
   static final int RAISE_SCRIPT_TIME = 7; // key, row
 
   private final long shift;
+  private final LongConsumer beforeRow;
   private ByteWriter out = new ByteWriter();
 
   /** Creates a page whose deadlines the new shard postpones by {@code shift} milliseconds. */
   public LoadPage(long shift) {
+    this(shift, _ -> {});
+  }
+
+  /** {@code beforeRow} gets the size of each key's or element's row, and may throw. */
+  public LoadPage(long shift, LongConsumer beforeRow) {
     this.shift = shift;
+    this.beforeRow = beforeRow;
   }
 
   public int size() {
@@ -46,6 +54,7 @@ public final class LoadPage {
   }
 
   void putKey(int tag, Bytes key, StoredValue stored) {
+    beforeRow.accept(stored.cell().length);
     begin(tag);
     out.putBytes(key);
     out.putBytes(Bytes.wrap(RowCodec.encode(stored)));
@@ -58,6 +67,7 @@ public final class LoadPage {
 
   void putElement(StoredValue element) {
     byte[] cell = element.cell();
+    beforeRow.accept(cell.length);
     begin(PUT_ELEMENT);
     put(cell, Cell.keyAt(cell) + Long.BYTES, Cell.valueAt(cell));
     put(cell, Cell.valueAt(cell), cell.length);

@@ -3,6 +3,7 @@ package dev.memdi.store.load;
 import dev.memdi.table.ChangedRows;
 import dev.memdi.table.Table;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,11 +20,11 @@ public final class TableFeed {
   public record Capture(
       long index, Table.View view, ChangedRows changes, long bytes, long nextDeadline) {}
 
-  private final long maxBytes;
+  private final LongSupplier maxBytes;
   private @Nullable ChangedRows changes;
 
-  /** Creates a feed whose {@link ChangedRows} have that bound. */
-  public TableFeed(long maxBytes) {
+  /** Creates a feed whose {@link ChangedRows} have the bound of the moment when they begin. */
+  public TableFeed(LongSupplier maxBytes) {
     this.maxBytes = maxBytes;
   }
 
@@ -32,8 +33,8 @@ public final class TableFeed {
     if (changes != null && !table.recordsChangesIn(changes)) {
       return Optional.empty();
     }
-    ChangedRows before = changes == null ? new ChangedRows(maxBytes) : changes;
-    changes = new ChangedRows(maxBytes);
+    ChangedRows before = changes == null ? new ChangedRows(0) : changes;
+    changes = new ChangedRows(maxBytes.getAsLong());
     table.recordChangesIn(changes);
     return Optional.of(
         new Capture(index, table.view(index), before, table.bytes(), table.nextDeadline()));

@@ -40,6 +40,7 @@ import dev.memdi.store.StoreRules;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +69,8 @@ class CopyServiceTest {
   private long latency = 2;
   private long bytesInFlight;
   private long mostBytesInFlight;
+  private long changeBytes;
+  private long maxRowBytes = Long.MAX_VALUE;
   private long rate = Long.MAX_VALUE;
   private Runnable beforeLocks = () -> {};
   private long lockMillis;
@@ -110,6 +113,23 @@ class CopyServiceTest {
     awaitReady();
     beforeLocks = fill;
     assertThat(trySwitch()).isEmpty();
+  }
+
+  @Test
+  void copyEndsIfItsChangesExceedALimitThatHasFallen() {
+    Runnable burst =
+        () -> IntStream.range(0, 12_000).forEach(i -> set(Key.utf8("{06S}" + i), 1, Expiry.KEEP));
+    changeBytes = 8 << 20;
+    awaitReady();
+    burst.run();
+    network.run(3000);
+    awaitReady();
+
+    changeBytes = 2 << 20;
+    network.run(100);
+    burst.run();
+    network.run(3000);
+    assertThat(attempt.progress().failure().orElseThrow()).contains("clients write faster");
   }
 
   @Test
@@ -228,6 +248,32 @@ class CopyServiceTest {
     assertThat(mostBytesInFlight / bytes).isEqualTo(1);
     assertThat(next.all.stream().mapToLong(shard -> shard.state.bytes()).sum() / bytes)
         .isEqualTo(2);
+  }
+
+  @Test
+  void copyEndsBeforeItSendsARowThatTheHeapCannotHold() {
+    maxRowBytes = 500_000;
+    set(KEY, 600_000, Expiry.KEEP);
+    network.run(3000);
+
+    assertThat(attempt.progress().failure().orElseThrow()).contains("does not fit beside the copy");
+    assertThat(mostBytesInFlight).isLessThan(maxRowBytes);
+  }
+
+  @Test
+  void loadInFlightKeepsNoViewOfACopyThatHasEnded() {
+    awaitReady();
+    latency = 1_000_000;
+    set(KEY, 100_000, Expiry.KEEP);
+    var row = new WeakReference<>(old.first().table.get(KEY).cell());
+    network.run(100);
+    assertThat(bytesInFlight).isPositive();
+    old.first().table.put(StoredValue.of(KEY.bytes(), Bytes.EMPTY, 1, StoredValue.NO_DEADLINE));
+
+    attempt.stop();
+    network.run(1000);
+    System.gc();
+    assertThat(row.refersTo(null)).isTrue();
   }
 
   @Test
@@ -375,7 +421,11 @@ class CopyServiceTest {
         CopyService.create(
             worker,
             network.start(name),
-            new CopyService.Setup(new MovePace(worker, () -> rate), 0, ReshardingRules.ALL));
+            new CopyService.Setup(
+                new MovePace(worker, () -> rate),
+                () -> changeBytes,
+                bytes -> bytes <= maxRowBytes,
+                ReshardingRules.ALL));
     for (Shards shards : List.of(old, next)) {
       service.started(
           new LocalGeneration(

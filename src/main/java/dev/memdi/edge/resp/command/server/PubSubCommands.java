@@ -26,8 +26,6 @@ import java.util.function.Supplier;
 
 /** Commands that publish messages and subscribe to channels. */
 public final class PubSubCommands {
-  /** Unlike requests, the messages of all other nodes arrive at once, and can't wait for memory. */
-  private static final int MESSAGE_WEIGHT = 8;
 
   private PubSubCommands() {}
 
@@ -71,8 +69,7 @@ public final class PubSubCommands {
     Bytes channel = call.argument(1);
     GuardedNode node = call.client().node();
     node.checkPublish(channel); // before a transaction queues it
-    long weight = (long) MESSAGE_WEIGHT * call.argument(2).length();
-    if (call.backend().memory().account().hasLentMemoryFor(weight)) {
+    if (call.backend().memory().account().hasLentMemoryForPublishing(call.argument(2).length())) {
       throw new CommandException(MemoryAccount.LENT);
     }
     return shared(call, () -> Reply.integer(node.publish(sharded, channel, call.argument(2))));
