@@ -50,7 +50,7 @@ class ScriptMemoryTest {
     shard.account().countLoan(() -> 0, () -> Long.MAX_VALUE / 2);
 
     assertThat(shard.eval(script.formatted(700_000))).startsWith("refused BUSY");
-    assertThat(shard.eval(script.formatted(600_000))).isEqualTo(":0");
+    assertThat(shard.eval(script.formatted(600_000))).isEqualTo(":2");
   }
 
   @Test
