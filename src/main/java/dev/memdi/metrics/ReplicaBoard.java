@@ -93,6 +93,7 @@ final class ReplicaBoard implements StoreListener {
   private volatile long replaysUntil; // the end of a long log that the replica has started with
   private volatile long startedWith; // entries up to this index were counted before a restart
   private volatile long persistedIndex;
+  private volatile boolean saving;
   private volatile long appliedIndex;
   private volatile long keys;
   private volatile long bytes;
@@ -346,6 +347,14 @@ final class ReplicaBoard implements StoreListener {
 
   long persistedIndex() {
     return persistedIndex;
+  }
+
+  void saving(boolean now) {
+    saving = now;
+  }
+
+  boolean isSaving() {
+    return saving;
   }
 
   long appliedIndex() {

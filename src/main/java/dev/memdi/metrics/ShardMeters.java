@@ -144,6 +144,7 @@ final class ShardMeters {
           "memdi.raft.persisted.index",
           "Last log index written to disk; with async, its fsync may still be due",
           ReplicaBoard::persistedIndex);
+      flag("memdi.raft.saving", "1 while the replica saves a snapshot", ReplicaBoard::isSaving);
     }
     gauge(
         "memdi.raft.log.bytes",

@@ -317,6 +317,11 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   }
 
   @Override
+  public void saving(int shard, boolean saving) {
+    board(shard).saving(saving);
+  }
+
+  @Override
   public void writing(int shard, boolean open) {
     LogHealth log = board(shard).log();
     if (open) {

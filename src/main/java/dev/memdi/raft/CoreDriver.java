@@ -9,9 +9,11 @@ import dev.memdi.memory.MemoryAccount;
 import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Message;
+import dev.memdi.raft.core.Message.SaveClaim;
 import dev.memdi.raft.core.Progress;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
+import dev.memdi.raft.core.SaveTurns;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.VoteRequest;
@@ -32,6 +34,7 @@ import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.Store;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -67,6 +70,7 @@ final class CoreDriver {
   private final Compaction compaction = new Compaction();
   private final TableReplacement replacement = new TableReplacement();
   private final LogReaders readers;
+  private final TurnClaimant turns;
   private final ActorRef<ShardSnapshot> capturedTo;
   private final Logger logger;
   private RaftCore core;
@@ -84,6 +88,7 @@ final class CoreDriver {
   /**
    * @param log empty if replicas are only in memory
    * @param retention is given what sends a message to a member
+   * @param timer runs a task on this thread after a time
    */
   CoreDriver(
       ReplicaEnvironment environment,
@@ -96,6 +101,7 @@ final class CoreDriver {
       BackPressure pressure,
       Function<BiConsumer<NodeId, Message>, EntryRetention> retention,
       ActorRef<ShardSnapshot> capturedTo,
+      BiConsumer<Duration, Runnable> timer,
       Logger logger) {
     ShardBootstrap.InitialVoters initialVoters = start.initialState().initialVoters();
     this.environment = environment;
@@ -115,6 +121,12 @@ final class CoreDriver {
     this.pressure = pressure;
     this.retention = retention.apply(this::send);
     this.readers = new LogReaders(lineage);
+    this.turns =
+        new TurnClaimant(
+            environment,
+            shard,
+            this::send,
+            () -> timer.accept(SaveTurns.INTERVAL, this::reviewTurn));
     this.capturedTo = capturedTo;
     this.logger = logger;
     this.historyBytes = environment.caches().historyBytes();
@@ -138,6 +150,10 @@ final class CoreDriver {
 
   AddressBook addresses() {
     return addresses;
+  }
+
+  TurnClaimant turns() {
+    return turns;
   }
 
   BackPressure pressure() {
@@ -165,6 +181,7 @@ final class CoreDriver {
   /** Called when the replica has ended: its log and its history take no memory any more. */
   void ended() {
     environment.caches().stopped(shard);
+    environment.listener().saving(shard, false);
     releaseMemory();
     environment.revisions().ifPresent(clock -> clock.replicaEnded(core.log().lastIndex()));
   }
@@ -181,7 +198,9 @@ final class CoreDriver {
     if (received.message() instanceof Message.FromLeader message && !mayReceive(message)) {
       return;
     }
-    if (received.message() instanceof Message.SnapshotChunk chunk) {
+    if (received.message() instanceof SaveClaim claim) {
+      turns.heard(received.from(), claim);
+    } else if (received.message() instanceof Message.SnapshotChunk chunk) {
       snapshots.receive(
           new SnapshotTransfer.Arrival(chunk, () -> wouldKeep(received), () -> step(received)));
     } else {
@@ -441,11 +460,19 @@ final class CoreDriver {
   private void compactOnDisk(LogWriter writer, CacheBudget.Share share) {
     RaftSettings.Snapshot limits =
         environment.stores().isPresent() ? share.engineLog() : share.log();
+    boolean takesTurns = SaveTurns.areTakenBy(core, tableBytes());
     if (writer.rewritesOld(limits)) {
       writeNext(writer);
-    } else if (writer.wantsSnapshot(limits, passedToStore)) {
+    } else if ((!takesTurns || turns.hasTurn(core) || writer.isOverdue(limits))
+        && writer.wantsSnapshot(limits, passedToStore)) {
       execute(new Effect.TakeSnapshot());
     }
+    turns.claim(core, takesTurns ? writer.claim(limits) : SaveClaim.State.IDLE);
+  }
+
+  private void reviewTurn() {
+    turns.timerFired();
+    compact();
   }
 
   // ---- effects ----------------------------------------------------------------------------------

@@ -27,6 +27,7 @@ final class MessageSize {
       case Message.ToLeader answer -> SMALL;
       case Message.AskCatchUpIndex ask -> SMALL;
       case Message.CatchUpIndex tell -> SMALL;
+      case Message.SaveClaim claim -> SMALL;
       case Message.CampaignNow now -> SMALL;
     };
   }

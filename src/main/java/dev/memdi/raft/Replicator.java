@@ -29,6 +29,7 @@ import dev.memdi.raft.storage.SpillStore;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.SnapshotAssembler;
 import dev.memdi.store.Store;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -246,6 +247,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
             new BackPressure(environment, actors, thread),
             sender -> retention(environment, thread, sender),
             capturedTo,
+            this::runLater,
             context.getLog());
     this.batcher = new RequestBatcher(context, environment, shard, writes, reads, log, driver);
     var requests = new RequestCounter(actors.reads()::served);
@@ -257,6 +259,10 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
     this.busy = new BusyReports(environment, shard, driver, actors.publishedTable(), thread);
     actors.reads().open(actors.publishedTable());
     initialState.snapshot().ifPresent(driver::install);
+  }
+
+  private void runLater(Duration delay, Runnable task) {
+    var _ = getContext().scheduleOnce(delay, getContext().getSelf(), new Resume(runId, task));
   }
 
   private EntryRetention retention(
@@ -343,10 +349,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       case SendDeferred m -> batcher.sendDeferred();
       case Readmit m -> writeAdmission.readmit();
       case Heartbeat m -> heartbeat();
-      case ShardReplica.ViewChanged m -> {
-        batcher.viewChanged(m.view());
-        maintenance.viewChanged(m);
-      }
+      case ShardReplica.ViewChanged m -> viewChanged(m);
       case TransferLeadership m -> maintenance.transferLeadership(m.target());
       case ShardReplica.StepAside m -> maintenance.stepAside();
       case BlankSeen m -> plan.blankSeen(m.node());
@@ -388,6 +391,12 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
     readAdmission.reviewExports();
     batcher.resume();
     return this;
+  }
+
+  private void viewChanged(ShardReplica.ViewChanged changed) {
+    batcher.viewChanged(changed.view());
+    driver.turns().viewChanged(changed.view());
+    maintenance.viewChanged(changed);
   }
 
   private void heartbeat() {

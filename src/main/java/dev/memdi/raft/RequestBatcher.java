@@ -173,7 +173,8 @@ final class RequestBatcher {
         core().configuration().voterCount() > 2
             && proposedAt != RaftCore.NEVER
             && now - proposedAt < interval.toNanos();
-    Input.Propose proposal = writes.proposal(room(), defers);
+    Input.Propose proposal =
+        writes.proposal(room(), defers, environment.turns().get().saving(core(), now));
     if (proposal.bursts().isEmpty()) {
       return;
     }

@@ -134,7 +134,7 @@ final class WriteQueue {
   }
 
   /** Proposes the oldest bursts. Only the last one may exceed {@code budget} bytes. */
-  Input.Propose proposal(long budget, boolean defers) {
+  Input.Propose proposal(long budget, boolean defers, List<NodeId> saving) {
     List<Burst> bursts = new ArrayList<>();
     List<NodeId> asked = new ArrayList<>();
     for (var all = waiting.iterator(); all.hasNext() && budget > 0; ) {
@@ -147,7 +147,7 @@ final class WriteQueue {
       }
       defers &= follower != null || !isOfRemoteCoordinator(next);
     }
-    return new Input.Propose(bursts, asked, defers);
+    return new Input.Propose(bursts, asked, defers, saving);
   }
 
   /** A coordinator reads the replica on its own node, so that must not lag. */

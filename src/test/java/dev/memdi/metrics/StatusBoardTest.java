@@ -495,7 +495,7 @@ class StatusBoardTest {
     core = blank(Configuration.of(List.of(Member.voter(SELF_PEER), Member.voter(OTHER_PEER))));
     step(new Input.BeginTerm(0, false));
     step(new Input.BecomeLeader(1, List.of(OTHER)));
-    step(new Input.Propose(List.of(BurstEncoder.expire(5)), List.of(OTHER), false));
+    step(new Input.Propose(List.of(BurstEncoder.expire(5)), List.of(OTHER), false, List.of()));
     step(new Input.Persisted(2, 1, 1));
     step(new Input.Read(1)); // before the lease
     step(new Input.Received(OTHER, new Message.Appended(1, 1, clock.nanos())));

@@ -13,6 +13,7 @@ import dev.memdi.memory.Accounts;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.SafetyRules;
+import dev.memdi.raft.core.SaveTurns;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.raft.core.log.Configuration;
@@ -35,6 +36,7 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.FishingOutcomes;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
@@ -199,6 +201,7 @@ class ElectionCoordinatorTest {
         KeyspaceUse.unlimited(),
         new CacheBudget(settings.limits(), settings.raft(), 0, Accounts.ample()),
         new MovePace(clock, () -> Long.MAX_VALUE),
+        new AtomicReference<>(SaveTurns.NONE),
         Stage.noGroups(),
         /* revisions= */ Optional.empty(),
         Optional.empty(),

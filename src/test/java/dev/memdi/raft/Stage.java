@@ -13,6 +13,7 @@ import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.SafetyRules;
+import dev.memdi.raft.core.SaveTurns;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.log.Peer;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** The environment of a replica's actors in their tests. */
@@ -134,6 +136,7 @@ public final class Stage {
         KeyspaceUse.unlimited(),
         new CacheBudget(SETTINGS.limits(), raft, SETTINGS.store().historyBytes(), Accounts.ample()),
         new MovePace(clock, () -> Long.MAX_VALUE),
+        new AtomicReference<>(SaveTurns.NONE),
         groups,
         /* revisions= */ Optional.empty(),
         log,

@@ -119,6 +119,11 @@ final class Watchers implements Invariant.Replicas {
       }
 
       @Override
+      public void saving(int shard, boolean saving) {
+        check(i -> i.saving(shard, node, saving));
+      }
+
+      @Override
       public void coordinated(int shard, CoordinatorEvent event, int times) {
         IntStream.range(0, times).forEach(_ -> coverage.count(event.name()));
       }

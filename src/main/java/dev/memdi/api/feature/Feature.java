@@ -66,6 +66,7 @@ public enum Feature {
   PATH_FILTERS(10, "regular expressions and several values in the filters of paths", Mode.COMMANDS),
   DEPUTIES(11, "one leader for the shards that the primary lacks"),
   LOANS(11, "reshardings that borrow memory"),
+  SAVE_TURNS(11, "turns for saving snapshots"),
   COMMAND_OPTIONS(11, "the newer options of Redis 8 and Valkey", Mode.COMMANDS),
   PATH_PATTERNS(11, "more regular expressions in the filters of paths", Mode.COMMANDS),
   PENDING_OWNERS(11, "XPENDING that skips consumers without entries", Mode.COMMANDS);

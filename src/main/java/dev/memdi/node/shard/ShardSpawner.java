@@ -21,6 +21,7 @@ import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.ShardReplica;
+import dev.memdi.raft.core.SaveTurns;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.BootstrapGate;
@@ -49,6 +50,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -84,6 +86,7 @@ public final class ShardSpawner {
   private final Peers peers;
   private final CopyService copies;
   private final NodeIndexes indexes;
+  private final AtomicReference<SaveTurns> turns = new AtomicReference<>(SaveTurns.NONE);
 
   public ShardSpawner(
       ActorContext<?> context, NodeParts parts, MessageSender sender, Channels channels) {
@@ -351,6 +354,7 @@ public final class ShardSpawner {
         use,
         caches,
         pace,
+        turns,
         groups,
         // The catalog has an ID for each life, and its revisions number the operations.
         keyspace.name().equals(Keyspace.SYSTEM) ? Optional.empty() : Optional.of(revisions),

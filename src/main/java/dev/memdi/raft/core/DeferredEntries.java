@@ -24,12 +24,18 @@ final class DeferredEntries {
 
   /**
    * Sends to the followers that were asked, and to the fastest others until there is a majority.
+   * While a voter saves a snapshot, sends to all free followers. They may be dead, so they count
+   * only if they have all committed entries.
    */
-  static void sendToMajority(StepBuilder s, List<NodeId> asked) {
+  static void sendToMajority(StepBuilder s, List<NodeId> asked, List<NodeId> saving) {
     List<NodeId> chosen = new ArrayList<>(asked);
+    if (!saving.isEmpty()) {
+      s.leader().peers().keySet().stream().filter(id -> !saving.contains(id)).forEach(chosen::add);
+    }
+    long needed = saving.isEmpty() ? 0 : s.commit;
     while (!s.configuration()
         .majority(
-            id -> id.equals(s.self) || (chosen.contains(id) && isStreaming(s.progress(id))))) {
+            id -> id.equals(s.self) || (chosen.contains(id) && keepsUp(s.progress(id), needed)))) {
       NodeId next = fastest(s, chosen);
       if (next == null) {
         break;
@@ -76,7 +82,7 @@ final class DeferredEntries {
         : progress.heardAt() - progress.confirmedAt();
   }
 
-  private static boolean isStreaming(Progress progress) {
-    return progress.mode() instanceof Progress.Mode.Streaming;
+  private static boolean keepsUp(Progress progress, long needed) {
+    return progress.mode() instanceof Progress.Mode.Streaming && progress.match() >= needed;
   }
 }

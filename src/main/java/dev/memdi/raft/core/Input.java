@@ -17,11 +17,14 @@ public sealed interface Input {
    *
    * @param asked the followers whose nodes have forwarded some of the writes, and can answer them
    * @param defers whether followers that no write waits for may get the entries later
+   * @param saving the voters whose nodes are saving a snapshot, so that no write should wait for
+   *     them
    */
-  record Propose(List<Burst> bursts, List<NodeId> asked, boolean defers) implements Input {
+  record Propose(List<Burst> bursts, List<NodeId> asked, boolean defers, List<NodeId> saving)
+      implements Input {
     /** Writes that the leader answers, and sends to all followers at once. */
     public Propose(List<Burst> bursts) {
-      this(bursts, List.of(), false);
+      this(bursts, List.of(), false, List.of());
     }
   }
 

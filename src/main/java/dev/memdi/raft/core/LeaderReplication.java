@@ -52,7 +52,7 @@ final class LeaderReplication {
       }
     }
     if (propose.defers()) {
-      DeferredEntries.sendToMajority(s, propose.asked());
+      DeferredEntries.sendToMajority(s, propose.asked(), propose.saving());
     } else {
       sendToAll(s, false);
     }

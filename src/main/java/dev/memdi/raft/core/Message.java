@@ -100,6 +100,20 @@ public sealed interface Message {
   /** The answer: up to {@code index} of the leader's log. */
   record CatchUpIndex(long term, long runId, long index) implements Message {}
 
+  /**
+   * Informs the other voters about the sender's next snapshot: see {@link SaveTurns}.
+   *
+   * @param ticket the sender's wall clock when that state began. It only orders those that wait
+   */
+  record SaveClaim(long term, State state, long ticket) implements Message {
+    /** The ordinals are sent. */
+    public enum State {
+      IDLE,
+      WAITING,
+      SAVING
+    }
+  }
+
   /** Leadership transfer (thesis §3.10): the receiver campaigns at once. */
   record CampaignNow(long term, NodeId target) implements Message {}
 }

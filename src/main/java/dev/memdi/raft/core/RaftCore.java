@@ -286,6 +286,7 @@ public record RaftCore(
       case Message.Offer m -> FollowerCommit.offered(builder, m.term(), m.index());
       case Message.AskCatchUpIndex m -> TailRecovery.asked(builder, from, m);
       case Message.CatchUpIndex m -> TailRecovery.told(builder, from, m);
+      case Message.SaveClaim m -> {} // no part of Raft
       case Message.CampaignNow m -> Membership.campaignNow(builder, from, m);
     }
   }

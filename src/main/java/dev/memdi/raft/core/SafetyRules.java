@@ -17,7 +17,7 @@ import java.util.function.ToLongFunction;
  * The decisions that safety depends on, with one method each. Production uses only {@link #RAFT}.
  * The simulator breaks the rules one at a time to prove that its checks notice.
  */
-public interface SafetyRules extends MembershipRules, HeartbeatRules, RevisionRules {
+public interface SafetyRules extends MembershipRules, HeartbeatRules, RevisionRules, TurnRules {
   SafetyRules RAFT = new SafetyRules() {};
 
   /**

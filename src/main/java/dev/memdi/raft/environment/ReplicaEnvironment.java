@@ -11,6 +11,7 @@ import dev.memdi.config.RaftSettings;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.Parameters;
 import dev.memdi.raft.core.SafetyRules;
+import dev.memdi.raft.core.SaveTurns;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.store.capacity.DataMemory;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 
 /**
@@ -33,6 +35,7 @@ import java.util.random.RandomGenerator;
  * @param use what the keyspace holds, compared with its quota
  * @param caches the memory that their logs and histories may take
  * @param pace bounds what the node sends for moves
+ * @param turns the claims that all replicas of the node have made or heard
  * @param groups lets the node's leaders of the keyspace propose together
  * @param revisions empty if the log of the shard never skips indices
  * @param log stores the logs of replicas, if they outlive the process
@@ -55,6 +58,7 @@ public record ReplicaEnvironment(
     KeyspaceUse use,
     CacheBudget caches,
     MovePace pace,
+    AtomicReference<SaveTurns> turns,
     GroupCommit groups,
     Optional<RevisionClock> revisions,
     Optional<DurableLog.Plugins> log,

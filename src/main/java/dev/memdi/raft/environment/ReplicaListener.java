@@ -23,6 +23,9 @@ public interface ReplicaListener {
   /** The log was given a write, or has confirmed it. Called on the replicator's thread. */
   default void writing(int shard, boolean open) {}
 
+  /** The log has begun or ended to save a snapshot. Called on the replicator's thread. */
+  default void saving(int shard, boolean saving) {}
+
   /** The replica starts, and compares its keyspace with the quota there. */
   default void limitedBy(int shard, KeyspaceUse use) {}
 

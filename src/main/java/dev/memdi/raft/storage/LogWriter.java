@@ -10,8 +10,10 @@ import dev.memdi.durable.journal.RetainedSegments;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
+import dev.memdi.raft.core.Message.SaveClaim;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.StepResult;
+import dev.memdi.raft.core.TurnRules;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.environment.CacheBudget;
 import dev.memdi.raft.environment.ReplicaEnvironment;
@@ -223,11 +225,9 @@ public final class LogWriter {
    * @param applied the index that the snapshot would have
    */
   public boolean wantsSnapshot(RaftSettings.Snapshot limits, long applied) {
-    long max = flusher.isPresent() ? Flusher.limit(limits) : limits.logBytes();
-    boolean anySize = isOld() || (flusher.isPresent() && flusher.get().isDue(limits));
     boolean wants =
         !capturing
-            && writeAhead.isSnapshotDue(anySize ? -1 : max, limits.logEntries())
+            && isDue(limits)
             && !copiesLargeEntries(core.log(), applied)
             && (flusher.isEmpty() || !(isSaving() || flusher.get().isBusy(clock.nanos())));
     if (wants) {
@@ -235,6 +235,29 @@ public final class LogWriter {
       retainedSegments.settled();
     }
     return wants;
+  }
+
+  private boolean isDue(RaftSettings.Snapshot limits) {
+    long max = flusher.isPresent() ? Flusher.limit(limits) : limits.logBytes();
+    boolean anySize = isOld() || (flusher.isPresent() && flusher.get().isDue(limits));
+    return writeAhead.isSnapshotDue(anySize ? -1 : max, limits.logEntries());
+  }
+
+  /** What this log has to claim, if its replica takes turns. */
+  public SaveClaim.State claim(RaftSettings.Snapshot limits) {
+    if (capturing || onDisk.isSaving()) {
+      return SaveClaim.State.SAVING;
+    }
+    return isDue(limits) ? SaveClaim.State.WAITING : SaveClaim.State.IDLE;
+  }
+
+  /** Whether the snapshot can't wait for its turn any longer, since the journal is bounded. */
+  public boolean isOverdue(RaftSettings.Snapshot limits) {
+    TurnRules rules = core.rules();
+    CacheBudget.Share share = caches.share();
+    return retainedSegments.bytes(share.extraLogs()) > rules.overdueAt(share.log().logBytes())
+        || writeAhead.isSnapshotDue(
+            rules.overdueAt(limits.logBytes()), rules.overdueAt(limits.logEntries()));
   }
 
   /**
@@ -314,6 +337,7 @@ public final class LogWriter {
     DurableState head =
         core.rules().kept(DurableState.of(created, core, snapshot.index(), exposed));
     onDisk.begun(head.log().baseIndex());
+    listener.saving(shard, true);
     headCopiesBytes = copiesOf(head.log().bytes());
     return new Chunked(head, new Chunks(snapshot.forDisk()));
   }
@@ -334,11 +358,13 @@ public final class LogWriter {
       case DurableLog.SnapshotSaved kept -> {
         retainedSegments.settled(); // requests since then were about the old log
         onDisk.ended(true);
+        listener.saving(shard, onDisk.isSaving());
         flusher.ifPresent(it -> it.saved(kept.ticket(), !stopping));
         yield writeAhead.snapshotSaved(kept.ticket());
       }
       case DurableLog.SnapshotFailed not -> {
         onDisk.ended(false);
+        listener.saving(shard, onDisk.isSaving());
         flusher.ifPresent(it -> it.notSaved(not.ticket(), clock.nanos()));
         if (!writeAhead.snapshotFailed(not.ticket())) {
           throw new SnapshotNotSavedException(not.cause());

@@ -9,6 +9,7 @@ import dev.memdi.api.codec.FrameWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.core.Message;
+import dev.memdi.raft.core.Message.SaveClaim.State;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.Peer;
@@ -26,6 +27,9 @@ final class MessageCodec {
   private static final int CATCH_UP_INDEX = 8;
   private static final int APPEND_WITH_OFFER = 9;
   private static final int OFFER = 10;
+  private static final int SAVE_CLAIM = 11;
+
+  private static final List<State> STATES = List.of(State.values());
 
   private MessageCodec() {}
 
@@ -76,6 +80,10 @@ final class MessageCodec {
         head.putLong(runId);
         head.putVarint(index);
       }
+      case Message.SaveClaim(long _, State state, long ticket) -> {
+        head.putVarint(STATES.indexOf(state));
+        head.putLong(ticket);
+      }
       case Message.CampaignNow(long _, NodeId target) -> PeerCodec.writeNode(target, head);
     }
   }
@@ -90,6 +98,7 @@ final class MessageCodec {
       case Message.SnapshotProgress _ -> SNAPSHOT_PROGRESS;
       case Message.AskCatchUpIndex _ -> ASK_CATCH_UP_INDEX;
       case Message.CatchUpIndex _ -> CATCH_UP_INDEX;
+      case Message.SaveClaim _ -> SAVE_CLAIM;
       case Message.CampaignNow _ -> CAMPAIGN_NOW;
     };
   }
@@ -117,6 +126,10 @@ final class MessageCodec {
       case ASK_CATCH_UP_INDEX -> new Message.AskCatchUpIndex(term, head.takeLong());
       case CATCH_UP_INDEX ->
           new Message.CatchUpIndex(term, head.takeLong(), EntryCodec.takeIndex(head));
+      case SAVE_CLAIM -> {
+        State state = STATES.get((int) head.takeUpTo(STATES.size() - 1, "the state of a claim"));
+        yield new Message.SaveClaim(term, state, head.takeLong());
+      }
       case CAMPAIGN_NOW -> new Message.CampaignNow(term, PeerCodec.readNode(head));
       default -> throw new MalformedBytesException("no message has the tag " + tag);
     };

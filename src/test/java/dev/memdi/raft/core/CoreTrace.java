@@ -129,7 +129,8 @@ record CoreTrace(Path file, List<String> lines) {
         case "write" -> host.tell(new Input.Propose(Given.commands(rest).bursts()));
         case "forwarded" ->
             host.tell(
-                new Input.Propose(Given.commands(rest[1]).bursts(), Subject.ids(rest[0]), false));
+                new Input.Propose(
+                    Given.commands(rest[1]).bursts(), Subject.ids(rest[0]), false, List.of()));
         case "read" -> host.tell(new Input.Read(++tokens));
         case "compact" -> host.tell(new Input.Compact(Long.parseLong(rest[0])));
         case "capture" -> host.captured(Integer.parseInt(rest[0]));

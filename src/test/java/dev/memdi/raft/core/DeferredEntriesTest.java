@@ -11,7 +11,8 @@ class DeferredEntriesTest {
 
   /** Proposes an entry, and returns the followers that get entries at once. */
   private static List<String> propose(Subject leader, String... asked) {
-    leader.tell(new Input.Propose(Given.commands("x").bursts(), Subject.ids(asked), true));
+    leader.tell(
+        new Input.Propose(Given.commands("x").bursts(), Subject.ids(asked), true, List.of()));
     return leader.effects(Effect.Send.class).stream()
         .map(send -> send.to().name())
         .distinct()
@@ -50,6 +51,35 @@ class DeferredEntriesTest {
     assertThat(propose(a)).containsExactly("c");
   }
 
+  private List<String> proposeWhileSaving(String saver, String... asked) {
+    a.tell(
+        new Input.Propose(
+            Given.commands("x").bursts(), Subject.ids(asked), true, Subject.ids(saver)));
+    return a.effects(Effect.Send.class).stream().map(send -> send.to().name()).distinct().toList();
+  }
+
+  @Test
+  void theFreeFollowerIsChosenWhileTheOtherSaves() {
+    assertThat(proposeWhileSaving("b")).containsExactly("c");
+    assertThat(proposeWhileSaving("b", "b")).containsExactly("b", "c");
+  }
+
+  @Test
+  void aSavingLeaderCommitsByItsFollowers() {
+    assertThat(proposeWhileSaving("a")).containsExactly("b", "c");
+    a.acknowledged("b");
+    a.acknowledged("c");
+    assertThat(a.core.commit()).isEqualTo(2);
+  }
+
+  @Test
+  void aSavingFollowerIsChosenIfTheFreeOneIsDead() {
+    proposeWhileSaving("b");
+    a.persisted().tell(new Input.SendDeferred());
+    a.acknowledged("b");
+    assertThat(proposeWhileSaving("b")).contains("b");
+  }
+
   @Test
   void aSlowFollowerIsNotChosen() {
     long sentAt = a.after(1).now;
@@ -69,7 +99,8 @@ class DeferredEntriesTest {
   @Test
   void aLargeEntryIsNotDeferred() {
     a.tell(
-        new Input.Propose(Given.commands("x".repeat(32 << 10)).bursts(), Subject.ids("b"), true));
+        new Input.Propose(
+            Given.commands("x".repeat(32 << 10)).bursts(), Subject.ids("b"), true, List.of()));
     assertThat(a.appends("c")).hasSize(1);
   }
 

@@ -11,7 +11,8 @@ class FollowerCommitTest {
   private static final Parameters IN_MEMORY = Given.inMemory(Given.PARAMETERS);
 
   private static void forward(Subject leader, String asked) {
-    leader.tell(new Input.Propose(Given.commands("x").bursts(), Subject.ids(asked), false));
+    leader.tell(
+        new Input.Propose(Given.commands("x").bursts(), Subject.ids(asked), false, List.of()));
   }
 
   private static Message.Append append(long term, long offer, long... entryTerms) {

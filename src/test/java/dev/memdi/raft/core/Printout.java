@@ -185,6 +185,7 @@ final class Printout {
       case Message.AskCatchUpIndex ask -> "may have forgotten something: up to where?";
       case Message.Offer offer -> "offers " + offer.index();
       case Message.CatchUpIndex tell -> "up to " + tell.index();
+      case Message.SaveClaim claim -> claim.toString();
       case Message.CampaignNow now -> "campaign now";
     };
   }

@@ -47,7 +47,7 @@ final class SimulatedClients {
               .map(host -> host.id)
               .toList();
       boolean defers = random.nextBoolean();
-      leader.tell(new Input.Propose(bursts, asked, defers));
+      leader.tell(new Input.Propose(bursts, asked, defers, List.of()));
       if (defers) {
         world.after(1 + random.nextInt(10), leader, host -> host.tell(new Input.SendDeferred()));
       }

@@ -41,7 +41,7 @@ class OfferedEntriesTest {
   }
 
   private void propose(Burst burst, String... asked) {
-    leader.tell(new Input.Propose(List.of(burst), Subject.ids(asked), false));
+    leader.tell(new Input.Propose(List.of(burst), Subject.ids(asked), false, List.of()));
     offered = offered.after(leader.core).after(leader.persisted().core);
   }
 

@@ -74,6 +74,8 @@ final class WireArbitraries {
         Combinators.combine(count, count, chunk, number).as(Message.SnapshotProgress::new),
         Combinators.combine(count, numbers()).as(Message.AskCatchUpIndex::new),
         Combinators.combine(count, numbers(), count).as(Message.CatchUpIndex::new),
+        Combinators.combine(count, Arbitraries.of(Message.SaveClaim.State.class), numbers())
+            .as(Message.SaveClaim::new),
         Combinators.combine(count, nodes()).as(Message.CampaignNow::new));
   }
 

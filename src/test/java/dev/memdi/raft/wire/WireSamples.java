@@ -117,6 +117,7 @@ final class WireSamples {
             5, new Log.Base(80, 3, 1000, MEMBERS), 1, 3, Bytes.utf8("chunk"), 42, 43));
     fromPeer("image-progress", new Message.SnapshotProgress(5, 80, 2, 42));
     fromPeer("campaign-now", new Message.CampaignNow(5, B));
+    fromPeer("save-claim", new Message.SaveClaim(5, Message.SaveClaim.State.SAVING, 101));
     fromPeer("ask-goal", new Message.AskCatchUpIndex(5, 0x0123456789abcdefL));
     fromPeer("tell-goal", new Message.CatchUpIndex(5, 0x0123456789abcdefL, 101));
   }

@@ -35,6 +35,9 @@ public interface Invariant {
   /** A replica's log or storage engine has failed, and the replica will start again. */
   default void suspended(int shard, String node, Throwable cause) {}
 
+  /** A replica has begun or ended to save a snapshot. */
+  default void saving(int shard, String node, boolean isSaving) {}
+
   /** The latest states of the replicas of a shard. */
   interface Replicas {
     /** Returns the replicas of running or paused processes, each with its clock. */
