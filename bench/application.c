@@ -1,12 +1,13 @@
 // The client of several benchmarks: 50 connections, or -c, that each wait for the replies to one request.
 //
-//   application [-c CONNECTIONS] [-m] [-r] WORK RATE SECONDS KEYS WAITAOF PORT...
+//   application [-c CONNECTIONS] [-m] [-r] [-v BYTES] WORK RATE SECONDS KEYS WAITAOF PORT...
 //
 // WORK is one of WORKS. "fill" sets each key once, however long that takes. RATE 0 is as fast as possible. With another
 // rate, latency counts from the time when a request was due. With WAITAOF 1, each write waits for the fsync of the
 // primary and of a replica. Several ports are Sentinels: a closed connection asks them, and sends its request again.
 // With -m it is a cluster client, for "get", "setex" and "fill": each request borrows a connection to its key's leader.
-// With -r, values are random and compress to a half. SIGINT ends the run early. It prints one line of JSON.
+// With -r, values are random and compress to a half. -v shortens them. "overwrite" sets random keys in pipelines.
+// SIGINT ends the run early. It prints one line of JSON.
 #include <arpa/inet.h>
 #include <netinet/tcp.h>
 #include <signal.h>
@@ -19,8 +20,8 @@
 
 enum { USERS = 50000, VALUE_BYTES = 200, FILL_PIPELINE = 64, MAX_REQUESTS = 30000000, PATIENCE = 60 };
 enum { MAX_CONNECTIONS = 2000, MAX_SOCKETS = 1 << 16, SLOTS = 16384, RANDOM_BYTES = 1 << 26 };
-enum { GET, MGET, SETEX, LIMITER, SESSION, ENQUEUE, MIX, FILL };
-static const char *WORKS[] = {"get", "mget", "setex", "limiter", "session", "enqueue", "mix", "fill"};
+enum { GET, MGET, SETEX, LIMITER, SESSION, ENQUEUE, MIX, OVERWRITE, FILL };
+static const char *WORKS[] = {"get", "mget", "setex", "limiter", "session", "enqueue", "mix", "overwrite", "fill"};
 static const int PERCENT[] = {55, 10, 15, 10, 5, 5}; // of the mix
 
 struct connection {
@@ -36,7 +37,7 @@ struct sample {
 static struct connection connections[MAX_CONNECTIONS], *users[MAX_SOCKETS];
 static char value[VALUE_BYTES + 1], first_error[160], **ports, *random_text;
 static long keys, filled, errors, redirects;
-static int waitaof, port_count, poller, is_cluster;
+static int waitaof, port_count, poller, is_cluster, value_bytes = VALUE_BYTES;
 static volatile sig_atomic_t is_interrupted;
 
 static double now(void) {
@@ -72,7 +73,7 @@ static void make_random_text(void) {
 }
 
 static char *next_value(void) {
-  return random_text ? memcpy(value, random_text + random() % RANDOM_BYTES, VALUE_BYTES) : value;
+  return random_text ? memcpy(value, random_text + random() % RANDOM_BYTES, value_bytes) : value;
 }
 
 static int any_of_mix(void) {
@@ -127,6 +128,9 @@ static long compose(struct connection *c, int work) {
       ADD("LPUSH\tqueue:default\t%s", next_value());
       ADD("LTRIM\tqueue:default\t0\t999");
       ADD("EXEC");
+      break;
+    case OVERWRITE:
+      for (int i = 0; i < FILL_PIPELINE; i++) ADD("SET\tkey:%012ld\t%s", random() % keys, next_value());
       break;
     case FILL: // 7,919 is a prime, so each key comes once, and not in order
       for (int i = 0; i < (is_cluster ? 1 : FILL_PIPELINE) && filled < keys; i++)
@@ -297,21 +301,23 @@ static void report(struct sample *samples, long count, double seconds) {
 
 int main(int argc, char **argv) {
   int work = 0, callers = 50;
-  for (int option; (option = getopt(argc, argv, "c:mr")) > 0;) {
+  for (int option; (option = getopt(argc, argv, "c:mrv:")) > 0;) {
     if (option == 'c') callers = atoi(optarg);
+    if (option == 'v') value_bytes = atoi(optarg);
     if (option == 'r') make_random_text();
     is_cluster |= option == 'm';
   }
   argc -= optind - 1, argv += optind - 1;
   if (callers < 1 || callers > MAX_CONNECTIONS) fail("-c must be from 1 to 2000");
+  if (value_bytes < 1 || value_bytes > VALUE_BYTES) fail("-v must be from 1 to 200");
   while (argc > 6 && work <= FILL && strcmp(argv[1], WORKS[work])) work++;
-  if (argc <= 6 || work > FILL) fail("usage: application [-c N] [-m] [-r] WORK RATE SECONDS KEYS WAITAOF PORT...");
+  if (argc <= 6 || work > FILL) fail("usage: application [OPTION...] WORK RATE SECONDS KEYS WAITAOF PORT...");
   double rate = atof(argv[2]), seconds = atof(argv[3]);
   keys = atol(argv[4]), waitaof = atoi(argv[5]), ports = argv + 6, port_count = argc - 6, poller = epoll_create1(0);
   signal(SIGPIPE, SIG_IGN);
   signal(SIGINT, interrupt);
   srandom(getpid());
-  for (int i = 0; i < VALUE_BYTES; i++) value[i] = 'a' + random() % 26;
+  for (int i = 0; i < value_bytes; i++) value[i] = 'a' + random() % 26;
   struct connection *idle[callers];
   int idlers = callers;
   for (int i = 0; i < callers; i++) idle[i] = connections + i;

@@ -1,70 +1,94 @@
 #!/usr/bin/env python3
-"""Pauses of one node with many keys, and what clients see of them, for each choice of a garbage collector.
+"""Pauses of one node with many keys, and what clients see of them, for each choice of JVM options.
 
-    bench/pauses.py [--keys 10000000] [--heap 4g] [--seconds 30] [--rate 20000] [--out bench/results/FILE.json]
-                    [--java="-XX:+UseSerialGC" ...]
+    bench/pauses.py [--keys 10000000] [--value 200] [--heap 7g] [--steps fill,age,mix,overwrite] [--seconds 30]
+                    [--java="-XX:+UseZGC" ...] [--logs FOLDER]
 
-For each --java (its options in one word; none: the launcher's own) a node is started and the keys are set,
-then for --seconds as many requests as possible, one in four of them a write, then for as long --rate of them per second
-(bench/Mixed.java, 32 connections), and at last all keys are set anew, so that what was old is garbage. Pauses are the JVM's safepoints, from its log, so whatever they are for.
+For each --java (its options in one word; none: the launcher's own) a node is started, and prints a line for each step:
+
+    fill       sets all keys
+    age        overwrites random keys in pipelines, until a quarter of them is garbage and G1 starts to mark the heap
+    mix        the mix of application.py at full speed for --seconds; after "age", G1 collects that garbage meanwhile
+    overwrite  overwrites in pipelines for --seconds, which shows whether the collector keeps up
+
+Pauses are the JVM's safepoints, from its log, so whatever they are for. Needs gcc and Linux.
 """
-import argparse, json, os, re, subprocess, tempfile, time
+import argparse, contextlib, glob, json, os, re, signal, tempfile, time
 
-from cluster import ROOT
-from memory import resident
+from application import Client, resident_mib, result_of
 from systems import OneMemdi, end
 
-SAFEPOINT = re.compile(r'\[([0-9.]+)s\].*Safepoint "(\w+)".*Total: +(\d+) ns')
+SAFEPOINT = re.compile(r'Safepoint "\w+".*Total: +(\d+) ns')
+COLLECTOR_THREADS = ("GC Thread", "G1 ", "ZWorker", "Shenandoah")
+PIPELINE = 64  # of application.c
+PATIENCE = 3600
 
 
-class Mixed:
-    """The client, which stays up between measurements."""
+class Node:
+    """A node with its client and its log."""
 
-    def __init__(self, java, port):
-        self.process = subprocess.Popen([java, "-XX:+UseSerialGC", os.path.join(ROOT, "bench", "Mixed.java"), str(port)],
-                                        stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1)
+    def __init__(self, memdi, client, log, value):
+        self.memdi, self.client, self.log, self.value = memdi, client, log, value
 
-    def ask(self, *words):
-        self.process.stdin.write(" ".join(map(str, words)) + "\n")
-        return json.loads(self.process.stdout.readline())
+    def start(self, work, seconds):
+        connections = 50 if work == "mix" else 8
+        return self.client.start(work, 0, seconds, [self.memdi.resp], options=["-c", connections, "-v", self.value])
 
-    def close(self):
-        self.process.stdin.close()
-        self.process.wait()
+    def result(self, load, batch):
+        row = result_of(load)
+        if row["errors"]:
+            raise SystemExit("the node answered with " + row["first_error"])
+        return {"per_second": row["per_second"] * batch, "p99_ms": row["p99_ms"], "longest_ms": row["longest_ms"]}, \
+            row["requests"] * batch
+
+    def run(self, work, seconds):
+        return self.result(self.start(work, seconds), 1 if work == "mix" else PIPELINE)[0]
+
+    def age(self):
+        written = 0
+        while written < self.client.keys / 4:
+            written += self.result(self.start("overwrite", 1), PIPELINE)[1]
+        with open(self.log) as log:
+            is_g1 = "Using G1" in log.read()
+            load = self.start("overwrite", PATIENCE if is_g1 else 1)
+            time.sleep(0.2)
+            while load.poll() is None and "Concurrent Mark Cycle\n" not in log.read():
+                time.sleep(0.2)
+        load.send_signal(signal.SIGINT)
+        return self.result(load, PIPELINE)[0]
 
 
-def pauses(log, first, last):
-    """Those that began in these seconds of the JVM's life, in ms."""
-    with open(log) as lines:
-        found = [SAFEPOINT.search(line) for line in lines]
-    took = sorted(int(m.group(3)) / 1e6 for m in found if m and first <= float(m.group(1)) < last)
-    if not took:
-        return {"pauses": 0}
-    return {"pauses": len(took), "median_ms": round(took[len(took) // 2], 1), "longest_ms": round(took[-1], 1),
-            "together_ms": round(sum(took))}
+def pauses(text):
+    took = sorted(int(nanos) / 1e6 for nanos in SAFEPOINT.findall(text)) or [0]
+    return {"pauses": len(took), "median_pause_ms": round(took[len(took) // 2], 1),
+            "longest_pause_ms": round(took[-1], 1), "paused_ms": round(sum(took)),
+            "mixed": len(re.findall(r"\(Mixed\).*ms", text)), "full": len(re.findall(r"Pause Full.*ms", text))}
 
 
-def measure(java, args, options, folder):
-    log = os.path.join(folder, "gc.log")
-    os.environ["MEMDI_JAVA_OPTS"] = "%s -Xmx%s -Xlog:gc*,safepoint:file=%s:uptime:filecount=0" % (options, args.heap, log)
-    memdi, begun = OneMemdi(folder), time.monotonic()
+def collector_cpu_seconds(process):
+    ticks = 0
+    for path in glob.glob("/proc/%d/task/*/stat" % process.pid):
+        with contextlib.suppress(OSError), open(path) as file:  # the thread may have ended
+            name, _, rest = file.read().partition("(")[2].rpartition(")")
+            ticks += sum(map(int, rest.split()[11:13])) if name.startswith(COLLECTOR_THREADS) else 0
+    return ticks / os.sysconf("SC_CLK_TCK")
+
+
+def measure(args, options, folder, log):
+    client = Client(folder, args.keys)
+    os.environ["MEMDI_JAVA_OPTS"] = "-Xmx%s -Xlog:gc*,gc+phases=debug,safepoint:file=%s:uptime:filecount=0 %s" % (
+        args.heap, log, options)
+    memdi = OneMemdi(folder)
     try:
         memdi.await_ready()
-        client = Mixed(java, memdi.resp)
-        process = memdi.processes()[0]
-        row = {"java_options": options}
-        for name, *words in (("load", "load", args.keys),
-                             ("", "run", args.keys, 25, 32, 0, 3),  # the client's own code is warm then
-                             ("as_many_as_possible", "run", args.keys, 25, 32, 0, args.seconds),
-                             ("at_rate", "run", args.keys, 25, 32, args.rate, args.seconds),
-                             ("load_again", "load", args.keys)):
-            first = time.monotonic() - begun
-            found = client.ask(*words)
-            if name:
-                row[name] = dict(found, **pauses(log, first, time.monotonic() - begun),
-                                 resident_mib=resident(process) >> 20)
-        client.close()
-        return row
+        node = Node(memdi, client, log, args.value)
+        with open(log) as lines:
+            for step in args.steps.split(","):
+                lines.read()
+                cpu = collector_cpu_seconds(memdi.process)
+                row = (node.age() if step == "age" else node.run(step, args.seconds)) | pauses(lines.read())
+                row["collector_cpu_s"] = round(collector_cpu_seconds(memdi.process) - cpu, 1)
+                print("%-9s" % step, json.dumps(row | {"resident_mib": resident_mib(memdi)}), flush=True)
     finally:
         end(memdi)
 
@@ -73,26 +97,18 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--java", action="append", default=[])
     parser.add_argument("--keys", type=int, default=10_000_000)
-    parser.add_argument("--heap", default="4g")
-    parser.add_argument("--seconds", type=int, default=20)
-    parser.add_argument("--rate", type=int, default=20_000)
-    parser.add_argument("--out", help="rows are added to it")
+    parser.add_argument("--value", type=int, default=200, help="its bytes, at most 200")
+    parser.add_argument("--heap", default="7g")
+    parser.add_argument("--steps", default="fill,age,mix,overwrite")
+    parser.add_argument("--seconds", type=int, default=30)
+    parser.add_argument("--logs", help="a folder that keeps the collector's logs")
     args = parser.parse_args()
-    java = os.path.join(subprocess.run([os.path.join(ROOT, ".mvn", "find-jdk"), "25"], check=True,
-                                       stdout=subprocess.PIPE, text=True).stdout.strip(), "bin", "java")
-    for options in args.java or [""]:
+    for number, options in enumerate(args.java or [""]):
+        print("options:", options or "the launcher's", flush=True)
         with tempfile.TemporaryDirectory(prefix="memdi-pauses-") as folder:
-            row = measure(java, args, options, folder)
-        print(json.dumps(row), flush=True)
-        if args.out:
-            result = {"date": time.strftime("%Y-%m-%d"), "keys": args.keys, "heap": args.heap, "rate": args.rate,
-                      "machine": "%d cores" % os.cpu_count(), "rows": []}
-            if os.path.exists(args.out):
-                with open(args.out) as before:
-                    result = json.load(before)
-            result["rows"].append(row)
-            with open(args.out, "w") as out:
-                out.write(json.dumps(result, indent=1) + "\n")
+            logs = os.path.abspath(args.logs or folder)
+            os.makedirs(logs, exist_ok=True)
+            measure(args, options, folder, os.path.join(logs, "gc-%d.log" % number))
 
 
 if __name__ == "__main__":
