@@ -110,7 +110,7 @@ public final class RespAssembly {
                 administration::probe,
                 self,
                 leaders,
-                home.keyspace(),
+                home::keyspace,
                 NodeStatistics.of(system)::uptime),
             clock,
             memory,

@@ -50,7 +50,7 @@ public final class Outages {
   private final Function<Probe, CompletionStage<Optional<String>>> probes;
   private final NodeId self;
   private final LeaderDirectory leaders;
-  private volatile Keyspace home;
+  private final Supplier<Keyspace> home;
   private final Supplier<Duration> uptime;
   private final Map<String, Watched> watched = new HashMap<>();
   private final Set<String> failing = new HashSet<>();
@@ -58,19 +58,19 @@ public final class Outages {
   private volatile Set<String> down = Set.of();
   private volatile boolean hasStarted;
 
-  /** {@code home} is the keyspace of a new connection. */
+  /** {@code home} is the keyspace of a new connection, with the shards that serve it now. */
   public Outages(
       Function<Probe, CompletionStage<Optional<String>>> probes,
       NodeId self,
       LeaderDirectory leaders,
-      Keyspace home,
+      Supplier<Keyspace> home,
       Supplier<Duration> uptime) {
     this.uptime = uptime;
     this.probes = probes;
     this.self = self;
     this.leaders = leaders;
     this.home = home;
-    this.hasStarted = home.isLeaderless();
+    this.hasStarted = home.get().isLeaderless();
   }
 
   public static CommandException loading() {
@@ -83,7 +83,13 @@ public final class Outages {
 
   /** Whether this node is close enough to the others to know the primary. */
   public boolean isInTouch() {
-    return (hasStarted || hasLeader(home, _ -> true)) && !down.contains(home.name());
+    return (hasStarted || knowsLeaderOf(home.get())) && !down.contains(home.get().name());
+  }
+
+  /** Also without a replica. The node may be ready a second before its next check. */
+  private boolean knowsLeaderOf(Keyspace keyspace) {
+    return IntStream.range(keyspace.first(), keyspace.end())
+        .anyMatch(shard -> leaders.probableLeader(shard, self.name()).isPresent());
   }
 
   /** Whether this node has just started, and should hear of the primary within moments. */
@@ -117,10 +123,9 @@ public final class Outages {
     if (isChecking) {
       return CompletableFuture.completedStage(false);
     }
-    home = current.apply(home.name()).orElse(home);
     Set<String> names = new HashSet<>(failing);
     used.forEach(keyspace -> names.add(keyspace.name()));
-    names.add(home.name());
+    names.add(home.get().name());
     Map<String, Keyspace> all = new HashMap<>();
     for (String name : names) {
       current.apply(name).filter(it -> !it.isLeaderless()).ifPresent(it -> all.put(name, it));
@@ -154,7 +159,7 @@ public final class Outages {
     // a replica from disk passes for a moment, even if no other node has started yet
     state.hasServed |= passed && (state.hasReplica || leaders.view().nodes().size() > 1);
     state.failures = passed || !state.hasServed ? 0 : state.failures + 1;
-    if (state.hasServed && keyspace.name().equals(home.name())) {
+    if (state.hasServed && keyspace.name().equals(home.get().name())) {
       hasStarted = true;
     }
     if (state.failures == 0) {
@@ -172,7 +177,7 @@ public final class Outages {
     if (isDown && next.add(keyspace)) {
       LOG.atLevel(StartupGrace.level(uptime.get()))
           .log("keyspace {}: this node reaches no leader, and disconnects Redis clients", keyspace);
-      if (keyspace.equals(home.name())) {
+      if (keyspace.equals(home.get().name())) {
         var _ = leaders.primary().handOver(self.name()); // or Sentinels would send them back
       }
     } else if (!isDown && next.remove(keyspace)) {

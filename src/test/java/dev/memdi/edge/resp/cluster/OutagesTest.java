@@ -26,6 +26,7 @@ class OutagesTest {
 
   private final LeaderDirectory leaders = new LeaderDirectory();
   private final List<CompletableFuture<Optional<String>>> probes = new ArrayList<>();
+  private Keyspace serving = HOME;
   private final Outages outages =
       new Outages(
           _ -> {
@@ -34,10 +35,8 @@ class OutagesTest {
           },
           SELF,
           leaders,
-          HOME,
+          () -> serving,
           () -> Duration.ZERO);
-
-  private Keyspace serving = HOME;
 
   private void ledBy(NodeId leader) {
     leaders.leaderChanged(new LeaderChange(1, 1, Optional.of(new Peer(leader, "h:1"))));
@@ -126,6 +125,18 @@ class OutagesTest {
     ledBy(SELF);
     check();
     assertThat(probes).isEmpty();
+    assertThat(outages.isInTouch()).isTrue();
+  }
+
+  /** A new cluster gets its automatic shards just before its nodes are ready. */
+  @Test
+  void nodeIsInTouchWithNewShardsBeforeItsNextCheck() {
+    answer(1, false);
+    serving = new ShardGeneration(1024, 1).applyTo(HOME);
+    assertThat(outages.isInTouch()).isFalse();
+
+    leaders.leaderChanged(new LeaderChange(1024, 1, Optional.of(new Peer(OTHER, "h:1"))));
+
     assertThat(outages.isInTouch()).isTrue();
   }
 
