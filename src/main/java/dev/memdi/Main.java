@@ -25,6 +25,7 @@ import dev.memdi.cli.migration.ImportCommand;
 import dev.memdi.cli.salvage.SalvageCommand;
 import dev.memdi.cli.security.CertsCommand;
 import dev.memdi.cli.security.UserCommand;
+import dev.memdi.cli.server.G1Heap;
 import dev.memdi.cli.server.LogCommand;
 import dev.memdi.cli.server.NodeCommand;
 import dev.memdi.cli.server.RegistryCommand;
@@ -113,7 +114,9 @@ public final class Main implements Runnable {
       GrpcLog.forward();
     }
     Config alone = whole.withValue(NodeParts.OWNS_HEAP, ConfigValueFactory.fromAnyRef(true));
-    process.limitStopOf(Memdi.start(alone).system());
+    Memdi node = Memdi.start(alone);
+    process.limitStopOf(node.system());
+    G1Heap.watch(() -> node.isReady().exceptionally(_ -> true).toCompletableFuture().join());
   }
 
   private static void startRegistry(Config config) {

@@ -7,17 +7,24 @@ import java.lang.management.MemoryPoolMXBean;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /**
  * The heap of this process under G1, which can return memory to the system. {@code System.gc()}
  * must run concurrently ({@code -XX:+ExplicitGCInvokesConcurrent}, set in conf/jvm.options). G1
  * reads the limits for free heap again after each concurrent GC cycle.
  */
-final class G1Heap implements IdleHeap.Heap, MarkingPacer.Heap {
+public final class G1Heap implements IdleHeap.Heap, MarkingPacer.Heap {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(20);
   private static final Duration PACING_INTERVAL = Duration.ofMillis(500);
   private static final String MIN_FREE = "MinHeapFreeRatio";
   private static final String MAX_FREE = "MaxHeapFreeRatio";
+
+  /** After each concurrent GC cycle of a start, the heap is four times as large as its data. */
+  private static final int FREE_AT_START = 75;
+
+  /** A node that is not ready may serve all the same, and then makes garbage. */
+  private static final Duration MAX_START = Duration.ofMinutes(2);
 
   private final HotSpotDiagnosticMXBean jvm;
   private final GarbageCollectorMXBean young;
@@ -50,15 +57,32 @@ final class G1Heap implements IdleHeap.Heap, MarkingPacer.Heap {
   }
 
   /** Starts to keep the heap of this process near the size of its data, if that is possible. */
-  static void watch() {
+  public static void watch(BooleanSupplier isReady) {
     ofThisProcess()
-        .ifPresent(heap -> Thread.ofPlatform().daemon().name("heap-size").start(heap::check));
+        .ifPresent(heap ->
+            Thread.ofPlatform().daemon().name("heap-size").start(() -> heap.check(isReady)));
+  }
+
+  /**
+   * Lets the heap grow in large steps until the node is ready. Nearly all that a start loads stays
+   * live, so the concurrent GC cycle before each step would find nothing.
+   */
+  void growFastUntil(BooleanSupplier isReady) {
+    int usual = percent(MIN_FREE);
+    jvm.setVMOption(
+        MIN_FREE, Integer.toString(Math.clamp(FREE_AT_START, usual, percent(MAX_FREE))));
+    long begun = System.nanoTime();
+    while (!isReady.getAsBoolean() && System.nanoTime() - begun < MAX_START.toNanos()) {
+      LockSupport.parkNanos(PACING_INTERVAL.toNanos());
+    }
+    jvm.setVMOption(MIN_FREE, Integer.toString(usual));
   }
 
   /** An idle process wakes less and less often. */
-  private void check() {
+  private void check(BooleanSupplier isReady) {
     IdleHeap idle = new IdleHeap(this);
     MarkingPacer pacer = new MarkingPacer(this, System.nanoTime());
+    growFastUntil(isReady); // the pacer then shrinks the heap, since it sees all of that growth
     long idleCheckedAt = System.nanoTime();
     long pause = PACING_INTERVAL.toNanos();
     while (true) {

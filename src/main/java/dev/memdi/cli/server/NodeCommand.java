@@ -216,7 +216,6 @@ public final class NodeCommand extends Subcommand {
     warnings.forEach(log::warn);
     start.start(whole);
     exposureWarning(whole).ifPresent(log::warn);
-    G1Heap.watch();
     return 0;
   }
 

@@ -28,6 +28,11 @@ class G1HeapTest {
         .isLessThan(3);
   }
 
+  @Test
+  void heapGrowsInLargeStepsOnlyDuringAStart() throws Exception {
+    assertThat(outputOf(Starting.class)).contains("grown: true", "ratios 20 100");
+  }
+
   private static String outputOf(Class<?> program) throws Exception {
     Process node =
         new ProcessBuilder(
@@ -72,6 +77,25 @@ class G1HeapTest {
       return jvm.getVMOption("MinHeapFreeRatio").getValue()
           + " "
           + jvm.getVMOption("MaxHeapFreeRatio").getValue();
+    }
+  }
+
+  /** Has 60 MB of data when a concurrent GC cycle ends during its start. */
+  static final class Starting {
+    private static final byte[][] DATA = new byte[30_000][2_000];
+
+    public static void main(String[] args) {
+      G1Heap heap = G1Heap.ofThisProcess().orElseThrow();
+      heap.releaseMemory();
+      heap.growFastUntil(() -> {
+        System.gc();
+        System.out.println(
+            "grown: " + (Runtime.getRuntime().totalMemory() > 3L * DATA.length * 2_000));
+        return true;
+      });
+      System.out.println(
+          "ratios "
+              + Resting.ratios(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)));
     }
   }
 
