@@ -2,6 +2,7 @@ package dev.memdi.admin;
 
 import dev.memdi.api.Finding;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The state of a leaderless keyspace, as this node knows it without asking others. Thread-safe. */
@@ -16,6 +17,9 @@ public interface LeaderlessReport {
 
   /** Whether some node has no replica of some partition. */
   boolean isSpread();
+
+  /** How far its partitions have read their logs, while any does. */
+  Optional<String> progress();
 
   /** Whether this node takes writes with {@code ack=one}. */
   boolean takesWrites();

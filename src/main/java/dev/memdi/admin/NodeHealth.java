@@ -88,7 +88,13 @@ final class NodeHealth {
       return unready(node, "waiting for the catalog");
     }
     if (node.ready() && !hasBeenReady && node.replicas().stream().anyMatch(this::awaitsIndex)) {
-      return unready(node, "building its search indexes");
+      int permille =
+          node.replicas().stream()
+              .filter(this::awaitsIndex)
+              .mapToInt(replica -> board.indexes(replica.shard()).permille())
+              .min()
+              .orElse(0);
+      return unready(node, "building its search indexes: %d %%".formatted(permille / 10));
     }
     hasBeenReady |= node.ready();
     return node;

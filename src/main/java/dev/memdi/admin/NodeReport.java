@@ -106,8 +106,14 @@ public interface NodeReport {
   /** A leaderless keyspace of which this node still lacks data that others have. */
   Optional<String> catchingUp();
 
-  /** Whether the replica of that shard has still to apply the long log that it started with. */
-  boolean isReplaying(int shard);
+  /**
+   * Whether the replica of that shard has still to apply the long log that it started with, or a
+   * snapshot that is arriving.
+   */
+  boolean isBehind(int shard);
+
+  /** The work that serving replicas are doing to get their data, with its percentage. */
+  Optional<String> progress();
 
   /** Whether a replica that {@link #node} lacks has failed. Otherwise it is starting. */
   boolean hasFailed(int shard);

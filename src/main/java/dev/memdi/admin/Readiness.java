@@ -62,7 +62,8 @@ public final class Readiness {
         node,
         new Readiness(
                 node, board, ClusterView.EMPTY, settings, Optional.empty(), _ -> Optional.empty())
-            .problem(_ -> true));
+            .problem(_ -> true)
+            .map(problem -> board.progress().orElse(problem)));
   }
 
   private static Stream<Status.Replica> serving(Status.Node node, NodeReport board) {
@@ -89,9 +90,10 @@ public final class Readiness {
     Optional<String> problem =
         new Readiness(node, report, view, settings, clusterReport, report::leaderMissing)
             .problem(count)
-            .or(() -> replaying(node, report))
+            .or(() -> behind(node, report))
             .or(() -> report.catchingUp().map("catching up with keyspace "::concat));
-    return judged(node, problem);
+    // While a replica gets its data, what else it seems to wait for is only a consequence.
+    return judged(node, problem.map(text -> report.progress().orElse(text)));
   }
 
   private static Status.Node judged(Status.Node node, Optional<String> problem) {
@@ -105,12 +107,12 @@ public final class Readiness {
         node.memory());
   }
 
-  private static Optional<String> replaying(Status.Node node, NodeReport report) {
+  private static Optional<String> behind(Status.Node node, NodeReport report) {
     return serving(node, report)
         .map(Status.Replica::shard)
-        .filter(report::isReplaying)
+        .filter(report::isBehind)
         .findFirst()
-        .map(shard -> "replaying the log of shard " + shard);
+        .map(shard -> "catching up with shard " + shard);
   }
 
   private Optional<String> problem(Predicate<Status.Replica> count) {

@@ -33,7 +33,7 @@ public record Finding(Kind kind, String text, List<String> keyspaces) {
     NO_QUORUM(Effect.REQUESTS_FAIL),
     /** A write to a log has been open for long. */
     LOG_STALLED(Effect.REQUESTS_FAIL),
-    /** A leader has not applied the long log that it started with. */
+    /** A replica still reads its data from disk, or applies the long log that it started with. */
     REPLAYING(Effect.REQUESTS_FAIL),
     /** The node rejects new connections of clients. */
     TOO_MANY_CLIENTS(Effect.REQUESTS_FAIL),

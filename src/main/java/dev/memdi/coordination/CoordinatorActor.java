@@ -23,6 +23,7 @@ import dev.memdi.routing.ShardSession;
 import dev.memdi.routing.Submission;
 import dev.memdi.store.AnswerBatcher;
 import dev.memdi.store.AnswerDelivery;
+import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreBounds;
@@ -177,6 +178,11 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       @Override
       public void applying(StateMachine state) {
         next.applying(state);
+      }
+
+      @Override
+      public void appliedEntry(CommittedEntry entry) {
+        next.appliedEntry(entry);
       }
 
       @Override

@@ -1,6 +1,7 @@
 package dev.memdi.durable;
 
 import dev.memdi.api.Finding;
+import dev.memdi.durable.disk.RecoveryProgress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,7 @@ public final class LogHealth {
   private volatile boolean broken;
   private volatile @Nullable Failure last;
   private volatile Optional<String> quarantine = Optional.empty();
+  private volatile @Nullable RecoveryProgress recovery;
 
   public LogHealth(LongSupplier nanos) {
     this.nanos = nanos;
@@ -53,6 +55,15 @@ public final class LogHealth {
     if (broken) {
       broken = false;
     }
+  }
+
+  /** The log is being read into its replica, until this is called with null. */
+  public void recovering(@Nullable RecoveryProgress progress) {
+    recovery = progress;
+  }
+
+  public Optional<RecoveryProgress.Step> recovery() {
+    return Optional.ofNullable(recovery).filter(_ -> !broken).map(RecoveryProgress::step);
   }
 
   public void quarantined(Optional<String> place) {

@@ -6,6 +6,7 @@ import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.BlockingWorker;
 import dev.memdi.durable.DurableLog;
+import dev.memdi.durable.disk.RecoveryProgress;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.durable.journal.RetainedSegments;
 import dev.memdi.engine.EngineException;
@@ -59,6 +60,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
   private final TimerScheduler<PartitionCommand> timers;
   private final PartitionStorage storage;
 
+  private final RecoveryProgress progress;
   private final List<Waiting> waiting = new ArrayList<>();
   private Optional<PartitionCommand> view = Optional.empty();
   private Optional<PartitionCommand> members = Optional.empty();
@@ -81,6 +83,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
     this.parts = parts;
     this.timers = timers;
     this.storage = storage;
+    this.progress = RecoveryProgress.of(storage.name(), context.getSystem().classicSystem());
     this.state = parts.emptyState(writer);
     parts.listener().catchesUp(true);
     timers.startTimerWithFixedDelay(
@@ -112,6 +115,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
   }
 
   private PartitionRecovery open() {
+    storage.health().recovering(progress.begin("a partition"));
     ActorRef<PartitionLogMessage> self = getContext().getSelf().narrow();
     opener =
         Optional.of(
@@ -236,6 +240,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
     PartitionLogMessage.Opened log = now.log();
     try {
       if (!readSome(now.loader())) {
+        now.loader().report(progress);
         getContext().getSelf().tell(new PartitionLogMessage.Continue());
         return this;
       }
@@ -268,6 +273,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
             now.flusher(),
             MemoryAccount.of(getContext().getSystem()));
     written.begin(log);
+    storage.health().recovering(null);
     boolean isFirst = !log.found().state().hasBegun() && !log.replacesDamaged();
     StoredChange.Complete found =
         isFirst ? parts.plan().initialCompleteness() : log.found().state().complete();

@@ -2,20 +2,27 @@ package dev.memdi.metrics;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.Keyspace;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.ReplicaCopy;
 import dev.memdi.api.Status;
 import dev.memdi.durable.LogHealth;
+import dev.memdi.durable.disk.RecoveryProgress.Phase;
+import dev.memdi.durable.disk.RecoveryProgress.Step;
 import dev.memdi.placement.core.PlacementReport;
 import dev.memdi.placement.core.Space;
+import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.loss.RemovedWriteRules;
 import dev.memdi.raft.core.loss.RemovedWrites;
 import dev.memdi.raft.environment.RequestCounter;
+import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreListener;
 import dev.memdi.store.capacity.DataMemory;
@@ -52,6 +59,13 @@ final class ReplicaBoard implements StoreListener {
         case Role.Follower _ ->
             configuration.isVoter(core.self()) ? Status.Role.FOLLOWER : Status.Role.LEARNER;
       };
+    }
+
+    /** The snapshot that is arriving, unless a later leader has sent entries instead. */
+    Optional<Role.Arriving> arriving() {
+      return core.role() instanceof Role.Follower follower
+          ? follower.arriving().filter(it -> it.base().index() > core.commit())
+          : Optional.empty();
     }
 
     List<Status.Peer> peers() {
@@ -91,6 +105,9 @@ final class ReplicaBoard implements StoreListener {
       new AtomicReference<>(RemovedWrites.empty(RemovedWriteRules.SOUND));
   private final ReplicaFaults faults;
   private volatile long replaysUntil; // the end of a long log that the replica has started with
+  private volatile long replayBytes; // of that log
+  private volatile long replayedBytes;
+  private volatile int arrivingChunks; // of the latest snapshot that was sent to this replica
   private volatile long startedWith; // entries up to this index were counted before a restart
   private volatile long persistedIndex;
   private volatile boolean saving;
@@ -130,13 +147,18 @@ final class ReplicaBoard implements StoreListener {
     return shard;
   }
 
-  void stepped(RaftCore before, StepResult step, Clock clock) {
+  void stepped(RaftCore before, Input input, StepResult step) {
     RaftCore core = step.next();
     Seen last = seen;
     if (last == null) {
       startedWith = before.log().lastIndex();
       replaysUntil = before.log().bytes() > LONG_LOG_BYTES ? before.log().lastIndex() : 0;
       appliedIndex = replaysUntil > 0 ? 0 : appliedIndex; // it may be that of an earlier store
+      replayBytes = before.log().bytes();
+      replayedBytes = 0;
+    }
+    if (input instanceof Input.Received(_, Message.SnapshotChunk chunk)) {
+      arrivingChunks = chunk.chunks();
     }
     if (last == null || !last.core.configuration().equals(core.configuration())) {
       heldBy(core.configuration());
@@ -183,6 +205,7 @@ final class ReplicaBoard implements StoreListener {
    */
   void suspended(@Nullable String why) {
     seen = null;
+    log.recovering(null);
     faults.logFailure(why);
     log.writeEnded();
     if (why != null) {
@@ -197,6 +220,7 @@ final class ReplicaBoard implements StoreListener {
   /** The replica has no data of its shard. */
   void becameBlank() {
     seen = null;
+    log.recovering(null);
     locked = null;
     frozen = false;
     persistedIndex = 0;
@@ -250,6 +274,35 @@ final class ReplicaBoard implements StoreListener {
   boolean isReplaying() {
     Seen latest = seen;
     return latest != null && appliedIndex < Math.min(replaysUntil, latest.lastIndex());
+  }
+
+  @Override
+  public void appliedEntry(CommittedEntry entry) {
+    if (entry.firstIndex() <= replaysUntil) {
+      replayedBytes = replayedBytes + Entry.bytesOf(entry.bursts()); // only the store adds
+    }
+  }
+
+  boolean isReceiving() {
+    return Optional.ofNullable(seen).flatMap(Seen::arriving).isPresent();
+  }
+
+  /** How far the replica has got its data. Empty while it waits for a leader, and at the end. */
+  Optional<Step> progress() {
+    Seen last = seen;
+    if (faults.failure().isPresent()) {
+      return Optional.empty();
+    } else if (last == null) {
+      return log.recovery();
+    }
+    String name = Keyspaces.nameOf(shard);
+    boolean replays = isReplaying() && replayedBytes > 0 && last.core.commit() > appliedIndex;
+    return last.arriving()
+        .filter(_ -> last.core.leader().isPresent())
+        .map(it -> Step.of(name, Phase.RECEIVING, it.nextChunk(), arrivingChunks))
+        .or(() ->
+            Optional.of(Step.of(name, Phase.REPLAYING, replayedBytes, replayBytes))
+                .filter(_ -> replays));
   }
 
   @Override

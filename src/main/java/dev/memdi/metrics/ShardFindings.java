@@ -5,10 +5,13 @@ import dev.memdi.api.Finding;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Status;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.durable.disk.RecoveryProgress.Phase;
+import dev.memdi.durable.disk.RecoveryProgress.Step;
 import dev.memdi.store.capacity.DataMemory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -55,6 +58,13 @@ final class ShardFindings {
           name);
     }
     addShortage(name, replica.shard());
+  }
+
+  /** Leaves out the phases that the creation or the move of a replica has too. */
+  void addStart(List<Step> steps) {
+    Set<Phase> routine = Set.of(Phase.OPENING, Phase.RECEIVING);
+    Step.slowest(steps.stream().filter(step -> !routine.contains(step.phase())).toList())
+        .ifPresent(text -> findings.add(new Finding(Finding.Kind.REPLAYING, text)));
   }
 
   /** Clients don't need the catalog, but its log shares their disk. */

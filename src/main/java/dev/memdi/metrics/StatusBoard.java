@@ -19,6 +19,8 @@ import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.LogHealth;
+import dev.memdi.durable.disk.RecoveryProgress;
+import dev.memdi.durable.disk.RecoveryProgress.Step;
 import dev.memdi.placement.core.PlacementReport;
 import dev.memdi.placement.core.Space;
 import dev.memdi.raft.core.Input;
@@ -155,6 +157,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
         found.addFaults(shard.replica());
       }
     });
+    found.addStart(steps());
     found.addCatalog(catalog.replica());
     leaderless.keyspaces().forEach(found::add);
     return found.all();
@@ -301,7 +304,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   public void stepped(int shard, RaftCore before, Input input, StepResult step) {
     Shard own = shard(shard);
     if (own != null) {
-      own.replica().stepped(before, step, clock);
+      own.replica().stepped(before, input, step);
       own.meters().stepped(before, input, step);
     }
   }
@@ -554,8 +557,26 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   }
 
   @Override
-  public boolean isReplaying(int shard) {
-    return board(shard).isReplaying();
+  public boolean isBehind(int shard) {
+    return board(shard).isReplaying() || board(shard).isReceiving();
+  }
+
+  @Override
+  public Optional<String> progress() {
+    return Step.slowest(steps())
+        .or(() -> leaderless().stream().flatMap(each -> each.progress().stream()).findFirst());
+  }
+
+  private List<Step> steps() {
+    return ofKeyspaces().stream()
+        .filter(replica -> states.serves(replica.shard()))
+        .flatMap(replica -> replica.progress().stream())
+        .toList();
+  }
+
+  @Override
+  public void recovering(int shard, RecoveryProgress progress) {
+    board(shard).log().recovering(progress);
   }
 
   @Override

@@ -6,6 +6,7 @@ import static dev.memdi.raft.ReplicaContext.POLL_INTERVAL;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.durable.DurableLog;
+import dev.memdi.durable.disk.RecoveryProgress;
 import dev.memdi.engine.EngineException;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
@@ -177,6 +178,10 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
       notKnown(e);
       return;
     }
+    replica
+        .environment
+        .listener()
+        .recovering(replica.shard, progress().begin(Keyspaces.nameOf(replica.shard)));
     DurableLog.Plugins plugins = replica.environment.log().orElseThrow();
     log =
         Optional.of(
@@ -189,6 +194,10 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
                     replica.actor.messageAdapter(
                         DurableLog.Unreadable.class, ShardReplica.Unreadable::new)),
                 "log"));
+  }
+
+  private RecoveryProgress progress() {
+    return RecoveryProgress.of(replica.logName(), replica.actor.getSystem().classicSystem());
   }
 
   @SuppressWarnings("unchecked") // a class literal has no type arguments
@@ -318,6 +327,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
                 replica.shard,
                 replica.environment.stores(),
                 found.chunks().get(),
+                progress(),
                 snapshot -> self.tell(new ShardReplica.Loaded(state, snapshot))),
             DispatcherSelector.blocking());
     replica.actor.watch(loader);

@@ -186,7 +186,8 @@ public final class ClusterDiagnosis {
     if (!stuck.isEmpty()) {
       problems.add(shards(stuck, "no leader"));
     }
-    if (stuck.stream().anyMatch(this::mayNeedSalvage)) {
+    boolean isStarting = findings.stream().anyMatch(it -> it.kind() == Finding.Kind.REPLAYING);
+    if (!isStarting && stuck.stream().anyMatch(this::mayNeedSalvage)) {
       String advice = "a majority of the replicas is missing. Start their nodes";
       warnings.add(
           evidence.uptime().compareTo(StartupGrace.BEFORE_RECOVERY_ADVICE) < 0

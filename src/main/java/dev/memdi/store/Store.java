@@ -491,6 +491,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
       state.skipTo(entry.lastIndex());
     }
     answers.end(proposer);
+    listener.appliedEntry(entry);
   }
 
   private void applied(long before) {

@@ -11,6 +11,9 @@ public interface StoreListener {
   /** An entry is about to be applied; {@code state} is read-only. */
   default void applying(StateMachine state) {}
 
+  /** One of the entries was applied. In a replay, {@link #applied} follows much later. */
+  default void appliedEntry(CommittedEntry entry) {}
+
   /** Entries were applied, and no requester has its answer yet; {@code state} is read-only. */
   default void answering(StateMachine state) {}
 

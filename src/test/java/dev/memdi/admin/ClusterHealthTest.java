@@ -130,6 +130,21 @@ class ClusterHealthTest {
   }
 
   @Test
+  void nodesThatLoadTheirDataAreNotCalledMissing() {
+    keyspaces = Keyspaces.single(3, Durability.SYNC);
+    report("a", follower(0, 1, "", "a", "b", "c"), led(1), led(2));
+    for (String name : List.of("b", "c")) {
+      report(name, unborn(0), followed(1), followed(2));
+      find(name, Kind.REPLAYING, "loading the snapshot of shard 0: 40 %");
+    }
+
+    assertThat(health().problems()).contains("b, c: loading the snapshot of shard 0: 40 %");
+    assertThat(health().warnings()).isEmpty();
+    findings.clear();
+    assertThat(health().warnings()).isNotEmpty();
+  }
+
+  @Test
   void salvageIsNamedOnlyIfAMajorityOfDisksIsGone() {
     keyspaces = Keyspaces.single(3, Durability.SYNC);
     report("a", led(0), led(1), followed(2));

@@ -14,6 +14,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
+import dev.memdi.api.resharding.ReplicaIndexes;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.raft.environment.UnreadyIndexes;
 import java.time.Duration;
@@ -89,13 +90,18 @@ class NodeHealthTest {
           public boolean isBuildingIndex(int shard) {
             return shard == 1;
           }
+
+          @Override
+          public ReplicaIndexes indexes(int shard) {
+            return new ReplicaIndexes(1, 1, 0, 425, 0);
+          }
         };
     NodeHealth health = new NodeHealth(node.id(), new MachineClock(), Reports.SETTINGS, report);
     Supplier<String> readiness =
         () -> health.node(view("a", "b", "c"), new TreeSet<>()).readiness();
     NodeId leader = building.leader().orElseThrow();
 
-    assertThat(readiness.get()).isEqualTo("building its search indexes");
+    assertThat(readiness.get()).isEqualTo("building its search indexes: 42 %");
     unready.handle(leader, new PeerNote(PeerNote.Topic.UNREADY_INDEXES, 1, 1, Bytes.EMPTY));
     assertThat(readiness.get()).as("while the leader builds too").isEqualTo("serving");
     unready.forget(leader);

@@ -55,15 +55,20 @@ class ReadinessTest {
           }
 
           @Override
-          public boolean isReplaying(int shard) {
+          public boolean isBehind(int shard) {
             return shard == 1;
+          }
+
+          @Override
+          public Optional<String> progress() {
+            return Optional.of("replaying the log of shard 1: 7 %");
           }
         };
 
     Status.Node judged = Readiness.judge(report, THREE, Reports.SETTINGS, Optional.empty());
 
     assertThat(judged.ready()).isFalse();
-    assertThat(judged.readiness()).isEqualTo("replaying the log of shard 1");
+    assertThat(judged.readiness()).isEqualTo("replaying the log of shard 1: 7 %");
   }
 
   @Test

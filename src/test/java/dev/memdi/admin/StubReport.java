@@ -125,8 +125,13 @@ public interface StubReport extends NodeReport {
   }
 
   @Override
-  default boolean isReplaying(int shard) {
+  default boolean isBehind(int shard) {
     return false;
+  }
+
+  @Override
+  default Optional<String> progress() {
+    return Optional.empty();
   }
 
   @Override

@@ -21,6 +21,8 @@ import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.durable.IncompleteLogException;
 import dev.memdi.durable.LogHealth;
+import dev.memdi.durable.disk.RecoveryProgress;
+import dev.memdi.durable.disk.RecoveryProgress.Phase;
 import dev.memdi.engine.SimEngine;
 import dev.memdi.placement.core.Space;
 import dev.memdi.raft.core.Input;
@@ -30,9 +32,11 @@ import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.Member;
 import dev.memdi.raft.core.log.MembershipChange;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StateMachines;
 import dev.memdi.store.StoreListener;
@@ -116,18 +120,77 @@ class StatusBoardTest {
     StateMachine state = new StateMachine(1, 0, StoreRules.SOUND, new MemoryTable());
     lead();
     step(new Input.Propose(List.of(new Burst(1, Bytes.wrap(new byte[2 << 20])))));
-    assertThat(board.isReplaying(1)).as("with a log that has grown since the start").isFalse();
+    assertThat(board.isBehind(1)).as("with a log that has grown since the start").isFalse();
 
     board.suspended(1, new IOException("the disk is full"));
     step(new Input.Heartbeat());
-    assertThat(board.isReplaying(1)).isTrue();
+    assertThat(board.isBehind(1)).isTrue();
 
     for (long index = 1; index <= 2; index++) {
-      assertThat(board.isReplaying(1)).isTrue();
+      assertThat(board.isBehind(1)).isTrue();
       state.apply(index, 0, List.of(), StateMachines.NOBODY);
       board.storeListener(1).applied(index, index, state);
     }
-    assertThat(board.isReplaying(1)).isFalse();
+    assertThat(board.isBehind(1)).isFalse();
+  }
+
+  @Test
+  void startShowsTheReplicaThatIsFurthestBehind() {
+    RecoveryProgress first = new RecoveryProgress().begin("shard 0");
+    RecoveryProgress second = new RecoveryProgress().begin("shard 1");
+    board.recovering(0, first);
+    board.recovering(1, second);
+    assertThat(board.node().readiness()).startsWith("opening the log of shard ");
+    assertThat(board.findings().current()).as("as when a keyspace is created").isEmpty();
+
+    first.at(Phase.LOADING, 1, 10);
+    second.at(Phase.READING, 5, 10);
+    assertThat(board.node().readiness())
+        .isEqualTo("reading the log of shard 1: 50 % (the slowest of 2)");
+
+    lead();
+    first.at(Phase.LOADING, 10, 10);
+    String last = "loading the snapshot of shard 0: 99 %";
+    assertThat(board.node().readiness()).isEqualTo(last);
+    assertThat(board.findings().current())
+        .containsExactly(new Finding(Finding.Kind.REPLAYING, last));
+
+    board.failed(0, new IllegalStateException());
+    assertThat(board.node().readiness()).contains("has failed");
+  }
+
+  @Test
+  void replayIsMeasuredInBytes() {
+    List<Burst> small = List.of(new Burst(1, Bytes.wrap(new byte[1 << 20])));
+    lead();
+    step(new Input.Propose(small));
+    step(new Input.Persisted(core.log().lastIndex(), 1, 1));
+    step(new Input.Propose(List.of(new Burst(1, Bytes.wrap(new byte[2 << 20])))));
+    board.suspended(1, new IncompleteLogException("restarted", new IllegalStateException()));
+    step(new Input.Heartbeat());
+    assertThat(board.progress()).isEmpty();
+
+    board.storeListener(1).appliedEntry(CommittedEntry.of(2, 0, small));
+
+    assertThat(board.progress()).contains("replaying the log of shard 1: 33 %");
+  }
+
+  @Test
+  void voterIsBehindWhileASnapshotArrives() {
+    Configuration both =
+        Configuration.of(List.of(Member.voter(SELF_PEER), Member.voter(OTHER_PEER)));
+    core = blank(both);
+    Log.Base base = new Log.Base(100, 1, 0, both);
+    for (int chunk = 0; chunk < 4; chunk++) {
+      assertThat(board.isBehind(1)).isEqualTo(chunk > 0);
+      assertThat(board.progress().orElse(""))
+          .isEqualTo(chunk == 0 ? "" : "receiving a snapshot of shard 1: " + 25 * chunk + " %");
+      step(
+          new Input.Received(
+              OTHER, new Message.SnapshotChunk(1, base, chunk, 4, Bytes.EMPTY, 0, 0)));
+    }
+    assertThat(board.isBehind(1)).isFalse();
+    assertThat(board.progress()).isEmpty();
   }
 
   @Test

@@ -1,5 +1,7 @@
 package dev.memdi.durable.journal;
 
+import dev.memdi.durable.disk.RecoveryProgress;
+import dev.memdi.durable.disk.RecoveryProgress.Phase;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.PriorityQueue;
@@ -30,10 +32,12 @@ final class JournalReader extends AbstractActor {
   private static final class Running {
     final Replay replay;
     final ReplayCursor cursor;
+    final RecoveryProgress progress;
     long left;
 
-    Running(Replay replay, ReplayCursor.SharedWindow window) {
+    Running(Replay replay, ReplayCursor.SharedWindow window, RecoveryProgress progress) {
       this.replay = replay;
+      this.progress = progress;
       this.cursor = new ReplayCursor(replay.plan, window);
       this.left = replay.max;
     }
@@ -64,7 +68,9 @@ final class JournalReader extends AbstractActor {
 
   private void begin(Replay replay) {
     boolean idle = replays.isEmpty();
-    Running running = new Running(replay, window);
+    Running running =
+        new Running(
+            replay, window, RecoveryProgress.of(replay.plan.id(), getContext().getSystem()));
     guarded(running, () -> queue(running));
     if (idle) {
       advanceLater();
@@ -123,6 +129,8 @@ final class JournalReader extends AbstractActor {
       return 0;
     }
     ReplayPlan plan = running.replay.plan;
+    running.progress.at(
+        Phase.READING, found.head().last() - plan.after(), plan.to() - plan.after());
     for (PersistentRepr event : codec.decode(plan.id(), found.body().array())) {
       boolean wanted = event.sequenceNr() > plan.after() && event.sequenceNr() <= plan.to();
       if (wanted && running.left > 0) {

@@ -3,6 +3,7 @@ package dev.memdi.durable.snapshot;
 import com.typesafe.config.Config;
 import dev.memdi.durable.disk.DiskSetup;
 import dev.memdi.durable.disk.JournalDirectory;
+import dev.memdi.durable.disk.RecoveryProgress;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -221,7 +222,10 @@ public final class SnapshotPlugin extends SnapshotStore {
     @Override
     public void progress(SnapshotProgress progress) {
       context().system().eventStream().publish(progress);
-      if (progress.bytes() >= WORTH_A_LINE) {
+      if (progress.phase() == SnapshotProgress.Phase.LOADING) { // the node logs its whole start
+        RecoveryProgress.of(progress.persistenceId(), context().system())
+            .at(RecoveryProgress.Phase.CHECKING, progress.percent(), 100);
+      } else if (progress.bytes() >= WORTH_A_LINE) {
         LOG.info("{}", progress);
       } else {
         LOG.debug("{}", progress);

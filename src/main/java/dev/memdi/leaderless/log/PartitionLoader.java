@@ -3,6 +3,7 @@ package dev.memdi.leaderless.log;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.durable.DurableLog;
+import dev.memdi.durable.disk.RecoveryProgress;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.StoredChange;
@@ -16,6 +17,7 @@ public final class PartitionLoader {
   private final PartitionState state;
   private final Optional<PartitionFlusher> flusher;
   private final DeltaDecoder delta;
+  private final int changes;
   private boolean hasDelta;
   private boolean isOpen; // the store of the delta
   private int read; // of the chunks
@@ -25,6 +27,7 @@ public final class PartitionLoader {
       PartitionState state,
       Optional<PartitionFlusher> flusher) {
     this.found = found;
+    this.changes = found.state().left();
     this.state = state;
     this.flusher = flusher;
     this.delta = new DeltaDecoder(flusher.map(PartitionFlusher::stores));
@@ -56,6 +59,15 @@ public final class PartitionLoader {
     }
     flusher.filter(_ -> !hasDelta).ifPresent(PartitionFlusher::spill);
     return true;
+  }
+
+  public void report(RecoveryProgress progress) {
+    int chunks = found.chunks().map(Chunked.Chunks::count).orElse(0);
+    if (read < chunks) {
+      progress.at(RecoveryProgress.Phase.LOADING, read, chunks);
+    } else {
+      progress.at(RecoveryProgress.Phase.REPLAYING, read - chunks, changes);
+    }
   }
 
   private void readDelta(ByteReader in) {

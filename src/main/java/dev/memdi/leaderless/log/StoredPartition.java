@@ -72,6 +72,11 @@ public final class StoredPartition {
     return bytes;
   }
 
+  /** The number of changes that were not taken yet. */
+  int left() {
+    return changes.size();
+  }
+
   /** Takes the next change of keys. Empty if that was all. */
   public Optional<StoredChange> next() {
     return Optional.ofNullable(changes.poll()).map(PartitionEvent::change);

@@ -10,6 +10,8 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.durable.LogHealth;
+import dev.memdi.durable.disk.RecoveryProgress.Phase;
+import dev.memdi.durable.disk.RecoveryProgress.Step;
 import dev.memdi.leaderless.core.replication.ReadQuorum;
 import dev.memdi.leaderless.data.VersionTable;
 import dev.memdi.store.capacity.DataMemory;
@@ -147,6 +149,16 @@ final class PartitionsReport implements LeaderlessReport {
   @Override
   public boolean isSpread() {
     return parts.stream().anyMatch(part -> part.quorum.replicaCount() < view.nodes().size());
+  }
+
+  @Override
+  public Optional<String> progress() {
+    return Step.slowest(
+        parts.stream()
+            .flatMap(part -> part.log.recovery().stream())
+            .filter(step -> step.phase() != Phase.OPENING) // it may wait for the node to join
+            .map(step -> new Step("keyspace " + keyspace(), step.phase(), step.percent()))
+            .toList());
   }
 
   @Override

@@ -9,6 +9,9 @@ import org.slf4j.event.Level;
 
 /** Logs why a node is not ready, if that lasts. Its only clock is the node's uptime. */
 final class ReadinessLog {
+  /** The time between two lines while a start makes progress. */
+  private static final Duration PERIOD_OF_PROGRESS = Duration.ofSeconds(5);
+
   private final BiConsumer<Level, String> log;
   private boolean hasBeenReady;
 
@@ -32,6 +35,7 @@ final class ReadinessLog {
       logged = "";
       return;
     }
+    boolean isProgress = !hasBeenReady && node.readiness().contains(" %");
     Level level = StartupGrace.level(uptime);
     String line = (hasBeenReady ? "can't serve: " : "not ready yet: ") + node.readiness();
     if (quietUntil == null) {
@@ -39,7 +43,7 @@ final class ReadinessLog {
     } else if (uptime.compareTo(quietUntil) >= 0 && !logged.equals(level + line)) {
       log.accept(level, line);
       logged = level + line;
-      quietUntil = uptime.plus(ReadinessMonitor.PERIOD);
+      quietUntil = uptime.plus(isProgress ? PERIOD_OF_PROGRESS : ReadinessMonitor.PERIOD);
     }
   }
 }

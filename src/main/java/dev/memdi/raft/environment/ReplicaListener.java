@@ -1,6 +1,7 @@
 package dev.memdi.raft.environment;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.durable.disk.RecoveryProgress;
 import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
@@ -37,6 +38,9 @@ public interface ReplicaListener {
    * What it did before is void.
    */
   default void blank(int shard) {}
+
+  /** The replica begins to read its log. That ends with its first step, or when it is blank. */
+  default void recovering(int shard, RecoveryProgress progress) {}
 
   /** The replica's log has failed. The replica takes no part until the log works again. */
   default void suspended(int shard, Throwable cause) {}

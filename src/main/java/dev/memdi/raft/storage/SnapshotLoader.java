@@ -1,5 +1,6 @@
 package dev.memdi.raft.storage;
 
+import dev.memdi.durable.disk.RecoveryProgress;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.SnapshotAssembler;
@@ -25,6 +26,7 @@ public final class SnapshotLoader {
       int shard,
       Optional<ReplicaStores> engine,
       Chunked.Chunks chunks,
+      RecoveryProgress progress,
       Consumer<ShardSnapshot> whenLoaded) {
     return Behaviors.setup(context -> {
       SnapshotAssembler assembler = new SnapshotAssembler(shard, engine);
@@ -32,6 +34,7 @@ public final class SnapshotLoader {
       return Behaviors.receive(Next.class)
           .onAnyMessage(next -> {
             if (assembler.next() < chunks.count()) {
+              progress.at(RecoveryProgress.Phase.LOADING, assembler.next(), chunks.count());
               assembler.add(chunks.chunk(assembler.next()));
               context.getSelf().tell(next);
             } else {

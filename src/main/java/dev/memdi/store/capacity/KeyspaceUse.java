@@ -2,6 +2,7 @@ package dev.memdi.store.capacity;
 
 import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Quota;
+import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreListener;
 import java.util.Map;
@@ -159,6 +160,11 @@ public final class KeyspaceUse {
       @Override
       public void applying(StateMachine state) {
         next.applying(state);
+      }
+
+      @Override
+      public void appliedEntry(CommittedEntry entry) {
+        next.appliedEntry(entry);
       }
 
       // On another event loop, a requester's next write may arrive before applied runs.

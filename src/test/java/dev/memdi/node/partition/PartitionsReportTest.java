@@ -14,6 +14,7 @@ import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.durable.disk.RecoveryProgress;
 import dev.memdi.leaderless.core.replication.ReadQuorum;
 import dev.memdi.store.capacity.DataMemory;
 import java.util.List;
@@ -69,6 +70,21 @@ class PartitionsReportTest {
     assertThat(problemsWithout("c")).isEmpty();
     assertThat(problemsWithout("b", "c")).containsExactly("keyspace carts has no quorum");
     assertThat(report.takesWrites()).isTrue();
+  }
+
+  @Test
+  void progressIsThatOfTheSlowestPartition() {
+    for (int i = 0; i < 2; i++) {
+      RecoveryProgress progress = new RecoveryProgress();
+      progress.at(RecoveryProgress.Phase.LOADING, 3 - i, 4);
+      report.part(i).log().recovering(progress);
+    }
+    assertThat(report.progress())
+        .contains("loading the snapshot of keyspace carts: 50 % (the slowest of 2)");
+
+    report.part(0).log().recovering(null);
+    report.part(1).log().failed("No space left on device");
+    assertThat(report.progress()).isEmpty();
   }
 
   @Test

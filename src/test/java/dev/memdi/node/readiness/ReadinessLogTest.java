@@ -41,6 +41,18 @@ class ReadinessLogTest {
   }
 
   @Test
+  void longLoadLogsALineEveryFiveSeconds() {
+    while (second < 22) {
+      until(second + 1, "loading: " + second + " %");
+    }
+
+    assertThat(lines)
+        .containsExactly(
+            "10 INFO not ready yet: loading: 10 %",
+            "15 INFO not ready yet: loading: 15 %", "20 INFO not ready yet: loading: 20 %");
+  }
+
+  @Test
   void startThatDoesNotEndIsWarnedOfOnce() {
     until(1000, "waiting for 2 more nodes");
 

@@ -1,7 +1,9 @@
 package dev.memdi.raft.core.log;
 
+import dev.memdi.api.Burst;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -23,6 +25,11 @@ public record Entry(long term, long first, long stamp, Payload payload) {
 
   public int bytes() {
     return OVERHEAD + payload.bytes();
+  }
+
+  /** The {@link #bytes} of an entry with these bursts. */
+  public static int bytesOf(List<Burst> bursts) {
+    return OVERHEAD + (bursts.isEmpty() ? 0 : new Payload.Commands(bursts).bytes());
   }
 
   /** Passes the entry's commands to {@code visitor}, in order. */
