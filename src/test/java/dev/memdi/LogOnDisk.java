@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.api.Bytes;
 import dev.memdi.durable.DurableLog;
+import dev.memdi.durable.disk.RecoveryProgress;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.node.storage.LogInspection;
 import dev.memdi.raft.core.DurableChange;
@@ -94,6 +95,10 @@ public final class LogOnDisk {
 
   private List<LogEvent> events(DurableChange... changes) {
     return Stream.of(changes).map(LogEvent::of).toList();
+  }
+
+  public RecoveryProgress.Step progress() {
+    return RecoveryProgress.of(ID, kit.system().classicSystem()).step();
   }
 
   public void end() {

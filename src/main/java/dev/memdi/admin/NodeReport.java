@@ -112,6 +112,9 @@ public interface NodeReport {
    */
   boolean isBehind(int shard);
 
+  /** Whether the replica has loaded its data, and has seen neither a leader nor an election. */
+  boolean hasJustRecovered(int shard);
+
   /** The work that serving replicas are doing to get their data, with its percentage. */
   Optional<String> progress();
 

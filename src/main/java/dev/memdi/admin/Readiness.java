@@ -246,6 +246,9 @@ public final class Readiness {
       return "waiting for %d more node%s (expect=%d)"
           .formatted(missing, missing == 1 ? "" : "s", settings.expect());
     }
+    if (board.hasJustRecovered(replica.shard())) {
+      return noLeader(replica);
+    }
     // With shards = auto, the configured shards may never serve, so their numbers would mislead.
     return settings
         .keyspaces()

@@ -96,6 +96,7 @@ final class ReplicaBoard implements StoreListener {
   private final int shard;
   private final Clock clock;
   private volatile @Nullable Locked locked;
+  private volatile boolean hasRecovered;
   private volatile boolean frozen;
   private volatile boolean isOpen = true;
   private volatile boolean appliesUnderLock; // which may take long
@@ -206,6 +207,7 @@ final class ReplicaBoard implements StoreListener {
   void suspended(@Nullable String why) {
     seen = null;
     log.recovering(null);
+    hasRecovered = false;
     faults.logFailure(why);
     log.writeEnded();
     if (why != null) {
@@ -221,6 +223,7 @@ final class ReplicaBoard implements StoreListener {
   void becameBlank() {
     seen = null;
     log.recovering(null);
+    hasRecovered = false;
     locked = null;
     frozen = false;
     persistedIndex = 0;
@@ -281,6 +284,15 @@ final class ReplicaBoard implements StoreListener {
     if (entry.firstIndex() <= replaysUntil) {
       replayedBytes = replayedBytes + Entry.bytesOf(entry.bursts()); // only the store adds
     }
+  }
+
+  void recovered() {
+    hasRecovered = true;
+    log.recovering(null);
+  }
+
+  boolean hasJustRecovered() {
+    return hasRecovered && seen == null;
   }
 
   boolean isReceiving() {

@@ -575,6 +575,16 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   }
 
   @Override
+  public void recovered(int shard) {
+    board(shard).recovered();
+  }
+
+  @Override
+  public boolean hasJustRecovered(int shard) {
+    return board(shard).hasJustRecovered();
+  }
+
+  @Override
   public void recovering(int shard, RecoveryProgress progress) {
     board(shard).log().recovering(progress);
   }

@@ -348,6 +348,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
   private Behavior<ShardReplica.Command> activate(
       DurableState state, Optional<ShardSnapshot> snapshot) {
     DurableChange.Created created = state.created().orElseThrow();
+    replica.environment.listener().recovered(replica.shard);
     replica
         .log()
         .info(

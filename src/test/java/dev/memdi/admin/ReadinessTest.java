@@ -72,6 +72,25 @@ class ReadinessTest {
   }
 
   @Test
+  void recoveredReplicaWaitsForALeaderAndNotToBeAdded() {
+    NodeReport report =
+        new StubReport() {
+          @Override
+          public Status.Node node() {
+            return Reports.node("a", leader(0, 1, "a", "b", "c"), unborn(1));
+          }
+
+          @Override
+          public boolean hasJustRecovered(int shard) {
+            return true;
+          }
+        };
+
+    assertThat(Readiness.judge(report, THREE, Reports.SETTINGS, Optional.empty()).readiness())
+        .isEqualTo("shard 1 has no leader");
+  }
+
+  @Test
   void nodeJoinsALoadingOrRetiredShardFirstIfThatHasALeader() {
     Status.Replica led = leader(1024, 1, "b", "c");
 

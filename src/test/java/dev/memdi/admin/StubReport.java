@@ -130,6 +130,11 @@ public interface StubReport extends NodeReport {
   }
 
   @Override
+  default boolean hasJustRecovered(int shard) {
+    return false;
+  }
+
+  @Override
   default Optional<String> progress() {
     return Optional.empty();
   }

@@ -155,6 +155,11 @@ class StatusBoardTest {
     assertThat(board.findings().current())
         .containsExactly(new Finding(Finding.Kind.REPLAYING, last));
 
+    board.recovered(0);
+    assertThat(board.progress()).as("before its first step").isEmpty();
+    assertThat(board.hasJustRecovered(0)).isTrue();
+
+    board.recovering(0, first);
     board.failed(0, new IllegalStateException());
     assertThat(board.node().readiness()).contains("has failed");
   }

@@ -39,8 +39,11 @@ public interface ReplicaListener {
    */
   default void blank(int shard) {}
 
-  /** The replica begins to read its log. That ends with its first step, or when it is blank. */
+  /** The replica begins to read its log. That ends when it has recovered or is blank. */
   default void recovering(int shard, RecoveryProgress progress) {}
+
+  /** The replica has loaded its data. Its first step may have to wait for an election. */
+  default void recovered(int shard) {}
 
   /** The replica's log has failed. The replica takes no part until the log works again. */
   default void suspended(int shard, Throwable cause) {}
