@@ -107,7 +107,7 @@ final class ReplicaBoard implements StoreListener {
   private final ReplicaFaults faults;
   private volatile long replaysUntil; // the end of a long log that the replica has started with
   private volatile long replayBytes; // of that log
-  private volatile long replayedBytes;
+  private final AtomicLong replayedBytes = new AtomicLong();
   private volatile int arrivingChunks; // of the latest snapshot that was sent to this replica
   private volatile long startedWith; // entries up to this index were counted before a restart
   private volatile long persistedIndex;
@@ -156,7 +156,7 @@ final class ReplicaBoard implements StoreListener {
       replaysUntil = before.log().bytes() > LONG_LOG_BYTES ? before.log().lastIndex() : 0;
       appliedIndex = replaysUntil > 0 ? 0 : appliedIndex; // it may be that of an earlier store
       replayBytes = before.log().bytes();
-      replayedBytes = 0;
+      replayedBytes.set(0);
     }
     if (input instanceof Input.Received(_, Message.SnapshotChunk chunk)) {
       arrivingChunks = chunk.chunks();
@@ -282,7 +282,7 @@ final class ReplicaBoard implements StoreListener {
   @Override
   public void appliedEntry(CommittedEntry entry) {
     if (entry.firstIndex() <= replaysUntil) {
-      replayedBytes = replayedBytes + Entry.bytesOf(entry.bursts()); // only the store adds
+      replayedBytes.addAndGet(Entry.bytesOf(entry.bursts()));
     }
   }
 
@@ -308,12 +308,12 @@ final class ReplicaBoard implements StoreListener {
       return log.recovery();
     }
     String name = Keyspaces.nameOf(shard);
-    boolean replays = isReplaying() && replayedBytes > 0 && last.core.commit() > appliedIndex;
+    boolean replays = isReplaying() && replayedBytes.get() > 0 && last.core.commit() > appliedIndex;
     return last.arriving()
         .filter(_ -> last.core.leader().isPresent())
         .map(it -> Step.of(name, Phase.RECEIVING, it.nextChunk(), arrivingChunks))
         .or(() ->
-            Optional.of(Step.of(name, Phase.REPLAYING, replayedBytes, replayBytes))
+            Optional.of(Step.of(name, Phase.REPLAYING, replayedBytes.get(), replayBytes))
                 .filter(_ -> replays));
   }
 

@@ -41,7 +41,7 @@ public final class RecoveryProgress {
     public static Optional<String> slowest(List<Step> steps) {
       String more = steps.size() > 1 ? " (the slowest of %d)".formatted(steps.size()) : "";
       return steps.stream()
-          .min(Comparator.comparing(Step::phase).thenComparing(Step::percent))
+          .min(Comparator.comparing(Step::phase).thenComparingInt(Step::percent))
           .map(step -> step + more);
     }
 
