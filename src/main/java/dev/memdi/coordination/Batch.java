@@ -25,6 +25,9 @@ sealed interface Batch permits ExecBatch, BlindBatch, BackupBatch, FreezeBatch, 
   interface Listener {
     void prepared(Draft draft);
 
+    /** The batch has sent nothing and needs no commit, so it ends here. */
+    void read(ReadCheck check);
+
     /** The batch must be aborted, for example because a shard did not reply. */
     void failed();
 

@@ -126,6 +126,11 @@ final class BatchPipeline {
     }
   }
 
+  /** The batch from {@link #next} has ended without a commit, so another one may take its place. */
+  void skip() {
+    open = !batches.isEmpty();
+  }
+
   void recordWastedRun() {
     backOff = BACK_OFF_BATCHES;
   }

@@ -18,6 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The first phase of an {@link ExecBatch}. It alternates between running the requests and locking
@@ -31,6 +32,9 @@ final class BatchPreparation {
 
   /** The batch can be committed with these checks at its home. */
   record Prepared(BatchRun run, Map<Key, Long> checks) implements End {}
+
+  /** The batch needs no commit. */
+  record Read(ReadCheck check) implements End {}
 
   /** A shard did not answer, no request is left, or the batch can't be pipelined. */
   record Aborted() implements End {}
@@ -122,7 +126,10 @@ final class BatchPreparation {
         () -> {
           boolean isComplete = runsWithinBudget(run, onLoop);
           leftLoop = onLoop && !isComplete;
-          if (isComplete && !run.isLong() && needsNoLock(run)) {
+          ReadCheck check = isComplete ? asRead(run) : null;
+          if (check != null) {
+            whenDone.accept(new Read(check));
+          } else if (isComplete && !run.isLong() && needsNoLock(run)) {
             whenDone.accept(optimistic(run));
           } else {
             // A refusal may follow from writes that never commit.
@@ -206,11 +213,19 @@ final class BatchPreparation {
   private void afterRun(BatchRun run) {
     if (requests.isEmpty()) {
       whenDone.accept(new Aborted());
+    } else if (asRead(run) instanceof ReadCheck check) {
+      whenDone.accept(new Read(check));
     } else if (needsNoLock(run)) {
       whenDone.accept(optimistic(run));
     } else {
       lockOrEnd(run);
     }
+  }
+
+  private @Nullable ReadCheck asRead(BatchRun run) {
+    return run.hasNoEffect() && participants.isEmpty()
+        ? ReadCheck.of(context, requests, run, shard(context.home()).view())
+        : null;
   }
 
   private boolean needsNoLock(BatchRun run) {

@@ -400,6 +400,10 @@ final class BatchRun implements MergedTable.Shards {
     return unlogged;
   }
 
+  boolean hasNoEffect() {
+    return executor.hasNoEffect();
+  }
+
   List<Runnable> counts() {
     return executor.counts();
   }

@@ -42,6 +42,7 @@ final class BatchShard {
   private OptionalLong wholeAt = OptionalLong.empty(); // the index of a lock of all keys
   private WriteBounds.Room room = WriteBounds.Room.FREE;
   private @Nullable FetchedRows fetched;
+  private PublishedTable.@Nullable View view;
   private int fetches;
   private boolean lacksView;
   private boolean askedReplica;
@@ -68,6 +69,11 @@ final class BatchShard {
 
   WriteBounds.Room room() {
     return room;
+  }
+
+  /** The state of this node's replica at the last {@link #copy}. */
+  PublishedTable.@Nullable View view() {
+    return view;
   }
 
   List<Key> unlocked(Collection<Key> keys) {
@@ -101,7 +107,7 @@ final class BatchShard {
   /** A snapshot for one run. The run is invalid if {@link #lacksData} is true afterwards. */
   Table copy() {
     Optional<PublishedTable> replica = host.replica(number);
-    PublishedTable.View view = replica.map(PublishedTable::lookAgainSoon).orElse(null);
+    view = replica.map(PublishedTable::lookAgainSoon).orElse(null);
     if (view == null && replica.isPresent() && !askedReplica && fetched == null) {
       lacksView = true;
       return waiter.awaitRows(false) ? copy() : new MemoryTable();

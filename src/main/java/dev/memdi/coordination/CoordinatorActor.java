@@ -437,6 +437,16 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     }
 
     @Override
+    public boolean mayAnswerAsRead() {
+      return setup.cluster.has(Feature.SCRIPT_READS);
+    }
+
+    @Override
+    public @Nullable Outcome readDirectly(Operation.Read read) {
+      return setup.shards.get(home).reads.read(read, Consistency.LINEARIZABLE);
+    }
+
+    @Override
     public long uncommittedWrites() {
       return setup.shards.get(home).reads.uncommittedWrites();
     }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The services that a {@link TransactionCoordinator} needs from its node. Shard numbers are
@@ -67,6 +68,16 @@ interface CoordinatorHost {
   /** Whether all nodes have {@code Feature.PIPELINED_COMMITS}. */
   default boolean mayPipeline() {
     return false;
+  }
+
+  /** Whether all nodes have {@code Feature.SCRIPT_READS}. */
+  default boolean mayAnswerAsRead() {
+    return false;
+  }
+
+  /** A linearizable read of the home's table; null if it must be submitted instead. */
+  default @Nullable Outcome readDirectly(Operation.Read read) {
+    return null;
   }
 
   /** About how many writes in the home's log are not committed yet. */

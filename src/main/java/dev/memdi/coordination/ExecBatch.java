@@ -74,6 +74,11 @@ final class ExecBatch implements Batch {
         boolean isLarge = run.bytes() > CoordinatorLimits.LOOP_BYTES;
         context.host().offLoopIf(isLarge, () -> listener.prepared(draft));
       }
+      case BatchPreparation.Read(ReadCheck check) -> {
+        scheduler.recordRun(preparation.requests(), check.luaSteps);
+        scheduler.adaptBatchSize(preparation.requests().size(), /* throttled= */ false);
+        listener.read(check);
+      }
       case BatchPreparation.Aborted _ -> listener.failed();
       case BatchPreparation.Fenced(long byEpoch) -> listener.fenced(byEpoch);
     }
@@ -105,6 +110,7 @@ final class ExecBatch implements Batch {
           .ifPresent(request -> request.refusal = Optional.of(e.refusal()));
       throw e;
     }
+    preparation.requests().forEach(request -> request.checksLeft = 0);
     run.beforeCommit().forEach(Runnable::run);
     afterCommit = run.afterCommit();
     counts = run.counts();

@@ -17,6 +17,7 @@ import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.CommitReply;
 import dev.memdi.store.transaction.CommitRules;
 import dev.memdi.store.transaction.PendingRevisions;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every answer is committed in the home's log, even a refusal, because only the log shows
  * whether an earlier coordinator has executed the request. Large answers to reads are exempt, since
- * a read may run twice.
+ * a read may run twice. So are the answers of a {@link ReadCheck}.
  */
 final class TransactionCoordinator {
   private final CoordinatorContext context;
@@ -368,6 +369,21 @@ final class TransactionCoordinator {
             }
             inOrder(() -> onReply(reply, whenApplied, batch::commitFailed, this::failed));
           });
+    }
+
+    @Override
+    public void read(ReadCheck check) {
+      lastBatchNumber--; // the home requires consecutive numbers within a pipeline
+      inFlight.removeLast();
+      busy = !inFlight.isEmpty();
+      current = null;
+      scheduler.pipeline().skip();
+      check.start(queue, TransactionCoordinator.this::proceed);
+      if (queue.isEmpty()) {
+        proceed();
+      } else { // a chain of reads must not occupy the event loop
+        messenger.later(Duration.ZERO, TransactionCoordinator.this::proceed);
+      }
     }
 
     /** Runs a task once all earlier batches have ended, unless this one is discarded. */

@@ -1,6 +1,7 @@
 package dev.memdi.coordination;
 
 import dev.memdi.api.Answers;
+import dev.memdi.api.ClientSession;
 import dev.memdi.api.Operation;
 import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
@@ -54,6 +55,11 @@ final class WaitingExec {
   /** The request may time out at its edge before a batch could commit it. */
   boolean late;
 
+  /**
+   * How many more {@link ReadCheck}s it may get. None after a commit, which may have applied it.
+   */
+  int checksLeft;
+
   /** An unresponsive shard that the request needs. */
   Optional<Integer> awaited = Optional.empty();
 
@@ -70,6 +76,9 @@ final class WaitingExec {
     this.floor = write.floor();
     this.replyTo = replyTo;
     this.blind = ControlCodec.isBlind(exec);
+    // A client retries at other nodes, so no session knows all attempts of its request.
+    boolean mayBeRead = control == null && hasScript() && !ClientSession.is(id.incarnation);
+    this.checksLeft = mayBeRead ? 2 : 0;
   }
 
   /** Whether it needs a {@link BackupBatch} or a {@link FreezeBatch}. */

@@ -91,7 +91,7 @@ final class ShardMeters {
             case BATCH ->
                 counter(
                     "memdi.coordinator.batches",
-                    "Batches of scripts and transactions that were committed");
+                    "Batches of scripts and transactions that were committed, or answered as reads");
             case RERUN ->
                 counter(
                     "memdi.coordinator.reruns",

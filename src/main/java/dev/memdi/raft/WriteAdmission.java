@@ -11,6 +11,7 @@ import dev.memdi.raft.RejectedBurst.Reason;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.RequestCounter;
+import dev.memdi.raft.request.SeenBursts;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.Store;
 import dev.memdi.store.capacity.ShardPressure;
@@ -50,6 +51,7 @@ final class WriteAdmission {
   private final RequestBatcher batcher;
   private final RequestCounter requests;
   private final ShardPressure eviction;
+  private final SeenBursts execs = new SeenBursts();
   private final Deque<Delayed> delayed = new ArrayDeque<>();
   private final ReplicaMemory memory;
   private long appliedAtRejection = -1;
@@ -273,7 +275,9 @@ final class WriteAdmission {
       write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.OverRate()));
     } else if (content == BurstContent.EXECS) {
       long shardTime = driver.core().shardTime(environment.clock().nanos());
-      environment.coordinator().arrived(write.burst(), shardTime, write.replyTo());
+      if (execs.add(write.number(), write.burst(), shardTime)) {
+        environment.coordinator().arrived(write.burst(), shardTime, write.replyTo());
+      }
     } else if (batcher.write(write, !isCapacityLimited())) {
       requests.add(write.burst().count());
       lastCopy = mayCopy(write) ? QUEUED : lastCopy;

@@ -57,6 +57,7 @@ final class PendingOperation {
   private long sentAt;
   private ClientMemory.@Nullable AnswerSpace reservation;
   private @Nullable Refusal withdrawal;
+  private @Nullable Outcome asRead;
 
   PendingOperation(Submission submission, int bytes, SessionWindow.Size size, long now) {
     Request request = submission.request();
@@ -116,6 +117,15 @@ final class PendingOperation {
 
   boolean wasSent() {
     return attempts > 0;
+  }
+
+  boolean wasRetried() {
+    return attempts > 1;
+  }
+
+  /** The outcome of a withdrawn script, unless one of its attempts has had an effect. */
+  @Nullable Outcome asRead() {
+    return asRead;
   }
 
   boolean wasLastSentIn(long number) {
@@ -280,6 +290,10 @@ final class PendingOperation {
     submission = submission.with(NO_STEPS);
     withdrawal = reason;
     state = State.READY; // the original may still wait for a coordinator or a lock
+  }
+
+  void keepAsRead(Outcome outcome) {
+    asRead = outcome;
   }
 
   void end(Outcome outcome) {

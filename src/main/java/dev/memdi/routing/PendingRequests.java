@@ -1,10 +1,13 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.Ack;
+import dev.memdi.api.Assurance;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.Result;
 import dev.memdi.api.WriteNumber;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstContent;
@@ -213,6 +216,33 @@ final class PendingRequests {
     } else if (unlink(pending)) {
       refuse(pending, refusal);
     }
+  }
+
+  /**
+   * The outcome that an answer gives a write, or null if the write must wait for another answer.
+   *
+   * <p>A coordinator answers a script without effects as a read, which the shard does not store. So
+   * another attempt may have written, or may still write. A retried script is therefore {@linkplain
+   * #withdraw withdrawn}, and the read counts only if the log shows that no attempt had an effect.
+   */
+  @Nullable Outcome settle(PendingOperation write, Outcome answer) {
+    if (!(answer instanceof Outcome.Done(Result result, Assurance.Linearizable _))) {
+      boolean hadNoEffect =
+          write.asRead() != null
+              && (answer instanceof Outcome.Refused
+                  || (answer instanceof Outcome.Done(Result.Many(List<Result> parts), _)
+                      && parts.isEmpty()));
+      return hadNoEffect ? write.asRead() : answer;
+    } else if (write.withdrawal() != null) {
+      return null;
+    }
+    Outcome outcome = new Outcome.Done(result, new Assurance.Acknowledged(Ack.QUORUM));
+    if (!write.wasRetried()) {
+      return outcome;
+    }
+    write.keepAsRead(outcome);
+    write.withdraw(BlockingCall.CANCELLED);
+    return null;
   }
 
   /**

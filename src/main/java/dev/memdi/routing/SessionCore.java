@@ -209,7 +209,11 @@ final class SessionCore {
       timedOut.answered(answer.sequence());
       PendingOperation pending = requests.awaiting(answer.sequence());
       if (pending != null) {
-        onOutcome(pending, answer.outcome(), now);
+        Outcome outcome =
+            pending.isWrite() ? requests.settle(pending, answer.outcome()) : answer.outcome();
+        if (outcome != null) {
+          onOutcome(pending, outcome, now);
+        }
       } else if (answer.equals(Answers.LOCK_PROGRESS)) {
         reported(Progress.LOCK, now);
       } else if (answer.equals(Answers.BUSY)) {

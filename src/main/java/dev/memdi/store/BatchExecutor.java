@@ -164,6 +164,11 @@ public final class BatchExecutor {
     return writes;
   }
 
+  /** Whether the requests have neither {@link #writes} nor {@link #afterCommit} actions. */
+  public boolean hasNoEffect() {
+    return history.lastChange() == 0 && !clock.wasRead() && afterCommit.isEmpty();
+  }
+
   /** The steps of all scripts so far. Published bytes count too. */
   public long totalSteps() {
     return totalSteps;

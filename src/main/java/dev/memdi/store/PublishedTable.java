@@ -109,6 +109,16 @@ public final class PublishedTable {
       return appliedIndex;
     }
 
+    /** Whether nothing is frozen or paused, and an entry has reached that deadline. */
+    public boolean isOpenAfter(long deadline) {
+      return freeze.at(stamp) == Freeze.State.OPEN
+          && (deadline <= stamp || !rules.readsWaitForStamp());
+    }
+
+    public KeyAccesses accesses() {
+      return accesses;
+    }
+
     /**
      * Reads single keys; returns null if the store has to be asked. That is so for all other reads
      * and, unless {@code hidesDue}, for locked keys and those whose deadline has passed since the

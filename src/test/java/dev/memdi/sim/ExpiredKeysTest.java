@@ -21,9 +21,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A key that a linearizable read has found expired stays absent for all later reads, whichever
@@ -72,13 +72,15 @@ class ExpiredKeysTest {
     }
   }
 
-  @Test
-  void isolatedLeaderReportsNoExpiry() {
-    readAtIsolatedLeader(SCENARIO);
+  @ParameterizedTest(name = "by a script: {0}")
+  @ValueSource(booleans = {false, true})
+  void isolatedLeaderReportsNoExpiry(boolean byScript) {
+    readAtIsolatedLeader(SCENARIO, byScript);
   }
 
-  @Test
-  void readThatTrustsTheClockIsCaught() {
+  @ParameterizedTest(name = "by a script: {0}")
+  @ValueSource(booleans = {false, true})
+  void readThatTrustsTheClockIsCaught(boolean byScript) {
     Bug hasty =
         Bug.of(
             "hides a key before the log has reached its deadline",
@@ -88,18 +90,22 @@ class ExpiredKeysTest {
                 return false;
               }
             });
-    assertThatThrownBy(() -> readAtIsolatedLeader(SCENARIO.with(hasty)))
+    assertThatThrownBy(() -> readAtIsolatedLeader(SCENARIO.with(hasty), byScript))
         .hasMessageContaining(STAYS_ABSENT);
   }
 
-  private static void readAtIsolatedLeader(Scenario scenario) {
+  private static void readAtIsolatedLeader(Scenario scenario, boolean byScript) {
     try (ReshardingRun run = new ReshardingRun(1, scenario)) {
+      Operation exists =
+          TransactionClients.script("return redis.call('exists', KEYS[1])", List.of(LAST), "");
+      Result absent = byScript ? run.call(exists) : new Result.Missing();
       Cluster.Life leader = run.leaderOf(0);
       runToDeadline(run, leader, 0);
       run.world.network().split(Set.of(leader.machine()));
-      CompletableFuture<Outcome> read = run.submit(leader, GET);
+      CompletableFuture<Outcome> read = run.submit(leader, byScript ? exists : GET);
       run.runMillis(50);
-      boolean wasAbsent = read.getNow(null) instanceof Outcome.Done(Result.Missing _, _);
+      boolean wasAbsent =
+          read.getNow(null) instanceof Outcome.Done(Result it, _) && it.equals(absent);
 
       restartBehind(run, leader);
 

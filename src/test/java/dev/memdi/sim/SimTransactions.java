@@ -3,10 +3,15 @@ package dev.memdi.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.command.registry.DataCommands;
+import dev.memdi.routing.ExecRouting;
 import dev.memdi.sim.TransactionClients.Checked;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
@@ -109,9 +114,30 @@ final class SimTransactions implements TransactionClients.Nodes {
     Cluster.Life life = lives.get(random.nextInt(lives.size()));
     if (client % 2 == 1 && request.operation() instanceof Operation.Write) {
       roaming.submit(client, life, node -> node.routers().byDefault(), request, counting);
+    } else if (client == 0 && request.operation() instanceof Operation.Get(Key key)) {
+      withScript(life, new Step.Look(key), key, it -> counting.accept(ExecRouting.ofRead(it)));
+    } else if (client == 2 && request.operation() instanceof Operation.Delete delete) {
+      withScript(life, new Step.Make(delete), delete.key(), counting);
     } else {
       life.routers().byDefault().submit(request, counting);
     }
+  }
+
+  /** The checker knows no scripts. An empty one makes the step take their path. */
+  private static void withScript(
+      Cluster.Life life, Step step, Key key, Consumer<Outcome> whenDone) {
+    var script = (Operation.Exec) TransactionClients.script("return 0", List.of(key), "");
+    var steps = new Operation.Steps(List.of(), List.of(step, script.steps().steps().getFirst()));
+    life.routers()
+        .byDefault()
+        .submit(
+            TransactionClients.request(new Operation.Exec(steps, true)),
+            outcome ->
+                whenDone.accept(
+                    outcome instanceof Outcome.Done(Result.Many(var both), var assurance)
+                        ? DataCommands.outcome(
+                            new Outcome.Done(new Result.Many(both.subList(0, 1)), assurance))
+                        : outcome));
   }
 
   @Override

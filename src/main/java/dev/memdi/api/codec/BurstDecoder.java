@@ -104,6 +104,10 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
     return incarnation;
   }
 
+  public long floor() {
+    return floor;
+  }
+
   /** The number of the first write of an edge's burst. Nothing can be read afterwards. */
   public long firstSequence() {
     return in.takeSigned();

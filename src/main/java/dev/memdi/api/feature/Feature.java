@@ -69,7 +69,8 @@ public enum Feature {
   SAVE_TURNS(11, "turns for saving snapshots"),
   COMMAND_OPTIONS(11, "the newer options of Redis 8 and Valkey", Mode.COMMANDS),
   PATH_PATTERNS(11, "more regular expressions in the filters of paths", Mode.COMMANDS),
-  PENDING_OWNERS(11, "XPENDING that skips consumers without entries", Mode.COMMANDS);
+  PENDING_OWNERS(11, "XPENDING that skips consumers without entries", Mode.COMMANDS),
+  SCRIPT_READS(11, "scripts that are answered as reads", Mode.LEADER);
 
   private enum Mode {
     /** For all keyspaces. */

@@ -4,7 +4,7 @@ package dev.memdi.raft.environment;
 public enum CoordinatorEvent {
   /** A request was answered. */
   REQUEST,
-  /** A batch was committed. */
+  /** A batch was committed, or answered as a read. */
   BATCH,
   /**
    * A batch ran again, because its first run did not agree with its locks, or was pipelined in

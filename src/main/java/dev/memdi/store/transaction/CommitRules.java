@@ -54,6 +54,11 @@ public interface CommitRules {
     return true;
   }
 
+  /** A batch without a commit has read the revisions that a linearizable read returns. */
+  default boolean checksReads() {
+    return true;
+  }
+
   /** A rejected batch never commits, even if its message arrives again. */
   default boolean finishesRejected() {
     return true;

@@ -83,6 +83,10 @@ public final class ScriptClock {
     return micros;
   }
 
+  public boolean wasRead() {
+    return !shards.isEmpty();
+  }
+
   /** Passes on the new value of each shard's key. */
   public void save(BiConsumer<Integer, StoredValue> writes) {
     for (int shard : shards) {

@@ -1,0 +1,48 @@
+package dev.memdi.raft.request;
+
+import dev.memdi.api.Burst;
+import dev.memdi.api.ClientSession;
+import dev.memdi.api.codec.BurstDecoder;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * Detects the bursts for a coordinator that the network has duplicated. The log has no trace of a
+ * script that was answered as a read, so a duplicate could run again and write. A session's own
+ * retries have new burst numbers, and pass.
+ */
+public final class SeenBursts {
+  private static final long IDLE_MILLIS = 3_600_000;
+
+  private static final class OfEdge {
+    final NavigableMap<Long, Long> numbers = new TreeMap<>(); // by the first sequence of a burst
+    long floor;
+    long usedAt;
+  }
+
+  private final Map<Long, OfEdge> edges = new HashMap<>();
+
+  /**
+   * Returns false if the burst may have arrived before. Its session retries what it still needs.
+   */
+  public boolean add(long number, Burst burst, long shardTime) {
+    BurstDecoder header = new BurstDecoder(burst);
+    if (ClientSession.is(header.incarnation())) {
+      return true; // never answered as a read
+    } else if (!edges.containsKey(header.incarnation())) {
+      edges.values().removeIf(edge -> shardTime - edge.usedAt > IDLE_MILLIS);
+    }
+    OfEdge edge = edges.computeIfAbsent(header.incarnation(), _ -> new OfEdge());
+    edge.usedAt = shardTime;
+    edge.floor = Math.max(edge.floor, header.floor());
+    edge.numbers.headMap(edge.floor).clear();
+    long first = header.firstSequence();
+    if (first < edge.floor || number <= edge.numbers.getOrDefault(first, Long.MIN_VALUE)) {
+      return false;
+    }
+    edge.numbers.put(first, number);
+    return true;
+  }
+}
