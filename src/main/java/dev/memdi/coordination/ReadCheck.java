@@ -10,8 +10,10 @@ import dev.memdi.store.PublishedTable;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.PendingRevisions;
+import dev.memdi.store.transaction.UncommittedWrites;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -62,13 +64,15 @@ final class ReadCheck {
     }
     var check = new ReadCheck(context, requests, run, home.accesses());
     for (BatchAnswer answer : run.answers()) {
-      if (answer.outcome() instanceof Outcome.Done(Result result, _)) {
+      if (answer.outcome() instanceof Outcome.Done(Result result, _)
+          && !(answer.provisional() && PendingRevisions.areIn(answer.outcome()))) {
         check.answers.add(answer.with(new Outcome.Done(result, new Assurance.Linearizable())));
       }
     }
-    if (check.answers.size() < requests.size() // only the log can make a refusal final
+    UncommittedWrites earlier = run.uncommitted();
+    if (check.answers.size() < requests.size() // refusals and new revisions need the log
         || check.revisions.size() > CoordinatorLimits.LOOP_KEYS
-        || check.revisions.values().stream().anyMatch(PendingRevisions::isPlaceholder)) {
+        || (earlier != null && check.revisions.keySet().stream().anyMatch(earlier::contains))) {
       return null;
     }
     run.beforeCommit().forEach(Runnable::run);
@@ -80,13 +84,17 @@ final class ReadCheck {
    */
   void start(ExecQueue queue, Runnable wakeUp) {
     Map<WaitingExec, Outcome> outcomes = queue.remove(answers);
+    if (!context.rules().checksReads()) {
+      answer(outcomes);
+      return;
+    }
     var read =
         new Operation.ReadEach(
             revisions.keySet().stream().<Operation.Read>map(Operation.Contains::new).toList());
     Consumer<Outcome> whenRead =
         outcome -> {
           if (outcome instanceof Outcome.Done(Result.Many(List<Result> found), _)
-              && (matches(found) || !context.rules().checksReads())) {
+              && matches(found)) {
             answer(outcomes);
             return;
           }
@@ -106,13 +114,13 @@ final class ReadCheck {
   }
 
   private boolean matches(List<Result> found) {
-    return found.stream()
-        .map(one ->
-            one instanceof Result.Found key
-                ? key.revision().index()
-                : one instanceof Result.Missing ? 0L : -1L)
-        .toList()
-        .equals(List.copyOf(revisions.values()));
+    Iterator<Result> results = found.iterator();
+    for (long revision : revisions.values()) {
+      if (revision != (results.next() instanceof Result.Found key ? key.revision().index() : 0)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private void answer(Map<WaitingExec, Outcome> outcomes) {

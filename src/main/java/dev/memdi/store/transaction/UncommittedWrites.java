@@ -39,6 +39,10 @@ public final class UncommittedWrites {
     }
   }
 
+  public boolean contains(Key key) {
+    return versions.containsKey(key);
+  }
+
   @Nullable Version get(Key key) {
     return versions.get(key);
   }

@@ -266,6 +266,17 @@ class EvictionTest {
   }
 
   @Test
+  void scriptThatOnlyReadsUsesItsKeys() {
+    configure("allkeys-lfu", 0);
+    client.call("SET", "read", "v");
+    for (int i = 0; i < 200; i++) {
+      assertThat(client.call("EVAL_RO", "return redis.call('GET', KEYS[1])", "1", "read"))
+          .isEqualTo("v");
+    }
+    assertThat(client.call("OBJECT", "FREQ", "read")).matches(":1\\d");
+  }
+
+  @Test
   void idleTimeNeedsNoPolicyAndIsNotResetByAsking() {
     configure("noeviction", 0);
     List<String> keys = List.of("a", "b", "c", "d");

@@ -3,6 +3,7 @@ package dev.memdi.sim.engine;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.typed.internal.AdaptMessage;
 import org.apache.pekko.actor.typed.internal.AdaptWithRegisteredMessageAdapter;
 import org.apache.pekko.dispatch.Envelope;
 
@@ -30,7 +31,9 @@ public final class WithheldMessages implements Disturbance {
     Object message =
         envelope.message() instanceof AdaptWithRegisteredMessageAdapter<?> adapted
             ? adapted.msg()
-            : envelope.message();
+            : envelope.message() instanceof AdaptMessage<?, ?> adapted && adapted.message() != null
+                ? adapted.message()
+                : envelope.message();
     return filter.matches(node, receiver.path().name(), message)
         && deliveries.add(() -> receiver.tell(envelope.message(), envelope.sender()));
   }
