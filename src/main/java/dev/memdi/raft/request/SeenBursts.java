@@ -31,15 +31,21 @@ public final class SeenBursts {
     BurstDecoder header = new BurstDecoder(burst);
     if (ClientSession.is(header.incarnation())) {
       return true; // never answered as a read
-    } else if (!edges.containsKey(header.incarnation())) {
-      edges.values().removeIf(edge -> shardTime - edge.usedAt > IDLE_MILLIS);
     }
-    OfEdge edge = edges.computeIfAbsent(header.incarnation(), _ -> new OfEdge());
+    OfEdge edge = edges.get(header.incarnation());
+    if (edge == null) {
+      edges.values().removeIf(other -> shardTime - other.usedAt > IDLE_MILLIS);
+      edge = new OfEdge();
+      edges.put(header.incarnation(), edge);
+    }
     edge.usedAt = shardTime;
     edge.floor = Math.max(edge.floor, header.floor());
-    edge.numbers.headMap(edge.floor).clear();
+    while (!edge.numbers.isEmpty() && edge.numbers.firstKey() < edge.floor) {
+      edge.numbers.remove(edge.numbers.firstKey());
+    }
     long first = header.firstSequence();
-    if (first < edge.floor || number <= edge.numbers.getOrDefault(first, Long.MIN_VALUE)) {
+    Long seen = edge.numbers.get(first);
+    if (first < edge.floor || (seen != null && number <= seen)) {
       return false;
     }
     edge.numbers.put(first, number);
