@@ -211,9 +211,10 @@ final class BatchPreparation {
   }
 
   private void afterRun(BatchRun run) {
+    ReadCheck check = requests.isEmpty() ? null : asRead(run);
     if (requests.isEmpty()) {
       whenDone.accept(new Aborted());
-    } else if (asRead(run) instanceof ReadCheck check) {
+    } else if (check != null) {
       whenDone.accept(new Read(check));
     } else if (needsNoLock(run)) {
       whenDone.accept(optimistic(run));

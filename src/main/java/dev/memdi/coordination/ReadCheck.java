@@ -59,7 +59,7 @@ final class ReadCheck {
         || !home.isOpenAfter(run.table().deadlines(context.home()).passed())
         || run.table().wasListed()
         || !Set.of(context.home()).containsAll(run.table().revisions().keySet())
-        || requests.stream().anyMatch(request -> request.checksLeft == 0 || request.retried)) {
+        || !requests.stream().allMatch(WaitingExec::mayBeRead)) {
       return null;
     }
     var check = new ReadCheck(context, requests, run, home.accesses());

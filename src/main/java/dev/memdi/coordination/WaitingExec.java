@@ -77,8 +77,7 @@ final class WaitingExec {
     this.replyTo = replyTo;
     this.blind = ControlCodec.isBlind(exec);
     // A client retries at other nodes, so no session knows all attempts of its request.
-    boolean mayBeRead = control == null && hasScript() && !ClientSession.is(id.incarnation);
-    this.checksLeft = mayBeRead ? 2 : 0;
+    this.checksLeft = ClientSession.is(id.incarnation) ? 0 : 2;
   }
 
   /** Whether it needs a {@link BackupBatch} or a {@link FreezeBatch}. */
@@ -114,6 +113,10 @@ final class WaitingExec {
   boolean onlyReads() {
     return exec.steps().checks().isEmpty()
         && exec.steps().steps().stream().allMatch(CommandBatch::isRead);
+  }
+
+  boolean mayBeRead() {
+    return checksLeft > 0 && !retried && control == null && hasScript();
   }
 
   boolean hasScript() {
