@@ -125,7 +125,7 @@ class QuarantineTest {
   void failedAttemptLeavesAnEarlierLogAlone() throws IOException {
     FragileDisk fragile = new FragileDisk();
     write(fragile, SEGMENT, "records");
-    Quarantine there = new Quarantine(ID, List.of(new SharedDisk(fragile)));
+    Quarantine there = new Quarantine(ID, List.of(new SharedDisk(fragile, Runnable::run)));
     keep(there);
     assertThat(there.markReplaced().toCompletableFuture()).isCompleted();
     fragile.forcesFail = true;
@@ -161,7 +161,7 @@ class QuarantineTest {
   void unsyncedLinksDoNotCountAsQuarantined() throws IOException {
     FragileDisk fragile = new FragileDisk();
     write(fragile, SEGMENT, "records");
-    Quarantine there = new Quarantine(ID, List.of(new SharedDisk(fragile)));
+    Quarantine there = new Quarantine(ID, List.of(new SharedDisk(fragile, Runnable::run)));
     fragile.forcesFail = true;
 
     assertThat(there.keep().toCompletableFuture()).isCompletedExceptionally();
@@ -177,7 +177,7 @@ class QuarantineTest {
   void discardMarkSurvivesFailuresAndCrashesUntilTheLogIsReplaced() throws IOException {
     FragileDisk fragile = new FragileDisk();
     write(fragile, SEGMENT, "records");
-    Quarantine there = new Quarantine(ID, List.of(new SharedDisk(fragile)));
+    Quarantine there = new Quarantine(ID, List.of(new SharedDisk(fragile, Runnable::run)));
     assertThat(there.isBeingDiscarded()).isFalse();
     keep(there);
     fragile.delete(SEGMENT);
@@ -186,7 +186,7 @@ class QuarantineTest {
     fragile.forcesFail = false;
 
     FragileDisk later = fragile.crash(new SplittableRandom(1));
-    Quarantine found = new Quarantine(ID, List.of(new SharedDisk(later)));
+    Quarantine found = new Quarantine(ID, List.of(new SharedDisk(later, Runnable::run)));
 
     assertThat(found.isBeingDiscarded()).isTrue();
     assertThat(found.place()).as("what was kept before").isPresent();
@@ -201,7 +201,7 @@ class QuarantineTest {
   void replacementCountsOnlyOnceItIsDurable() throws IOException {
     FragileDisk fragile = new FragileDisk();
     write(fragile, SEGMENT, "records");
-    Quarantine there = new Quarantine(ID, List.of(new SharedDisk(fragile)));
+    Quarantine there = new Quarantine(ID, List.of(new SharedDisk(fragile, Runnable::run)));
     keep(there);
     fragile.forcesFail = true;
 

@@ -2,6 +2,7 @@ package dev.memdi.durable.disk;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -42,6 +43,16 @@ public interface Disk extends AutoCloseable {
    * Deletes a file; does nothing if there is none. Open files stay readable until they are closed.
    */
   void delete(String name) throws IOException;
+
+  /**
+   * Deletes a file like {@link #delete}, but may leave it to the caller to free its space.
+   *
+   * @return the file, if the caller has to close it
+   */
+  default Optional<DeletedFile> unlink(String name) throws IOException {
+    delete(name);
+    return Optional.empty();
+  }
 
   /**
    * Creates hard links to these files in a subdirectory {@code subdirectory}, where they are

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,6 +37,12 @@ public final class FileDisk implements Disk {
    * Linux caches a file in pieces of the size of its writes, and each fsync scans a whole piece.
    */
   private static final int ZEROS = 32 << 10;
+
+  /** Freeing a smaller file at once delays nobody. */
+  private static final long LARGE_FILE = 1 << 20;
+
+  /** With less free space, a deletion frees its space at once, since the journal may need it. */
+  private static final long AMPLE_SPACE = 1 << 30;
 
   /**
    * The directories that this process has open. A second channel to the lock file must not even be
@@ -193,6 +200,22 @@ public final class FileDisk implements Disk {
   @Override
   public void delete(String name) throws IOException {
     Files.deleteIfExists(directory.resolve(name));
+  }
+
+  @Override
+  public Optional<DeletedFile> unlink(String name) throws IOException {
+    Path file = directory.resolve(name);
+    Optional<DeletedFile> held =
+        file.toFile().length() > LARGE_FILE && usableBytes() > AMPLE_SPACE
+            ? LinuxDeletedFile.open(file)
+            : Optional.empty();
+    try {
+      delete(name);
+    } catch (IOException e) {
+      held.ifPresent(DeletedFile::close);
+      throw e;
+    }
+    return held;
   }
 
   @Override

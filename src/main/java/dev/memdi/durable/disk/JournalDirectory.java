@@ -4,6 +4,7 @@ import dev.memdi.durable.compression.Zstandard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -11,6 +12,7 @@ import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
+import org.apache.pekko.dispatch.Dispatchers;
 
 /**
  * A data directory that the journal and the snapshot store of an actor system share. It is opened
@@ -68,9 +70,14 @@ public final class JournalDirectory {
               .get(DiskSetup.class)
               .map(DiskSetup::opener)
               .orElse(this::openFiles);
-      Disk opened = new SharedDisk(opener.open(path));
+      Disk opened = new SharedDisk(opener.open(path), this::afterPause);
       open.put(path, opened);
       return opened;
+    }
+
+    private void afterPause(Runnable step) {
+      var blocking = system.dispatchers().lookup(Dispatchers.DefaultBlockingDispatcherId());
+      var _ = system.scheduler().scheduleOnce(Duration.ofMillis(5), step, blocking);
     }
 
     private Disk openFiles(Path path) throws IOException {

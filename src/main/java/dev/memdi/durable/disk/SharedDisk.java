@@ -6,11 +6,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a disk thread-safe by executing one call after the other.
+ * Makes a disk thread-safe by executing one call after the other. The space of large deleted files
+ * is freed in the background, so that no caller waits for that.
  *
  * <p>A failed fsync of the directory may also have lost names that another user of the disk
  * created, whose own fsync would then succeed with nothing left to do. So every later fsync fails
@@ -21,9 +23,16 @@ public final class SharedDisk implements Disk {
   private final Disk disk;
   private final SortedSet<String> given = new TreeSet<>(); // since the last fsync of the directory
   private final SortedSet<String> doubtful = new TreeSet<>(); // when that fsync failed
+  private final SpaceReclaimer reclaimer;
+  private volatile boolean mayLoseDeletions; // a later fsync does not make up for a failed one
 
-  public SharedDisk(Disk disk) {
+  /**
+   * @param afterPause runs the steps that free the space of deleted files
+   */
+  public SharedDisk(Disk disk, Executor afterPause) {
     this.disk = disk;
+    this.reclaimer =
+        new SpaceReclaimer(() -> forceNames().handle((_, _) -> !mayLoseDeletions), afterPause);
   }
 
   @Override
@@ -52,7 +61,7 @@ public final class SharedDisk implements Disk {
 
   @Override
   public synchronized void delete(String name) throws IOException {
-    disk.delete(name);
+    disk.unlink(name).ifPresent(reclaimer::add);
     removed(name);
   }
 
@@ -86,6 +95,7 @@ public final class SharedDisk implements Disk {
     covered.retainAll(given);
     given.removeAll(covered);
     if (failure != null) {
+      mayLoseDeletions = true;
       doubtful.addAll(covered);
       return CompletableFuture.failedFuture(failure);
     }
@@ -120,6 +130,7 @@ public final class SharedDisk implements Disk {
 
   @Override
   public synchronized void close() throws IOException {
+    reclaimer.close();
     disk.close();
   }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** A failed fsync of the directory also affects the other users of the disk. */
 class SharedDiskTest {
   private final FragileDisk fragile = new FragileDisk();
-  private final SharedDisk disk = new SharedDisk(fragile);
+  private final SharedDisk disk = new SharedDisk(fragile, Runnable::run);
 
   private boolean forceSucceeds() {
     return !disk.forceNames().toCompletableFuture().isCompletedExceptionally();

@@ -1,5 +1,6 @@
 package dev.memdi.sim.disk;
 
+import dev.memdi.durable.disk.DeletedFile;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.DiskFile;
 import java.io.IOException;
@@ -7,8 +8,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
@@ -17,6 +20,7 @@ import java.util.function.LongConsumer;
 final class OpenDisk implements Disk {
   private final SimDisk disk;
   private final Later later;
+  private final List<OpenFile> opened = new ArrayList<>(); // only if the disk frees in steps
 
   OpenDisk(SimDisk disk, Later later) {
     this.disk = disk;
@@ -90,6 +94,35 @@ final class OpenDisk implements Disk {
     if (disk.directory().get(name) != null) {
       disk.directory().remove(name, disk.nextMoment());
     }
+  }
+
+  @Override
+  public Optional<DeletedFile> unlink(String name) throws IOException {
+    Sectors file = disk.freesInSteps ? disk.directory().get(name) : null;
+    delete(name);
+    return Optional.ofNullable(file).map(Unlinked::new);
+  }
+
+  /** Frees a sector at a time, so that small files take several steps too. */
+  private final class Unlinked implements DeletedFile {
+    private final Sectors file;
+
+    Unlinked(Sectors file) {
+      this.file = file;
+    }
+
+    @Override
+    public boolean shrink(long bytes) {
+      if (disk.directory().files().contains(file)
+          || opened.stream().anyMatch(it -> it.file.equals(file) && !it.closed)) {
+        return false;
+      }
+      file.resizeTo(Math.max(0, file.size() - 512), disk.nextMoment());
+      return file.size() > 0;
+    }
+
+    @Override
+    public void close() {}
   }
 
   @Override
@@ -171,6 +204,9 @@ final class OpenDisk implements Disk {
     OpenFile(String name, Sectors file) {
       this.name = name;
       this.file = file;
+      if (disk.freesInSteps) {
+        opened.add(this);
+      }
     }
 
     @Override

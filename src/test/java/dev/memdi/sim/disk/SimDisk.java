@@ -22,6 +22,9 @@ public final class SimDisk {
   private @Nullable SimEngine engine;
   private long moment;
 
+  /** Whether {@link Disk#unlink} leaves the space of a file to its caller. */
+  public boolean freesInSteps;
+
   /** Creates a disk without faults or delays. {@code random} decides the effect of a crash. */
   public SimDisk(RandomGenerator random) {
     this("simulated", random, new ActiveDiskFaults());
