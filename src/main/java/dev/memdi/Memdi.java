@@ -14,6 +14,7 @@ import dev.memdi.cluster.Members;
 import dev.memdi.cluster.NodeRole;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.durable.journal.Pace;
 import dev.memdi.edge.grpc.GrpcEdge;
 import dev.memdi.edge.http.HttpEdge;
 import dev.memdi.edge.http.MountedRoutes;
@@ -141,6 +142,7 @@ public final class Memdi implements Extension {
     this.board =
         new StatusBoard(id, version(), settings.cluster(), memory, new SystemClock(), meters);
     NodeStatistics.of(system).countKeysBy(board);
+    Pace.Load.of(system.classicSystem()).countRequestsBy(NodeStatistics.of(system)::requests);
     NodeMeters.register(NodeStatistics.of(system), meters);
     ClientMemory clientMemory = ClientMemory.of(system, settings);
     NodeParts.count(

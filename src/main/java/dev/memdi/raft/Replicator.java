@@ -243,7 +243,8 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
             writes,
             reads,
             log,
-            new SnapshotTransfer(shard, environment, actors.transfers(), thread),
+            new SnapshotTransfer(
+                shard, environment, actors.transfers(), thread, context.getSystem()),
             new BackPressure(environment, actors, thread),
             sender -> retention(environment, thread, sender),
             capturedTo,

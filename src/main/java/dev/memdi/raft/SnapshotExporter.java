@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.cluster.transport.MessageSender;
+import dev.memdi.durable.journal.Pace;
 import dev.memdi.engine.EngineException;
 import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.store.ShardSnapshot;
@@ -75,6 +76,8 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
   /** Releases the snapshot. */
   public record Close() implements Command, RemoteMessage {}
 
+  private record Resume(Runnable answer) implements Command {}
+
   private record Captured(ShardSnapshot snapshot) implements Command {}
 
   record Over(String why) implements Command {}
@@ -120,6 +123,8 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
   private final ActorRef<Store.Command> store;
   private final ActorRef<Reply> openedTo;
   private Optional<ShardSnapshot> snapshot = Optional.empty();
+  private final Pace pace;
+  private boolean isPaused;
   private long lastPosition = Long.MIN_VALUE;
 
   private SnapshotExporter(
@@ -132,6 +137,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
       ActorRef<Store.Command> store,
       ActorRef<Reply> openedTo) {
     super(context);
+    this.pace = Pace.of(context.getSystem().classicSystem());
     this.sender = sender;
     this.pageBytes = pageBytes;
     this.origin = origin;
@@ -189,6 +195,10 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
       case PullChunk pull -> {
         return answer(pull.number(), pull.replyTo(), held -> tell(pull, held));
       }
+      case Resume(Runnable answer) -> {
+        isPaused = false;
+        answer.run();
+      }
       case Close() -> {
         return Behaviors.stopped();
       }
@@ -203,7 +213,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
   /** Answers a request for a position or a chunk's number, unless the same answer is in flight. */
   private Behavior<Command> answer(
       long position, ActorRef<Reply> replyTo, Consumer<ShardSnapshot> reader) {
-    if (position == lastPosition && sender.bytesInFlight(replyTo) > 0) {
+    if (position == lastPosition && (isPaused || sender.bytesInFlight(replyTo) > 0)) {
       return this;
     }
     lastPosition = position == BEHIND_ALL_KEYS ? lastPosition : position;
@@ -227,7 +237,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
     int count = number == NO_CHUNK ? 0 : held.chunkCount();
     Bytes bytes = number >= 0 && number < count ? held.chunk(number) : Bytes.EMPTY;
     var position = new LogPosition(origin.lineage(), held.index(), origin.term());
-    sender.send(
+    send(
         pull.replyTo(),
         new Chunk(position, shardTime(held), number, count, (long) count * pageBytes, bytes),
         64 + bytes.length());
@@ -236,7 +246,18 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
   private void tell(Pull pull, ShardSnapshot held) {
     ShardSnapshot.Page keys = held.page(pull.from(), pageBytes, shardTime(held));
     Page page = new Page(pull.from(), keys.next(), keys.last(), keys.collections(), keys.entries());
-    sender.send(pull.replyTo(), page, sizeEstimate(page));
+    send(pull.replyTo(), page, sizeEstimate(page));
+  }
+
+  /** The edge asks for one answer at a time, so a delayed answer pauses the whole export. */
+  private void send(ActorRef<Reply> to, Reply answer, int bytes) {
+    if (pace.pausesAfter(bytes)) {
+      isPaused = true;
+      ActorRef<Command> self = getContext().getSelf();
+      pace.pause().thenRun(() -> self.tell(new Resume(() -> sender.send(to, answer, bytes))));
+    } else {
+      sender.send(to, answer, bytes);
+    }
   }
 
   private static int sizeEstimate(Page page) {

@@ -2,6 +2,7 @@ package dev.memdi.raft;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
+import dev.memdi.durable.journal.Pace;
 import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
 import dev.memdi.raft.core.Message;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +33,7 @@ final class SnapshotTransfer {
   /** Further chunks are dropped, and the leader sends them again. */
   private static final int MAX_WAITING = 16;
 
-  private record Offered(Log.Base base, ShardSnapshot snapshot) {}
+  private record Offered(Log.Base base, ShardSnapshot snapshot, Pace pace) {}
 
   private record Reading(NodeId to, long index, int chunk) {}
 
@@ -49,6 +51,7 @@ final class SnapshotTransfer {
   private final ReplicaEnvironment environment;
   private final Executor worker;
   private final Executor replicator;
+  private final ClassicActorSystemProvider system;
   private final Set<Reading> reading = new HashSet<>();
   private final Queue<Request> requests = new ArrayDeque<>();
   private final Queue<Arrival> waiting = new ArrayDeque<>();
@@ -58,6 +61,7 @@ final class SnapshotTransfer {
   private @Nullable ShardSnapshot assembled;
   private TableGrowth growth = TableGrowth.NONE;
   private boolean writing;
+  private boolean isPaused;
   private long building; // counted for the chunk that is being read, if that may be large
   private long largestRead; // of the offered snapshot
 
@@ -66,7 +70,12 @@ final class SnapshotTransfer {
    * @param replicator runs tasks on the thread that calls this object
    */
   SnapshotTransfer(
-      int shard, ReplicaEnvironment environment, Executor worker, Executor replicator) {
+      int shard,
+      ReplicaEnvironment environment,
+      Executor worker,
+      Executor replicator,
+      ClassicActorSystemProvider system) {
+    this.system = system;
     this.shard = shard;
     this.environment = environment;
     this.paid = environment.caches().account().reserve(Use.SNAPSHOTS);
@@ -76,7 +85,7 @@ final class SnapshotTransfer {
 
   void offer(Log.Base base, ShardSnapshot snapshot) {
     withdraw();
-    offered = new Offered(base, snapshot);
+    offered = new Offered(base, snapshot, Pace.of(system.classicSystem()));
     largestRead = 0;
   }
 
@@ -111,7 +120,7 @@ final class SnapshotTransfer {
 
   /** Reads chunks that may be large one at a time, and only while few bytes are in flight. */
   void readNext() {
-    while (building == 0 && !requests.isEmpty()) {
+    while (!isPaused && building == 0 && !requests.isEmpty()) {
       long bound = requests.element().of().snapshot().maxChunkBytes();
       long largest = bound == Long.MAX_VALUE ? largestRead : bound; // an engine has no bound
       if (isLarge(largest)) {
@@ -135,9 +144,18 @@ final class SnapshotTransfer {
           endBuilding();
         }
         request.whenRead().accept(bytes);
+        if (request.of().pace().pausesAfter(bytes.length()) && !isPaused) {
+          isPaused = true;
+          request.of().pace().pause().thenRun(() -> replicator.execute(this::resume));
+        }
         readNext();
       });
     });
+  }
+
+  private void resume() {
+    isPaused = false;
+    readNext();
   }
 
   private void endBuilding() {

@@ -147,6 +147,11 @@ public final class NodeStatistics implements Extension {
     return Duration.ofNanos(System.nanoTime() - startedAt);
   }
 
+  /** The number of answered requests, of all protocols. */
+  public long requests() {
+    return latencies.values().stream().mapToLong(each -> each.counts().total()).sum();
+  }
+
   public Snapshot snapshot() {
     Map<Protocol, Latencies.Counts> counts = new EnumMap<>(Protocol.class);
     latencies.forEach((protocol, each) -> counts.put(protocol, each.counts()));

@@ -22,7 +22,9 @@ import dev.memdi.table.layered.DeltaEncoder;
 import dev.memdi.table.layered.LayeredView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ObjIntConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -100,6 +102,7 @@ public final class ShardSnapshot {
   private final boolean usesCommands;
   private final Optional<Delta> only; // what is encoded in place of the table
   private final SnapshotPages pages;
+  private final AtomicReference<@Nullable ByteWriter> spare = new AtomicReference<>();
   private volatile @Nullable Cut cut; // computed on first use, outside the store's thread
 
   ShardSnapshot(
@@ -183,11 +186,22 @@ public final class ShardSnapshot {
 
   /** The chunk of that number, counted from 0. */
   public Bytes chunk(int number) {
+    int usual = Math.min(chunkBytes, 1 << 20) + 256;
+    ByteWriter out =
+        Objects.requireNonNullElseGet(spare.getAndSet(null), () -> new ByteWriter(usual));
+    encodeChunk(number, out);
+    Bytes chunk = out.toBytes();
+    out.truncate(0);
+    spare.set(chunk.length() <= usual ? out : null);
+    return chunk;
+  }
+
+  /** Writes that chunk into an empty writer. */
+  public void encodeChunk(int number, ByteWriter out) {
     Cut where = cut();
     if (number < 0 || number >= where.chunks()) {
       throw new IndexOutOfBoundsException("chunk " + number + " of " + where.chunks());
     }
-    ByteWriter out = new ByteWriter(Math.min(chunkBytes, 1 << 20) + 256);
     out.putByte(where.version);
     out.putVarint(shard);
     out.putVarint(index);
@@ -205,7 +219,6 @@ public final class ShardSnapshot {
     CRC32C crc = new CRC32C();
     crc.update(out.array(), 0, out.size());
     out.putInt((int) crc.getValue());
-    return out.toBytes();
   }
 
   /**

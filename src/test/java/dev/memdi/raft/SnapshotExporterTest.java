@@ -8,6 +8,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.cluster.transport.MessageSender;
+import dev.memdi.durable.journal.Pace;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StateMachines;
@@ -17,6 +18,7 @@ import dev.memdi.table.MemoryTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -142,6 +144,25 @@ class SnapshotExporterTest {
     edge.expectMessageClass(SnapshotExporter.Opened.class);
     TIME.timePasses(SnapshotExporter.IDLE.plusSeconds(1));
     edge.expectTerminated(reader);
+  }
+
+  @Test
+  void exportPausesWhileTheNodeServesClients() {
+    Pace.Load load = Pace.Load.of(KIT.system().classicSystem());
+    load.countRequestsBy(new AtomicLong()::incrementAndGet);
+    set("large", "v".repeat((int) Pace.BURST_BYTES));
+    ActorRef<SnapshotExporter.Command> reader = start();
+    capture().tell(state.capture(1 << 20));
+    edge.expectMessageClass(SnapshotExporter.Opened.class);
+
+    reader.tell(new SnapshotExporter.Pull(0, edge.getRef()));
+    reader.tell(new SnapshotExporter.Pull(0, edge.getRef())); // a retry gets no second answer
+    reader.tell(new SnapshotExporter.Pull(SnapshotExporter.BEHIND_ALL_KEYS, edge.getRef()));
+    assertThat(edge.expectMessageClass(SnapshotExporter.Page.class).entries()).isEmpty();
+    load.countRequestsBy(() -> 0);
+
+    TIME.timePasses(Duration.ofSeconds(1));
+    assertThat(edge.expectMessageClass(SnapshotExporter.Page.class).entries()).hasSize(1);
   }
 
   @Test

@@ -25,11 +25,15 @@ public final class CheckedRecords {
 
   /** Encodes the record with that number in the stream, counted from 0. */
   public static Bytes encode(long number, int kind, Bytes payload) {
-    ByteWriter out = new ByteWriter(HEAD + payload.length() + Integer.BYTES);
+    return encode(number, kind, payload.array(), payload.length());
+  }
+
+  static Bytes encode(long number, int kind, byte[] payload, int length) {
+    ByteWriter out = new ByteWriter(HEAD + length + Integer.BYTES);
     out.putByte(kind);
-    out.putInt(payload.length());
-    out.putRaw(payload.array(), 0, payload.length());
-    out.putInt(checksum(number, out.array(), payload.array(), payload.length()));
+    out.putInt(length);
+    out.putRaw(payload, 0, length);
+    out.putInt(checksum(number, out.array(), payload, length));
     return Bytes.wrap(out.array()); // it is exactly full
   }
 

@@ -2,6 +2,7 @@ package dev.memdi.api.codec;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Result;
+import dev.memdi.api.SizeEstimate;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -67,11 +68,15 @@ public final class CopyStream {
 
   /** Encodes the parts of one stream, in order. Not thread-safe. */
   public static final class Encoder {
+    /** The array of a larger page is not kept for the next one. */
+    private static final int MAX_REUSED = 256 << 10;
+
+    private final ByteWriter out = new ByteWriter();
     private long number;
 
     /** Encodes the next part. */
     public Bytes encode(Part part) {
-      ByteWriter out = new ByteWriter();
+      out.truncate(0);
       return switch (part) {
         case Head(int shard, int shards, long revision, long madeAtMillis) -> {
           out.putByte(VERSION);
@@ -82,12 +87,21 @@ public final class CopyStream {
           yield record(HEAD, out.toBytes());
         }
         case Page(List<Result.Entry> entries, boolean collections) ->
-            record(collections ? COLLECTIONS : PAGE, pageBytes(entries));
+            page(collections ? COLLECTIONS : PAGE, entries);
         case End(long keys) -> {
           out.putVarint(keys);
           yield record(END, out.toBytes());
         }
       };
+    }
+
+    private Bytes page(int kind, List<Result.Entry> entries) {
+      var page = new Result.Page(entries, false);
+      if (SizeEstimate.of(page) > MAX_REUSED) {
+        return record(kind, pageBytes(entries));
+      }
+      ResultCodec.write(page, out);
+      return CheckedRecords.encode(number++, kind, out.array(), out.size());
     }
 
     private Bytes record(int kind, Bytes payload) {

@@ -1,6 +1,8 @@
 package dev.memdi.durable.journal;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.codec.ByteWriter;
+import java.nio.ByteBuffer;
 
 /**
  * A snapshot too large for one array. It consists of a head, which Pekko's serialization can write,
@@ -13,6 +15,11 @@ public record Chunked(Object head, Chunks chunks) {
 
     /** The chunk of that number, counted from 0; returns the same bytes at each call. */
     Bytes chunk(int number);
+
+    /** The same bytes from the start of an array, which may be that of the empty {@code reused}. */
+    default ByteBuffer chunk(int number, ByteWriter reused) {
+      return ByteBuffer.wrap(chunk(number).array());
+    }
 
     /** Releases the resources of these chunks, if they are not read to the end. */
     default void release() {}

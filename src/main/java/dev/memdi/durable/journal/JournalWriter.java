@@ -78,6 +78,7 @@ final class JournalWriter extends AbstractActor {
 
   private final EmbeddedJournal.Settings settings;
   private final LoggingAdapter log = Logging.getLogger(getContext().getSystem(), this);
+  private final Pace.Load load = Pace.Load.of(getContext().getSystem());
   private @Nullable SegmentedLog segments;
   private @Nullable Cancellable forceDue;
   private boolean turnComes;
@@ -103,6 +104,9 @@ final class JournalWriter extends AbstractActor {
   }
 
   private void submit(JournalRequest request) {
+    if (request instanceof JournalRequest.Write write) {
+      load.journalBytes.addAndGet(write.bytes());
+    }
     try {
       segments().submit(request);
       if (!turnComes) {

@@ -20,10 +20,10 @@ final class SnapshotBytes {
     }
   }
 
-  /** Fills the array; returns false if the file ends before. */
-  static boolean read(DiskFile file, byte[] into, long position) throws IOException {
-    for (int at = 0; at < into.length; at += PIECE) {
-      int count = Math.min(PIECE, into.length - at);
+  /** Fills the first {@code length} bytes of the array; returns false if the file ends before. */
+  static boolean read(DiskFile file, byte[] into, int length, long position) throws IOException {
+    for (int at = 0; at < length; at += PIECE) {
+      int count = Math.min(PIECE, length - at);
       if (file.read(ByteBuffer.wrap(into, at, count).slice(), position + at) < count) {
         return false;
       }

@@ -53,11 +53,14 @@ final class SnapshotFrame {
 
   /** An array that is reused for each frame. New ones would cause a collection every few pieces. */
   static final class Buffer {
+    /** Frames differ a little in size, so a buffer that grows leaves space for the next ones. */
+    private static final int SLACK = 16 << 10;
+
     private byte[] array = new byte[0];
 
-    private byte[] ofAtLeast(int bytes) {
+    byte[] ofAtLeast(int bytes) {
       if (array.length < bytes) {
-        array = new byte[bytes];
+        array = new byte[array.length == 0 ? bytes : bytes + SLACK];
       }
       return array;
     }
@@ -69,26 +72,29 @@ final class SnapshotFrame {
    * @param level of compression; 0 for none. Content that does not get smaller is stored
    *     uncompressed.
    */
-  static ByteBuffer encode(byte kind, int number, byte[] plain, int level, Buffer buffer) {
-    if (plain.length > MAX_BYTES) {
+  @SuppressWarnings("ByteBufferBackingArray") // the content begins at the start of its array
+  static ByteBuffer encode(byte kind, int number, ByteBuffer content, int level, Buffer buffer) {
+    byte[] plain = content.array();
+    int length = content.limit();
+    if (length > MAX_BYTES) {
       throw new IllegalArgumentException(
           "a snapshot of %d bytes in one piece is too large: above %d bytes it needs chunks"
-              .formatted(plain.length, MAX_BYTES));
+              .formatted(length, MAX_BYTES));
     }
     boolean compresses = level > 0 && Zstandard.isThere();
-    int capacity = compresses ? (int) Zstd.compressBound(plain.length) : plain.length;
+    int capacity = compresses ? (int) Zstd.compressBound(length) : length;
     byte[] array = buffer.ofAtLeast(HEADER + capacity);
     int stored =
         compresses
-            ? (int) Zstd.compressByteArray(array, HEADER, capacity, plain, 0, plain.length, level)
-            : plain.length;
-    byte packing = stored < plain.length ? ZSTD : PLAIN;
+            ? (int) Zstd.compressByteArray(array, HEADER, capacity, plain, 0, length, level)
+            : length;
+    byte packing = stored < length ? ZSTD : PLAIN;
     if (packing == PLAIN) {
-      stored = plain.length;
+      stored = length;
       System.arraycopy(plain, 0, array, HEADER, stored);
     }
     ByteBuffer frame = ByteBuffer.wrap(array, 0, HEADER + stored);
-    frame.put(kind).put(packing).putInt(number).putInt(plain.length).putInt(stored);
+    frame.put(kind).put(packing).putInt(number).putInt(length).putInt(stored);
     return frame.putInt(checksum(array, stored)).rewind();
   }
 
@@ -102,7 +108,7 @@ final class SnapshotFrame {
 
   /** Describes what is wrong with a complete frame; empty if nothing is. */
   static String flaw(Header header, byte[] frame, int expectedNumber) {
-    if (checksum(frame, frame.length - HEADER) != header.checksum) {
+    if (checksum(frame, header.stored) != header.checksum) {
       return "its checksum is wrong";
     }
     if (header.number != expectedNumber) {
@@ -114,7 +120,7 @@ final class SnapshotFrame {
   /** The content of a valid frame; null if it can't be decompressed. */
   static byte @Nullable [] content(Header header, byte[] frame) {
     if (header.packing == PLAIN) {
-      return Arrays.copyOfRange(frame, HEADER, frame.length);
+      return Arrays.copyOfRange(frame, HEADER, HEADER + header.stored);
     }
     Buffer plain = new Buffer();
     return decompress(header, frame, plain) ? plain.array : null;

@@ -4,7 +4,9 @@ import com.typesafe.config.Config;
 import dev.memdi.durable.disk.DiskSetup;
 import dev.memdi.durable.disk.JournalDirectory;
 import dev.memdi.durable.disk.RecoveryProgress;
+import dev.memdi.durable.journal.Pace;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -99,7 +101,8 @@ public final class SnapshotPlugin extends SnapshotStore {
                 codec.encode(metadata, snapshot),
                 SnapshotCodec.chunksOf(snapshot),
                 settings,
-                listener),
+                listener,
+                Pace.of(context().system())),
         SnapshotPlugin::nothing);
   }
 
@@ -225,10 +228,20 @@ public final class SnapshotPlugin extends SnapshotStore {
       if (progress.phase() == SnapshotProgress.Phase.LOADING) { // the node logs its whole start
         RecoveryProgress.of(progress.persistenceId(), context().system())
             .at(RecoveryProgress.Phase.CHECKING, progress.percent(), 100);
-      } else if (progress.bytes() >= WORTH_A_LINE) {
-        LOG.info("{}", progress);
       } else {
         LOG.debug("{}", progress);
+      }
+    }
+
+    @Override
+    public void saved(SnapshotHeader about, long bytes, Duration took) {
+      if (bytes >= WORTH_A_LINE) {
+        LOG.info(
+            "saved the snapshot of {} at {}: {} MB in {} s",
+            about.persistenceId(),
+            about.sequenceNr(),
+            bytes / 1_000_000,
+            took.toSeconds());
       }
     }
 

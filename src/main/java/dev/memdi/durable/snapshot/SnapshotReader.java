@@ -22,6 +22,7 @@ public final class SnapshotReader {
   private final long size;
   private final CRC32C all = new CRC32C();
   private final SnapshotFrame.Buffer buffer = new SnapshotFrame.Buffer();
+  private final SnapshotFrame.Buffer stored = new SnapshotFrame.Buffer();
   private long position;
   private int frames;
   private @Nullable SnapshotHeader about;
@@ -91,7 +92,7 @@ public final class SnapshotReader {
 
   private void prefix() throws IOException {
     byte[] bytes = new byte[SnapshotWriter.PREFIX];
-    if (!SnapshotBytes.read(file, bytes, 0)) {
+    if (!SnapshotBytes.read(file, bytes, bytes.length, 0)) {
       throw damaged(0, "cut short: it has " + size + " bytes");
     }
     ByteBuffer prefix = ByteBuffer.wrap(bytes);
@@ -138,15 +139,15 @@ public final class SnapshotReader {
     } catch (MalformedBytesException e) {
       throw damaged(at, String.valueOf(e.getMessage()));
     }
-    all.update(frame);
-    position += frame.length;
+    all.update(frame, 0, (int) header.length());
+    position += header.length();
     frames++;
   }
 
-  /** Reads the whole frame at the current position and verifies it. */
+  /** Reads the whole frame at the current position into a reused array, and verifies it. */
   private byte[] next() throws IOException {
     byte[] start = new byte[SnapshotFrame.HEADER];
-    if (!SnapshotBytes.read(file, start, position)) {
+    if (!SnapshotBytes.read(file, start, start.length, position)) {
       throw damaged(position, "cut short: it has " + size + " bytes");
     }
     var header = SnapshotFrame.Header.read(ByteBuffer.wrap(start));
@@ -161,12 +162,11 @@ public final class SnapshotReader {
           "a piece of %d bytes, stored as %d, where %d bytes are left"
               .formatted(header.plain(), header.stored(), size - position));
     }
-    byte[] frame = new byte[(int) header.length()];
-    if (!SnapshotBytes.read(file, frame, position)) {
+    byte[] frame = stored.ofAtLeast((int) header.length());
+    if (!SnapshotBytes.read(file, frame, (int) header.length(), position)) {
       throw damaged(position, "cut short while it was read");
     }
-    String flaw =
-        SnapshotFrame.flaw(SnapshotFrame.Header.read(ByteBuffer.wrap(frame)), frame, frames);
+    String flaw = SnapshotFrame.flaw(header, frame, frames);
     if (!flaw.isEmpty()) {
       throw damaged(position, flaw);
     }

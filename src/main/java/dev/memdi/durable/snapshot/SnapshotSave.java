@@ -4,7 +4,9 @@ import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.DiskFile;
 import dev.memdi.durable.disk.SnapshotName;
 import dev.memdi.durable.journal.Chunked;
+import dev.memdi.durable.journal.Pace;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,23 +27,30 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
   private final SnapshotHeader.WithHead snapshot;
   private final Optional<Chunked.Chunks> chunks;
   private final SnapshotSettings settings;
+  private final SnapshotListener listener;
+  private final Pace pace;
   private final SnapshotName name;
   private final SnapshotProgress.Tenths saving;
   private final SnapshotProgress.Tenths verifying;
 
+  private final long begunAt = System.nanoTime(); // only for the log
   private Stage stage = Stage.CREATE;
   private boolean created;
   private @Nullable DiskFile file;
   private @Nullable SnapshotWriter writer;
   private @Nullable SnapshotReader reader;
   private int nextChunk;
+  private long size;
 
   SnapshotSave(
       Disk disk,
       SnapshotHeader.WithHead snapshot,
       Optional<Chunked.Chunks> chunks,
       SnapshotSettings settings,
-      SnapshotListener listener) {
+      SnapshotListener listener,
+      Pace pace) {
+    this.listener = listener;
+    this.pace = pace;
     this.disk = disk;
     this.snapshot = snapshot;
     this.chunks = chunks;
@@ -64,7 +73,10 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
       case WRITE -> write(file(), writer());
       case VERIFY -> verify(file());
       case NAME -> giveName();
-      case NAMED -> new Done<>(name);
+      case NAMED -> {
+        listener.saved(snapshot.about(), size, Duration.ofNanos(System.nanoTime() - begunAt));
+        yield new Done<>(name);
+      }
     };
   }
 
@@ -82,17 +94,19 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
   private Next<SnapshotName> write(DiskFile open, SnapshotWriter to) throws IOException {
     keepSpaceFree();
     int count = snapshot.about().chunks().orElse(0);
+    boolean pauses = false;
     for (long end = to.position() + settings.sliceBytes();
-        chunks.isPresent() && nextChunk < count && to.position() < end;
+        chunks.isPresent() && nextChunk < count && to.position() < end && !pauses;
         nextChunk++) {
-      to.chunk(chunks.get().chunk(nextChunk).array());
+      pauses = pace.pausesAfter(to.chunk(chunks.get(), nextChunk));
       saving.at(nextChunk + 1, count, to.position());
     }
     if (nextChunk < count) {
       // Syncs piece by piece: a single fsync at the end would block the journal's own for long.
-      return new Wait<>(open.force());
+      return new Wait<>(pauses ? open.force().thenCompose(_ -> pace.pause()) : open.force());
     }
     to.end();
+    size = to.position();
     writer = null; // its buffer has grown to the largest chunk
     saving.at(1, 1, to.position());
     stage = Stage.VERIFY;
@@ -120,12 +134,16 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
     }
     long end = from.position() + settings.sliceBytes();
     while (from.position() < end) {
+      long before = from.position();
       if (!from.readOn()) {
         stage = Stage.NAME;
         reader = null;
         break;
       }
       verifying.at(from.position(), from.size(), from.position());
+      if (pace.pausesAfter(from.position() - before)) {
+        return new Wait<>(pace.pause());
+      }
     }
     return new More<>();
   }

@@ -2,6 +2,7 @@ package dev.memdi.durable.snapshot;
 
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.durable.disk.DiskFile;
+import dev.memdi.durable.journal.Chunked;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -19,10 +20,14 @@ final class SnapshotWriter {
   static final int VERSION = 1;
   static final int PREFIX = 12;
 
+  /** The array of a larger chunk is not kept for the next one. */
+  private static final int MAX_REUSED = 1 << 20;
+
   private final DiskFile file;
   private final int level;
   private final CRC32C all = new CRC32C();
   private final SnapshotFrame.Buffer buffer = new SnapshotFrame.Buffer();
+  private ByteWriter reused = new ByteWriter();
   private long position;
   private int frames;
   private int chunks;
@@ -40,10 +45,15 @@ final class SnapshotWriter {
     frame(SnapshotFrame.KIND_HEAD, snapshot.head().array(), level);
   }
 
-  void chunk(byte[] chunk) throws IOException {
-    frame(SnapshotFrame.KIND_CHUNK, chunk, level);
+  /** Writes a chunk, and returns its size before compression. */
+  int chunk(Chunked.Chunks from, int number) throws IOException {
+    ByteBuffer chunk = from.chunk(number, reused);
+    append(SnapshotFrame.encode(SnapshotFrame.KIND_CHUNK, frames++, chunk, level, buffer));
+    reused.truncate(0);
+    reused = chunk.limit() > MAX_REUSED ? new ByteWriter() : reused;
     chunks++;
-    chunkBytes += chunk.length;
+    chunkBytes += chunk.limit();
+    return chunk.limit();
   }
 
   void end() throws IOException {
@@ -60,7 +70,7 @@ final class SnapshotWriter {
   }
 
   private void frame(byte kind, byte[] content, int packing) throws IOException {
-    append(SnapshotFrame.encode(kind, frames++, content, packing, buffer));
+    append(SnapshotFrame.encode(kind, frames++, ByteBuffer.wrap(content), packing, buffer));
   }
 
   private void append(ByteBuffer bytes) throws IOException {

@@ -3,6 +3,7 @@ package dev.memdi.raft.storage;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Durability;
+import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.config.RaftSettings;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.journal.Chunked;
@@ -20,6 +21,7 @@ import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.capacity.DataMemory;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +49,8 @@ public final class LogWriter {
   /** A log of that size gets its snapshot whatever the memory, so that the journal is bounded. */
   private static final long MAX_POSTPONED = 512 << 20;
 
-  private record Chunks(ShardSnapshot snapshot) implements Chunked.Chunks {
+  /** A snapshot as the log stores it. */
+  public record Chunks(ShardSnapshot snapshot) implements Chunked.Chunks {
     @Override
     public int count() {
       return snapshot.chunkCount();
@@ -56,6 +59,12 @@ public final class LogWriter {
     @Override
     public Bytes chunk(int number) {
       return snapshot.chunk(number);
+    }
+
+    @Override
+    public ByteBuffer chunk(int number, ByteWriter reused) {
+      snapshot.encodeChunk(number, reused);
+      return ByteBuffer.wrap(reused.array(), 0, reused.size());
     }
   }
 

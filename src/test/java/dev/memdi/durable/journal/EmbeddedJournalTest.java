@@ -62,6 +62,14 @@ class EmbeddedJournalTest {
   private final FragileDisk disk = new FragileDisk();
 
   @Test
+  void writesCountForThePaceOfSnapshots() throws Exception {
+    in(kit -> {
+      tell(kit, notebook(kit), "a", "kept a");
+      assertThat(Pace.Load.of(kit.getSystem()).journalBytes).hasPositiveValue();
+    });
+  }
+
+  @Test
   void anActorsEventsOutliveAFailingDiskAndARestart() throws Exception {
     in(kit -> {
       ActorRef notebook = notebook(kit);

@@ -145,12 +145,12 @@ class SnapshotGoldenBytesTest {
       DiskFile file = disk.create(sample.snapshot().about().name().file(), 0);
       SnapshotWriter writer = new SnapshotWriter(file, sample.compressionLevel());
       writer.begin(sample.snapshot());
-      for (Bytes chunk : sample.chunks()) {
-        writer.chunk(chunk.array());
+      for (int i = 0; i < sample.chunks().size(); i++) {
+        writer.chunk(new ChunkedSerializer.Listed(sample.chunks()), i);
       }
       writer.end();
       byte[] bytes = new byte[(int) file.size()];
-      assertThat(SnapshotBytes.read(file, bytes, 0)).isTrue();
+      assertThat(SnapshotBytes.read(file, bytes, bytes.length, 0)).isTrue();
       all.add(
           new Golden(
               entry.getKey(),

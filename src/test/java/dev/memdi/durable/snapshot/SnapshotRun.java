@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Bytes;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.journal.Chunked;
+import dev.memdi.durable.journal.Pace;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +26,12 @@ final class SnapshotRun {
   static final class Heard implements SnapshotListener {
     final List<SnapshotProgress> progress = new ArrayList<>();
     final List<SnapshotDamagedException> passedOver = new ArrayList<>();
+    final List<Long> savedBytes = new ArrayList<>();
+
+    @Override
+    public void saved(SnapshotHeader about, long bytes, Duration took) {
+      savedBytes.add(bytes);
+    }
 
     @Override
     public void progress(SnapshotProgress said) {
@@ -71,7 +79,7 @@ final class SnapshotRun {
     }
 
     SnapshotSave save(Disk disk, SnapshotSettings settings, SnapshotListener listener) {
-      return new SnapshotSave(disk, snapshot(), Optional.of(this), settings, listener);
+      return new SnapshotSave(disk, snapshot(), Optional.of(this), settings, listener, idle());
     }
 
     void assertSame(SnapshotLoad.Content content) {
@@ -85,6 +93,11 @@ final class SnapshotRun {
   }
 
   private SnapshotRun() {}
+
+  /** The pace on a node without clients. */
+  static Pace idle() {
+    return new Pace(() -> 0, () -> 0, Runnable::run);
+  }
 
   static Optional<SnapshotLoad.Content> load(Disk disk) throws IOException {
     return load(disk, SETTINGS, new Heard());

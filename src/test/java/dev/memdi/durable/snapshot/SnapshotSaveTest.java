@@ -7,16 +7,19 @@ import dev.memdi.api.Bytes;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.SnapshotName;
 import dev.memdi.durable.journal.Chunked;
+import dev.memdi.durable.journal.Pace;
 import dev.memdi.durable.snapshot.SnapshotRun.Heard;
 import dev.memdi.durable.snapshot.SnapshotRun.Sample;
 import dev.memdi.sim.disk.ActiveDiskFaults;
 import dev.memdi.sim.disk.SimDisk;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class SnapshotSaveTest {
@@ -46,7 +49,13 @@ class SnapshotSaveTest {
                 about.persistenceId(), 3, 4, about.form(), Optional.empty(), Optional.empty()),
             NEWER.chunk(0));
     SnapshotRun.finish(
-        new SnapshotSave(disk, headOnly, Optional.empty(), SnapshotRun.SETTINGS, new Heard()));
+        new SnapshotSave(
+            disk,
+            headOnly,
+            Optional.empty(),
+            SnapshotRun.SETTINGS,
+            new Heard(),
+            SnapshotRun.idle()));
 
     SnapshotLoad.Content content = SnapshotRun.load(disk).orElseThrow();
     assertThat(content.snapshot()).isEqualTo(headOnly);
@@ -176,7 +185,8 @@ class SnapshotSaveTest {
             new Sample(1, 2, 0).snapshot(),
             Optional.of(broken),
             SnapshotRun.SETTINGS,
-            new Heard());
+            new Heard(),
+            SnapshotRun.idle());
 
     assertThatThrownBy(() -> SnapshotRun.finish(save)).hasMessage("no such chunk");
     assertThat(disk.list()).isEmpty();
@@ -226,6 +236,35 @@ class SnapshotSaveTest {
       assertThat(SnapshotRun.finish(save, 1)).isEmpty();
       assertThat(place.isForced(unfinished)).isTrue();
     }
+  }
+
+  @Test
+  void saveBesideClientsPausesWithNothingLeftToSyncAndEndsOnce() throws IOException {
+    SimDisk place = new SimDisk(new SplittableRandom(1));
+    Disk disk = place.open();
+    Sample sample = new Sample(1, 5, (int) Pace.BURST_BYTES / 2);
+    List<Boolean> syncedInPause = new ArrayList<>();
+    String unfinished = sample.snapshot().about().name().unfinishedFile();
+    var pace =
+        new Pace(
+            new AtomicLong()::incrementAndGet,
+            () -> 0,
+            resume -> {
+              syncedInPause.add(place.isForced(unfinished));
+              resume.run();
+            });
+    var settings = new SnapshotSettings(SnapshotRun.SETTINGS.directory(), 1, 4 << 20, 0, false);
+    Heard heard = new Heard();
+
+    SnapshotName name =
+        SnapshotRun.finish(
+            new SnapshotSave(disk, sample.snapshot(), Optional.of(sample), settings, heard, pace));
+
+    assertThat(syncedInPause)
+        .as("two pauses to write, two to verify")
+        .containsExactly(true, true, true, true);
+    assertThat(heard.savedBytes).containsExactly(place.size(name.file()));
+    sample.assertSame(SnapshotRun.load(disk).orElseThrow());
   }
 
   @Test
