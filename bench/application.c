@@ -69,7 +69,10 @@ static void add(struct connection *c, char *command) {
 
 static void make_random_text(void) {
   random_text = malloc(RANDOM_BYTES + VALUE_BYTES);
-  for (int i = 0; i < RANDOM_BYTES + VALUE_BYTES; i++) random_text[i] = "0123456789abcdef"[random() % 16];
+  for (long i = 0, bits = 0; i < RANDOM_BYTES + VALUE_BYTES; i++, bits >>= 4) {
+    if (i % 7 == 0) bits = random();
+    random_text[i] = "0123456789abcdef"[bits & 15];
+  }
 }
 
 static char *next_value(void) {

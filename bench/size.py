@@ -22,10 +22,16 @@ DELETION_SECONDS = 10  # for the files that a snapshot has replaced
 PAUSE = re.compile(r"\[(.+?)\].* Pause .* ([0-9.]+)ms$")
 
 
+def has_connected(process):
+    return any(os.readlink(fd).startswith("socket:") for fd in glob.glob("/proc/%d/fd/*" % process.pid)
+               if int(os.path.basename(fd)) > 2)
+
+
 def serve(client, system, work, rate, until):
     """Runs the load until the function returns."""
     load = client.start(work, rate, PATIENCE, [primary_port(system)], isinstance(system, Valkey), ["-r"])
     try:
+        wait("the client", lambda: load.poll() is not None or has_connected(load))  # it first prepares its values
         until()
         load.send_signal(signal.SIGINT if work != "fill" else 0)
         row = result_of(load)
