@@ -221,19 +221,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
             environment.sender(),
             actors.publishedTable());
     var reads = new ReadQueue();
-    this.log =
-        actors
-            .log()
-            .map(ref ->
-                new LogWriter(
-                    ref,
-                    context.messageAdapter(DurableLog.Reply.class, Logged::new),
-                    RetainedSegments.by(logName, context.getSystem().classicSystem()),
-                    environment,
-                    shard,
-                    initialState,
-                    start.runId(),
-                    flusher(environment, start, thread)));
+    this.log = actors.log().map(ref -> logWriter(ref, environment, logName, start, thread));
     this.capturedTo = context.messageAdapter(ShardSnapshot.class, Captured::new);
     this.driver =
         new CoreDriver(
@@ -260,6 +248,23 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
     this.busy = new BusyReports(environment, shard, driver, actors.publishedTable(), thread);
     actors.reads().open(actors.publishedTable());
     initialState.snapshot().ifPresent(driver::install);
+  }
+
+  private LogWriter logWriter(
+      ActorRef<DurableLog.Command<LogEvent>> ref,
+      ReplicaEnvironment environment,
+      String logName,
+      Start start,
+      Executor thread) {
+    return new LogWriter(
+        ref,
+        getContext().messageAdapter(DurableLog.Reply.class, Logged::new),
+        RetainedSegments.by(logName, getContext().getSystem().classicSystem()),
+        environment,
+        shard,
+        start.initialState(),
+        start.runId(),
+        flusher(environment, start, thread));
   }
 
   private void runLater(Duration delay, Runnable task) {
