@@ -41,6 +41,9 @@ public final class FileDisk implements Disk {
   /** Freeing a smaller file at once delays nobody. */
   private static final long LARGE_FILE = 1 << 20;
 
+  /** Larger than a usual segment, so that a node with little data starts without linking. */
+  private static final long HUGE_FILE = 32 << 20;
+
   /** With less free space, a deletion frees its space at once, since the journal may need it. */
   private static final long AMPLE_SPACE = 1 << 30;
 
@@ -185,16 +188,25 @@ public final class FileDisk implements Disk {
 
   @Override
   public DiskFile open(String name) throws IOException {
+    prepareDeletion(name);
     return new ChannelFile(name, FileChannel.open(directory.resolve(name), READ, WRITE));
   }
 
   @Override
   public void rename(String from, String to) throws IOException {
+    prepareDeletion(from);
     Files.move(
         directory.resolve(from),
         directory.resolve(to),
         StandardCopyOption.ATOMIC_MOVE,
         StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  /** A snapshot that is loaded or saved may be the first file that this process deletes. */
+  private void prepareDeletion(String name) {
+    if (directory.resolve(name).toFile().length() > HUGE_FILE) {
+      LinuxDeletedFile.prepare();
+    }
   }
 
   @Override

@@ -42,6 +42,9 @@ final class LinuxDeletedFile implements DeletedFile {
     this.descriptor = descriptor;
   }
 
+  /** Begins to link, which this class does when it is initialised. */
+  static void prepare() {}
+
   /** Opens a file that is about to be deleted; empty if that is not possible. */
   static Optional<DeletedFile> open(Path file) {
     if (CALL.state() != CompletableFuture.State.SUCCESS) {
@@ -89,7 +92,8 @@ final class LinuxDeletedFile implements DeletedFile {
       throw new UnsupportedOperationException("only for Linux on amd64 and aarch64");
     }
     var signature = FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG);
-    MethodHandle handle = Linker.nativeLinker().downcallHandle(signature);
+    var variadic = Linker.Option.firstVariadicArg(2); // as open and fcntl are
+    MethodHandle handle = Linker.nativeLinker().downcallHandle(signature, variadic);
     call(handle, "close", -1, 0, 0); // the first call generates code
     return handle;
   }

@@ -2,6 +2,7 @@ package dev.memdi.durable.disk;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -42,15 +43,23 @@ final class SpaceReclaimer {
 
   /** If a crash could bring back the file's name, recovery would find a truncated file. */
   private void begin(DeletedFile file) {
-    afterPause.execute(() -> forceDeletions.get().thenAccept(isDurable -> step(file, isDurable)));
+    afterPause.execute(() ->
+        CompletableFuture.completedStage(file)
+            .thenCompose(_ -> forceDeletions.get())
+            .whenComplete((isDurable, failure) -> step(file, failure == null && isDurable)));
   }
 
   private void step(DeletedFile file, boolean isDurable) {
-    if (isDurable && file.shrink(STEP_BYTES)) {
-      afterPause.execute(() -> step(file, true));
-    } else {
-      file.close();
-      next();
+    boolean continues = false;
+    try {
+      continues = isDurable && file.shrink(STEP_BYTES);
+    } finally { // after an exception, the waiting files would keep their space for ever
+      if (continues) {
+        afterPause.execute(() -> step(file, true));
+      } else {
+        file.close();
+        next();
+      }
     }
   }
 

@@ -75,4 +75,32 @@ class LinuxDeletedFileTest {
       assertThat(reader.readAllBytes()).hasSize(3 * MIB);
     }
   }
+
+  @Test
+  void targetOfASymbolicLinkKeepsItsData(@TempDir Path elsewhere) throws IOException {
+    Path target = Files.move(file, elsewhere.resolve("target"));
+    Files.createSymbolicLink(file, target);
+    assertThat(steps()).isZero();
+    assertThat(target).hasSize(3 * MIB);
+  }
+
+  @Test
+  void newFileWithTheSameNameKeepsItsData() throws IOException {
+    DeletedFile deleted = disk.unlink("file").orElseThrow();
+    Files.write(file, new byte[3 * MIB]);
+    assertThat(deleted.shrink(MIB)).isTrue();
+    deleted.close();
+    assertThat(file).hasSize(3 * MIB);
+  }
+
+  @Test
+  void closingTwiceSparesTheNextOwnerOfTheDescriptor() throws IOException {
+    DeletedFile first = LinuxDeletedFile.open(file).orElseThrow();
+    first.close();
+    DeletedFile second = disk.unlink("file").orElseThrow();
+    assertThat(first.shrink(MIB)).isFalse();
+    first.close();
+    assertThat(second.shrink(MIB)).isTrue();
+    second.close();
+  }
 }

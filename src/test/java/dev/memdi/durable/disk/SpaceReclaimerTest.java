@@ -1,6 +1,7 @@
 package dev.memdi.durable.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.memdi.sim.disk.SimDisk;
 import java.io.IOException;
@@ -12,7 +13,11 @@ import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** No file under a name, and no open file, ever loses data to the steps that free space. */
 class SpaceReclaimerTest {
@@ -24,6 +29,7 @@ class SpaceReclaimerTest {
   }
 
   private final Queue<Runnable> steps = new ArrayDeque<>();
+  private final List<DeletedFile> closed = new ArrayList<>();
 
   private SharedDisk withFiles(SimDisk place) throws IOException {
     place.freesInSteps = true;
@@ -101,24 +107,54 @@ class SpaceReclaimerTest {
 
   @Test
   void descriptorsAreBoundedAndClosedAtTheEnd() {
-    List<DeletedFile> closed = new ArrayList<>();
     var reclaimer = new SpaceReclaimer(() -> CompletableFuture.completedFuture(true), steps::add);
     for (int i = 0; i < SpaceReclaimer.MAX_WAITING + 3; i++) {
-      reclaimer.add(
-          new DeletedFile() {
-            @Override
-            public boolean shrink(long bytes) {
-              return true;
-            }
-
-            @Override
-            public void close() {
-              closed.add(this);
-            }
-          });
+      reclaimer.add(new Shrinking(() -> true));
     }
     assertThat(closed).hasSize(3);
     reclaimer.close();
     assertThat(closed).hasSize(SpaceReclaimer.MAX_WAITING + 3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void exceptionLeavesNoFileOpen(int failingCall) {
+    var calls = new AtomicInteger();
+    BooleanSupplier call =
+        () -> {
+          if (calls.getAndIncrement() == failingCall) {
+            throw new IllegalStateException("planted");
+          }
+          return calls.get() < 9;
+        };
+    var reclaimer =
+        new SpaceReclaimer(
+            () -> CompletableFuture.completedFuture(call.getAsBoolean()), steps::add);
+    reclaimer.add(new Shrinking(call));
+    reclaimer.add(new Shrinking(call));
+
+    while (!steps.isEmpty()) {
+      var _ = catchThrowable(steps.remove()::run); // as a thread pool does
+    }
+
+    assertThat(closed).hasSize(2);
+  }
+
+  private final class Shrinking implements DeletedFile {
+    private final BooleanSupplier hasMore;
+
+    Shrinking(BooleanSupplier hasMore) {
+      this.hasMore = hasMore;
+    }
+
+    @Override
+    public boolean shrink(long bytes) {
+      return hasMore.getAsBoolean();
+    }
+
+    @Override
+    public void close() {
+      closed.add(this);
+    }
   }
 }
