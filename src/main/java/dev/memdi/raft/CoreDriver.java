@@ -545,6 +545,7 @@ final class CoreDriver {
       actors.store().tell(new Store.Apply(committed));
       pressure.entries.sent(bytes);
       pressure.memory.applied(bytes);
+      snapshots.logGrew(log.isEmpty() ? bytes : 0);
     }
   }
 

@@ -62,6 +62,7 @@ final class SnapshotTransfer {
   private TableGrowth growth = TableGrowth.NONE;
   private boolean writing;
   private boolean isPaused;
+  private long unjournaledBytes;
   private long building; // counted for the chunk that is being read, if that may be large
   private long largestRead; // of the offered snapshot
 
@@ -85,7 +86,7 @@ final class SnapshotTransfer {
 
   void offer(Log.Base base, ShardSnapshot snapshot) {
     withdraw();
-    offered = new Offered(base, snapshot, Pace.of(system.classicSystem()));
+    offered = new Offered(base, snapshot, Pace.of(system.classicSystem(), () -> unjournaledBytes));
     largestRead = 0;
   }
 
@@ -111,6 +112,11 @@ final class SnapshotTransfer {
         };
     requests.add(new Request(read, current, whenRead));
     readNext();
+  }
+
+  /** Counts the growth of a log that is in no journal. The leader keeps it during a transfer. */
+  void logGrew(long bytes) {
+    unjournaledBytes += bytes;
   }
 
   /** Whether the windows of a few shards with such chunks would fill the heap. */

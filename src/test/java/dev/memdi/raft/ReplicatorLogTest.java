@@ -330,6 +330,7 @@ class ReplicatorLogTest {
         .isEqualTo(new DurableChange.TermAdvanced(1, Optional.empty()));
     assertThat(((DurableState) keep.snapshot().head()).log().base()).isEqualTo(BASE);
     assertThat(keep.snapshot().chunks().chunk(0)).isEqualTo(CHUNK);
+    assertThat(keep.snapshot().chunks().isAwaited()).isTrue();
     assertThat(sent(heard)).isEmpty();
     keep.replyTo().tell(new DurableLog.Done(keep.ticket()));
     assertThat(sent(replicator.heard())).isEmpty();
@@ -365,6 +366,20 @@ class ReplicatorLogTest {
     assertThat(changes(appends(replicator.heard()).getFirst()))
         .containsExactly(new DurableChange.EntriesAppended(List.of(entry(3))));
     assertThat(only(DurableLog.Rewrite.class, replicator.tell(append(4)))).isEmpty();
+  }
+
+  @Test
+  void nobodyWaitsForARoutineSnapshot() {
+    Entry large = new Entry(1, 1, 0, new Payload.Commands(List.of(LoneReplicator.burst(5 << 20))));
+    var append = new Message.Append(1, 0, 0, List.of(large), 1, 10, 0);
+    done(appends(replicator.tell(replicator.from(Stage.OTHER, append))).getFirst());
+    logIsOld();
+    List<Object> heard = replicator.tell(append(2));
+    done(appends(heard).getFirst());
+
+    only(Store.Capture.class, heard).getFirst().replyTo().tell(snapshotAt(1));
+
+    assertThat(keep(replicator.heard()).snapshot().chunks().isAwaited()).isFalse();
   }
 
   @Test
@@ -459,6 +474,7 @@ class ReplicatorLogTest {
     if (saves) {
       ((Store.Capture) replicator.nextAtHome()).replyTo().tell(snapshotAt(1));
       DurableLog.SaveSnapshot<LogEvent> keep = keep(List.of(replicator.nextAtHome()));
+      assertThat(keep.snapshot().chunks().isAwaited()).isTrue();
       keep.replyTo().tell(new DurableLog.Done(keep.ticket()));
       keep.replyTo().tell(new DurableLog.SnapshotSaved(keep.ticket()));
     }

@@ -27,6 +27,9 @@ import org.junit.jupiter.api.Test;
 
 class SnapshotTransferTest {
   private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
+  private final ShardSnapshot snapshot = ofSixHalfBursts();
+  private final int chunks = snapshot.chunkCount();
+  private final List<Message> sent = new CopyOnWriteArrayList<>();
 
   @AfterEach
   void shutDown() {
@@ -44,26 +47,34 @@ class SnapshotTransferTest {
     return state.capture(1 << 20);
   }
 
-  @Test
-  void transferPausesWhileTheNodeServesClients() {
+  /** Begins a transfer beside a request and that growth of a log in memory. */
+  private void transferWhileLogGrows(long bytes) {
     var requests = new AtomicLong();
     Pace.Load.of(kit.system().classicSystem()).countRequestsBy(requests::get);
     var environment = Stage.environment(kit.system(), new Stage.HandClock(), 1);
     var transfer = new SnapshotTransfer(0, environment, Runnable::run, Runnable::run, kit.system());
-    ShardSnapshot snapshot = ofSixHalfBursts();
     var base = new Log.Base(6, 1, 0, Configuration.NONE);
     transfer.offer(base, snapshot);
     requests.incrementAndGet();
-
-    List<Message> sent = new CopyOnWriteArrayList<>();
-    int chunks = snapshot.chunkCount();
+    transfer.logGrew(bytes);
     for (int i = 0; i < chunks; i++) {
       var chunk = new Message.SnapshotChunk(1, base, i, chunks, Bytes.EMPTY, 0, 0);
       transfer.send(Stage.OTHER.id(), chunk, false, sent::add);
     }
+  }
+
+  @Test
+  void transferPausesWhileTheNodeServesClients() {
+    transferWhileLogGrows(0);
     assertThat(sent).hasSizeBetween(2, chunks - 4);
 
     ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(1));
     Await.that("the rest, without a pause since no request came", () -> sent.size() == chunks);
+  }
+
+  @Test
+  void transferRunsAtFullSpeedWhileALogInMemoryGrowsFast() {
+    transferWhileLogGrows(Pace.BURST_BYTES);
+    assertThat(sent).hasSize(chunks);
   }
 }

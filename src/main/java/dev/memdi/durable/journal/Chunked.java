@@ -21,6 +21,11 @@ public record Chunked(Object head, Chunks chunks) {
       return ByteBuffer.wrap(chunk(number).array());
     }
 
+    /** Whether somebody waits for the save, so that it must not {@linkplain Pace pause}. */
+    default boolean isAwaited() {
+      return false;
+    }
+
     /** Releases the resources of these chunks, if they are not read to the end. */
     default void release() {}
   }

@@ -44,11 +44,21 @@ public final class Pace {
 
   /** The pace of a pass that begins now on this node. */
   public static Pace of(ActorSystem system) {
+    return of(system, () -> 0);
+  }
+
+  /** The same, with the growth of a log that is in no journal. */
+  public static Pace of(ActorSystem system, LongSupplier unjournaledBytes) {
     Load load = Load.of(system);
     return new Pace(
         load.requests,
-        load.journalBytes::get,
+        () -> load.journalBytes.get() + unjournaledBytes.getAsLong(),
         task -> system.scheduler().scheduleOnce(PAUSE, task, system.dispatcher()));
+  }
+
+  /** The pace of a pass that never pauses. */
+  public static Pace full() {
+    return new Pace(() -> 0, () -> 0, Runnable::run);
   }
 
   /** Counts processed bytes, and returns whether the pass should {@link #pause} now. */

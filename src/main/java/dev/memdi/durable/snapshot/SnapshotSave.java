@@ -50,7 +50,7 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
       SnapshotListener listener,
       Pace pace) {
     this.listener = listener;
-    this.pace = pace;
+    this.pace = chunks.filter(Chunked.Chunks::isAwaited).isPresent() ? Pace.full() : pace;
     this.disk = disk;
     this.snapshot = snapshot;
     this.chunks = chunks;

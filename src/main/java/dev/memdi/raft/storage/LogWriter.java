@@ -50,7 +50,7 @@ public final class LogWriter {
   private static final long MAX_POSTPONED = 512 << 20;
 
   /** A snapshot as the log stores it. */
-  public record Chunks(ShardSnapshot snapshot) implements Chunked.Chunks {
+  public record Chunks(ShardSnapshot snapshot, boolean isAwaited) implements Chunked.Chunks {
     @Override
     public int count() {
       return snapshot.chunkCount();
@@ -141,7 +141,7 @@ public final class LogWriter {
     core = step.next();
     boolean atOnce =
         writeAhead.add(
-            step, installed.map(snapshot -> snapshot(step.next(), snapshot)), clock.nanos());
+            step, installed.map(snapshot -> snapshot(step.next(), snapshot, true)), clock.nanos());
     if (regained && lag.isEmpty()) {
       note(new DurableChange.Settled()); // entries are on disk before they are acknowledged
     }
@@ -338,17 +338,17 @@ public final class LogWriter {
     if (snapshot.index() >= core.log().baseIndex()
         && snapshot.index() > 0
         && !copiesLargeEntries(core.log(), snapshot.index())) {
-      writeAhead.add(snapshot(core, snapshot), core);
+      writeAhead.add(snapshot(core, snapshot, stopping), core);
     }
   }
 
-  private Chunked snapshot(RaftCore core, ShardSnapshot snapshot) {
+  private Chunked snapshot(RaftCore core, ShardSnapshot snapshot, boolean isAwaited) {
     DurableState head =
         core.rules().kept(DurableState.of(created, core, snapshot.index(), exposed));
     onDisk.begun(head.log().baseIndex());
     listener.saving(shard, true);
     headCopiesBytes = copiesOf(head.log().bytes());
-    return new Chunked(head, new Chunks(snapshot.forDisk()));
+    return new Chunked(head, new Chunks(snapshot.forDisk(), isAwaited));
   }
 
   /**
@@ -396,7 +396,7 @@ public final class LogWriter {
     if (next.isPresent()) {
       open = next.get().ticket();
       listener.writing(shard, true);
-      if (next.get().snapshot().map(Chunked::chunks).orElse(null) instanceof Chunks(var saved)) {
+      if (next.get().snapshot().map(Chunked::chunks).orElse(null) instanceof Chunks(var saved, _)) {
         flusher.ifPresent(it -> it.saving(open, saved));
       }
       log.tell(command(next.get()));

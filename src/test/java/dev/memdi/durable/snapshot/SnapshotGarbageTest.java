@@ -11,6 +11,7 @@ import dev.memdi.api.codec.CopyStream;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.FileDisk;
 import dev.memdi.durable.journal.Chunked;
+import dev.memdi.durable.journal.Pace;
 import dev.memdi.raft.storage.LogWriter;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.StateMachine;
@@ -65,13 +66,13 @@ class SnapshotGarbageTest {
   void saveAndVerificationReuseTheirArrays(@TempDir Path folder) throws IOException {
     var head = new SnapshotRun.Sample(1, snapshot.chunkCount(), 0).snapshot();
     var settings = new SnapshotSettings(folder, 1, 4 << 20, 0, false);
-    Optional<Chunked.Chunks> chunks = Optional.of(new LogWriter.Chunks(snapshot));
+    Optional<Chunked.Chunks> chunks = Optional.of(new LogWriter.Chunks(snapshot, false));
     try (Disk disk = FileDisk.open(folder)) {
       Pass save =
           () ->
               SnapshotRun.finish(
                   new SnapshotSave(
-                      disk, head, chunks, settings, new SnapshotRun.Heard(), SnapshotRun.idle()));
+                      disk, head, chunks, settings, new SnapshotRun.Heard(), Pace.full()));
       assertThat(garbageOf(save)).isLessThan(0.25);
     }
   }

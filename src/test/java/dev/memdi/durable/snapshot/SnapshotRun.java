@@ -79,7 +79,7 @@ final class SnapshotRun {
     }
 
     SnapshotSave save(Disk disk, SnapshotSettings settings, SnapshotListener listener) {
-      return new SnapshotSave(disk, snapshot(), Optional.of(this), settings, listener, idle());
+      return new SnapshotSave(disk, snapshot(), Optional.of(this), settings, listener, Pace.full());
     }
 
     void assertSame(SnapshotLoad.Content content) {
@@ -93,11 +93,6 @@ final class SnapshotRun {
   }
 
   private SnapshotRun() {}
-
-  /** The pace on a node without clients. */
-  static Pace idle() {
-    return new Pace(() -> 0, () -> 0, Runnable::run);
-  }
 
   static Optional<SnapshotLoad.Content> load(Disk disk) throws IOException {
     return load(disk, SETTINGS, new Heard());

@@ -2,6 +2,7 @@ package dev.memdi.durable.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.durable.disk.Disk;
@@ -50,12 +51,7 @@ class SnapshotSaveTest {
             NEWER.chunk(0));
     SnapshotRun.finish(
         new SnapshotSave(
-            disk,
-            headOnly,
-            Optional.empty(),
-            SnapshotRun.SETTINGS,
-            new Heard(),
-            SnapshotRun.idle()));
+            disk, headOnly, Optional.empty(), SnapshotRun.SETTINGS, new Heard(), Pace.full()));
 
     SnapshotLoad.Content content = SnapshotRun.load(disk).orElseThrow();
     assertThat(content.snapshot()).isEqualTo(headOnly);
@@ -186,7 +182,7 @@ class SnapshotSaveTest {
             Optional.of(broken),
             SnapshotRun.SETTINGS,
             new Heard(),
-            SnapshotRun.idle());
+            Pace.full());
 
     assertThatThrownBy(() -> SnapshotRun.finish(save)).hasMessage("no such chunk");
     assertThat(disk.list()).isEmpty();
@@ -264,6 +260,41 @@ class SnapshotSaveTest {
         .as("two pauses to write, two to verify")
         .containsExactly(true, true, true, true);
     assertThat(heard.savedBytes).containsExactly(place.size(name.file()));
+    sample.assertSame(SnapshotRun.load(disk).orElseThrow());
+  }
+
+  @Test
+  void awaitedSaveNeverPauses() throws IOException {
+    Disk disk = new SimDisk(new SplittableRandom(1)).open();
+    Sample sample = new Sample(1, 3, (int) Pace.BURST_BYTES);
+    var awaited =
+        new Chunked.Chunks() {
+          @Override
+          public int count() {
+            return sample.count();
+          }
+
+          @Override
+          public Bytes chunk(int number) {
+            return sample.chunk(number);
+          }
+
+          @Override
+          public boolean isAwaited() {
+            return true;
+          }
+        };
+    var pace = new Pace(new AtomicLong()::incrementAndGet, () -> 0, _ -> fail("a pause"));
+
+    SnapshotRun.finish(
+        new SnapshotSave(
+            disk,
+            sample.snapshot(),
+            Optional.of(awaited),
+            SnapshotRun.SETTINGS,
+            new Heard(),
+            pace));
+
     sample.assertSame(SnapshotRun.load(disk).orElseThrow());
   }
 
