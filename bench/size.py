@@ -4,12 +4,13 @@
     bench/size.py [--only memdi,valkey] [--other FOLDER] [--keys 10000000] [--heap 7g] [--out FILE]
 
 The load is the mix of application.py, with values of 200 bytes that compress to a half. memdi serves it at full speed
-for a whole cycle, from the start of a round of snapshots to the start of the next. It then serves 3,000 requests a
-second until all nodes have saved that snapshot and deleted their old files. Valkey serves that rate without a rewrite,
-and during BGREWRITEAOF on its primary. At last all nodes are killed with some log to replay, and started again.
+until a node begins a snapshot, and then at 3,000 requests a second until the old files are gone. Nodes take turns, at
+times minutes apart, so this is repeated until all have saved, and the worst p99 counts. Full speed follows until all
+have saved again, which is a little more than a cycle. Valkey serves that rate without a rewrite, and during
+BGREWRITEAOF on its primary. At last all nodes are killed with some log to replay, and started again.
 
 The systems run one after the other, since each needs up to 16 GB. --other measures a second build of memdi in the same
-run. Each memdi takes about ten minutes on two cores, and Valkey five. Needs gcc, valkey-server and Linux.
+run. Each memdi takes ten to twenty minutes on two cores, and Valkey five. Needs gcc, valkey-server and Linux.
 """
 import argparse, contextlib, datetime, glob, json, os, re, signal, socket, subprocess, tempfile, time
 
@@ -18,6 +19,7 @@ from cluster import ROOT, wait
 from systems import Memdi, Valkey, end
 
 PATIENCE = 1800
+WARM_SECONDS = 30
 DELETION_SECONDS = 10  # for the files that a snapshot has replaced
 PAUSE = re.compile(r"\[(.+?)\].* Pause .* ([0-9.]+)ms$")
 
@@ -27,16 +29,19 @@ def has_connected(process):
                if int(os.path.basename(fd)) > 2)
 
 
-def serve(client, system, work, rate, until):
-    """Runs the load until the function returns."""
+def serve(client, system, work, rate, until, counts=True):
+    """Runs the load until the function returns. If it does not count, the client ends at once, without a report."""
     load = client.start(work, rate, PATIENCE, [primary_port(system)], isinstance(system, Valkey), ["-r"])
     try:
         wait("the client", lambda: load.poll() is not None or has_connected(load))  # it first prepares its values
         until()
+        if not counts:
+            return None
         load.send_signal(signal.SIGINT if work != "fill" else 0)
         row = result_of(load)
     finally:
         load.kill()
+        load.wait()
     if row["errors"]:
         raise SystemExit("%s answered %s with %s" % (system.name, work, row["first_error"]))
     return row
@@ -53,24 +58,31 @@ class Snapshots:
         self.patterns = [os.path.join(folder, "memdi-%d" % i, "**", "snapshot-*") for i in range(3)]
 
     def files(self):
-        return [set(glob.glob(pattern, recursive=True)) for pattern in self.patterns]
+        """Those of each node, without the small ones of the catalog."""
+        return [{name for name in glob.glob(pattern, recursive=True) if "%2f.system%2f" not in name}
+                for pattern in self.patterns]
 
     def is_saving(self):
         return any(name.endswith(".new") for names in self.files() for name in names)
+
+    def savers(self, before):
+        """The nodes that have finished a snapshot since they had those files."""
+        return [node for node, now in enumerate(self.files())
+                if any(not name.endswith(".new") for name in now - before[node])]
 
     def await_begin(self):
         wait("a snapshot", self.is_saving, PATIENCE)
 
     def await_all(self):
-        """Returns when each node has saved one more."""
+        """Returns when each node has saved one more, and the last has deleted its old files."""
         before = self.files()
-        wait("the snapshots of all nodes", lambda: all(
-            any(not name.endswith(".new") for name in now - old) for now, old in zip(self.files(), before)), PATIENCE)
+        wait("the snapshots of all nodes", lambda: len(self.savers(before)) == len(before), PATIENCE)
+        time.sleep(DELETION_SECONDS)
 
     def await_none(self):
-        """Nodes take turns, so a round has ended only if none has begun for a while."""
+        """Returns when no node saves, and the old files are gone."""
         last = time.monotonic()
-        while time.monotonic() - last < 3:
+        while time.monotonic() - last < DELETION_SECONDS:
             time.sleep(0.1)
             last = time.monotonic() if self.is_saving() else last
 
@@ -94,15 +106,30 @@ def seconds_until_write(system, start):
     return round(time.monotonic() - began, 1)
 
 
+def measure_saves(client, memdi, snapshots):
+    """Returns a row for each stretch of saves, until every node has saved."""
+    rows, first = [], snapshots.files()
+    while len(snapshots.savers(first)) < len(first):
+        before = snapshots.files()
+        serve(client, memdi, "mix", 0, snapshots.await_begin, counts=False)
+        row = serve(client, memdi, "mix", FIXED_RATE, snapshots.await_none)
+        rows.append(dict(row, savers=snapshots.savers(before), primary=primary(memdi)))
+        if not rows[-1]["savers"]:
+            raise SystemExit("a snapshot has failed")
+    return rows
+
+
 def measure_memdi(client, memdi, folder):
     snapshots = Snapshots(folder)
     serve(client, memdi, "fill", 0, seconds(0))
     since = time.time()
-    serve(client, memdi, "mix", 0, lambda: (snapshots.await_none(), snapshots.await_begin()))
-    yield "mix", serve(client, memdi, "mix", 0, lambda: (snapshots.await_all(), snapshots.await_begin()))
-    yield "snapshot", serve(client, memdi, "mix", FIXED_RATE,
-                            lambda: (snapshots.await_all(), time.sleep(DELETION_SECONDS)))
+    serve(client, memdi, "mix", 0, seconds(WARM_SECONDS), counts=False)
+    snapshots.await_none()
+    saves = measure_saves(client, memdi, snapshots)
+    yield "saves", saves
+    yield "snapshot", max(saves, key=lambda row: row["p99_ms"])
     yield "steady", serve(client, memdi, "mix", FIXED_RATE, seconds(20))
+    yield "mix", serve(client, memdi, "mix", 0, snapshots.await_all)
     serve(client, memdi, "mix", 0, seconds(40))
     yield "resident_mib", resident_mib(memdi)
     yield "longest_pause_ms", longest_pause_ms("%s/gc-%d.log" % (folder, memdi.processes()[primary(memdi)].pid), since)
