@@ -120,6 +120,7 @@ class CommitModelTest {
         .extracting(Method::getName)
         .filteredOn(name -> !name.equals("pausesForBackups")) // BackupSimulationTest breaks it
         .filteredOn(name -> !name.equals("locksBlindSets")) // PipelineSimulationTest breaks it
+        .filteredOn(name -> !name.equals("checksReads")) // ReadingScriptsTest breaks it
         .filteredOn(name -> !name.matches(".*[fF]reeze.*")) // FreezeSimulationTest breaks these
         .filteredOn(name -> !name.equals("resharding")) // ArrangedReshardingsTest breaks its rules
         .isSubsetOf(broken.toList());
