@@ -18,6 +18,7 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -28,6 +29,7 @@ public final class LogOnDisk {
 
   private final Path directory;
   private final ActorTestKit kit;
+  private final RecoveryProgress progress;
   private final TestProbe<DurableLog.Reply> replies;
   private final ActorRef<DurableLog.Command<LogEvent>> log;
 
@@ -35,6 +37,7 @@ public final class LogOnDisk {
     this.directory = directory;
     this.kit = ActorTestKit.create(config());
     this.replies = kit.createTestProbe(DurableLog.Reply.class);
+    this.progress = DurableLog.follow(ID, "", kit.system());
     this.log = start();
   }
 
@@ -98,7 +101,11 @@ public final class LogOnDisk {
   }
 
   public RecoveryProgress.Step progress() {
-    return RecoveryProgress.of(ID, kit.system().classicSystem()).step();
+    return progress.step();
+  }
+
+  public ActorSystem system() {
+    return kit.system().classicSystem();
   }
 
   public void end() {

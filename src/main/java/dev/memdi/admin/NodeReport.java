@@ -107,15 +107,15 @@ public interface NodeReport {
   Optional<String> catchingUp();
 
   /**
-   * Whether the replica of that shard has still to apply the long log that it started with, or a
-   * snapshot that is arriving.
+   * Whether the replica of that shard has still to apply the long log that it started with, or the
+   * snapshot that it needs after its start.
    */
   boolean isBehind(int shard);
 
   /** Whether the replica has loaded its data, and has seen neither a leader nor an election. */
   boolean hasJustRecovered(int shard);
 
-  /** The work that serving replicas are doing to get their data, with its percentage. */
+  /** The work that serving replicas are doing to get their data, unless a replica has failed. */
   Optional<String> progress();
 
   /** Whether a replica that {@link #node} lacks has failed. Otherwise it is starting. */

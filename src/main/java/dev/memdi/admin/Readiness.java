@@ -90,7 +90,7 @@ public final class Readiness {
     Optional<String> problem =
         new Readiness(node, report, view, settings, clusterReport, report::leaderMissing)
             .problem(count)
-            .or(() -> behind(node, report))
+            .or(() -> behind(node, report, count))
             .or(() -> report.catchingUp().map("catching up with keyspace "::concat));
     // While a replica gets its data, what else it seems to wait for is only a consequence.
     return judged(node, problem.map(text -> report.progress().orElse(text)));
@@ -107,8 +107,9 @@ public final class Readiness {
         node.memory());
   }
 
-  private static Optional<String> behind(Status.Node node, NodeReport report) {
+  private static Optional<String> behind(Status.Node node, NodeReport report, Predicate<Status.Replica> count) {
     return serving(node, report)
+        .filter(count)
         .map(Status.Replica::shard)
         .filter(report::isBehind)
         .findFirst()

@@ -1,5 +1,6 @@
 package dev.memdi.durable;
 
+import dev.memdi.durable.disk.RecoveryProgress;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.durable.journal.JournalDamagedException;
 import dev.memdi.durable.journal.RetainedSegments;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.Terminated;
@@ -172,6 +174,14 @@ public final class DurableLog<E, S>
     });
   }
 
+  /** Has the plugins report on the next recovery of a log, whose replica is {@code subject}. */
+  public static RecoveryProgress follow(String name, String subject, ActorSystem<?> system) {
+    RecoveryProgress progress = new RecoveryProgress(subject);
+    RecoveryProgress.followed(system.classicSystem())
+        .put(JournalQuarantine.idOf(system, name), progress);
+    return progress;
+  }
+
   /**
    * As {@link #create}, for an owner that sends no command. So nothing is written, and a replica
    * may use the log meanwhile.
@@ -283,6 +293,8 @@ public final class DurableLog<E, S>
             RecoveryCompleted.instance(),
             state -> {
               recovered = true;
+              RecoveryProgress.followed(context.getSystem().classicSystem())
+                  .remove(persistenceId().id());
               recoveredTo.tell(new Recovered<>(state.sum().orElseThrow(), state.chunks()));
             })
         .onSignal(

@@ -60,7 +60,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
   private final TimerScheduler<PartitionCommand> timers;
   private final PartitionStorage storage;
 
-  private final RecoveryProgress progress;
+  private RecoveryProgress progress = new RecoveryProgress("");
   private final List<Waiting> waiting = new ArrayList<>();
   private Optional<PartitionCommand> view = Optional.empty();
   private Optional<PartitionCommand> members = Optional.empty();
@@ -83,7 +83,6 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
     this.parts = parts;
     this.timers = timers;
     this.storage = storage;
-    this.progress = RecoveryProgress.of(storage.name(), context.getSystem().classicSystem());
     this.state = parts.emptyState(writer);
     parts.listener().catchesUp(true);
     timers.startTimerWithFixedDelay(
@@ -115,7 +114,8 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
   }
 
   private PartitionRecovery open() {
-    storage.health().recovering(progress.begin("a partition"));
+    progress = DurableLog.follow(storage.name(), "a partition", getContext().getSystem());
+    storage.health().recovering(progress);
     ActorRef<PartitionLogMessage> self = getContext().getSelf().narrow();
     opener =
         Optional.of(

@@ -295,8 +295,13 @@ final class ReplicaBoard implements StoreListener {
     return hasRecovered && seen == null;
   }
 
+  /**
+   * Whether the replica needs a snapshot to catch up after its start. A later one does not count:
+   * under load, each node may lag in some shard at the same time, and all of them still serve.
+   */
   boolean isReceiving() {
-    return Optional.ofNullable(seen).flatMap(Seen::arriving).isPresent();
+    Seen last = seen;
+    return last != null && last.core.commit() <= startedWith && last.arriving().isPresent();
   }
 
   /** How far the replica has got its data. Empty while it waits for a leader, and at the end. */
@@ -310,7 +315,7 @@ final class ReplicaBoard implements StoreListener {
     String name = Keyspaces.nameOf(shard);
     boolean replays = isReplaying() && replayedBytes.get() > 0 && last.core.commit() > appliedIndex;
     return last.arriving()
-        .filter(_ -> last.core.leader().isPresent())
+        .filter(_ -> last.core.leader().isPresent() && faults.leaderMissing().isEmpty())
         .map(it -> Step.of(name, Phase.RECEIVING, it.nextChunk(), arrivingChunks))
         .or(() ->
             Optional.of(Step.of(name, Phase.REPLAYING, replayedBytes.get(), replayBytes))

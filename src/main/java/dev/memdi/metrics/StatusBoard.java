@@ -563,6 +563,9 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
 
   @Override
   public Optional<String> progress() {
+    if (ofKeyspaces().stream().anyMatch(replica -> replica.faults().failure().isPresent())) {
+      return Optional.empty(); // waiting would not help
+    }
     return Step.slowest(steps())
         .or(() -> leaderless().stream().flatMap(each -> each.progress().stream()).findFirst());
   }

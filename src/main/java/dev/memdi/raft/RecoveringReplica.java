@@ -49,6 +49,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
   private boolean discarded; // the log records this; it remains to be noted on disk
   private boolean replacingDamaged; // the log was damaged: once it is removed, that is noted
   private boolean storeDamaged; // in the storage engine: the log is removed without a read
+  private RecoveryProgress progress = new RecoveryProgress("");
   private boolean removing;
   private boolean rollingBack; // the shard's creation is rolled back, if the log allows it
 
@@ -178,10 +179,9 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
       notKnown(e);
       return;
     }
-    replica
-        .environment
-        .listener()
-        .recovering(replica.shard, progress().begin(Keyspaces.nameOf(replica.shard)));
+    String subject = Keyspaces.nameOf(replica.shard);
+    progress = DurableLog.follow(replica.logName(), subject, replica.actor.getSystem());
+    replica.environment.listener().recovering(replica.shard, progress);
     DurableLog.Plugins plugins = replica.environment.log().orElseThrow();
     log =
         Optional.of(
@@ -194,10 +194,6 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
                     replica.actor.messageAdapter(
                         DurableLog.Unreadable.class, ShardReplica.Unreadable::new)),
                 "log"));
-  }
-
-  private RecoveryProgress progress() {
-    return RecoveryProgress.of(replica.logName(), replica.actor.getSystem().classicSystem());
   }
 
   @SuppressWarnings("unchecked") // a class literal has no type arguments
@@ -327,7 +323,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
                 replica.shard,
                 replica.environment.stores(),
                 found.chunks().get(),
-                progress(),
+                progress,
                 snapshot -> self.tell(new ShardReplica.Loaded(state, snapshot))),
             DispatcherSelector.blocking());
     replica.actor.watch(loader);

@@ -3,11 +3,13 @@ package dev.memdi.durable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.LogOnDisk;
+import dev.memdi.durable.disk.RecoveryProgress;
 import dev.memdi.durable.disk.RecoveryProgress.Phase;
 import dev.memdi.durable.disk.RecoveryProgress.Step;
 import dev.memdi.raft.core.DurableChange;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,5 +34,16 @@ class RecoveryProgressTest {
 
     assertThat(afterSnapshot).isEqualTo(new Step("", Phase.CHECKING, 99));
     assertThat(afterEvent).isEqualTo(new Step("", Phase.READING, 99));
+  }
+
+  /** An application may have millions of persistence ids. */
+  @Test
+  void progressThatNobodyFollowsIsNotKept() {
+    LogOnDisk log = new LogOnDisk(directory);
+    RecoveryProgress.of("cart-1", log.system()).at(Phase.READING, 1, 2);
+    Set<String> kept = Set.copyOf(RecoveryProgress.followed(log.system()).keySet());
+    log.end();
+
+    assertThat(kept).as("also that of the recovered log").isEmpty();
   }
 }

@@ -66,6 +66,8 @@ class StatusBoardTest {
   private static final NodeId OTHER = new NodeId("n2", 8);
   private static final Peer SELF_PEER = new Peer(SELF, "n1:1");
   private static final Peer OTHER_PEER = new Peer(OTHER, "n2:1");
+  private static final Configuration BOTH =
+      Configuration.of(List.of(Member.voter(SELF_PEER), Member.voter(OTHER_PEER)));
   private static final Parameters PARAMETERS =
       new Parameters(
           100_000_000, 0.01, true, 200_000_000, 150_000_000, 400, 800, 2, 3, false, false);
@@ -136,8 +138,8 @@ class StatusBoardTest {
 
   @Test
   void startShowsTheReplicaThatIsFurthestBehind() {
-    RecoveryProgress first = new RecoveryProgress().begin("shard 0");
-    RecoveryProgress second = new RecoveryProgress().begin("shard 1");
+    RecoveryProgress first = new RecoveryProgress("shard 0");
+    RecoveryProgress second = new RecoveryProgress("shard 1");
     board.recovering(0, first);
     board.recovering(1, second);
     assertThat(board.node().readiness()).startsWith("opening the log of shard ");
@@ -180,19 +182,51 @@ class StatusBoardTest {
     assertThat(board.progress()).contains("replaying the log of shard 1: 33 %");
   }
 
+  private void receive(long index, int chunk, int chunks) {
+    Log.Base base = new Log.Base(index, 1, 0, BOTH);
+    step(
+        new Input.Received(
+            OTHER, new Message.SnapshotChunk(1, base, chunk, chunks, Bytes.EMPTY, 0, 0)));
+  }
+
+  /** Under load, each node may lag in some shard, and a load balancer would then have none. */
   @Test
-  void voterIsBehindWhileASnapshotArrives() {
-    Configuration both =
-        Configuration.of(List.of(Member.voter(SELF_PEER), Member.voter(OTHER_PEER)));
-    core = blank(both);
-    Log.Base base = new Log.Base(100, 1, 0, both);
+  void voterThatHasCaughtUpOnceStaysReadyWhileASnapshotArrives() {
+    core = blank(BOTH);
+    receive(100, 0, 1);
+
+    receive(200, 0, 4);
+
+    assertThat(board.isBehind(1)).isFalse();
+  }
+
+  @Test
+  void transferOfALostLeaderIsNoProgress() {
+    core = blank(BOTH);
+    receive(100, 0, 4);
+
+    board.leaderMissing(1, Optional.of("n2 is silent"));
+
+    assertThat(board.progress()).isEmpty();
+  }
+
+  @Test
+  void progressOfOneReplicaHidesNoFailureOfAnother() {
+    board.recovering(1, new RecoveryProgress("shard 1"));
+
+    board.failed(0, new IllegalStateException());
+
+    assertThat(board.node().readiness()).contains("shard 0 has failed");
+  }
+
+  @Test
+  void startingVoterIsBehindWhileASnapshotArrives() {
+    core = blank(BOTH);
     for (int chunk = 0; chunk < 4; chunk++) {
       assertThat(board.isBehind(1)).isEqualTo(chunk > 0);
       assertThat(board.progress().orElse(""))
           .isEqualTo(chunk == 0 ? "" : "receiving a snapshot of shard 1: " + 25 * chunk + " %");
-      step(
-          new Input.Received(
-              OTHER, new Message.SnapshotChunk(1, base, chunk, 4, Bytes.EMPTY, 0, 0)));
+      receive(100, chunk, 4);
     }
     assertThat(board.isBehind(1)).isFalse();
     assertThat(board.progress()).isEmpty();

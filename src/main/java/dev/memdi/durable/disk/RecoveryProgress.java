@@ -53,17 +53,24 @@ public final class RecoveryProgress {
 
   private static final Id ID = new Id();
 
-  private volatile Step step = new Step("", Phase.OPENING, 0);
+  private volatile Step step;
 
-  /** The progress of a persistence id; returns the same object at each call. */
-  public static RecoveryProgress of(String persistenceId, ActorSystem system) {
-    return ID.get(system).known.computeIfAbsent(persistenceId, _ -> new RecoveryProgress());
+  /** {@code subject} names the replica. */
+  public RecoveryProgress(String subject) {
+    step = new Step(subject, Phase.OPENING, 0);
   }
 
-  /** Starts over, for the replica that {@code subject} names. */
-  public RecoveryProgress begin(String subject) {
-    step = new Step(subject, Phase.OPENING, 0);
-    return this;
+  /**
+   * Where a plugin reports on a persistence id. Only logs that a replica is reading are known,
+   * since an application may have millions of other ids.
+   */
+  public static RecoveryProgress of(String persistenceId, ActorSystem system) {
+    return followed(system).getOrDefault(persistenceId, new RecoveryProgress(persistenceId));
+  }
+
+  /** The logs that replicas are reading, by their persistence ids. */
+  public static Map<String, RecoveryProgress> followed(ActorSystem system) {
+    return ID.get(system).known;
   }
 
   public void at(Phase phase, long done, long total) {

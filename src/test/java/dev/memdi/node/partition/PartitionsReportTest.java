@@ -75,7 +75,7 @@ class PartitionsReportTest {
   @Test
   void progressIsThatOfTheSlowestPartition() {
     for (int i = 0; i < 2; i++) {
-      RecoveryProgress progress = new RecoveryProgress();
+      RecoveryProgress progress = new RecoveryProgress("a partition");
       progress.at(RecoveryProgress.Phase.LOADING, 3 - i, 4);
       report.part(i).log().recovering(progress);
     }
