@@ -28,6 +28,9 @@ public interface ScriptKeys {
   /** A script begins that is not known to only read. */
   void mayWrite();
 
+  /** Whether the script has changed a key so far. */
+  boolean hasWritten();
+
   /** Why there is no capacity for more data. Empty once the script has written, as in Redis. */
   Optional<Refusal.Busy> lackOfRoom();
 

@@ -94,11 +94,15 @@ final class BatchPipeline {
     open =
         context.host().mayPipeline()
             && backOff == 0
-            && executed.stream().noneMatch(request -> request.late)
             && run.isInHeap()
             && run.unloggedAnswers().isEmpty()
-            && run.answers().stream().noneMatch(BatchAnswer::provisional)
             && bytes + run.bytesInFlight() <= context.limits().batchBytes();
+    for (WaitingExec request : executed) {
+      open &= !request.late;
+    }
+    for (BatchAnswer answer : run.answers()) {
+      open &= !answer.provisional();
+    }
     backOff = Math.max(0, backOff - 1);
     if (open) {
       batches.add(

@@ -1,5 +1,6 @@
 package dev.memdi.coordination;
 
+import java.util.ArrayList;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.resharding.Retirement;
@@ -96,12 +97,16 @@ final class BatchScheduler {
     } else {
       requests.forEach(request -> request.applyFreeze(freeze.at(homeTime)));
     }
-    List<WaitingExec> blind = requests.stream().filter(this::isBlind).toList();
+    List<WaitingExec> blind = new ArrayList<>();
+    List<WaitingExec> others = new ArrayList<>(requests.size());
+    for (WaitingExec request : requests) {
+      (isBlind(request) ? blind : others).add(request);
+    }
     if (!blind.isEmpty() && isBlind(requests.getFirst()) && blind.size() >= awaitedBlindRequests) {
       awaitedBlindRequests = 0;
       return new BlindBatch(context, this, ids.get(), blind);
     }
-    requests = requests.stream().filter(request -> !isBlind(request)).toList();
+    requests = others;
     if (requests.isEmpty()) {
       retryLater();
       return null;

@@ -63,6 +63,11 @@ public record CoordinatorLimits(long operationBytes, Duration patience) {
     return operationBytes / 16;
   }
 
+  /** While more waits for {@link ReadCheck}s, batches commit, which makes the next ones wait. */
+  long bytesInChecks() {
+    return 4 * batchBytes();
+  }
+
   /** The maximum size of a commit that contains a request with these bounds. */
   long messageBytes(WriteBounds bounds) {
     return bounds.allowsLargeData() ? bounds.operation() : operationBytes;

@@ -12,6 +12,9 @@ final class ExecReplies {
   private final ExecQueue queue;
   private final CoordinatorHost host;
 
+  /** The size of the requests and answers that wait for a {@link ReadCheck}. */
+  long bytesInChecks;
+
   ExecReplies(int home, ExecQueue queue, CoordinatorHost host) {
     this.home = home;
     this.queue = queue;

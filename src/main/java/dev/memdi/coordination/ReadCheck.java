@@ -35,6 +35,7 @@ final class ReadCheck {
   private final KeyAccesses accesses;
   private final long shardTime;
   private final boolean isLong;
+  private final long answerBytes;
 
   private ReadCheck(
       CoordinatorContext context, List<WaitingExec> requests, BatchRun run, KeyAccesses accesses) {
@@ -46,6 +47,7 @@ final class ReadCheck {
     this.revisions = run.table().revisions().getOrDefault(context.home(), Map.of());
     this.shardTime = run.shardTime(context.home());
     this.isLong = run.isLong();
+    this.answerBytes = run.bytes();
   }
 
   /** The check for a run without effects, or null if that run needs a commit nevertheless. */
@@ -56,6 +58,7 @@ final class ReadCheck {
       PublishedTable.@Nullable View home) {
     if (home == null
         || !context.host().mayAnswerAsRead()
+        || context.replies().bytesInChecks > context.limits().bytesInChecks()
         || !home.isOpenAfter(run.table().deadlines(context.home()).passed())
         || run.table().wasListed()
         || !Set.of(context.home()).containsAll(run.table().revisions().keySet())
@@ -109,7 +112,12 @@ final class ReadCheck {
       whenRead.accept(direct);
     } else {
       Consumer<Outcome> guarded = context.messenger().unlessCancelled(whenRead);
-      context.host().submit(context.home(), read, CoordinatorLimits.LOCK_TIMEOUT, guarded);
+      long bytes = answerBytes + requests.stream().mapToLong(request -> request.bytes).sum();
+      context.replies().bytesInChecks += bytes;
+      Consumer<Outcome> release = _ -> context.replies().bytesInChecks -= bytes;
+      context
+          .host()
+          .submit(context.home(), read, CoordinatorLimits.LOCK_TIMEOUT, release.andThen(guarded));
     }
   }
 

@@ -58,7 +58,7 @@ final class WaitingExec {
   /**
    * How many more {@link ReadCheck}s it may get. None after a commit, which may have applied it.
    */
-  int checksLeft;
+  int checksLeft = 2;
 
   /** An unresponsive shard that the request needs. */
   Optional<Integer> awaited = Optional.empty();
@@ -76,8 +76,6 @@ final class WaitingExec {
     this.floor = write.floor();
     this.replyTo = replyTo;
     this.blind = ControlCodec.isBlind(exec);
-    // A client retries at other nodes, so no session knows all attempts of its request.
-    this.checksLeft = ClientSession.is(id.incarnation) ? 0 : 2;
   }
 
   /** Whether it needs a {@link BackupBatch} or a {@link FreezeBatch}. */
@@ -115,8 +113,14 @@ final class WaitingExec {
         && exec.steps().steps().stream().allMatch(CommandBatch::isRead);
   }
 
+  /** A Java client retries at other nodes, so no session can withdraw an attempt that writes. */
   boolean mayBeRead() {
-    return checksLeft > 0 && !retried && control == null && hasScript();
+    return checksLeft > 0
+        && !retried
+        && control == null
+        && hasScript()
+        && (!ClientSession.is(id.incarnation)
+            || exec.steps().steps().stream().allMatch(FrozenOperations::onlyReads));
   }
 
   boolean hasScript() {

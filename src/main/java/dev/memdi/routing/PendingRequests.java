@@ -237,7 +237,8 @@ final class PendingRequests {
       return null;
     }
     Outcome outcome = new Outcome.Done(result, new Assurance.Acknowledged(Ack.QUORUM));
-    if (!write.wasRetried()) {
+    // A Java client gets such an answer only to a script that can't write.
+    if (!write.wasRetried() || write.session() != PendingOperation.OWN) {
       return outcome;
     }
     write.keepAsRead(outcome);

@@ -201,7 +201,9 @@ final class SessionCore {
     reservations.granted(sequence, now);
   }
 
-  void answered(Answers answers, long now) {
+  /** Returns whether a withdrawal may now wait to be sent. */
+  boolean answered(Answers answers, long now) {
+    boolean withdrew = false;
     if (answers.answers().isEmpty()) {
       reported(Progress.QUEUE, now);
     }
@@ -214,12 +216,14 @@ final class SessionCore {
         if (outcome != null) {
           onOutcome(pending, outcome, now);
         }
+        withdrew |= outcome == null;
       } else if (answer.equals(Answers.LOCK_PROGRESS)) {
         reported(Progress.LOCK, now);
       } else if (answer.equals(Answers.BUSY)) {
         reported(Progress.LONG_COMMAND, now);
       }
     }
+    return withdrew;
   }
 
   void reported(Progress report, long now) {

@@ -253,8 +253,8 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
         sendWaiting();
       }
       case Answered answered -> {
-        core.answered(answered.answers(), clock.nanos());
-        if (backlog.admit()) {
+        boolean withdrew = core.answered(answered.answers(), clock.nanos());
+        if (backlog.admit() || withdrew) {
           flushSoon();
         }
       }

@@ -64,6 +64,10 @@ record ReservedHash(ScriptKeys keys, Key key) {
     }
   }
 
+  long size() {
+    return read(new ElementQuery.Size()).counted(0);
+  }
+
   private StepAnswers read(ElementQuery query) {
     return new StepAnswers(
         keys.run(new Step.Inspect(new Operation.Elements(key, CollectionType.HASH, query))));

@@ -21,7 +21,10 @@ import java.util.stream.Stream;
  * shard keeps those that it has run lately, so that {@code EVALSHA} needs no other shard.
  */
 final class ScriptTexts {
-  private static final Duration TTL = Duration.ofDays(7);
+  /** A renewal costs a script that only reads a log entry, so that script renews less often. */
+  private static final Duration RENEWAL_BY_READ = Duration.ofHours(1);
+
+  private static final Duration TTL = Duration.ofDays(7).plus(RENEWAL_BY_READ);
   private static final long RENEWAL_MILLIS = 10_000;
   private static final int MAX_RECENT = 500;
   private static final int MAX_RECENT_BYTES = 4 << 20;
@@ -85,12 +88,20 @@ final class ScriptTexts {
     if (use.isEmpty()) {
       evict(hash, script.text().length(), epochMillis);
       hash.edit(new ElementEdit.Put(List.of(use(script, epochMillis), text(script)), true));
-    } else if (isRenewalDue(timeOf(use.get()), epochMillis)) {
+    } else if (renews(hash, timeOf(use.get()), epochMillis)) {
       hash.edit(new ElementEdit.Put(List.of(use(script, epochMillis)), true));
     } else {
       return;
     }
     hash.edit(new ElementEdit.Retime(Optional.of(TTL)));
+  }
+
+  /** In a cache that is half full, the time of a renewal may soon decide an eviction. */
+  private static boolean renews(ReservedHash hash, long renewedAt, long epochMillis) {
+    return isRenewalDue(renewedAt, epochMillis)
+        && (hash.keys().hasWritten()
+            || epochMillis - renewedAt > RENEWAL_BY_READ.toMillis()
+            || hash.size() > MAX_RECENT); // a script has two fields
   }
 
   /** Makes space for a text, and drops those whose TTL has ended. */

@@ -265,8 +265,7 @@ public final class BatchExecutor {
       if (recorder != null) {
         recorder.step(step);
       }
-      boolean needsMemory = executor.transaction().size() == changesBefore;
-      return run(step, needsMemory);
+      return run(step, /* needsMemory= */ !hasWritten());
     }
 
     /** Only its last step or the whole script can be undone, so the values between are garbage. */
@@ -291,10 +290,14 @@ public final class BatchExecutor {
     }
 
     @Override
+    public boolean hasWritten() {
+      return executor.transaction().size() != changesBefore;
+    }
+
+    @Override
     public Optional<Refusal.Busy> lackOfRoom() {
       WriteBounds bounds = executor.transaction().bounds();
-      return bounds.room() == WriteBounds.Room.FREE
-              || executor.transaction().size() != changesBefore
+      return bounds.room() == WriteBounds.Room.FREE || hasWritten()
           ? Optional.empty()
           : Optional.of(bounds.lackOfRoom());
     }

@@ -3,6 +3,7 @@ package dev.memdi.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.memdi.api.Assurance;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
@@ -66,6 +67,7 @@ class BatchPipelineTest implements CoordinatorHost {
   private final List<Runnable> timers = new ArrayList<>();
   private boolean upgraded = true;
   private boolean sendsHugeAnswer;
+  private boolean answersAsRead;
   private long sessions;
   private long millis;
   private int pipelined;
@@ -235,12 +237,37 @@ class BatchPipelineTest implements CoordinatorHost {
     assertThat(numbers()).containsExactly(1L, 2L);
   }
 
+  @Test
+  void readingScriptsCommitWhileManyAnswersWaitForTheirChecks() {
+    answersAsRead = true;
+    for (int round = 0; round < 2; round++) {
+      for (int i = 0; i < 20; i++) {
+        add(script("read"));
+      }
+      assertThat(inFlight)
+          .filteredOn(sent -> sent.operation instanceof Operation.Read)
+          .hasSize(12);
+      deliverAll();
+    }
+    assertThat(answers).hasSize(40);
+  }
+
+  @Override
+  public boolean mayAnswerAsRead() {
+    return answersAsRead;
+  }
+
   private static Operation.Steps script(String name) {
     return steps(new Step.Script(List.of(Bytes.utf8(name)), List.of(), 0, 0, 0));
   }
 
-  /** Each script increments a. One also publishes much, and the other's answer can be too large. */
+  /** All but a read increment a. One also publishes much, and another's answer can be too large. */
   private static Outcome runScript(Step.Script script, ScriptKeys keys) {
+    if (script.words().getFirst().utf8().equals("read")) {
+      var _ = keys.run(RandomCalls.of("llen a"));
+      var large = new Result.Replied(ReplyValue.bulk(Bytes.wrap(new byte[700 << 10])));
+      return new Outcome.Done(large, new Assurance.Linearizable());
+    }
     Outcome counted = keys.run(RandomCalls.of("incr a"));
     if (script.words().getFirst().utf8().equals("publish")) {
       keys.countSteps(1_500_000);

@@ -174,6 +174,23 @@ class KeyspaceScriptsTest implements UnlimitedKeys {
   }
 
   @Test
+  void readingScriptIsRenewedHourlyUnlessTheCacheIsHalfFull() {
+    assertThat(send("EVAL", "return 'x'", "1", "a")).isEqualTo("x");
+    now += Duration.ofMinutes(59).toMillis();
+    assertThat(send("EVAL", "return 'x'", "1", "a")).isEqualTo("x");
+    assertOnlyReadsShardOf("a");
+
+    for (int i = 0; i <= 300; i++) {
+      now += 1_000;
+      assertThat(send("EVAL", "return 'y' -- " + i, "1", "a")).isEqualTo("y");
+      if (i == 70 || i == 300) {
+        assertThat(send("EVALSHA", sha("return 'x'"), "1", "a")).isEqualTo("x");
+        assertThat(steps).anyMatch(step -> step instanceof Step.Alter);
+      }
+    }
+  }
+
+  @Test
   @Tag("long")
   void shardKeepsABoundedNumberAndSizeOfTexts() {
     for (int count : new int[] {501, 5}) {

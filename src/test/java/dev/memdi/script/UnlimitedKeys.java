@@ -24,6 +24,11 @@ interface UnlimitedKeys extends ScriptKeys {
   default void mayWrite() {}
 
   @Override
+  default boolean hasWritten() {
+    return false;
+  }
+
+  @Override
   default Optional<Refusal.Busy> lackOfRoom() {
     return Optional.empty();
   }

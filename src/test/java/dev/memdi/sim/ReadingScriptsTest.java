@@ -3,6 +3,12 @@ package dev.memdi.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.stream.Stream;
+import java.util.SplittableRandom;
+import dev.memdi.api.ClientSession;
+import dev.memdi.api.WriteNumber;
+import dev.memdi.api.Step;
+import dev.memdi.api.Request;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
@@ -32,7 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReadingScriptsTest {
   private static final Scenario SCENARIO = Scenario.threeNodes().ofOneShard().onDisk();
   private static final Key KEY = Key.utf8("a");
-  private static final Operation GET = script("return redis.call('GET', KEYS[1])");
+  private static final String GET_TEXT = "return redis.call('GET', KEYS[1])";
+  private static final Operation GET = script(GET_TEXT);
   private static final Operation LOCK = script("return redis.call('SETNX', KEYS[1], 'mine')");
   private static final String IS_CURRENT = "the last write is read";
 
@@ -162,6 +169,65 @@ class ReadingScriptsTest {
 
       assertThat(run.result(lock)).isEqualTo(number(taken));
     }
+  }
+
+  @Test
+  void retriedReadIsWithdrawnWithoutWaitingForATimer() {
+    try (var run = new ReshardingRun(1, SCENARIO)) {
+      Cluster.Life edge = run.nodeOtherThan(prepare(run));
+      WithheldMessages lost = withholdAnswers(run, edge);
+      CompletableFuture<Outcome> read = run.submit(edge, GET);
+      run.runMillis(100);
+      lost.passLaterOnes();
+      WithheldMessages ofRetry = withholdAnswers(run, edge);
+      run.await("the retry is answered", ofRetry::hasAny);
+      ofRetry.heal();
+      run.runMillis(50);
+
+      assertThat(read).isDone();
+      assertThat(run.result(read)).isEqualTo(text("1"));
+    }
+  }
+
+  /** The first attempt finds the lock taken, and the client is told so. Its retry is late. */
+  @Test
+  void retryOfAJavaClientAtAnotherNodeDoesNotWrite() {
+    try (var run = new ReshardingRun(1, SCENARIO)) {
+      Cluster.Life leader = prepare(run);
+      assertThat(run.result(run.submit(leader, numbered(LOCK)))).isEqualTo(number(0));
+      var _ = run.call(Operation.Delete.of(KEY));
+
+      assertThat(run.result(run.submit(run.nodeOtherThan(leader), numbered(LOCK))))
+          .isEqualTo(number(0));
+    }
+  }
+
+  /** An empty write with the client's number would become the outcome of its next retry. */
+  @Test
+  void readOnlyScriptOfAJavaClientAddsNoEntryEvenIfRetried() {
+    try (var run = new ReshardingRun(1, SCENARIO)) {
+      Cluster.Life leader = prepare(run);
+      Cluster.Life edge = run.nodeOtherThan(leader);
+      List<Bytes> words = Stream.of("EVAL_RO", GET_TEXT, "1", "a").map(Bytes::utf8).toList();
+      Step step = new Step.Script(words, List.of(KEY), 0, 1, 1);
+      Request get =
+          numbered(new Operation.Exec(new Operation.Steps(List.of(), List.of(step)), true));
+      run.runMillis(1_000);
+      long before = entries(run, 1);
+      WithheldMessages lost = withholdAnswers(run, edge);
+      CompletableFuture<Outcome> read = run.submit(edge, get);
+      run.runMillis(100);
+      lost.passLaterOnes();
+
+      assertThat(run.result(read)).isEqualTo(text("1"));
+      assertThat(run.result(run.submit(leader, get))).isEqualTo(text("1"));
+      assertThat(entries(run, 1)).isEqualTo(before);
+    }
+  }
+
+  private static Request numbered(Operation operation) {
+    return TransactionClients.request(operation)
+        .with(new WriteNumber(ClientSession.first(new SplittableRandom(1)), 1, 1));
   }
 
   @Test

@@ -62,7 +62,8 @@ public final class FrozenOperations {
             && key.equals(ScriptCommand.LOADED);
   }
 
-  private static boolean onlyReads(Step step) {
+  /** Whether a step can change nothing but the cache of scripts. */
+  public static boolean onlyReads(Step step) {
     return switch (step) {
       case Step.Look _, Step.Peek _, Step.Inspect _ -> true;
       case Step.Call call -> !call.writes();

@@ -1,5 +1,7 @@
 package dev.memdi.raft.request;
 
+import dev.memdi.store.transaction.ShardEffects;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.codec.LoggedCommand;
@@ -125,17 +127,19 @@ public final class OfferedEntries implements KeyUses.Match {
       return found;
     }
 
-    private List<Key> changedBy(Operation.Write write) {
-      return write instanceof Operation.Coordination(var message)
-              && TransactionCodec.edgeOf(message) != 0
-              && TransactionCodec.readMessage(message) instanceof CommitMessage.Commit commit
-          ? List.copyOf(commit.checks().keySet())
-          : rules.changedBy(write);
-    }
-
     private void add(LoggedCommand command, BitSet to) {
+      if (command instanceof LoggedCommand.Client client
+          && client.write() instanceof Operation.Coordination(var message)
+          && TransactionCodec.edgeOf(message) != 0) {
+        // Not its checks: all scripts check the key that caches their texts.
+        Bytes effects = TransactionCodec.readMessage(message).ownEffects().orElseThrow();
+        for (ShardEffects.KeyWrite write : ShardEffects.read(effects).writes()) {
+          to.set(bitOf(new Key(write.stored().key())));
+        }
+        return;
+      }
       List<Key> keys =
-          command instanceof LoggedCommand.Client client ? changedBy(client.write()) : List.of();
+          command instanceof LoggedCommand.Client client ? rules.changedBy(client.write()) : List.of();
       if (keys.isEmpty()) { // such as an expiry, or a part of a transaction
         to.set(0, FILTER_BITS);
       }

@@ -115,9 +115,6 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
   /** If not, it pauses only while it is divided, and for large outcomes. */
   abstract boolean pausesAfterEachRound();
 
-  /** The ack for the writes of this round. */
-  abstract Ack ack();
-
   /** Handles a refused or unknown outcome of an operation that is not deferred. */
   abstract void onFailure(ShardSteps group, Outcome outcome);
 
@@ -322,6 +319,12 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
         .with(divisible ? Pacing.SPLIT : Pacing.WAIT)
         .abandonedIf(options.givesUp())
         .sendTo(batch.router());
+  }
+
+  /** The next round must not overtake a set that only the leader has. */
+  private Ack ack() {
+    Ack chosen = batch.options().ack();
+    return chosen == Ack.LEADER && end < steps.size() ? Ack.QUORUM : chosen;
   }
 
   private void onOutcome(ShardSteps group, Outcome outcome) {

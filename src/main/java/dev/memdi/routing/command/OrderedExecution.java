@@ -56,13 +56,6 @@ final class OrderedExecution extends BatchExecution {
     return false;
   }
 
-  /** The next round must not overtake a set that only the leader has. */
-  @Override
-  Ack ack() {
-    Ack chosen = batch.options().ack();
-    return chosen == Ack.LEADER && end < steps.size() ? Ack.QUORUM : chosen;
-  }
-
   @Override
   void onFailure(ShardSteps group, Outcome outcome) {
     if (plan.failed(Objects.requireNonNull(round), group.shard, outcome)) {

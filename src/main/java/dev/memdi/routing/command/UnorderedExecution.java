@@ -42,11 +42,6 @@ final class UnorderedExecution extends BatchExecution {
   }
 
   @Override
-  Ack ack() {
-    return batch.options().ack();
-  }
-
-  @Override
   void onFailure(ShardSteps group, Outcome outcome) {
     answerAll(group, outcome);
   }

@@ -54,7 +54,7 @@ public sealed interface CommitMessage {
    * @param effects the encoded {@link ShardEffects} for the home and for each locked shard
    * @param amended the final form of the previous decision's provisional answers
    * @param edge the incarnation of a node whose follower may answer that node's requests, or 0.
-   *     Only a batch without locks has one, so its checks name all keys that it changes.
+   *     Only a batch without locks has one, so its effects name all keys that it changes.
    * @param predecessors the number of batches directly before it that were uncommitted during its
    *     run. It commits only after them, and its checks may have {@link PendingRevisions#ofBatch}
    */

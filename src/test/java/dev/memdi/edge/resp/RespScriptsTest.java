@@ -2,6 +2,11 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
+import java.util.function.Supplier;
+import java.util.Map;
+import dev.memdi.api.Status;
+import dev.memdi.api.Key;
 import dev.memdi.KeyValues;
 import dev.memdi.MemdiClient;
 import dev.memdi.access.AuditLog;
@@ -366,6 +371,58 @@ class RespScriptsTest {
             .isEqualTo(ReplyValue.array(ReplyValue.integer(1)));
       }
     }
+  }
+
+  @Test
+  void scriptsThatChangeNothingAddNoLogEntry() {
+    String get = "return redis.call('get', KEYS[1])";
+    String sha = client.call("SCRIPT", "LOAD", get);
+    String library =
+        "#!lua name=reads\nredis.register_function{function_name = 'get', flags = {'no-writes'},"
+            + " callback = function(KEYS) %s end}".formatted(get);
+    assertThat(client.call("FUNCTION", "LOAD", library)).isEqualTo("reads");
+    client.call("SET", "a", "v");
+    for (RawRespClient at : List.of(client, other)) {
+      for (String suffix : List.of("", "_RO")) {
+        assertRead("v", () -> at.call("EVAL" + suffix, get, "1", "a"));
+        assertRead("v", () -> at.call("EVALSHA" + suffix, sha, "1", "a"));
+        assertRead("v", () -> at.call("FCALL" + suffix, "get", "1", "a"));
+      }
+      assertRead("-MY own", () -> at.call("EVAL", "return {err='MY own'}", "1", "a"));
+      assertRead("-WRONGTYPE", () -> at.call("EVAL", ANY, "1", "a", "LLEN", "a"));
+      assertRead("-ERR Write", () -> at.call("EVAL_RO", INCR, "1", "a"));
+    }
+    try (MemdiClient remote = MemdiClient.connect("memdi://127.0.0.1:" + nodes.port(2))) {
+      KeyValues api = remote.keyValues();
+      String found = ReplyValue.text("v").toString();
+      Map.of("EVAL_RO", get, "EVALSHA_RO", sha, "FCALL_RO", "get")
+          .forEach((command, name) ->
+              assertRead(
+                  found,
+                  () -> api.call(command, name, "1", "a").toCompletableFuture().join().toString()));
+    }
+  }
+
+  /** The first call caches the text. A slow node may retry a few others, which adds entries. */
+  private void assertRead(String reply, Supplier<String> call) {
+    assertThat(call.get()).startsWith(reply);
+    long before = lastIndex();
+    for (int i = 0; i < 20; i++) {
+      assertThat(call.get()).startsWith(reply);
+    }
+    assertThat(lastIndex() - before).as("log entries of 20 calls").isLessThan(5);
+  }
+
+  /** Of the shard of the key a. */
+  private long lastIndex() {
+    int shard = nodes.cluster().node(0).routers().byDefault().shardOf(Key.utf8("a"));
+    return IntStream.range(0, nodes.cluster().size())
+        .mapToObj(n -> nodes.cluster().node(n).administration().node().toCompletableFuture().join())
+        .flatMap(node -> node.replicas().stream())
+        .filter(replica -> replica.shard() == shard)
+        .mapToLong(Status.Replica::lastIndex)
+        .max()
+        .orElseThrow();
   }
 
   @Test

@@ -2,6 +2,12 @@ package dev.memdi.raft.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.TreeMap;
+import dev.memdi.table.StoredValue;
+import dev.memdi.store.transaction.TransactionCodec;
+import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.CommitMessage;
+import dev.memdi.store.transaction.ShardEffects;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
@@ -75,6 +81,26 @@ class OfferedEntriesTest {
     assertThat(waitingKeys()).containsExactly("x", "y", "z");
     commit(2);
     assertThat(waitingKeys()).containsExactly("y");
+  }
+
+  @Test
+  void keyThatACommitOnlyChecksDoesNotWait() {
+    Key y = Key.utf8("y");
+    var write = ShardEffects.KeyWrite.hidden(StoredValue.removal(y.bytes(), 0));
+    for (var writes : List.of(List.<ShardEffects.KeyWrite>of(), List.of(write))) {
+      Bytes effects = new ShardEffects(0, writes, Optional.empty(), List.of()).toBytes();
+      var commit =
+          new CommitMessage.Commit(
+              new BatchId(0, 1, 1),
+              Map.of(Key.utf8("x"), 1L, y, 1L),
+              new TreeMap<>(Map.of(0, effects)),
+              List.of(),
+              List.of(),
+              /* edge= */ 7,
+              /* predecessors= */ 0);
+      propose(burst(TransactionCodec.operation(commit)), "b");
+      assertThat(waitingKeys()).isEqualTo(writes.isEmpty() ? List.of() : List.of("y"));
+    }
   }
 
   static Stream<Burst> withoutKeys() {

@@ -180,6 +180,21 @@ class PipelineRoundsTest {
   }
 
   @Test
+  void scriptOfAnUnorderedBatchWaitsForTheCommitOfEarlierSets() {
+    var options =
+        new CommandBatch.Options(
+            Ack.LEADER, Consistency.LINEARIZABLE, _ -> false, Duration.ofSeconds(1));
+    CommandBatch batch = new CommandBatch(shards, options);
+    Key key = Key.utf8("s1");
+    batch.add(List.of(new Step.Make(Operation.Set.of(key, Bytes.EMPTY))));
+    batch.addForCoordinator(List.of(new Step.Script(List.of(), List.of(key), 0, 0, 0)));
+
+    batch.submit(() -> {});
+
+    assertThat(acks).containsExactly(Ack.QUORUM, Ack.LEADER);
+  }
+
+  @Test
   void silentShardFailsOnlyItsOwnCommandsAndCostsOneTimeout() {
     failing = 2;
     assertThat(run("s1 s2 s3 g2 s2 s1")).isEqualTo("+-+--+");
