@@ -167,6 +167,7 @@ public final class ChildAccount {
 
   public void waited() {
     waits.incrementAndGet();
+    account.waited(use);
     logShortage();
   }
 

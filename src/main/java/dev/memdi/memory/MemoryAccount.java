@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -51,6 +52,7 @@ public final class MemoryAccount implements Extension {
   private volatile LongSupplier data = () -> 0;
   private volatile LongSupplier loan = () -> 0;
   private volatile LongSupplier borrowed = () -> 0;
+  private volatile BooleanSupplier isLoanRetired = () -> false;
   private volatile boolean recallsLoan; // until the loan has been returned
   private volatile boolean isHeapFull; // from an action of the guard until it is within the total
   private volatile double scale = 1; // see MemoryRules.loanLimit
@@ -185,6 +187,20 @@ public final class MemoryAccount implements Extension {
     if (!recallsLoan && tableBytes() > Math.max(dataBytes(), rules.data())) {
       recallsLoan = true;
       child(Use.RESHARDING).refused();
+    }
+  }
+
+  /** Names the thread-safe test whether a recall would cancel no copy. */
+  public void recallsAtOnceIf(BooleanSupplier isRetired) {
+    isLoanRetired = isRetired;
+  }
+
+  /** A drop needs answers of all nodes, which are late once these are in full collections. */
+  void waited(Use use) {
+    if ((use == Use.REQUESTS || use == Use.REPLIES)
+        && !recallsLoan
+        && isLoanRetired.getAsBoolean()) {
+      recallLoan();
     }
   }
 

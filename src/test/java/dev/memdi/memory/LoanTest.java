@@ -85,6 +85,27 @@ class LoanTest {
   }
 
   @ParameterizedTest
+  @EnumSource(names = {"REQUESTS", "REPLIES"})
+  void retiredShardYieldsToTheFirstClientThatWaits(Use use) {
+    account.child(use).waited();
+    assertThat(copyYields()).as("a copy").isFalse();
+
+    memory.share(OLD).retired(true);
+    memory.share(OLD).standsBy(true);
+    memory.share(NEW).standsBy(false);
+    memory.share(2).standsBy(true);
+    account.child(use).waited();
+    assertThat(memory.ceiling()).as("beside another copy").isPositive();
+
+    memory.forget(2);
+    account.child(Use.REPLICATION).waited();
+    assertThat(memory.ceiling()).isPositive();
+    account.child(use).waited();
+    assertThat(memory.ceiling()).as("what makes the driver drop it").isZero();
+    assertThat(memory.room(NEW)).isEqualTo(Room.FREE);
+  }
+
+  @ParameterizedTest
   @MethodSource("dev.memdi.memory.MemoryRulesTest#heaps")
   void childrenAndACommandFitBesideTheLoan(long heap) {
     borrowIn(heap);

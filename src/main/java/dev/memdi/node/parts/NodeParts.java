@@ -83,6 +83,7 @@ public record NodeParts(
   public static void count(DataMemory memory, MemoryAccount account, boolean ownsHeap) {
     account.countData(memory::used);
     account.countLoan(memory::loan, memory::borrowed);
+    account.recallsAtOnceIf(memory::lendsOnlyToRetiredShards);
     if (ownsHeap) {
       memory.lend(
           account.rules().lendable(), account.child(Use.RESHARDING)::limit, account::isHeapFull);

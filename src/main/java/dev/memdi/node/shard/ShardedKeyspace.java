@@ -255,6 +255,7 @@ public final class ShardedKeyspace {
   private void markStandby(ShardGeneration generation) {
     boolean borrows = parts.storeRules().resharding().follows(ReshardingRules.Rule.COPY_BORROWS);
     for (int shard = generation.first(); shard < generation.end(); shard++) {
+      parts.memory().share(shard).retired(record.retired().contains(generation));
       parts.memory().share(shard).standsBy(borrows && !generation.equals(record.serving()));
     }
   }

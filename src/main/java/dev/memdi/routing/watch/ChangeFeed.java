@@ -5,6 +5,9 @@ import dev.memdi.api.Changes;
 import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.ReshardingRules;
 import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import java.util.ArrayDeque;
@@ -14,12 +17,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Polls all shards of a keyspace for one watch, and hands out their changes with resume tokens. It
  * asks for a shard's next page only when its owner calls {@link #ask} and no page of that shard is
  * waiting. So a slow client holds at most one page per shard in memory, and one large page; the
- * rest stays in the shards' histories. Not thread-safe.
+ * rest stays in the shards' histories. See also {@link #paidBy}. Not thread-safe.
  *
  * <p>A watch from the present first asks every shard for its current revision. Until then there is
  * no token to resume from, so there are no changes.
@@ -65,6 +69,8 @@ public final class ChangeFeed {
   private final BitSet ended = new BitSet(); // retired shards whose last page was taken
   private final Deque<Integer> idle = new ArrayDeque<>();
   private final Deque<Changes> pages = new ArrayDeque<>();
+  private @Nullable Reservation paid;
+  private boolean isAwaited; // the owner has asked, and has taken nothing since
   private WatchPositions positions;
   private int gapsDue; // one for each shard, after the feed has lost its generation
   private String tokenBeforeGaps = "";
@@ -133,11 +139,21 @@ public final class ChangeFeed {
   }
 
   /**
+   * Lets an account pay for the pages that arrive before the client wants them. Without memory,
+   * they are dropped and polled again later. The owner must {@link #discard} the feed at its end.
+   */
+  public ChangeFeed paidBy(MemoryAccount account) {
+    paid = account.reserve(Use.REPLIES);
+    return this;
+  }
+
+  /**
    * Requests changes from the shards that have no open request and no waiting page.
    *
    * @param whenDone gets each answer on any thread, and must pass it to {@link #arrived} later
    */
   public void ask(Consumer<Answer> whenDone) {
+    isAwaited = true;
     WatchPositions asked = positions;
     for (int left = !idle.isEmpty() && isFull() ? 0 : idle.size(); left > 0; left--) {
       int shard = idle.remove();
@@ -174,6 +190,7 @@ public final class ChangeFeed {
             ? WatchPositions.at(next)
             : WatchPositions.present(next.generation());
     pages.clear();
+    pay();
     ended.clear();
     gapTaken = false;
     eventsTaken = 0;
@@ -184,15 +201,29 @@ public final class ChangeFeed {
   private void add(Changes page) {
     if (positions.of(page.shard()) == 0 || (!page.gap() && page.events().isEmpty())) {
       finish(page);
-    } else if (isFull()) {
+    } else if (isAwaited && pages.isEmpty()) {
+      pages.add(page); // the owner passes it on, and the connection pays for its output
+    } else if (isFull() || lacksMemory()) {
       idle.addFirst(page.shard());
     } else {
       pages.add(page);
+      pay();
     }
   }
 
+  private void pay() {
+    if (paid != null) {
+      paid.set(waitingBytes());
+    }
+  }
+
+  /** A client may never read these pages, so they leave half of the memory to replies. */
+  private boolean lacksMemory() {
+    return paid != null && paid.child().used() > paid.child().limit() / 2;
+  }
+
   private boolean isFull() {
-    return !pages.isEmpty() && waitingBytes() > MAX_WAITING_BYTES;
+    return !pages.isEmpty() && (waitingBytes() > MAX_WAITING_BYTES || lacksMemory());
   }
 
   private void finish(Changes page) {
@@ -220,6 +251,8 @@ public final class ChangeFeed {
   /** Frees the pages, which open polls would keep reachable. Don't use the feed afterwards. */
   public void discard() {
     pages.clear();
+    pay();
+    paid = null; // answers may still arrive
   }
 
   public boolean hasNext() {
@@ -245,6 +278,7 @@ public final class ChangeFeed {
 
   /** Takes the next item; there must be one. */
   public Item next() {
+    isAwaited = false;
     tokenTaken = true;
     hasMoved = false;
     if (gapsDue > 0) {
@@ -259,6 +293,7 @@ public final class ChangeFeed {
       gapTaken = false;
       eventsTaken = 0;
       finish(pages.remove());
+      pay();
     }
     return item;
   }

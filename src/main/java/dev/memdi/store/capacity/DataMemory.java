@@ -54,6 +54,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     private final AtomicLong indexBytes = new AtomicLong(); // a part of the bytes
     private volatile boolean here;
     private volatile boolean isStandby;
+    private volatile boolean isRetired;
     private volatile Predicate<String> holders = _ -> false;
     private volatile @Nullable ReplicaStores stores;
     private volatile @Nullable ShardGeneration keyspace; // known once it has had an index
@@ -110,6 +111,10 @@ public final class DataMemory implements IndexMemory.NodeHeap {
         long moved = now ? bytes.get() : -bytes.get();
         count(-moved, moved);
       }
+    }
+
+    public void retired(boolean now) {
+      isRetired = now;
     }
 
     @Override
@@ -204,6 +209,11 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   /** The bytes of standby shards that are not a part of {@link #used}. */
   public long loan() {
     return Math.min(standby.get(), lendable);
+  }
+
+  /** Whether no copy has a part of the loan. */
+  public boolean lendsOnlyToRetiredShards() {
+    return loan() > 0 && shares.values().stream().allMatch(it -> it.isRetired || !it.isStandby);
   }
 
   /** The size that all tables together may reach through a copy; 0 if this node lends nothing. */

@@ -13,6 +13,10 @@ import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Revision;
 import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.ShardGeneration;
+import dev.memdi.memory.ChildAccount;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.MemoryRules;
+import dev.memdi.memory.Use;
 import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.Submission;
@@ -41,6 +45,9 @@ class ChangeFeedTest {
   private final Map<String, Consumer<Changes>> polls = new HashMap<>(); // by "shard@from"
   private final Queue<ChangeFeed.Answer> answers = new ArrayDeque<>();
   private final List<String> items = new ArrayList<>();
+  private final MemoryAccount account =
+      new MemoryAccount(new MemoryRules(256 << 20, 112 << 20, MemoryRules.NO_CAP), (_, _) -> {});
+  private final ChildAccount replies = account.child(Use.REPLIES);
   private ChangeFeed feed = feedFrom("5.7");
 
   private final class View extends NodeRouter {
@@ -137,6 +144,63 @@ class ChangeFeedTest {
             .toList();
     Objects.requireNonNull(polls.remove(poll)).accept(new Changes(0, 0, next, false, events));
     run();
+  }
+
+  /** Both shards get a value of 1 MB, and the client stops reading after the first. */
+  private void stall() {
+    feed = feedFrom("5.7").paidBy(account);
+    feed.ask(answers::add);
+    arriveLarge("0@5", 5);
+    feed.ask(answers::add);
+    assertThat(feed.next()).isInstanceOf(ChangeFeed.Changed.class);
+    arriveLarge("1@7", 7);
+  }
+
+  private void arriveLarge(String poll, long at) {
+    Optional<Bytes> value = Optional.of(Bytes.wrap(new byte[1_000_000]));
+    Changes.Event event = new Changes.Event(Key.utf8("k"), new Revision(at), value, List.of());
+    Objects.requireNonNull(polls.remove(poll))
+        .accept(
+            new Changes(Integer.parseInt(poll.split("@")[0]), at, at + 1, false, List.of(event)));
+    feed.arrived(answers.remove());
+  }
+
+  @Test
+  void pagesOfClientsThatDoNotReadArePaidOrPolledAgain() {
+    long held = 0;
+    for (int i = 0; i < 50; i++) {
+      stall();
+      held += feed.waitingBytes();
+    }
+    assertThat(held).isPositive().isEqualTo(replies.used()).isLessThan(replies.limit());
+
+    assertThat(feed.hasNext()).isFalse();
+    feed.ask(answers::add);
+    arriveLarge("1@7", 7);
+    assertThat(((ChangeFeed.Changed) feed.next()).token()).isEqualTo("6.8");
+  }
+
+  @Test
+  void pagesArePaidUntilTheyAreTakenOrDiscarded() {
+    stall();
+    assertThat(replies.used()).isPositive();
+    var _ = feed.next();
+    assertThat(replies.used()).isZero();
+
+    stall();
+    feed.ask(answers::add);
+    var _ = feed.next();
+    feed.ask(answers::add);
+    arriveLarge("0@6", 6);
+    feed.ask(answers::add);
+    var _ = feed.next();
+    feed.discard();
+    arriveLarge("1@8", 8);
+    assertThat(replies.used()).as("after a late answer").isZero();
+
+    stall();
+    feed.discard();
+    assertThat(replies.used()).isZero();
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.config.Limits;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.RequestDefaults;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.Routers;
@@ -35,6 +36,7 @@ public record GrpcCall(
     Routers routers,
     Administration administration,
     LiveSettings settings,
+    MemoryAccount account,
     ScheduledExecutorService loop,
     Executor executor,
     @Nullable Deadline deadline) {

@@ -44,7 +44,7 @@ final class WatchResponses implements ResponseSource<WatchResponse> {
   private WatchResponses(GrpcCall call, GuardedRouter router, Bytes prefix, ChangeFeed feed) {
     this.router = router;
     this.prefix = prefix;
-    this.feed = feed;
+    this.feed = feed.paidBy(call.account());
     this.permit = new WatchPermit(call.caller(), call.routers(), router, prefix);
     this.loop = call.loop();
   }
@@ -76,6 +76,7 @@ final class WatchResponses implements ResponseSource<WatchResponse> {
   @Override
   public void close() {
     waiting = null;
+    feed.discard();
     if (timer != null) {
       timer.cancel(false);
     }

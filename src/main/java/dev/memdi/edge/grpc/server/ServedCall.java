@@ -172,6 +172,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
         guarded.routers(),
         guarded.administration(),
         backend.settings(),
+        backend.memory().account(),
         connection.loop(),
         backend.executor(),
         deadline);

@@ -83,6 +83,7 @@ public final class WatchRoute {
     WatchStream watch =
         new WatchStream(
             database == 0 ? router : new OneDatabase(router, database),
+            context.backend().memory().account(),
             prefix,
             from,
             heartbeat,

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.ShutdownSignal;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.watch.ChangeFeed;
 import java.time.Duration;
@@ -32,6 +33,7 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
   private final Outlet<ByteString> out = Outlet.create("WatchStream.out");
   private final SourceShape<ByteString> shape = SourceShape.of(out);
   private final Router router;
+  private final MemoryAccount account;
   private final Bytes prefix;
   private final String from;
   private final Duration heartbeat;
@@ -46,6 +48,7 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
    */
   WatchStream(
       Router router,
+      MemoryAccount account,
       Bytes prefix,
       String from,
       Duration heartbeat,
@@ -53,6 +56,7 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
       BooleanSupplier allowed,
       List<ShutdownSignal> endings) {
     this.router = router;
+    this.account = account;
     this.prefix = prefix;
     this.from = from;
     this.heartbeat = heartbeat;
@@ -83,7 +87,7 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
 
   /** The stream of one watch; runs on one thread at a time. */
   final class Logic extends TimerGraphStageLogic {
-    private final ChangeFeed feed = begin();
+    private final ChangeFeed feed = begin().paidBy(account);
     private final AsyncCallback<ChangeFeed.Answer> arrived = createAsyncCallback(this::arrived);
     private final AsyncCallback<Done> end = createAsyncCallback(done -> completeStage());
     private final List<Runnable> over = new ArrayList<>();

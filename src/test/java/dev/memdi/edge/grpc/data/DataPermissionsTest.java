@@ -29,6 +29,8 @@ import dev.memdi.grpc.v1.StorageGetRequest;
 import dev.memdi.grpc.v1.StorageGrpc;
 import dev.memdi.grpc.v1.StorageScanRequest;
 import dev.memdi.grpc.v1.WatchRequest;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.MemoryRules;
 import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
@@ -138,8 +140,12 @@ class DataPermissionsTest extends GrpcEdgeFixture {
         new GuardedRouter(router, caller, FixedAccess.NO_AUDIT, settings.get()::limits);
     ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
     try {
+      MemoryAccount account =
+          new MemoryAccount(
+              new MemoryRules(256 << 20, 112 << 20, MemoryRules.NO_CAP), (_, _) -> {});
       GrpcCall call =
-          new GrpcCall(caller, new Routers(List.of(guarded)), null, settings, loop, loop, null);
+          new GrpcCall(
+              caller, new Routers(List.of(guarded)), null, settings, account, loop, loop, null);
       WatchResponses watch = WatchResponses.open(call, WatchRequest.getDefaultInstance());
       Runnable read =
           () -> CompletableFuture.supplyAsync(watch::next, loop).thenCompose(next -> next).join();

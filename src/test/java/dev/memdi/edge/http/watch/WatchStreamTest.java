@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Bytes;
 import dev.memdi.edge.http.InMemoryRouter;
 import dev.memdi.edge.http.route.ShutdownSignal;
+import dev.memdi.memory.MemoryAccount;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
@@ -51,6 +52,7 @@ class WatchStreamTest {
     WatchStream watch =
         new WatchStream(
             router,
+            MemoryAccount.of(system),
             Bytes.EMPTY,
             from,
             NO_BEAT,
