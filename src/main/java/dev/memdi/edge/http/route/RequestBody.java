@@ -143,11 +143,7 @@ public final class RequestBody {
     Gathered gathered = new Gathered(what, limit, more);
     expect(length());
     CompletableFuture<Bytes> whole =
-        entity
-            .withoutSizeLimit()
-            .getDataBytes()
-            .completionTimeout(RequestDefaults.MAX_TIMEOUT)
-            .runWith(Sink.fold(gathered, Gathered::add), backend.system())
+        gather(gathered)
             .handleAsync(
                 (all, failure) -> {
                   arrived();
@@ -160,6 +156,18 @@ public final class RequestBody {
             .toCompletableFuture();
     return untilTheEnd(
         whole, () -> whole.completeExceptionally(new Rejection(ShutdownReplies.refused())));
+  }
+
+  private CompletionStage<Gathered> gather(Gathered into) {
+    try {
+      return entity
+          .withoutSizeLimit()
+          .getDataBytes()
+          .completionTimeout(RequestDefaults.MAX_TIMEOUT)
+          .runWith(Sink.fold(into, Gathered::add), backend.system());
+    } catch (IllegalStateException e) { // an actor system that terminates starts no stream
+      return CompletableFuture.failedFuture(new Rejection(ShutdownReplies.refused()));
+    }
   }
 
   /**
