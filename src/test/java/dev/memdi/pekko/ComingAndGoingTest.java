@@ -50,6 +50,10 @@ class ComingAndGoingTest {
     return await(cluster.placement()).shards().getFirst().members();
   }
 
+  private static boolean canTakeReplicas(ClusterPlacement.Node node) {
+    return node.state().equals("in") && node.reachable() && node.holdsData();
+  }
+
   @Test
   void spareNodeHandsOverItsReplicasAndANeededOneKeepsThem() {
     List<Memdi> nodes = List.of(start(0), start(1), start(2));
@@ -62,7 +66,7 @@ class ComingAndGoingTest {
     Await.value(
         "four nodes",
         () -> await(nodes.get(2).administration().placement()).nodes(),
-        all -> all.stream().filter(node -> node.state().equals("in")).count() == 4);
+        all -> all.size() == 4 && all.stream().allMatch(ComingAndGoingTest::canTakeReplicas));
 
     Applications.stop(systems.get(2));
     await(nodes.get(2).whenTerminated());
