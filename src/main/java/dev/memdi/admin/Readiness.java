@@ -107,7 +107,8 @@ public final class Readiness {
         node.memory());
   }
 
-  private static Optional<String> behind(Status.Node node, NodeReport report, Predicate<Status.Replica> count) {
+  private static Optional<String> behind(
+      Status.Node node, NodeReport report, Predicate<Status.Replica> count) {
     return serving(node, report)
         .filter(count)
         .map(Status.Replica::shard)

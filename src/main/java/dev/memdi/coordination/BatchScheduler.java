@@ -1,6 +1,5 @@
 package dev.memdi.coordination;
 
-import java.util.ArrayList;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.resharding.Retirement;
@@ -10,6 +9,7 @@ import dev.memdi.command.control.ControlRequest;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitReply;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -70,7 +70,8 @@ class ReadinessTest {
     assertThat(judged.ready()).isFalse();
     assertThat(judged.readiness()).isEqualTo("replaying the log of shard 1: 7 %");
     assertThat(
-            Readiness.judge(report, THREE, Reports.SETTINGS, Optional.empty(), it -> it.shard() == 0)
+            Readiness.judge(
+                    report, THREE, Reports.SETTINGS, Optional.empty(), it -> it.shard() == 0)
                 .ready())
         .as("without shard 1, which can't replay if it has lost its majority")
         .isTrue();

@@ -3,8 +3,8 @@ package dev.memdi.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import dev.memdi.api.Assurance;
 import dev.memdi.api.Answers;
+import dev.memdi.api.Assurance;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
@@ -244,9 +244,7 @@ class BatchPipelineTest implements CoordinatorHost {
       for (int i = 0; i < 20; i++) {
         add(script("read"));
       }
-      assertThat(inFlight)
-          .filteredOn(sent -> sent.operation instanceof Operation.Read)
-          .hasSize(12);
+      assertThat(inFlight).filteredOn(sent -> sent.operation instanceof Operation.Read).hasSize(12);
       deliverAll();
     }
     assertThat(answers).hasSize(40);

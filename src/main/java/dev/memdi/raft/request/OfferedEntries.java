@@ -1,6 +1,5 @@
 package dev.memdi.raft.request;
 
-import dev.memdi.store.transaction.ShardEffects;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -9,7 +8,7 @@ import dev.memdi.command.registry.KeyUses;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.log.Entry;
-import dev.memdi.store.transaction.CommitMessage;
+import dev.memdi.store.transaction.ShardEffects;
 import dev.memdi.store.transaction.TransactionCodec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -132,14 +131,18 @@ public final class OfferedEntries implements KeyUses.Match {
           && client.write() instanceof Operation.Coordination(var message)
           && TransactionCodec.edgeOf(message) != 0) {
         // Not its checks: all scripts check the key that caches their texts.
-        Bytes effects = TransactionCodec.readMessage(message).ownEffects().orElseThrow();
-        for (ShardEffects.KeyWrite write : ShardEffects.read(effects).writes()) {
-          to.set(bitOf(new Key(write.stored().key())));
+        Bytes encoded = TransactionCodec.readMessage(message).ownEffects().orElseThrow();
+        ShardEffects effects = ShardEffects.read(encoded);
+        effects.writes().forEach(write -> to.set(bitOf(new Key(write.stored().key()))));
+        if (!effects.flushed().isEmpty()) {
+          to.set(0, FILTER_BITS);
         }
         return;
       }
       List<Key> keys =
-          command instanceof LoggedCommand.Client client ? rules.changedBy(client.write()) : List.of();
+          command instanceof LoggedCommand.Client client
+              ? rules.changedBy(client.write())
+              : List.of();
       if (keys.isEmpty()) { // such as an expiry, or a part of a transaction
         to.set(0, FILTER_BITS);
       }

@@ -1,6 +1,5 @@
 package dev.memdi.routing.command;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Outcome;
 
 /**

@@ -2,21 +2,21 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.IntStream;
-import java.util.function.Supplier;
-import java.util.Map;
-import dev.memdi.api.Status;
-import dev.memdi.api.Key;
 import dev.memdi.KeyValues;
 import dev.memdi.MemdiClient;
 import dev.memdi.access.AuditLog;
+import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Status;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.LogLines;
 import dev.memdi.testing.SharesClusters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

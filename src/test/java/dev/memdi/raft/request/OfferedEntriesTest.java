@@ -2,12 +2,6 @@ package dev.memdi.raft.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.TreeMap;
-import dev.memdi.table.StoredValue;
-import dev.memdi.store.transaction.TransactionCodec;
-import dev.memdi.store.transaction.BatchId;
-import dev.memdi.store.transaction.CommitMessage;
-import dev.memdi.store.transaction.ShardEffects;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
@@ -17,9 +11,15 @@ import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Subject;
+import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.CommitMessage;
+import dev.memdi.store.transaction.ShardEffects;
+import dev.memdi.store.transaction.TransactionCodec;
+import dev.memdi.table.StoredValue;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
