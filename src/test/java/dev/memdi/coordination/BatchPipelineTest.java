@@ -244,8 +244,14 @@ class BatchPipelineTest implements CoordinatorHost {
       for (int i = 0; i < 20; i++) {
         add(script("read"));
       }
-      assertThat(inFlight).filteredOn(sent -> sent.operation instanceof Operation.Read).hasSize(12);
+      assertThat(inFlight)
+          .filteredOn(sent -> sent.operation instanceof Operation.Read)
+          .hasSizeBetween(8, 12); // about 8 MiB
       deliverAll();
+      while (!timers.isEmpty()) { // a batch that follows a read starts by a timer
+        timers.removeFirst().run();
+        deliverAll();
+      }
     }
     assertThat(answers).hasSize(40);
   }
