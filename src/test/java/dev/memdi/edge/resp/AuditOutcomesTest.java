@@ -91,14 +91,19 @@ class AuditOutcomesTest {
   }
 
   private RespNode startDurable() {
-    return RespNode.start(
-        1, "memdi.node.data = \"%s\", memdi.cluster.durability = sync".formatted(data));
+    return RespNode.startAtPorts(
+        3,
+        node ->
+            "memdi.node.data = \"%s\", memdi.cluster.durability = sync"
+                .formatted(data.resolve("node-" + node)));
   }
 
-  private void beginSaveInPause(RawRespClient operator, RawRespClient saver) {
+  private void beginSaveWithoutMajority(
+      RespNode nodes, RawRespClient operator, RawRespClient saver) {
     operator.call("ACL SETUSER auditor on >word ~* +@all".split(" "));
     assertThat(saver.call("AUTH", "auditor", "word")).isEqualTo("+OK");
-    assertThat(operator.call("CLIENT", "PAUSE", "600000", "WRITE")).isEqualTo("+OK");
+    nodes.kill(1);
+    nodes.kill(2);
     saver.send("SAVE");
     Await.that("SAVE runs", () -> operator.call("CLIENT", "LIST").contains("cmd=save"));
     assertThat(lines()).isEmpty();
@@ -109,9 +114,9 @@ class AuditOutcomesTest {
     try (RespNode node = startDurable();
         RawRespClient operator = node.raw(0);
         RawRespClient saver = node.raw(0)) {
-      beginSaveInPause(operator, saver);
+      beginSaveWithoutMajority(node, operator, saver);
       assertThat(operator.call("CLIENT", "KILL", "USER", "auditor")).isEqualTo(":1");
-      operator.call("CLIENT", "UNPAUSE");
+      node.restart(1);
       Await.that("SAVE has a line", () -> !lines().isEmpty());
     }
     assertThat(lines()).containsExactly("save,,done");
@@ -123,7 +128,7 @@ class AuditOutcomesTest {
     try (RawRespClient operator = node.raw(0);
         RawRespClient saver = node.raw(0);
         node) {
-      beginSaveInPause(operator, saver);
+      beginSaveWithoutMajority(node, operator, saver);
     }
     Await.that("SAVE has a line", () -> !lines().isEmpty());
     assertThat(lines()).containsExactly("save,,unknown");
