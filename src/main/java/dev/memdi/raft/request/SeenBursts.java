@@ -30,7 +30,7 @@ public final class SeenBursts {
   public boolean add(long number, Burst burst, long shardTime) {
     BurstDecoder header = new BurstDecoder(burst);
     if (ClientSession.is(header.incarnation())) {
-      return true; // never answered as a read
+      return true; // answered as a read only if it can't write
     }
     OfEdge edge = edges.get(header.incarnation());
     if (edge == null) {
