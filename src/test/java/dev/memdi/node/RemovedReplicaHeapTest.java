@@ -50,6 +50,9 @@ class RemovedReplicaHeapTest {
         Bytes value = Bytes.utf8("v".repeat(VALUE_BYTES));
         cluster.keyValues(0).set(Key.utf8("key-" + i), value).toCompletableFuture().join();
       }
+      for (int i = 0; i < REMOVED; i++) { // a follower that catches up would take the freed heap
+        await(cluster.node(i), replica -> replica.keys() == KEYS);
+      }
       Memdi node = cluster.node(REMOVED);
       Status.Node before = await(node, replica -> replica.keys() == KEYS);
       // makes the store publish a view of its table
