@@ -74,6 +74,7 @@
     <!-- Maven plugins -->
     <build-helper-maven-plugin.version>3.6.1</build-helper-maven-plugin.version>
     <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jdeb.version>1.15</jdeb.version>
     <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
@@ -87,6 +88,8 @@
     <maven-resources-plugin.version>3.4.0</maven-resources-plugin.version>
     <maven-source-plugin.version>3.4.0</maven-source-plugin.version>
     <maven-toolchains-plugin.version>3.3.0</maven-toolchains-plugin.version>
+    <pitest.version>1.30.2</pitest.version>
+    <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
     <protobuf-maven-plugin.version>3.10.3</protobuf-maven-plugin.version> <!-- later ones need Maven 3.9 -->
     <spotless-maven-plugin.version>3.11.0</spotless-maven-plugin.version>
     <surefire.version>3.5.4</surefire.version>
@@ -116,6 +119,8 @@
 
     <!-- Options for the JVM of the tests without nodes, after those in src/test/jvm.options. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
+    <!-- JaCoCo sets it in the profile "coverage". -->
+    <test.jvm.agent></test.jvm.agent>
   </properties>
 
   <dependencyManagement>
@@ -862,7 +867,7 @@
             <id>default-test</id>
             <configuration>
               <!-- Each collection stops all threads of tests, and a heap that grows needs many. -->
-              <argLine>@src/test/jvm.options -Xms3g ${test.jvm.compiler}</argLine>
+              <argLine>@src/test/jvm.options -Xms3g ${test.jvm.compiler} @{test.jvm.agent}</argLine>
               <excludedGroups>cluster, ${test.excluded}</excludedGroups>
               <properties>
                 <configurationParameters>${test.parallel}</configurationParameters>
@@ -876,7 +881,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <argLine>@src/test/jvm.options</argLine>
+              <argLine>@src/test/jvm.options @{test.jvm.agent}</argLine>
               <groups>cluster</groups>
               <excludedGroups>${test.excluded}</excludedGroups>
             </configuration>
@@ -1305,6 +1310,188 @@
         <test.logs.to-file>false</test.logs.to-file>
         <test.jvm.compiler>-XX:TieredStopAtLevel=4</test.jvm.compiler>
       </properties>
+    </profile>
+    <!-- What the quick tests never reach, in target/site/jacoco: mvn verify -Pcoverage -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>test.jvm.agent</propertyName>
+                  <includes>dev.memdi.*</includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- The small changes to main code that its nearest quick tests miss, in target/pit-reports:
+         mvn process-test-classes -Pmutations -->
+    <profile>
+      <id>mutations</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>PIT-ignores-toolchains</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireJavaVersion>
+                      <version>${java.release}</version>
+                      <message>PIT runs the tests on Maven's JDK. Set JAVA_HOME to a JDK ${java.release} or newer.</message>
+                    </requireJavaVersion>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>${pitest.version}</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>${pitest-junit5-plugin.version}</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <jvmArgs>
+                <jvmArg>@src/test/jvm.options</jvmArg>
+                <jvmArg>-Xmx1g</jvmArg>
+                <jvmArg>-Dtest.tier=quick</jvmArg>
+                <jvmArg>-Dmemdi.log.level=OFF</jvmArg>
+              </jvmArgs>
+              <excludedGroups>cluster,long,soak</excludedGroups>
+              <!-- These plant bugs of their own, and are slow. -->
+              <excludedTestClasses>
+                <param>*.BrokenRulesTest</param>
+                <param>*BugsTest</param>
+              </excludedTestClasses>
+              <excludedMethods>toString</excludedMethods>
+              <timeoutConstant>1500</timeoutConstant>
+              <outputFormats>HTML,XML</outputFormats>
+            </configuration>
+            <executions>
+              <execution>
+                <id>raft</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <targetClasses>
+                    <param>dev.memdi.raft.core.*</param>
+                  </targetClasses>
+                  <targetTests>
+                    <param>dev.memdi.raft.core.*Test</param>
+                  </targetTests>
+                  <reportsDirectory>${project.build.directory}/pit-reports/raft</reportsDirectory>
+                </configuration>
+              </execution>
+              <execution>
+                <id>journal</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <targetClasses>
+                    <param>dev.memdi.durable.journal.*</param>
+                  </targetClasses>
+                  <targetTests>
+                    <param>dev.memdi.durable.*Test</param>
+                  </targetTests>
+                  <reportsDirectory>${project.build.directory}/pit-reports/journal</reportsDirectory>
+                </configuration>
+              </execution>
+              <execution>
+                <id>leaderless</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <targetClasses>
+                    <param>dev.memdi.leaderless.replication.WaitingWrites*</param>
+                    <param>dev.memdi.leaderless.replication.PendingAcks*</param>
+                    <param>dev.memdi.leaderless.replication.QuorumReads*</param>
+                    <param>dev.memdi.leaderless.core.replication.ReadQuorum*</param>
+                    <param>dev.memdi.leaderless.core.replication.StoredWrites*</param>
+                    <param>dev.memdi.leaderless.log.PartitionFlusher*</param>
+                  </targetClasses>
+                  <targetTests>
+                    <param>dev.memdi.leaderless.*Test</param>
+                    <param>dev.memdi.sim.Leaderless*Test</param>
+                  </targetTests>
+                  <reportsDirectory>${project.build.directory}/pit-reports/leaderless</reportsDirectory>
+                </configuration>
+              </execution>
+              <execution>
+                <id>access</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <targetClasses>
+                    <param>dev.memdi.access.*</param>
+                  </targetClasses>
+                  <targetTests>
+                    <param>dev.memdi.access.*Test</param>
+                    <param>dev.memdi.routing.guard.*Test</param>
+                    <param>dev.memdi.admin.GuardedAdministrationTest</param>
+                    <param>dev.memdi.edge.http.HttpAuthenticationTest</param>
+                  </targetTests>
+                  <reportsDirectory>${project.build.directory}/pit-reports/access</reportsDirectory>
+                </configuration>
+              </execution>
+              <execution>
+                <id>memory</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <targetClasses>
+                    <param>dev.memdi.memory.*</param>
+                  </targetClasses>
+                  <targetTests>
+                    <param>dev.memdi.memory.*Test</param>
+                    <param>dev.memdi.routing.*MemoryTest</param>
+                    <param>dev.memdi.raft.ReplicaMemoryTest</param>
+                  </targetTests>
+                  <reportsDirectory>${project.build.directory}/pit-reports/memory</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- The formatter runs in Maven's own JVM and cannot be loaded by an older one. -->
     <profile>
