@@ -3,9 +3,11 @@ package dev.memdi.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Ack;
+import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Durability;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -16,8 +18,10 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.core.LeaderlessRules;
+import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.TestValues;
 import dev.memdi.leaderless.core.version.Version;
+import dev.memdi.sim.disk.ActiveDiskFaults;
 import dev.memdi.sim.engine.Disturbance;
 import dev.memdi.sim.engine.LinkProfile;
 import dev.memdi.sim.engine.SimNode;
@@ -28,13 +32,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bugs that random runs rarely find. Each test sets up the conditions for one of them. */
 class LeaderlessArrangedTest {
   private static final Key KEY = Key.utf8("counter");
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /** A client replaces a value that a node with a fast clock wrote, at a node that lacks it. */
   private static Set<String> readAfterFastClock(LeaderlessRules rules) {
@@ -194,6 +201,162 @@ class LeaderlessArrangedTest {
             .isInstanceOf(Result.Found.class);
         assertThat(Duration.ofNanos(world.nanos() - begin)).isLessThan(Duration.ofMillis(50));
       }
+    }
+  }
+
+  /** Sends a request. Its outcome is added to the list while time passes. */
+  private static List<Outcome> send(SimReplica replica, Operation operation, Ack ack) {
+    List<Outcome> outcomes = new ArrayList<>();
+    Request request = new Request(operation, ack, Consistency.QUORUM, TIMEOUT);
+    replica.submit(new Partition.Submit(request, outcomes::add, false));
+    return outcomes;
+  }
+
+  private static Outcome await(World world, List<Outcome> outcomes) {
+    assertThat(world.runUntil(() -> !outcomes.isEmpty(), TIMEOUT.multipliedBy(2))).isTrue();
+    return outcomes.getFirst();
+  }
+
+  /** A read asks for a digest and then for the value. Both old responses arrive just in time. */
+  @Test
+  void responsesFromBeforeARestartDoNotCompleteALaterRead() {
+    try (LeaderlessCluster cluster = new LeaderlessCluster(LeaderlessRun.of(2).checkedAtItsEnd())) {
+      World world = cluster.world();
+      SimNode reader = world.nodes().getFirst();
+      Duration delay = Duration.ofSeconds(5);
+      world.network().profile(LinkProfile.LAN.withReordering());
+      world.run(Duration.ofSeconds(2));
+      cluster.ask(reader, Operation.Set.of(KEY, Bytes.utf8("old")), Ack.ALL);
+      // A replica compares digests only after its first read.
+      world.nodes().forEach(node -> cluster.ask(node, new Operation.Get(KEY), Ack.QUORUM));
+      world.network().worsen((_, to) -> to == reader, LinkProfile.PERFECT.withDelay(delay, delay));
+      long arrival = world.nanos() + delay.toNanos();
+      cluster.submit(reader, new Operation.Get(KEY));
+      world.run(Duration.ofMillis(100));
+      world.network().heal();
+      cluster.restart(reader);
+      world.run(Duration.ofSeconds(3));
+      cluster.ask(reader, new Operation.Get(KEY), Ack.QUORUM);
+      world.network().worsen((_, to) -> to == reader, LinkProfile.PERFECT.withLoss(1));
+      cluster.ask(world.nodes().getLast(), Operation.Set.of(KEY, Bytes.utf8("new")), Ack.QUORUM);
+      world.run(Duration.ofNanos(arrival - world.nanos()).minusMillis(5));
+
+      List<Outcome> read = send(cluster.replica(reader), new Operation.Get(KEY), Ack.QUORUM);
+      world.run(Duration.ofMillis(200));
+
+      assertThat(read).as("only old responses have arrived").isEmpty();
+      world.network().heal();
+      Result.Found found = (Result.Found) ((Outcome.Done) await(world, read)).result();
+      assertThat(found.value().utf8()).isEqualTo("new");
+    }
+  }
+
+  /** Three replicas that sync only if a write asks for it, or after a while. */
+  private static LeaderlessCluster withAsyncDisks() {
+    LeaderlessCluster cluster =
+        new LeaderlessCluster(LeaderlessRun.of(2).on(new LeaderlessDisks(Durability.ASYNC)));
+    cluster.world().run(Duration.ofSeconds(2));
+    return cluster;
+  }
+
+  private static Stream<ActiveDiskFaults> disks(World world, String names) {
+    return world.nodes().stream()
+        .filter(node -> names.contains(node.name()))
+        .map(node -> node.disks().troubles());
+  }
+
+  /** Writes at n1 with {@code ack=disk}, and returns a second later. */
+  private static List<Outcome> writeToDisk(LeaderlessCluster cluster, Key key) {
+    SimReplica first = cluster.replica(cluster.world().nodes().getFirst());
+    List<Outcome> written = send(first, Operation.Set.of(key, Bytes.utf8("x")), Ack.DISK);
+    cluster.world().run(Duration.ofSeconds(1));
+    assertAllReplicasHave(key, cluster);
+    return written;
+  }
+
+  private static void assertAllReplicasHave(Key key, LeaderlessCluster cluster) {
+    assertThat(cluster.checks().states().values())
+        .hasSize(3)
+        .allSatisfy(state -> assertThat(LeaderlessChecks.dots(state, key)).hasSize(1));
+  }
+
+  /** All nodes lose power as soon as the write is answered. */
+  private static void assertTwoDisksHaveTheWrite(LeaderlessCluster cluster, List<Outcome> written) {
+    World world = cluster.world();
+    assertThat(await(world, written))
+        .isInstanceOfSatisfying(
+            Outcome.Done.class,
+            done -> assertThat(done.assurance()).isEqualTo(new Assurance.Copies(Ack.DISK, 2, 3)));
+    world.nodes().forEach(SimNode::kill);
+    disks(world, "n1 n2 n3").forEach(LeaderlessArrangedTest::repair);
+    world.nodes().forEach(cluster::start);
+    world.run(Duration.ofSeconds(5));
+    assertAllReplicasHave(KEY, cluster);
+  }
+
+  private static void repair(ActiveDiskFaults disk) {
+    disk.delays(Duration.ZERO, Duration.ZERO);
+    disk.failForces(0);
+  }
+
+  /** Each fsync takes 2 s on the first of the slow disks, 4 s on the second, and so on. */
+  @ParameterizedTest(name = "slow: {0}")
+  @CsvSource({"n1 n2 n3, true", "n1 n2, true", "n2 n3, true", "n1, false", "n3, false"})
+  void writeWithAckDiskWaitsUntilAQuorumHasSyncedIt(String slow, boolean waits) {
+    try (LeaderlessCluster cluster = withAsyncDisks()) {
+      Duration delay = Duration.ZERO;
+      for (ActiveDiskFaults disk : disks(cluster.world(), slow).toList()) {
+        delay = delay.plusSeconds(2);
+        disk.delays(delay, delay);
+      }
+
+      List<Outcome> written = writeToDisk(cluster, KEY);
+
+      assertThat(written)
+          .as("answers while slow replicas have it in memory")
+          .hasSize(waits ? 0 : 1);
+      assertTwoDisksHaveTheWrite(cluster, written);
+    }
+  }
+
+  /** The second node passes the write to the third, whose log confirms it without an fsync. */
+  @Test
+  void replicaThatHasAWriteOnlyInMemoryDoesNotCountForAckDisk() {
+    try (LeaderlessCluster cluster = withAsyncDisks()) {
+      World world = cluster.world();
+      List<SimNode> nodes = world.nodes();
+      disks(world, "n2").forEach(disk -> disk.delays(Duration.ofHours(1), Duration.ofHours(1)));
+      disks(world, "n3").forEach(disk -> disk.delays(Duration.ofSeconds(5), Duration.ofSeconds(5)));
+      world.network().cut(nodes.getFirst(), nodes.getLast());
+      Operation set = Operation.Set.of(KEY, Bytes.utf8("x"));
+      List<Outcome> written = send(cluster.replica(nodes.getFirst()), set, Ack.DISK);
+      PartitionState third = cluster.checks().states().get("n3");
+      world.runUntil(() -> !third.versionVector().isEmpty(), TIMEOUT);
+      assertAllReplicasHave(KEY, cluster);
+
+      world.network().heal();
+      world.run(Duration.ofSeconds(4));
+
+      assertThat(written).isEmpty();
+      assertTwoDisksHaveTheWrite(cluster, written);
+    }
+  }
+
+  @ParameterizedTest(name = "failing: {0} and n3")
+  @ValueSource(strings = {"n1", "n2"})
+  void replicaWhoseFsyncFailsCountsForAckDiskOnlyAfterItsDiskRecovers(String recovers) {
+    try (LeaderlessCluster cluster = withAsyncDisks()) {
+      World world = cluster.world();
+      disks(world, recovers + " n3").forEach(disk -> disk.failForces(1));
+
+      List<Outcome> timedOut = writeToDisk(cluster, Key.utf8("first"));
+
+      assertThat(await(world, timedOut))
+          .isEqualTo(new Outcome.Unknown("1 of 2 replicas have it: it will spread"));
+      List<Outcome> written = writeToDisk(cluster, KEY);
+      assertThat(written).isEmpty();
+      disks(world, recovers).forEach(LeaderlessArrangedTest::repair);
+      assertTwoDisksHaveTheWrite(cluster, written);
     }
   }
 
