@@ -2,7 +2,9 @@ package dev.memdi.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.Member;
 import dev.memdi.raft.core.log.Payload;
 import java.util.List;
@@ -273,6 +275,25 @@ class ElectionTest {
     a.after(1);
     assertThat(proposals(a, voteRequest("c", 4, 2, 2))).isTrue();
     assertThat(asksForVote(a, voteRequest("c", 9, 2, 2))).isTrue();
+  }
+
+  /** The leader renews its lease with the answers to chunks too. */
+  @Test
+  @Tag("thesis-6.4.1")
+  void followerThatGetsOnlyChunksRefusesItsVoteForALease() {
+    Subject a = Subject.follower(3, 1, 2);
+    Log.Base base = new Log.Base(10, 3, 0, Given.voters("a", "b", "c"));
+    beat(a, "b");
+
+    for (int chunk = 0; chunk < 3; chunk++) {
+      a.hear("b", new Message.SnapshotChunk(3, base, chunk, 4, Bytes.EMPTY, 0, 1_000));
+      a.answer("b", Message.SnapshotProgress.class);
+      a.after(99);
+      assertThat(asksForVote(a, voteRequest("c", 4, 3, 10))).as("after chunk %d", chunk).isFalse();
+    }
+
+    a.after(1);
+    assertThat(asksForVote(a, voteRequest("c", 4, 3, 10))).isTrue();
   }
 
   @Test
