@@ -2,7 +2,9 @@ package dev.memdi.durable.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.SegmentName;
+import dev.memdi.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
@@ -121,6 +123,29 @@ class SegmentedLogTest {
     var again = new LogDriver(disk.restart(), SEGMENT);
     assertThat(again.read("a")).containsExactly("1-1:one", "2-2:another");
     assertThat(again.read("b")).containsExactly("1-1:b");
+  }
+
+  /** After a failed fsync, the system's cache has bytes that no later fsync writes. */
+  @Test
+  void recordsThatWereReplayedAfterAFailedFsyncSurviveAPowerLoss() throws IOException {
+    String large = "x".repeat(8_000);
+    var machine = new SimDisk(new SplittableRandom(1));
+    Disk open = machine.open();
+    var first = new LogDriver(open, SEGMENT);
+    first.write("a", 1, "one").get();
+    first.queue(true, LogDriver.events("a", 2, 2, large));
+    first.log.turn();
+    machine.troubles().failForces(1);
+    assertThat(open.open(SegmentName.plain(1)).force()).isCompletedExceptionally();
+    machine.release(); // the process ends before it can repair the segment
+    machine.troubles().failForces(0);
+
+    var second = new LogDriver(machine.open(), SEGMENT);
+    assertThat(second.read("a")).containsExactly("1-1:one", "2-2:" + large);
+    machine.crash();
+
+    var third = new LogDriver(machine.open(), SEGMENT);
+    assertThat(third.read("a")).containsExactly("1-1:one", "2-2:" + large);
   }
 
   @Test
