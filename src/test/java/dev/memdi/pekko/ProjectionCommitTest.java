@@ -35,6 +35,7 @@ import org.apache.pekko.projection.HandlerRecoveryStrategy;
 import org.apache.pekko.projection.OffsetVerification;
 import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.RunningProjection;
+import org.apache.pekko.projection.RunningProjectionManagement;
 import org.apache.pekko.projection.StatusObserver;
 import org.apache.pekko.projection.javadsl.Handler;
 import org.apache.pekko.projection.javadsl.SourceProvider;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
+import scala.Option;
 import scala.jdk.javaapi.FutureConverters;
 
 /** What single attempts of a projection commit in a separate cluster. Envelopes are numbers. */
@@ -56,6 +58,9 @@ import scala.jdk.javaapi.FutureConverters;
 @SharesClusters
 class ProjectionCommitTest {
   private static final CompletionStage<Done> DONE = CompletableFuture.completedStage(Done.done());
+
+  /** The offset of a first envelope 8, as 0.5.0 stored it. */
+  private static final String AT_8 = "1701000000000000000000000012000808000000000000000000000100";
 
   private static int port;
   private static ActorSystem<Void> defaults;
@@ -323,13 +328,12 @@ class ProjectionCommitTest {
   /** What 0.5.0 stored for the amounts 8 and 10, after the second command for 10 had failed. */
   private void storeHalfDone() {
     HexFormat hex = HexFormat.of();
-    String at8 = "1701000000000000000000000012000808000000000000000000000100";
     String at10 =
         "170100000000000000000000001200080a0000000000000000000001"
             + "170100000000000000000000001200080800000000000000";
     await(
         store.call(
-            "HSET", hash(), "offset", hex.parseHex(at8), "next", hex.parseHex(at10), "done", 1));
+            "HSET", hash(), "offset", hex.parseHex(AT_8), "next", hex.parseHex(at10), "done", 1));
     await(store.call("MSET", sum, 18, fees, 2));
   }
 
@@ -367,6 +371,26 @@ class ProjectionCommitTest {
     run(new Numbers(8, 20), this::addWithWholeFee);
 
     assertThat(text("GET", sum)).isEqualTo("38");
+  }
+
+  /** Release 0.5.0 has run only the first command of the first envelope. */
+  @ParameterizedTest(name = "cleared: {0}")
+  @CsvSource({"true, 8", "false, 0"})
+  void halfDoneEnvelopeRunsAllItsCommandsOnlyAfterTheOffsetIsCleared(boolean clears, String added) {
+    await(store.call("HSET", hash(), "next", HexFormat.of().parseHex(AT_8), "done", 1));
+    await(store.call("SET", sum, 0));
+    if (clears) {
+      RunningProjection running =
+          MemdiProjection.exactlyOnce(id, new Numbers(), this::addWithWholeFee, failing)
+              .run(failing);
+      await(FutureConverters.asJava(running.stop()));
+      var management = (RunningProjectionManagement<?>) running;
+      await(FutureConverters.asJava(management.setOffset(Option.empty())));
+    }
+
+    run(new Numbers(8), this::addWithWholeFee);
+
+    assertThat(List.of(text("GET", sum), text("GET", fees))).containsExactly(added, "2");
   }
 
   /**
