@@ -2,7 +2,9 @@ package dev.memdi.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Refusal.Busy;
 import dev.memdi.command.OwnRefusals;
+import dev.memdi.memory.MemoryAccount;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,6 +52,22 @@ class RefusalKindTest {
   void releasedErrorOfMemdiUndoesATransaction(String line) {
     assertThat(OwnRefusals.contains(Refusal.Invalid.ofCommand(line))).isTrue();
     assertThat(OwnRefusals.contains(Refusal.Invalid.ofCommand("ERR syntax error"))).isFalse();
+  }
+
+  /** Only its text travels, and the receiver compares it to decide whether to retry. */
+  @Test
+  void busyRefusalThatIsComparedKeepsItsText() {
+    assertThat(Busy.FULL).isEqualTo(new Busy("the memory for data (memdi.limits.memory)"));
+    assertThat(Busy.DISK_FULL)
+        .isEqualTo(new Busy("the disk of a node (memdi.engine.disk-reserve)"));
+    assertThat(Busy.QUOTA).isEqualTo(new Busy("the quota of the keyspace"));
+    assertThat(Busy.RATE).isEqualTo(new Busy("the quota of the keyspace for writes per second"));
+    assertThat(Busy.TRANSACTIONS).isEqualTo(new Busy("the queue of scripts and transactions"));
+    assertThat(MemoryAccount.LENT)
+        .isEqualTo(new Busy("the memory that a resharding leaves for large commands"));
+    assertThat(MemoryAccount.LENT.message())
+        .as("the command line looks for the whole message")
+        .endsWith(" large commands is full: try again later");
   }
 
   @Test
