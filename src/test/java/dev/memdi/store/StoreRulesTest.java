@@ -515,6 +515,7 @@ class StoreRulesTest {
           .forEach(method -> bent.add(method.getName()));
     }
     assertThat(StoreRules.class.getDeclaredMethods())
+        .filteredOn(method -> !method.isSynthetic()) // JaCoCo adds one
         .extracting(method -> method.getName())
         .isSubsetOf(bent);
   }
