@@ -64,10 +64,6 @@ record DocumentView(
     return new ElementReader(LiveFields.of(table.elements(), document, stamp), document.number());
   }
 
-  SourceDocument source(StoredValue document) {
-    return source(document, _ -> {});
-  }
-
   /** Reports the length of each element before it is copied. */
   SourceDocument source(StoredValue document, IntConsumer reading) {
     ElementReader elements = elements(document);

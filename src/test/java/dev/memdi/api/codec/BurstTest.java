@@ -212,7 +212,7 @@ class BurstTest {
   }
 
   private static void malformed(String message, Burst burst) {
-    assertThatThrownBy(() -> BurstDecoder.check(burst))
+    assertThatThrownBy(() -> new BurstDecoder(burst).forEachRemaining(_ -> {}))
         .isInstanceOf(MalformedBytesException.class)
         .hasMessageContaining(message);
   }
