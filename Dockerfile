@@ -3,10 +3,12 @@
 FROM maven:3.9-eclipse-temurin-25 AS build
 WORKDIR /memdi
 COPY .mvn .mvn
-COPY pom.xml .
+COPY pom.xml LICENSE ./
+COPY src/packaging/ThirdParty.java src/packaging/
+COPY src/packaging/licenses src/packaging/licenses
 COPY src/main src/main
 RUN --mount=type=cache,target=/root/.m2 \
-    mvn -B -ntp -Dmaven.test.skip=true package
+    mvn -B -ntp -Dmaven.test.skip=true -Dthird-party.skip=false package
 COPY src/packaging/trim-rocksdb .
 RUN ./trim-rocksdb target/lib/rocksdbjni-*.jar
 
@@ -15,6 +17,7 @@ RUN useradd --system --uid 10001 --no-create-home memdi
 WORKDIR /opt/memdi
 # The libraries change less often than memdi: a layer of their own.
 COPY --from=build /memdi/target/lib lib
+COPY --from=build /memdi/LICENSE /memdi/target/THIRD-PARTY ./
 COPY --from=build /memdi/target/memdi.jar .
 COPY conf/container.conf conf/container-start conf/container-health conf/jvm.options conf/
 # A cache of the classes that the JVM loads: nodes start faster.

@@ -103,6 +103,7 @@
     <lint.skip>true</lint.skip>
     <packaging.skip>true</packaging.skip>
     <start-cache.skip>${packaging.skip}</start-cache.skip>
+    <third-party.skip>${packaging.skip}</third-party.skip>
     <maven.test.skip>false</maven.test.skip>
     <api-check.skip>${maven.test.skip}</api-check.skip>
 
@@ -646,6 +647,7 @@
             <java>
               <includes>
                 <include>src/*/java/**/*.java</include>
+                <include>src/packaging/*.java</include>
                 <include>multi-jvm-tests/java/**/*.java</include>
               </includes>
               <googleJavaFormat>
@@ -1073,12 +1075,31 @@
       </plugin>
 
       <!-- What is installed: target/memdi-VERSION.tar.gz and target/memdi_VERSION_all.deb. First the
-           start cache, which knows memdi.jar and lib/ by their sizes and times: the archives keep those. -->
+           licences of the jars in lib/. Then the start cache, which knows memdi.jar and lib/ by their sizes
+           and times: the archives keep those. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <version>${exec-maven-plugin.version}</version>
         <executions>
+          <execution>
+            <id>third-party</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${third-party.skip}</skip>
+              <executable>java</executable>
+              <classpathScope>runtime</classpathScope>
+              <arguments>
+                <argument>src/packaging/ThirdParty.java</argument>
+                <argument>${project.build.directory}</argument>
+                <argument>${settings.localRepository}</argument>
+                <classpath/>
+              </arguments>
+            </configuration>
+          </execution>
           <execution>
             <id>start-cache</id>
             <phase>package</phase>
@@ -1163,7 +1184,8 @@
                   <symlink>true</symlink>
                 </data>
                 <data>
-                  <src>${project.basedir}/LICENSE</src>
+                  <!-- Debian expects all licences of a package here. The file includes memdi's own. -->
+                  <src>${project.build.directory}/THIRD-PARTY</src>
                   <dst>/usr/share/doc/memdi/copyright</dst>
                   <type>file</type>
                 </data>

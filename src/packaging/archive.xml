@@ -44,6 +44,10 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>${project.build.directory}/THIRD-PARTY</source>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>src/main/resources/reference.conf</source>
       <outputDirectory>conf</outputDirectory>
       <fileMode>0644</fileMode>

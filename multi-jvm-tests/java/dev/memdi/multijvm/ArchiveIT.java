@@ -1,10 +1,12 @@
 package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.Ports;
 import dev.memdi.documents.MarkdownPages;
 import dev.memdi.testing.Await;
+import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,6 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,6 +101,68 @@ class ArchiveIT {
     memdi.environment().put("MEMDI_JAVA_HOME", System.getProperty("java.home"));
     memdi.environment().put("MEMDI_JAVA_OPTS", "-XX:AOTMode=on"); // fails if it does not fit
     assertThat(TestCommand.run(memdi)).contains(System.getProperty("test.version"));
+  }
+
+  @Test
+  void thirdPartyFileHasTheLicenceOfEachJar(@TempDir Path folder) throws Exception {
+    Path home = unpack(folder);
+
+    Packages.assertLicensesEachJar(home.resolve("THIRD-PARTY"), home.resolve("lib"));
+    String content = Files.readString(home.resolve("THIRD-PARTY"));
+    assertThat(content)
+        .as("texts from jars")
+        .contains("META-INF/LICENSE.txt in slf4j-api-", "META-INF/NOTICE in pekko-actor");
+    try (Stream<Path> files = Files.walk(Path.of("src/packaging/licenses"))) {
+      for (Path kept : files.filter(file -> file.toString().endsWith(".txt")).toList()) {
+        String text = Files.readString(kept).replaceFirst("^Jars: .*\n", "").strip();
+        assertThat(content.contains(text)).as("%s applies to a bundled jar", kept).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void libraryWithAnUnknownLicenceOrAMissingTextFailsTheBuild(@TempDir Path folder)
+      throws Exception {
+    String classPath =
+        String.join(
+            File.pathSeparator,
+            library(folder, "complete", "MIT", "META-INF/LICENSE"),
+            library(folder, "copyleft", "GNU General Public License, version 2", "COPYING"),
+            library(folder, "native", "Apache-2.0", "libnative.so"),
+            library(folder, "textless", "MIT", "META-INF/NOTICE"));
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String target = folder.toString();
+    var build =
+        new ProcessBuilder(java, "src/packaging/ThirdParty.java", target, target, classPath);
+
+    assertThatThrownBy(() -> TestCommand.run(build))
+        .hasMessageContainingAll(
+            "copyleft-1.jar has the unknown licence \"GNU General Public License, version 2\"",
+            "native-1.jar has native code",
+            "textless-1.jar lacks the text of MIT")
+        .hasMessageNotContaining("THIRD-PARTY: complete-1.jar");
+    assertThat(folder.resolve("THIRD-PARTY")).doesNotExist();
+  }
+
+  /** Puts a jar with one entry into a Maven repository and into lib. Returns the former's path. */
+  private static String library(Path folder, String name, String licence, String entry)
+      throws IOException {
+    Path version = Files.createDirectories(folder.resolve(name, "1"));
+    Files.writeString(
+        version.resolve(name + "-1.pom"),
+        """
+        <project>
+          <url>https://example.org</url>
+          <licenses><license><name>%s</name></license></licenses>
+        </project>
+        """
+            .formatted(licence));
+    Path jar = version.resolve(name + "-1.jar");
+    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(jar))) {
+      zip.putNextEntry(new ZipEntry(entry));
+    }
+    Files.copy(jar, Files.createDirectories(folder.resolve("lib")).resolve(jar.getFileName()));
+    return jar.toString();
   }
 
   /** Unpacks the archive into a read-only folder. */

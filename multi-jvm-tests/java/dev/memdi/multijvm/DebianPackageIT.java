@@ -3,7 +3,9 @@ package dev.memdi.multijvm;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,5 +41,18 @@ class DebianPackageIT {
     Assumptions.assumeTrue(exitCode != NOT_POSSIBLE_HERE, output);
 
     assertThat(exitCode).as(output).isZero();
+  }
+
+  @Test
+  void copyrightFileHasTheLicenceOfEachJar(@TempDir Path root) throws Exception {
+    Assumptions.assumeTrue(Path.of("/usr/bin/dpkg-deb").toFile().exists(), "it takes Debian");
+    TestCommand.run(root, List.of("dpkg-deb", "--extract", Packages.debian().toString(), "."));
+
+    Path copyright = root.resolve("usr/share/doc/memdi/copyright");
+    Packages.assertLicensesEachJar(copyright, root.resolve("usr/share/memdi/lib"));
+    assertThat(copyright)
+        .hasSameBinaryContentAs(root.resolve("usr/share/memdi/THIRD-PARTY"))
+        .content()
+        .contains(Files.readString(Path.of("LICENSE")));
   }
 }

@@ -57,6 +57,8 @@ class ImageIT {
     start(nodes.subList(1, nodes.size()));
     first.awaitHealthy();
     assertThat(first.user()).isEqualTo(10001);
+    assertThat(first.exec("cat", "THIRD-PARTY").lines())
+        .contains(first.exec("sh", "-c", "cd lib && echo *.jar").split(" ", -1));
     assertThat(redis(first, "ping")).startsWith("NOAUTH");
     secret = first.exec("cat", "/access/admin-secret");
     write(first, "before");

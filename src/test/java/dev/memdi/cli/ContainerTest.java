@@ -109,6 +109,21 @@ class ContainerTest {
     assertThat(Path.of(".dockerignore")).content().contains("!" + script);
   }
 
+  @Test
+  void imageHasTheLicencesOfMemdiAndItsLibraries() {
+    assertThat(Path.of("Dockerfile"))
+        .content()
+        .containsSubsequence(
+            "COPY pom.xml LICENSE",
+            "COPY src/packaging/ThirdParty.java",
+            "COPY src/packaging/licenses",
+            "-Dthird-party.skip=false",
+            "COPY --from=build /memdi/LICENSE /memdi/target/THIRD-PARTY ./");
+    assertThat(Path.of(".dockerignore"))
+        .content()
+        .contains("!LICENSE\n", "!src/packaging/ThirdParty.java\n", "!src/packaging/licenses\n");
+  }
+
   private static Settings settings(Map<String, String> environment) {
     return Settings.from(
         ConfigFactory.parseFile(new File("conf/container.conf"))
