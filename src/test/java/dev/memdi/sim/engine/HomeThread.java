@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * function of the world's seed.
  */
 final class HomeThread {
-  private static final VarHandle RANDOM_SEED = findRandomSeed();
-
   /** {@link ThreadLocalRandom} adds the id of its thread to each draw, so all worlds have one. */
   private static final long ID = 1;
 
-  private static final Field THREAD_ID = findThreadId();
+  // Not static: an ExceptionInInitializerError would hide the advice of findRandomSeed.
+  private final VarHandle randomSeed = findRandomSeed();
+  private final Field threadId = findThreadId();
 
   private final Thread thread = Thread.currentThread();
   private final long idBefore = thread.threadId();
@@ -27,7 +27,7 @@ final class HomeThread {
 
   HomeThread() {
     var unused = ThreadLocalRandom.current(); // makes sure that there is a seed to keep
-    seedBefore = (long) RANDOM_SEED.get(thread);
+    seedBefore = (long) randomSeed.get(thread);
     changeId(ID);
   }
 
@@ -43,7 +43,7 @@ final class HomeThread {
 
   private void changeId(long id) {
     try {
-      THREAD_ID.setLong(thread, id);
+      threadId.setLong(thread, id);
     } catch (IllegalAccessException e) {
       throw new IllegalStateException(e);
     }
@@ -53,14 +53,18 @@ final class HomeThread {
     try {
       return MethodHandles.privateLookupIn(Thread.class, MethodHandles.lookup())
           .findVarHandle(Thread.class, "threadLocalRandomSeed", long.class);
-    } catch (ReflectiveOperationException e) {
+    } catch (IllegalAccessException e) {
       throw new IllegalStateException(
-          "a world needs the JVM option --add-opens java.base/java.lang=ALL-UNNAMED", e);
+          "A simulation needs the JVM options of the tests. Add @src/test/jvm.options to the JVM's"
+              + " arguments, and run it in the project's root folder.",
+          e);
+    } catch (NoSuchFieldException e) {
+      throw new IllegalStateException("this JVM's threads have another field for their seed", e);
     }
   }
 
   void seedThreadLocalRandom(long seed) {
-    RANDOM_SEED.set(thread, seed);
+    randomSeed.set(thread, seed);
   }
 
   /**
