@@ -23,6 +23,7 @@ import { findElements } from './matches.js';
 import { encode, label } from './names.js';
 import { showJson } from './pretty.js';
 import { mayWrite } from './rights.js';
+import { updateTtl } from './search.js';
 import { FORMS, contentOf, newsOf, showPreview, textOf } from './store.js';
 import { bytes, counted, remaining, whole } from './units.js';
 
@@ -46,7 +47,7 @@ const order = byId('element-order');
 const news = byId('collection-news');
 
 /** Unsaved drafts, by key. */
-const drafts = new Map();
+export const drafts = new Map();
 
 let open; // {keyspace, key, back, type, starts, next, search, isReversed, hasFieldTtls, isChanging, expanded, tree}
 let edited; // the field in the form, with its `form` of text; undefined for a new element
@@ -175,8 +176,9 @@ const matchesOf = ({ elements, examined, next }) =>
 
 function show({ type, ttlMillis, count, elements, next, groups = [] }) {
   Object.assign(open, { type, next });
+  updateTtl(open.key, ttlMillis);
   const lives = ttlMillis === undefined ? 'never expires' : `expires in ${remaining(ttlMillis)}`;
-  const size = type === DOCUMENT ? bytes(count) : counted(count, WORDS[type]).replace('entrys', 'entries');
+  const size = type === DOCUMENT ? `${bytes(count)} as text` : counted(count, WORDS[type]).replace('entrys', 'entries');
   say(byId('collection-facts'), [typeLabel(type), size, lives].join(' · '));
   card.dataset.type = type;
   byId('element-find').hidden = !isSearchable(type);
@@ -347,10 +349,10 @@ async function change(success, action) {
   if (asked.isChanging) {
     return;
   }
-  asked.isChanging = true;
+  asked.isChanging = byId('collection-rename').disabled = true;
   say(news, 'Saving…');
   const outcome = await action().then(() => success, newsOf);
-  asked.isChanging = false;
+  asked.isChanging = byId('collection-rename').disabled = false;
   if (asked === open) {
     say(news, outcome);
     if (asked.search) {

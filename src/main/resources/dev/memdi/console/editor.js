@@ -1,14 +1,16 @@
 // The form beside the list: one key, with its value and its TTL.
 
 import { address, scopeLabel } from './api.js';
-import { documentTag, hideCollection, showCollection } from './collection.js';
+import { documentTag, drafts as elementDrafts, hideCollection, showCollection } from './collection.js';
 import { confirmed } from './dialog.js';
 import { byId, say } from './dom.js';
 import { INPUTS, createCollection } from './elements.js';
 import { showHex } from './hex.js';
 import { encode, label } from './names.js';
 import { showJson } from './pretty.js';
+import { openRenaming } from './rename.js';
 import { mayWrite } from './rights.js';
+import { updateTtl } from './search.js';
 import { FORMS, contentOf, deleteKey, newsOf, readKey, writeKey } from './store.js';
 import { bytes, remaining } from './units.js';
 
@@ -134,8 +136,11 @@ export async function checkKey() {
 }
 
 function take(found) {
-  if (isChanged() && !newer && found.revision === stored.revision) {
-    stored = { ...stored, length: found.length, ttlMillis: found.ttlMillis };
+  updateTtl(open.key, found.ttlMillis);
+  // A renamed key has a new revision, so only its value tells whether somebody has changed it.
+  const isMoved = stored.isRenamed && found.form && found.form === stored.form && found.text === stored.text;
+  if (isChanged() && !newer && (isMoved || found.revision === stored.revision)) {
+    stored = { ...stored, revision: found.revision, length: found.length, ttlMillis: found.ttlMillis, isRenamed: false };
     showFacts(found);
     return;
   }
@@ -194,8 +199,8 @@ function showButtons() {
   byId('save').hidden = !mine || isTooLong(stored);
   value.readOnly = ttl.readOnly = byId('name').readOnly = byId('save').hidden || isChanging;
   byId('save').disabled = isChanging || Boolean(newer) || (key !== NEW && !isChanged());
-  byId('delete').hidden = !mine || !stored.revision;
-  byId('delete').disabled = type.disabled = first.readOnly = isChanging;
+  byId('delete').hidden = byId('rename').hidden = !mine || !stored.revision;
+  byId('delete').disabled = byId('rename').disabled = type.disabled = first.readOnly = isChanging;
   showType();
   showJson(byId('json'), value.value);
   showHex(byId('hex'), value.hidden ? '' : value.value, stored.form === 'hex', () => contentOf(value.value, stored.form));
@@ -271,6 +276,31 @@ byId('delete').addEventListener('click', async () => {
     return () => leaveFor(back);
   });
 });
+
+byId('rename').addEventListener('click', () => openRenaming(open, follow));
+byId('collection-rename').addEventListener('click', () => openRenaming(open, follow));
+
+/** Opens a renamed key under its new name, with its unsaved edits. */
+async function follow(from, key) {
+  const to = { keyspace: from.keyspace, key };
+  const isOpen = from === open;
+  if (isOpen) {
+    openEditor({}); // closing keeps the drafts
+  }
+  for (const all of [drafts, elementDrafts].filter((each) => each.has(draftOf(from)))) {
+    const draft = all.get(draftOf(from));
+    all.set(draftOf(to), { ...draft, stored: { ...draft.stored, isRenamed: true } }).delete(draftOf(from));
+  }
+  byId('keys').dispatchEvent(new Event('keyrenamed'));
+  if (isOpen && !byId('keys').hidden) {
+    location.replace(`${from.back}/${key}`);
+    await openEditor(to, from.back);
+    if (open?.key === key) {
+      say(byId(form.hidden ? 'collection-news' : 'news'), 'Renamed.');
+      byId(form.hidden ? 'collection-rename' : 'rename').focus();
+    }
+  }
+}
 
 /** Goes to another place, and keeps no draft. */
 function leaveFor(place, message = '') {

@@ -213,7 +213,7 @@ const showRows = list(byId('rows'), ({ name, folder }) => {
   const link = element('a', { title: label(name) });
   const value = element('td', { class: 'preview' });
   const size = element('td', { class: 'number size' });
-  const ttl = element('td', { class: 'number roomy' });
+  const ttl = element('td', { class: 'number' });
   return {
     root: element('tr', { 'data-key': folder ? '' : name }, element('th', {}, link), value, size, ttl),
     update({ entry }) {
@@ -232,7 +232,8 @@ const showRows = list(byId('rows'), ({ name, folder }) => {
       if (type !== 'string' || isSearch()) {
         say(value, typeLabel(type));
         value.classList.add('binary');
-        say(size, memoryBytes ? bytes(memoryBytes) : elements ? counted(elements, ELEMENTS[type] ?? 'item') : '');
+        const memory = memoryBytes && `${bytes(memoryBytes)}${wanted().largest ? '' : ' in memory'}`;
+        say(size, memory || (elements ? counted(elements, ELEMENTS[type] ?? 'item') : ''));
       } else {
         const content = text === undefined ? bytesOf(valueBase64) : new TextEncoder().encode(text);
         showPreview(value, content);
@@ -280,6 +281,15 @@ function showPath() {
   byId('new-key').hidden = byId('delete-keys').hidden = !mayWrite(keyspace);
 }
 
+function reload() {
+  folderCounts.clear();
+  if (!byId('keys').hidden) {
+    startSearch();
+    look();
+  }
+}
+
+byId('keys').addEventListener('keyrenamed', reload);
 byId('collection').addEventListener('keychange', () => look());
 byId('keys').addEventListener('keygone', ({ detail }) => detail.keyspace === shown.keyspace && forget(detail.key));
 byId('next').addEventListener('click', () => turn(() => starts.push(next)));
@@ -299,13 +309,7 @@ byId('delete-keys').addEventListener('click', () => {
   const filter = isSearch()
     ? { prefixes: prefixesOf(keyspace, pattern), match: encode(pattern), type, text: `Keys that match "${pattern}"` }
     : { prefixes: [folder], match: '*', text: folder ? `Keys that begin with "${label(folder)}"` : 'All keys' };
-  openBulkDeletion({ keyspace, ...filter }, () => {
-    folderCounts.clear();
-    if (!byId('keys').hidden) {
-      startSearch();
-      look();
-    }
-  });
+  openBulkDeletion({ keyspace, ...filter }, reload);
 });
 byId('find').addEventListener('submit', (event) => {
   event.preventDefault();

@@ -52,6 +52,12 @@ export function forget(name) {
   current?.show((current.rows = current.rows.filter((row) => row.name !== name)));
 }
 
+/** Matches are not read again, so the open key reports its TTL. */
+export function updateTtl(name, ttlMillis) {
+  current?.rows.forEach((row) => row.name === name && (row.entry.ttlMillis = ttlMillis));
+  current?.show(current.rows);
+}
+
 async function resume(own) {
   const { keyspace, match, type, largest, prefixes } = own;
   const [lastRow, lastKey] = [own.rows.length + MATCHES, own.examined + KEYS];

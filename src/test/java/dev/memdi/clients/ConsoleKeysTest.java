@@ -56,6 +56,12 @@ class ConsoleKeysTest {
         .some((cell) => cell.scrollWidth > cell.clientWidth || cell.scrollHeight > cell.clientHeight);
       """;
 
+  private static final String IS_ANY_KEY_CLIPPED =
+      """
+      return [...document.querySelectorAll('html, .browser :is(.card, th, .number), dialog[open]')]
+        .some((box) => box.scrollWidth > box.clientWidth || box.matches('th') && box.scrollHeight > box.clientHeight);
+      """;
+
   private static Browser browser;
   private static ConsoleCluster cluster;
   private static Texts store;
@@ -951,7 +957,160 @@ class ConsoleKeysTest {
     browser.resize(390);
     assertThat(browser.all("#elements .preview").getFirst().getRect().width).isGreaterThan(280);
     browser.open(keys("tree"));
-    browser.text("#rows [data-key='tree'] .size", text -> text.matches("[\\d.]+ (Ki)?B"));
+    browser.text("#rows [data-key='tree'] .size", text -> text.matches("[\\d.]+ (Ki)?B in memory"));
+    browser.click("#rows [data-key='tree'] a");
+    browser.text("#collection-facts", "JSON · 63 B as text · never expires"::equals);
+  }
+
+  @Test
+  void listAndSearchShowTheTtlsThatTheEditorSets() {
+    store.set("lease:text", "x");
+    call("SADD", "lease:set", "x");
+    for (String list : List.of("lease%3A", "=lease%3A*t")) {
+      String ofText = "[data-key='lease%3Atext'] ";
+      String ofSet = "[data-key='lease%3Aset'] ";
+      call("EXPIRE", "lease:text", "900000");
+      call("PERSIST", "lease:set");
+      browser.openTab(keys(list));
+      browser.text(ofText + "td:last-child", "10 days"::equals);
+      browser.text(ofSet + "td:last-child", String::isEmpty);
+
+      browser.click(ofSet + "a");
+      browser.type("#collection-ttl", "100h" + Keys.ENTER);
+      browser.text(ofSet + "td:last-child", "4 days"::equals);
+      browser.click(ofText + "a");
+      browser.awaitValue("#value", "x");
+      browser.type("#ttl", "never" + Keys.ENTER);
+      browser.text(ofText + "td:last-child", String::isEmpty);
+    }
+  }
+
+  @Test
+  void phoneShowsWholeKeysWithTheirTtls() {
+    String name = "0123456789abcdef".repeat(8);
+    call("SET", "phone:" + name, "a value that is too long for its column", "EX", "315400000");
+    for (int width : List.of(320, 390)) {
+      for (String list : List.of("phone%3A", "=phone%3A*f")) {
+        browser.openTab(keys(list));
+        browser.resize(width);
+        browser.text("#rows a", text -> text.endsWith(name));
+        assertThat(browser.run(IS_ANY_KEY_CLIPPED)).as("%s at %d", list, width).isEqualTo(false);
+        browser.text("#rows td:last-child", "3,650 days"::equals);
+      }
+      browser.click("#rows a");
+      browser.click("#rename");
+      assertThat(browser.run(IS_ANY_KEY_CLIPPED)).as("dialog at %d", width).isEqualTo(false);
+    }
+  }
+
+  private static void rename(String button, String name) {
+    browser.click(button);
+    browser.type("#rename-name", name + Keys.ENTER);
+  }
+
+  /** Eight keys in four shards: most of these keys change their shard. */
+  @Test
+  void keysOfEachTypeAreRenamedWithTheirValuesAndTtls() {
+    browser.openTab(keys("renamed%3A"));
+    for (String command :
+        List.of("SET # v", "HSET # f v", "SADD # v", "RPUSH # v", "ZADD # 1 v", "XADD # 1-1 f v", "JSON.SET # $ [1]", "BF.ADD # v")) {
+      String from = "renamed:" + command.split(" ", 2)[0];
+      String to = from + " <b>/%41\\x41ä";
+      call(command.replace("#", from).split(" "));
+      call("EXPIRE", from, "900000");
+      ReplyValue type = call("TYPE", from);
+      String card = command.startsWith("SET") ? "" : "collection-";
+      browser.run("location.hash = '#keys/default/renamed%3A/' + encodeURIComponent(arguments[0])", from);
+      browser.text(card.isEmpty() ? "#key-name" : "#collection-name", from::equals);
+      String facts = browser.text("#" + card + "facts", text -> text.endsWith("10 days"));
+
+      rename("#" + card + "rename", to);
+
+      browser.text("#" + card + "news", "Renamed."::equals);
+      browser.text(":focus", "Rename…"::equals);
+      browser.text("#" + card + "facts", text -> text.matches(facts.replaceAll("revision \\d+", ".*")));
+      browser.text("#rows [aria-current=true]", text -> to.equals("renamed:" + text));
+      assertThat(call("TYPE", to)).isEqualTo(type);
+      assertThat(call("EXISTS", from)).isEqualTo(ReplyValue.integer(0));
+    }
+    assertThat(browser.all("#keys b, dialog b")).isEmpty();
+  }
+
+  @Test
+  void renamingRefusesATakenNameAndAVanishedKey() {
+    store.set("clash:a", "1");
+    store.set("clash:b", "2");
+    browser.openTab(keys("/clash%3Aa"));
+    rename("#rename", "clash:b");
+    browser.text("#rename-news", text -> text.startsWith("There is a key of this name already."));
+    assertThat(store.get("clash:a")).contains("1");
+    assertThat(store.get("clash:b")).contains("2");
+    browser.type(":focus", ".." + Keys.ENTER);
+    browser.text("#rename-news", text -> text.startsWith("Browsers can't open"));
+
+    call("DEL", "clash:a");
+    browser.type("#rename-name", "clash:c" + Keys.ENTER);
+    browser.text("#rename-news", "This key does not exist any more."::equals);
+  }
+
+  @Test
+  void unsavedEditsFollowARenamedKey() {
+    store.set("edit:a", "saved");
+    browser.openTab(keys("/edit%3Aa"));
+    browser.awaitValue("#value", "saved");
+    browser.type("#value", "typed");
+    rename("#rename", "edit:b");
+    browser.text("#news", "Renamed."::equals);
+    assertThat(browser.isShown("#conflict")).isFalse();
+    assertThat(store.get("edit:b")).contains("saved");
+    browser.click("#save");
+    browser.text("#news", "Saved."::equals);
+    assertThat(store.get("edit:b")).contains("typed");
+
+    browser.type("#value", "mine");
+    browser.click("#rename");
+    store.set("edit:b", "theirs");
+    browser.type("#rename-name", "edit:c" + Keys.ENTER);
+    browser.text("#news", "Renamed."::equals);
+    browser.text("#newer", "theirs"::equals);
+    browser.awaitValue("#value", "mine");
+
+    call("HSET", "edit:hash", "f", "saved");
+    browser.openTab(keys("/edit%3Ahash"));
+    browser.click("[aria-label='Edit f']");
+    browser.type("#element-value", "typed");
+    rename("#collection-rename", "edit:moved");
+    browser.text("#collection-news", "Renamed."::equals);
+    browser.click("#element-save");
+    browser.text("#collection-news", "Saved."::equals);
+    assertThat(store.hashes().get("edit:moved", "f")).contains("typed");
+  }
+
+  @Test
+  void binaryNameKeepsItsBytesAndItsDatabase() {
+    browser.openTab(cluster.console(0, "#commands"));
+    replies("select 9", "set \"b\\xff\\n\\\\x41\" v");
+    browser.openTab(cluster.console(0, "#keys/default@9/=b*;string"));
+    browser.click("#rows a");
+    browser.click("#rename");
+    browser.awaitValue("#rename-name", "b\\xFF\\x0A\\x5Cx41");
+    browser.press(Keys.END, "ä\\x00", Keys.ENTER);
+    browser.text("#rows [aria-current=true]", text -> text.endsWith("\\x00"));
+    browser.openTab(cluster.console(0, "#commands"));
+    assertThat(replies("select 9", "keys *")).endsWith("1) \"b\\xff\\n\\\\x41\\xc3\\xa4\\x00\"");
+  }
+
+  @Test
+  void keyWithoutALeaderIsRenamedOnlyWithinItsHashTag() {
+    Texts lists = cluster.node(0).keyspace("lists").texts();
+    lists.set("{cart}old", "milk");
+    browser.openTab(cluster.console(0, "#keys/lists//%7Bcart%7Dold"));
+    rename("#rename", "basket");
+    browser.text("#rename-news", text -> text.endsWith("with the same {hash tag}."));
+    browser.type("#rename-name", "{cart}new" + Keys.ENTER);
+    browser.text("#news", "Renamed."::equals);
+    assertThat(lists.get("{cart}new")).contains("milk");
+    assertThat(lists.get("{cart}old")).isEmpty();
   }
 
   @Test

@@ -83,6 +83,37 @@ class ConsoleUsersTest {
   }
 
   @Test
+  void renamingNeedsThePermissionToWriteBothNames() {
+    try (Browser browser = Browser.start(home)) {
+      browser.open(console(SecureCluster.SHOP, SecureCluster.SHOP_SECRET, "#commands"));
+      browser.type("#command", "EVAL \"redis.call('sadd', 'theirs:set', 1)\" 0" + Keys.ENTER);
+      browser.text("#replies[aria-busy=false] pre", "(nil)"::equals);
+      browser.type("#command", "SET theirs:text 1" + Keys.ENTER);
+      browser.text("#replies[aria-busy=false] div:nth-child(2) pre", "OK"::equals);
+    }
+    try (Browser browser = Browser.start(home)) {
+      browser.open(console(SecureCluster.TILL, SecureCluster.TILL_SECRET, "#keys/default/theirs%3A"));
+      browser.click("#rows tr:first-child a");
+      browser.text("#collection-facts", text -> text.startsWith("set"));
+      assertThat(browser.isShown("#rename, #collection-rename")).isFalse();
+      browser.click("#rows tr:last-child a");
+      browser.awaitValue("#value", "1");
+      assertThat(browser.isShown("#rename, #collection-rename")).isFalse();
+
+      browser.click("#new-key");
+      browser.type("#name", "till:own:x" + Keys.ENTER);
+      browser.click("#rename");
+      browser.type("#rename-name", "theirs:x" + Keys.ENTER);
+      browser.text("#rename-news", text -> text.contains("till may not write default/theirs:x"));
+      browser.type("#rename-name", "till:own:y" + Keys.ENTER);
+      browser.text("#key-name", "till:own:y"::equals);
+      browser.click("#delete"); // another test counts the keys of this folder
+      browser.click("#dialog-yes");
+      browser.text("#editor", String::isEmpty);
+    }
+  }
+
+  @Test
   void userWithoutOperateSeesNoCommandButtons() {
     try (Browser browser = Browser.start(home)) {
       browser.open(console(SecureCluster.ADA, SecureCluster.ADA_PASSWORD, ""));
