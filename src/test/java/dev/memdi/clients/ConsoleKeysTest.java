@@ -1013,14 +1013,23 @@ class ConsoleKeysTest {
   void keysOfEachTypeAreRenamedWithTheirValuesAndTtls() {
     browser.openTab(keys("renamed%3A"));
     for (String command :
-        List.of("SET # v", "HSET # f v", "SADD # v", "RPUSH # v", "ZADD # 1 v", "XADD # 1-1 f v", "JSON.SET # $ [1]", "BF.ADD # v")) {
+        List.of(
+            "SET # v",
+            "HSET # f v",
+            "SADD # v",
+            "RPUSH # v",
+            "ZADD # 1 v",
+            "XADD # 1-1 f v",
+            "JSON.SET # $ [1]",
+            "BF.ADD # v")) {
       String from = "renamed:" + command.split(" ", 2)[0];
       String to = from + " <b>/%41\\x41ä";
       call(command.replace("#", from).split(" "));
       call("EXPIRE", from, "900000");
       ReplyValue type = call("TYPE", from);
       String card = command.startsWith("SET") ? "" : "collection-";
-      browser.run("location.hash = '#keys/default/renamed%3A/' + encodeURIComponent(arguments[0])", from);
+      browser.run(
+          "location.hash = '#keys/default/renamed%3A/' + encodeURIComponent(arguments[0])", from);
       browser.text(card.isEmpty() ? "#key-name" : "#collection-name", from::equals);
       String facts = browser.text("#" + card + "facts", text -> text.endsWith("10 days"));
 
@@ -1028,7 +1037,8 @@ class ConsoleKeysTest {
 
       browser.text("#" + card + "news", "Renamed."::equals);
       browser.text(":focus", "Rename…"::equals);
-      browser.text("#" + card + "facts", text -> text.matches(facts.replaceAll("revision \\d+", ".*")));
+      browser.text(
+          "#" + card + "facts", text -> text.matches(facts.replaceAll("revision \\d+", ".*")));
       browser.text("#rows [aria-current=true]", text -> to.equals("renamed:" + text));
       assertThat(call("TYPE", to)).isEqualTo(type);
       assertThat(call("EXISTS", from)).isEqualTo(ReplyValue.integer(0));

@@ -92,7 +92,8 @@ class ConsoleUsersTest {
       browser.text("#replies[aria-busy=false] div:nth-child(2) pre", "OK"::equals);
     }
     try (Browser browser = Browser.start(home)) {
-      browser.open(console(SecureCluster.TILL, SecureCluster.TILL_SECRET, "#keys/default/theirs%3A"));
+      browser.open(
+          console(SecureCluster.TILL, SecureCluster.TILL_SECRET, "#keys/default/theirs%3A"));
       browser.click("#rows tr:first-child a");
       browser.text("#collection-facts", text -> text.startsWith("set"));
       assertThat(browser.isShown("#rename, #collection-rename")).isFalse();

@@ -7,6 +7,7 @@ import dev.memdi.Ports;
 import dev.memdi.cli.admin.Ended;
 import dev.memdi.documents.ShellPage;
 import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.edge.resp.RedisTools;
 import dev.memdi.edge.resp.dispatch.RedisServer;
 import dev.memdi.testing.Await;
 import dev.memdi.tls.TestCertificates;
@@ -66,6 +67,7 @@ class MovingFromRedisTest {
   @BeforeAll
   static void start() throws Exception {
     assumeTrue(RedisServer.isRecent(), "needs redis-server 7.4");
+    assumeTrue(RedisTools.isInstalled("redis-cli"), "the page needs redis-cli");
     shared = new ServedCluster(1, "");
   }
 
