@@ -89,6 +89,19 @@ class CommitTest {
     assertThat(a.leaderRole().firstIndex()).isEqualTo(3);
   }
 
+  /** The driver tries steps, and publishes states to other threads. */
+  @Test
+  void acknowledgementCountsOnlyInTheStateThatItsStepReturns() {
+    Subject leader = Subject.leader("b", "c");
+    leader.propose("x");
+    RaftCore before = leader.core;
+    leader.acknowledged("b");
+
+    leader.core = before;
+
+    assertThat(leader.persisted().core.commit()).isEqualTo(1);
+  }
+
   @Test
   void aSingleVoterCommitsAlone() {
     Subject a = Subject.blank("a", Given.voters("a")).elected();

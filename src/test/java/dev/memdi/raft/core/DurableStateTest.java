@@ -3,6 +3,7 @@ package dev.memdi.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.Peer;
 import java.util.ArrayList;
@@ -11,13 +12,37 @@ import java.util.Optional;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
 
-/** The few changes that are written again in place of all since a snapshot. */
+/** What a replica recovers from its durable changes. */
 class DurableStateTest {
   private static final NodeId SELF = Given.id("a");
   private static final DurableChange.Created CREATED =
       new DurableChange.Created(
           SELF, new ShardBootstrap.InitialVoters(List.of(new Peer(SELF, "a"))), true);
+  private static final DurableChange.Created ADDED =
+      new DurableChange.Created(SELF, CREATED.initialVoters(), false);
+
+  @Test
+  void onlyAnInitialVoterStartsWithTheInitialVoters() {
+    assertThat(DurableState.BLANK.apply(CREATED).log().configuration().isVoter(SELF)).isTrue();
+    assertThat(DurableState.BLANK.apply(ADDED).log().configuration()).isEqualTo(Configuration.NONE);
+  }
+
+  @Test
+  void onlyAnInitialVoterWithoutVoteOrEntryMayRollBackItsCreation() {
+    DurableState created = DurableState.BLANK.apply(CREATED);
+    assertThat(SafetyRules.RAFT.mayRollBackBootstrap(created)).isTrue();
+
+    assertThat(
+            List.of(
+                DurableState.BLANK.apply(ADDED),
+                created.apply(new DurableChange.TermAdvanced(1, Optional.of(SELF))),
+                created.apply(new DurableChange.EntriesAppended(Given.entries(1, 1))),
+                created.apply(
+                    new DurableChange.SnapshotInstalled(new Log.Base(5, 1, 0, Given.voters("a"))))))
+        .noneMatch(SafetyRules.RAFT::mayRollBackBootstrap);
+  }
 
   @Property(tries = 60)
   void rewrittenChangesLeadToTheSameState(@ForAll long seed) {

@@ -198,6 +198,8 @@ class FollowerReplicationTest {
 
     assertThatIllegalStateException()
         .isThrownBy(() -> a.hear("b", append(3, 1, 1, 0, Given.entry(3, 2))));
+    assertThatIllegalStateException()
+        .isThrownBy(() -> a.hear("b", append(3, 2, 2, 0, Given.entry(3, 3))));
   }
 
   @Test
@@ -316,6 +318,16 @@ class FollowerReplicationTest {
     a.hear("b", saying(2, 1_630)); // a tenth slower
 
     assertThat(a.core.shardTime(a.now)).isEqualTo(1_630);
+  }
+
+  @Test
+  void messageThatIsBehindByMoreThanTheDriftDoesNotSetTheShardTimeBack() {
+    Subject a = Subject.follower(2, 1);
+    a.hear("b", saying(2, 1_000));
+
+    a.after(700).hear("b", saying(2, 1_629));
+
+    assertThat(a.core.shardTime(a.now)).isEqualTo(1_700);
   }
 
   @Test

@@ -230,4 +230,45 @@ class LinearizableReadsTest {
     answers(leader, "b", leader.now);
     assertThat(served(leader)).containsExactly(2L);
   }
+
+  // ---- direct reads
+
+  private static boolean readsDirectly(Subject a, long appliedIndex, long resumedAt) {
+    return a.core.mayBeReadDirectly(
+        appliedIndex, a.core.majorityConfirmedAt(a.now), a.now, resumedAt);
+  }
+
+  @Test
+  void directReadNeedsATableWithEveryCommittedEntry() {
+    Subject leader = Subject.leader("b", "c");
+    leader.propose("x");
+    leader.persisted().acknowledged("b");
+
+    assertThat(readsDirectly(leader, 1, 0)).isFalse();
+    assertThat(readsDirectly(leader, 2, 0)).isTrue();
+  }
+
+  @Test
+  void directReadNeedsALeaseThatNoSuspensionHasInterrupted() {
+    Subject leader = Subject.leader("b", "c");
+    long confirmedAt = leader.now;
+
+    assertThat(readsDirectly(leader.after(89), 1, confirmedAt)).isTrue();
+    assertThat(readsDirectly(leader, 1, confirmedAt + 1)).as("suspended").isFalse();
+    assertThat(readsDirectly(leader.after(1), 1, confirmedAt)).as("expired").isFalse();
+  }
+
+  @Test
+  void directReadNeedsALeaderThatHasCommittedInItsTerm() {
+    Subject a = Subject.follower(3, 1, 2).elected("b");
+    a.acknowledged("b", 2);
+    assertThat(readsDirectly(a, 3, 0)).isFalse();
+    a.acknowledged("b", 3);
+    assertThat(readsDirectly(a, 3, 0)).isTrue();
+
+    a.tell(new Input.TermSeen(9));
+
+    assertThat(a.core.majorityConfirmedAt(a.now)).isEqualTo(RaftCore.NEVER);
+    assertThat(a.core.mayBeReadDirectly(3, a.now, a.now, 0)).isFalse();
+  }
 }

@@ -126,6 +126,16 @@ class MembershipPlanTest {
   }
 
   @Test
+  void absentVoterStaysWhenAnotherNodeIsUnwanted() {
+    seeing("a", "b");
+    onlyHeard("b");
+
+    unwanted.add(Given.id("d"));
+
+    assertThat(next()).isEmpty();
+  }
+
+  @Test
   void memberThatAnswersIsNotReplacedDespiteTheView() {
     seeing("a", "b", "c2");
     onlyHeard("b", "c");

@@ -117,4 +117,9 @@ class ReplicaViewTest {
     assertThat(see(Given.voters("a", "b"), true).forgotten())
         .containsExactly(new Peer(PROCESS, "c:9"));
   }
+
+  @Test
+  void nodeIsSeenUnderTheLatestIdentityThatItReported() {
+    assertThat(ids(see(Given.voters("a", "b"), true, PROCESS, SECOND))).containsExactly(SECOND);
+  }
 }

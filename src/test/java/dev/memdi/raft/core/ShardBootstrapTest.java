@@ -199,11 +199,45 @@ class ShardBootstrapTest {
   }
 
   @Test
+  void promiseForAnEarlierBallotDoesNotCount() {
+    blanks.start("a", "b", "c", "d");
+    blanks.see("a", "b", "c");
+    ShardBootstrap first =
+        blanks.blank.get(Given.id("a")).prepare(blanks.view, BlankReplicas.EXPECT).next();
+    blanks.see("a", "b", "d");
+    ShardBootstrap second = first.prepare(blanks.view, BlankReplicas.EXPECT).next();
+
+    var late = new ShardBootstrap.Message.Promise(first.promised(), Given.id("b"), List.of());
+
+    assertThat(second.receive(late, blanks.view))
+        .isEqualTo(ShardBootstrap.Reaction.nothing(second));
+  }
+
+  /** A restarted node has the same address, but not the promises of its earlier incarnation. */
+  @Test
+  void declarationForAnEarlierIncarnationCreatesNoReplica() {
+    blanks.start("a", "b2", "c");
+    var declare =
+        new ShardBootstrap.Message.Declare(
+            new ShardBootstrap.Ballot(1, Given.id("a")), initialVoters("a", "b", "c"));
+
+    assertThat(blanks.blank.get(Given.id("b2")).receive(declare, blanks.view).declared()).isEmpty();
+    assertThat(blanks.blank.get(Given.id("c")).receive(declare, blanks.view).declared())
+        .contains(declare.initialVoters());
+  }
+
+  @Test
   void lineageIdentifiesTheInitialVoters() {
     assertThat(initialVoters("c", "a", "b").lineage())
         .isEqualTo(initialVoters("a", "b", "c").lineage());
     assertThat(initialVoters("a", "b", "c").lineage())
         .isNotEqualTo(initialVoters("a", "b", "c2").lineage());
     assertThat(initialVoters("a", "b", "c").configuration()).isEqualTo(Given.voters("a", "b", "c"));
+  }
+
+  /** Replicas ignore messages of another lineage, so all releases must compute the same one. */
+  @Test
+  void lineageIsTheSameInEveryRelease() {
+    assertThat(initialVoters("a", "b", "c2").lineage()).isEqualTo(0xCDCAB6F0DF5B1AE6L);
   }
 }

@@ -61,6 +61,14 @@ class SnapshotInstallTest {
         .isEqualTo(BASE.configuration());
   }
 
+  /** As the next leader, it would otherwise expire keys by its own wall clock. */
+  @Test
+  void takesTheShardTimeFromAChunk() {
+    follower.hear("b", chunk(BASE, 0));
+
+    assertThat(follower.core.shardTime(follower.now)).isEqualTo(1_000);
+  }
+
   @Test
   void doesNotKeepAChunkTwice() {
     follower.hear("b", chunk(BASE, 0));

@@ -184,6 +184,16 @@ class SnapshotSendingTest {
   }
 
   @Test
+  void snapshotInProgressIsReplacedOnlyByANewerOne() {
+    bHasNothing();
+    Log.Base base = capture();
+
+    leader.tell(new Input.SnapshotTaken(base, CHUNKS + 1));
+
+    assertThat(snapshot()).isEqualTo(new Role.SnapshotState.Ready(base, CHUNKS, 1));
+  }
+
+  @Test
   void keepsNoSnapshotForAMemberThatIsGone() {
     bHasNothing();
     capture();

@@ -202,4 +202,15 @@ class TailRecoveryTest {
     hear(new Message.Appended(4, 4, NOW));
     assertThat(core.commit()).isEqualTo(4);
   }
+
+  @Test
+  void leaderStepsDownWhenTheRequestHasALaterTerm() {
+    assertThat(isElected(List.of(B, Given.id("c")), List.of())).isTrue();
+
+    hear(new Message.AskCatchUpIndex(5, RUN_ID));
+
+    assertThat(core.isLeader()).isFalse();
+    assertThat(core.term()).isEqualTo(5);
+    assertThat(sent()).isEmpty();
+  }
 }

@@ -48,6 +48,21 @@ class CampaignTest {
   }
 
   @Test
+  void preVoteIsNotTakenForAVote() {
+    assertThat(Campaign.preVote(CANDIDACY, true, poll.configuration()).isPreVote()).isTrue();
+    assertThat(poll.isPreVote()).isFalse();
+  }
+
+  @Test
+  void voterWithASuspectLogIsCountedSeparately() {
+    Campaign three = yes(poll, "b").supportedBy(Given.id("c"), false, 4, false);
+
+    assertThat(three.isWon(false)).isFalse();
+    assertThat(three.supporters()).containsExactly(Given.id("a"), Given.id("b"));
+    assertThat(three.suspectSupporters()).containsExactly(Given.id("c"));
+  }
+
+  @Test
   void isReportedOnce() {
     Campaign won = yes(yes(poll, "b"), "c");
 

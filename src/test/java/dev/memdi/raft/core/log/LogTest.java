@@ -3,6 +3,8 @@ package dev.memdi.raft.core.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.raft.core.Given;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -72,6 +74,7 @@ class LogTest {
     assertThat(log.compactTo(16)).as("in the middle of an entry").isSameAs(log);
     assertThat(log.compactTo(10)).isSameAs(log);
     assertThatIllegalArgumentException().isThrownBy(() -> compacted.termAt(13));
+    assertThatIllegalArgumentException().isThrownBy(() -> compacted.entriesFrom(14, 1_000));
     assertThat(compacted.termAt(14)).isEqualTo(3);
   }
 
@@ -122,5 +125,26 @@ class LogTest {
     assertThat(one.lastIndex()).isEqualTo(20);
     assertThat(other.termAt(21)).isEqualTo(7);
     assertThat(log.lastIndex()).isEqualTo(18);
+  }
+
+  /** Other tests compare logs to find lost entries. */
+  @Test
+  void logsWithDifferentEntriesAreNotEqual() {
+    Log longer = log.append(new Entry(5, 19, 0, Given.commands("x")));
+
+    assertThat(longer)
+        .isEqualTo(log.append(new Entry(5, 19, 0, Given.commands("x"))))
+        .isNotEqualTo(log.append(new Entry(5, 19, 0, Given.commands("y"))))
+        .isNotEqualTo(log);
+  }
+
+  @Test
+  void positionIsReadAsItWasWritten() {
+    LogPosition position = new LogPosition(-7, 300, 5);
+    ByteWriter out = new ByteWriter();
+
+    position.write(out);
+
+    assertThat(LogPosition.read(new ByteReader(out.toBytes()))).isEqualTo(position);
   }
 }
