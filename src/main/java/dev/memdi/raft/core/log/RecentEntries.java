@@ -22,39 +22,37 @@ final class RecentEntries {
   }
 
   private final Backing backing;
-  private final int from; // the first entry
-  private final int to; // one after the last entry
+  private final int size;
 
-  private RecentEntries(Backing backing, int from, int to) {
+  private RecentEntries(Backing backing, int size) {
     this.backing = backing;
-    this.from = from;
-    this.to = to;
+    this.size = size;
   }
 
   static RecentEntries empty() {
-    return new RecentEntries(new Backing(16), 0, 0);
+    return new RecentEntries(new Backing(16), 0);
   }
 
   int size() {
-    return to - from;
+    return size;
   }
 
   boolean isEmpty() {
-    return from == to;
+    return size == 0;
   }
 
   Entry get(int position) {
-    return backing.entries[from + position];
+    return backing.entries[position];
   }
 
   /** The position of the entry that covers {@code index}. There must be one. */
   int covering(long index) {
     // most searches are near the end
-    int high = to - 1;
+    int high = size - 1;
     int low = high;
-    for (int step = 1; low > from && backing.entries[low].first() > index; step *= 2) {
+    for (int step = 1; low > 0 && backing.entries[low].first() > index; step *= 2) {
       high = low - 1;
-      low = Math.max(from, low - step);
+      low = Math.max(0, low - step);
     }
     while (low < high) {
       int middle = (low + high + 1) >>> 1;
@@ -64,54 +62,46 @@ final class RecentEntries {
         high = middle - 1;
       }
     }
-    return low - from;
+    return low;
   }
 
   /** The size of the entries from {@code position} on, in bytes. */
   long bytesFrom(int position) {
-    return position >= size() ? 0 : backing.bytesUpTo[to - 1] - bytesBefore(from + position);
+    return position >= size ? 0 : backing.bytesUpTo[size - 1] - bytesBefore(position);
   }
 
-  private long bytesBefore(int place) {
-    return backing.bytesUpTo[place] - backing.entries[place].bytes();
+  private long bytesBefore(int position) {
+    return backing.bytesUpTo[position] - backing.entries[position].bytes();
   }
 
   RecentEntries append(Entry entry) {
-    Backing target = backing.used == to ? backing : copyOfHeld();
-    int at = target == backing ? to : size();
-    int start = target == backing ? from : 0;
-    if (at == target.entries.length) {
-      if (start > at / 2) { // most of the array is before the entries: move them instead of growing
-        target = copyOfHeld();
-        at = size();
-        start = 0;
-      } else {
-        target.entries = Arrays.copyOf(target.entries, at * 2);
-        target.bytesUpTo = Arrays.copyOf(target.bytesUpTo, at * 2);
-      }
+    Backing target = backing.used == size ? backing : copyFrom(0);
+    if (size == target.entries.length) {
+      target.entries = Arrays.copyOf(target.entries, size * 2);
+      target.bytesUpTo = Arrays.copyOf(target.bytesUpTo, size * 2);
     }
-    target.entries[at] = entry;
-    target.bytesUpTo[at] = (at == 0 ? 0 : target.bytesUpTo[at - 1]) + entry.bytes();
-    target.used = at + 1;
-    return new RecentEntries(target, start, at + 1);
+    target.entries[size] = entry;
+    target.bytesUpTo[size] = (size == 0 ? 0 : target.bytesUpTo[size - 1]) + entry.bytes();
+    target.used = size + 1;
+    return new RecentEntries(target, size + 1);
   }
 
   /** The entries before {@code position}. */
   RecentEntries before(int position) {
-    return new RecentEntries(backing, from, from + position);
+    return new RecentEntries(backing, position);
   }
 
   /** The entries after {@code position}. The others are released. */
   RecentEntries after(int position) {
-    RecentEntries left = new RecentEntries(backing, from + position + 1, to);
-    return new RecentEntries(left.copyOfHeld(), 0, left.size());
+    Backing left = copyFrom(position + 1);
+    return new RecentEntries(left, left.used);
   }
 
-  private Backing copyOfHeld() {
-    int held = size();
+  private Backing copyFrom(int position) {
+    int held = size - position;
     Backing copy = new Backing(Math.max(16, held * 2));
-    System.arraycopy(backing.entries, from, copy.entries, 0, held);
-    System.arraycopy(backing.bytesUpTo, from, copy.bytesUpTo, 0, held);
+    System.arraycopy(backing.entries, position, copy.entries, 0, held);
+    System.arraycopy(backing.bytesUpTo, position, copy.bytesUpTo, 0, held);
     copy.used = held;
     return copy;
   }
