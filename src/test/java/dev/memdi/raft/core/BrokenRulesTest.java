@@ -59,7 +59,7 @@ class BrokenRulesTest {
       isUpToDate | LeaderCompleteness | 0
       leaseReadAwaits | ReadsSeeWhatWasCommitted | 0
       logComplete | NoVoteWithSuspectLog | 161
-      mayChangeMembers | LeaderCompleteness | 919
+      mayChangeMembers | LeaderCompleteness | 1372
       mayCommitByCounting | LeaderCompleteness | 0
       mayServeReads | ReadsSeeWhatWasCommitted | 0
       mayVoteFor | VotesOncePerTerm | 4
