@@ -79,7 +79,9 @@ class HeapGuardTest {
 
   @Test
   void oldReadingRefusesOnlyWhatCannotFitAndAsksForACollection() {
+    now = 5 * SECOND;
     guard.collected(920 * MIB, HEAP, true);
+    assertThat(guard.refuses(9 * MIB)).as("a fresh reading").isTrue();
     now += 2 * SECOND;
 
     assertThat(guard.refuses(9 * MIB)).isFalse();
@@ -115,6 +117,26 @@ class HeapGuardTest {
     now += SECOND;
     guard.collected(960 * MIB, HEAP, false);
     assertThat(closed).containsExactly("first", "second");
+  }
+
+  @Test
+  void indexesAreGivenUpIfClosingConnectionsLeavesTheHeapCritical() {
+    List<Long> wanted = new ArrayList<>();
+    guard.relievedBy(wanted::add);
+    guard.collected(990 * MIB, HEAP, true);
+    assertThat(guard.isNearlyFull()).isTrue();
+    assertThat(wanted).as("after one collection").isEmpty();
+
+    connect("heavy", 40, false);
+    guard.collected(990 * MIB, HEAP, true);
+    assertThat(wanted).as("the connection has sufficed").isEmpty();
+
+    connect("light", 30, false);
+    guard.collected(990 * MIB, HEAP, true);
+    assertThat(wanted).containsExactly(60 * MIB);
+
+    guard.collected(900 * MIB, HEAP, true);
+    assertThat(guard.isNearlyFull()).isFalse();
   }
 
   @Test

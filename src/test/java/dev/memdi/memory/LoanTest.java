@@ -228,6 +228,26 @@ class LoanTest {
   }
 
   @Test
+  void copyYieldsToSnapshots() {
+    account.reserve(Use.SNAPSHOTS).set(25 * MIB);
+    assertThat(copyYields()).isTrue();
+  }
+
+  @Test
+  void onlyHeapThatNoChildCountsShrinksTheLoan() {
+    grow(NEW, -0.3);
+    account.reserve(Use.REQUESTS).set(20 * MIB);
+    long ceiling = memory.ceiling();
+    long counted = 32 * MIB + account.tableBytes() + 20 * MIB;
+
+    account.guard().collected(counted, HEAP, true);
+    assertThat(memory.ceiling()).isEqualTo(ceiling);
+
+    account.guard().collected(counted + 20 * MIB, HEAP, true);
+    assertThat(memory.ceiling()).isLessThan(ceiling);
+  }
+
+  @Test
   void copyYieldsOnlyIfTheHeapIsCertainlyFull() {
     account.guard().bounded(HEAP, HEAP);
     account.guard().collected(HEAP / 100 * 93, HEAP, false);
@@ -257,6 +277,8 @@ class LoanTest {
   void edgesReadNoHugeRequestDuringALoan() {
     assertThat(account.guard().refuses(4 * MIB)).isFalse();
     assertThat(account.guard().refuses(8 * MIB)).isTrue();
+    assertThat(account.hasLentMemoryForPublishing(MIB / 2)).isFalse();
+    assertThat(account.hasLentMemoryForPublishing(MIB)).isTrue();
 
     grow(NEW, -0.675);
     assertThat(account.guard().refuses(16 * MIB)).isFalse();

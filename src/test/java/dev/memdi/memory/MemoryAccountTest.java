@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +55,71 @@ class MemoryAccountTest {
   }
 
   @Test
+  void writesAwaitSnapshotsThatHaveTakenAllSpareMemory() {
+    account.countData(() -> 112 * MIB);
+    Reservation oldValues = account.reserve(Use.SNAPSHOTS);
+    oldValues.set(account.rules().spare(112 * MIB));
+    assertThat(account.awaitsSnapshots()).isFalse();
+    oldValues.add(1);
+    assertThat(account.awaitsSnapshots()).isTrue();
+
+    account.countData(() -> 180 * MIB);
+    oldValues.set(10 * MIB);
+    assertThat(account.awaitsSnapshots()).as("a few old values").isFalse();
+    account.countData(() -> 100 * MIB);
+    account.countLoan(() -> 80 * MIB, () -> 68 * MIB);
+    oldValues.set(25 * MIB);
+    assertThat(account.awaitsSnapshots()).as("during a loan").isTrue();
+  }
+
+  @Test
+  void reservationIsCrowdedOutAtTheLimitAndRefusedAboveTwiceTheLimit() {
+    Reservation others = account.reserve(Use.SEARCHES);
+    Reservation own = account.reserve(Use.SEARCHES);
+    long allowed = own.child().limit();
+    own.set(MIB);
+
+    others.set(allowed - 1);
+    assertThat(own.isCrowdedOut()).isFalse();
+    others.set(allowed);
+    assertThat(own.isCrowdedOut()).isTrue();
+    others.set(2 * allowed);
+    assertThat(own.isRefused()).isFalse();
+    others.add(1);
+    assertThat(own.isRefused()).isTrue();
+    assertThat(own.child().refusals()).isOne();
+
+    assertThat(own.takeTurn()).isTrue();
+    assertThat(own.isRefused()).as("with the turn").isFalse();
+    own.endTurn();
+    assertThat(own.isRefused()).isTrue();
+  }
+
+  @Test
+  void onlyTheLargestRequestIsExemptFromTwiceTheLimit() {
+    Reservation largest = account.reserve(Use.REQUESTS);
+    Reservation other = account.reserve(Use.REQUESTS);
+    largest.set(3 * limit);
+    other.set(2 * limit);
+    assertThat(requests.isOverdrawn()).isFalse();
+
+    other.add(1);
+    assertThat(requests.isOverdrawn()).isTrue();
+    assertThat(largest.isRefused()).as("it is not subtracted twice").isTrue();
+  }
+
+  @Test
+  void reservationGrowsBesideTheTurnOnlyIntoFreeMemory() {
+    Reservation own = account.reserve(Use.REQUESTS);
+    own.set(limit - MIB);
+    assertThat(account.reserve(Use.REQUESTS).takeTurn()).isTrue();
+
+    assertThat(own.tryGrowTo(limit)).isTrue();
+    assertThat(own.tryGrowTo(limit + 1)).isFalse();
+    assertThat(requests.used()).isEqualTo(limit);
+  }
+
+  @Test
   void oneReservationAtATimeMayExceedTheLimit() {
     Reservation first = Accounts.fill(account, Use.REQUESTS);
     Reservation second = waiting("second", 2 * limit);
@@ -80,6 +146,15 @@ class MemoryAccountTest {
     filler.set(limit - 3);
 
     assertThat(events).containsExactly("older", "older again");
+  }
+
+  @Test
+  void onlyAWaitingReservationCanStopWaiting() {
+    Reservation filler = Accounts.fill(account, Use.REQUESTS);
+
+    assertThat(waiting("gone", 1).stopWaiting()).isTrue();
+    assertThat(filler.stopWaiting()).isFalse();
+    assertThat(filler.hasTurn()).isTrue();
   }
 
   @Test
@@ -153,6 +228,20 @@ class MemoryAccountTest {
     assertThat(account.guard().disconnects()).isZero();
   }
 
+  @Test
+  void idleConnectionsCountTowardsWhatTheDataRecalls() {
+    Reservation state = account.reserve(Use.STATE);
+    state.set(45 * MIB);
+    account.guard().add(new Subscriber(state, events));
+    account.countData(() -> 112 * MIB);
+
+    account.reserve(Use.CONNECTIONS).set(45 * MIB);
+    ring(MemoryAccount.CHECK, 1);
+
+    assertThat(events).containsExactly("closed 45");
+    assertThat(account.child(Use.STATE).refusals()).isOne();
+  }
+
   /** A connection whose client sends one request in pieces. */
   private final class Upload implements Intake.Source {
     final Intake intake = new Intake(account, Runnable::run, this);
@@ -223,6 +312,92 @@ class MemoryAccountTest {
 
     assertThat(requests.used()).isZero();
     assertThat(requests.waits()).isPositive();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, 2", "4194304, 2", "4194305, 5"})
+  void requestCostsItsCopies(long bytes, int copies) {
+    assertThat(Intake.costOf(bytes)).isEqualTo(copies * MemoryAccount.sizeOf(bytes));
+  }
+
+  @Test
+  void inputIsCountedBeforeItIsPaidForAndUntilItsRequestEnds() {
+    Intake intake = new Upload(MIB).intake;
+    intake.holds(MIB);
+    assertThat(requests.used()).isEqualTo(MIB);
+
+    assertThat(intake.mayRead(0)).isTrue();
+    assertThat(requests.used()).as("the next read").isGreaterThanOrEqualTo(MIB + Intake.STEP);
+    intake.ended();
+    assertThat(requests.used()).isEqualTo(MIB);
+    assertThat(intake.mayRead(100 * MIB)).isTrue();
+    assertThat(requests.used()).as("a part of an announced length").isEqualTo(6 * MIB);
+
+    intake.close();
+    assertThat(requests.used()).isEqualTo(MIB);
+    intake.holds(0);
+    assertThat(requests.used()).isZero();
+  }
+
+  @Test
+  void connectionWithRequestsReadsOnlyWhatItHasPaidForWhileMemoryIsShort() {
+    Intake intake = new Upload(MIB).intake;
+    intake.holds(MIB);
+    assertThat(intake.mayReadAhead()).isTrue();
+    assertThat(intake.mayRead(2 * MIB)).isTrue();
+
+    Accounts.fill(account, Use.REQUESTS);
+    assertThat(intake.mayReadAhead()).as("paid for").isTrue();
+    intake.holds(2 * MIB);
+    assertThat(intake.mayReadAhead()).isFalse();
+    assertThat(intake.mayRead(2 * MIB)).as("without an announced length").isFalse();
+    assertThat(intake.mayRead(2 * MIB)).as("asking pays nothing").isFalse();
+    assertThat(new Upload(MIB).intake.mayReadAhead()).as("without requests").isTrue();
+  }
+
+  @Test
+  void unpaidInputIsRefusedFarAboveTheLimit() {
+    Intake intake = new Upload(MIB).intake;
+    intake.holds(MIB);
+    assertThat(intake.isOverdrawn()).isFalse();
+    assertThat(intake.mayRead(2 * MIB)).isTrue();
+
+    IntStream.range(0, 3).forEach(_ -> account.reserve(Use.REQUESTS).set(limit));
+    intake.holds(2 * MIB);
+    assertThat(intake.isOverdrawn()).as("paid for").isFalse();
+    intake.holds(2 * MIB + 1);
+    assertThat(intake.isOverdrawn()).isTrue();
+  }
+
+  @Test
+  void closedConnectionKeepsItsTurnUntilItsRequestEnds() {
+    account.reserve(Use.REQUESTS).set(limit);
+    Upload first = new Upload(MIB);
+    first.send(5000);
+    waiting("next", MIB);
+
+    first.intake.close();
+    assertThat(events).isEmpty();
+    first.intake.holds(0);
+    assertThat(events).containsExactly("next");
+  }
+
+  @Test
+  void slowSenderIsDroppedFarAboveTheLimit() {
+    Upload slow = new Upload(MIB);
+    slow.send(5000);
+    IntStream.range(0, 4).forEach(_ -> account.reserve(Use.REQUESTS).set(limit));
+    Accounts.fill(account, Use.REQUESTS);
+    waiting("next", 1);
+
+    for (int i = 0; i < Intake.SLOW_CHECKS; i++) {
+      assertThat(slow.over).isFalse();
+      slow.send(100);
+      ring(MemoryAccount.CHECK, 1);
+    }
+
+    assertThat(slow.over).isTrue();
+    assertThat(requests.refusals()).isOne();
   }
 
   @Test

@@ -98,6 +98,24 @@ class MemoryRulesTest {
     assertThat(rules.limit(Use.REQUESTS, 224 * MIB, _ -> 0)).isGreaterThan(MIB);
   }
 
+  /** All sizes are in MiB. The total is 217.6, and logs are guaranteed 13.2. */
+  @ParameterizedTest
+  @CsvSource({
+    // data, a child that holds 10, what is affordable
+    "100, LOGS,       104",
+    "100, REQUESTS,    94",
+    "100, RESHARDING,  94",
+    "100, REPLIES,     84",
+    "200, LOGS,        72",
+    "200, REQUESTS,    62",
+  })
+  void largeWorkGetsWhatTheOthersLeave(long data, Use other, long affordable) {
+    long bytes =
+        byDefault(256 * MIB).affordable(64 * MIB, data * MIB, it -> it == other ? 10 * MIB : 0);
+
+    assertThat(bytes / MIB).isEqualTo(affordable);
+  }
+
   @ParameterizedTest
   @CsvSource({"0, 150, 0", "112, 60, 0", "112, 150, 70", "200, 20, 0"})
   void dataRecallsWhatClientsHaveBorrowed(long data, long lasting, long recalled) {
