@@ -399,6 +399,29 @@ class AccessControlTest {
     assertThat(tooMany).isInstanceOf(Authentication.Busy.class).isNotEqualTo(greedy);
     assertThat(waiting)
         .allSatisfy(one -> assertThat(answer(one)).isInstanceOf(Authentication.Rejected.class));
+    assertThat(authenticate(access, new Origin("http", "192.0.2.99"), "ada", "one more"))
+        .as("afterwards")
+        .isInstanceOf(Authentication.Rejected.class);
+  }
+
+  @Test
+  void passwordThatIsReplacedDuringItsCheckIsRejected() throws IOException {
+    write(ada("correct horse"));
+    CountDownLatch replaced = new CountDownLatch(1);
+    AccessControl access =
+        open(
+            "",
+            (password, salt, rounds) -> {
+              awaitQuietly(replaced);
+              return Secrets.pbkdf2(password, salt, rounds);
+            });
+    var attempt = access.authenticate(HOME, "ada", Bytes.utf8("correct horse"));
+
+    write(ada("battery staple"));
+    access.tick();
+    replaced.countDown();
+
+    assertThat(answer(attempt)).isInstanceOf(Authentication.Rejected.class);
   }
 
   private static void awaitQuietly(CountDownLatch latch) {
@@ -478,6 +501,7 @@ class AccessControlTest {
         List.of(
             "users {",
             "users.shop.roles = [nothing]",
+            "users.shop = removed",
             "",
             "include \"more\"",
             "users = " + "[".repeat(100_000))) {

@@ -9,6 +9,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,18 @@ class FirstAdminTest {
     }
     FirstAdmin.create(users, editor);
     assertThat(FirstAdmin.secretFile(users)).exists();
+  }
+
+  @Test
+  void adminHasTheChosenSecretAndNoOther() throws IOException {
+    Path users = directory.resolve("users.conf");
+    String chosen = Secrets.generate();
+    String ofShop = Secrets.generate();
+    FirstAdmin.create(users, chosen);
+    new UserFileEditor(users).add("shop", List.of("reader"), List.of(), Secrets.stored(ofShop));
+
+    assertThat(FirstAdmin.hasSecret(users, chosen)).isTrue();
+    assertThat(FirstAdmin.hasSecret(users, ofShop)).isFalse();
   }
 
   /** It would open nothing. */

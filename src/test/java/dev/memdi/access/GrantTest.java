@@ -82,6 +82,35 @@ class GrantTest {
   }
 
   @Test
+  void patternAddsOnlyTheNamesThatItMatches() {
+    Prefixes keys = new Prefixes(names("user:"), names("order:?", "cart:?"));
+
+    assertThat(names("order:1", "user:12")).allMatch(new PrefixMatcher(keys)::matches);
+    assertThat(names("order:12", "other")).noneMatch(keys::contains);
+    assertThat(keys.within(Bytes.utf8("other")).isEmpty()).isTrue();
+    assertThat(keys.ranges(Bytes.EMPTY)).isEqualTo(names("cart:", "order:", "user:"));
+    assertThat(keys.ranges(Bytes.utf8("order:1"))).isEqualTo(names("order:1"));
+  }
+
+  @Test
+  void flushDeletesOnlyPrefixesThatBothSetsHave() {
+    Prefixes written = new Prefixes(names("a", "bb", "c"));
+    Prefixes withPattern = new Prefixes(names("a"), names("b?"));
+
+    assertThat(written.flushable(new Prefixes(names("aa", "b"))).inOrder())
+        .isEqualTo(names("aa", "bb"));
+    assertThat(written.flushable(withPattern)).isEqualTo(Prefixes.NONE);
+    assertThat(withPattern.flushable(written)).isEqualTo(Prefixes.NONE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"read, true", "write, true", "subscribe, false"})
+  void requestOfEitherKindNeedsReadOrWrite(String grant, boolean isMet) {
+    assertThat(Need.READ_OR_WRITE.isMetBy(new User("u", List.of(), grants(grant))))
+        .isEqualTo(isMet);
+  }
+
+  @Test
   void grantsOfOneKeyspaceDoNotCountInAnother() {
     Grants grants = grants("read default/a", "write cache/", "read,write default/b", "subscribe n");
 

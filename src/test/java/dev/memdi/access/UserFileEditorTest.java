@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +16,8 @@ import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class UserFileEditorTest {
   private static final int MANY = 8;
@@ -51,6 +54,89 @@ class UserFileEditorTest {
         .containsExactlyInAnyOrder("users.conf", ".users.conf.lock");
   }
 
+  /** Single lines can be edited in the first layout, but not in the others. */
+  @ParameterizedTest
+  @ValueSource(strings = {"%s\n", "%s", "{ %s }"})
+  void removedUserTakesItsSecretAndItsGrantsAlong(String layout) throws IOException {
+    Files.writeString(file(), layout.formatted("users.ada { roles = [admin] }"));
+    UserFileEditor editor = new UserFileEditor(file());
+    String secret = secret();
+    editor.add("shop", List.of(), List.of(Grant.parse("read default/a:")), secret);
+    editor.add("till", List.of(), List.of(Grant.parse("write default/b:")), secret());
+    assertThat(account("shop").user().grants().list())
+        .containsExactly(Grant.parse("read default/a:"));
+
+    editor.remove("shop");
+
+    assertThat(editor.users())
+        .extracting(UserFileEditor.Entry::name)
+        .containsExactly("ada", "till");
+    assertThat(file()).content().doesNotContain(secret, "default/a:");
+    assertThatThrownBy(() -> editor.remove("shop")).hasMessageContaining("there is no user shop");
+  }
+
+  @Test
+  void userThatIsWrittenTwiceIsRemovedCompletely() throws IOException {
+    add("shop");
+    Files.writeString(file(), Files.readString(file()) + "users.shop.roles = [admin]\n");
+
+    new UserFileEditor(file()).remove("shop");
+
+    assertThat(new UserFileEditor(file()).users()).isEmpty();
+  }
+
+  /** HOCON would merge the two, and so give one the permissions of the other. */
+  @Test
+  void newUserReplacesNoUserAndNoRole() throws IOException {
+    String text = "roles.grants-of-till = [read]\nusers.shop.roles = [grants-of-till]\n";
+    Files.writeString(file(), text);
+    UserFileEditor editor = new UserFileEditor(file());
+
+    assertThatThrownBy(() -> editor.add("shop", List.of("admin"), List.of(), secret()))
+        .hasMessageContaining("there is a user shop");
+    assertThatThrownBy(() -> editor.add("till", List.of(), List.of(Grant.parse("write")), secret()))
+        .hasMessageContaining("there is a role grants-of-till");
+    assertThatThrownBy(() -> editor.addSecret("shpo", secret()))
+        .hasMessageContaining("there is no user shpo");
+    assertThatThrownBy(() -> editor.keepNewestSecret("shpo"))
+        .hasMessageContaining("there is no user shpo");
+    assertThat(file()).hasContent(text);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"users.shop { secrets = [\"%s\"] }", "users.shop.secrets = [\"%s\"]"})
+  void rotationLeavesOnlyTheNewestSecret(String layout) throws IOException {
+    String old = secret();
+    String newest = secret();
+    Files.writeString(file(), layout.formatted(old));
+    UserFileEditor editor = new UserFileEditor(file());
+
+    editor.addSecret("shop", newest);
+    assertThat(account("shop").secrets()).map(StoredSecret::text).containsExactly(old, newest);
+    assertThat(editor.keepNewestSecret("shop")).isOne();
+    assertThat(account("shop").secrets()).map(StoredSecret::text).containsExactly(newest);
+  }
+
+  private UserList.Account account(String name) throws IOException {
+    return UserFile.read(Files.readString(file()), "users.conf", "").account(name).orElseThrow();
+  }
+
+  /** Otherwise a node of the file's group could no longer read it, and would keep its old users. */
+  @Test
+  void changeKeepsThePermissionsOfTheFile() throws IOException {
+    add("admin");
+    Files.setPosixFilePermissions(file(), PosixFilePermissions.fromString("rw-r-----"));
+
+    add("shop");
+
+    assertThat(permissionsOf(file())).isEqualTo("rw-r-----");
+    assertThat(permissionsOf(UserFileLock.fileOf(file()))).isEqualTo("rw-------");
+  }
+
+  private static String permissionsOf(Path file) throws IOException {
+    return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+  }
+
   /** Both have found no file, before one of them makes it. */
   @Test
   void fileThatAnotherNodeHasMadeStays() throws IOException {
@@ -84,8 +170,10 @@ class UserFileEditorTest {
     assertThat(ownerOf(".users.conf.lock")).isEqualTo(4711);
 
     Files.setAttribute(file(), "unix:uid", 4712);
+    Files.setAttribute(file(), "unix:gid", 4713);
     add("shop");
     assertThat(ownerOf("users.conf")).isEqualTo(4712);
+    assertThat(Files.getAttribute(file(), "unix:gid")).isEqualTo(4713);
     assertThat(ownerOf(".users.conf.lock")).isEqualTo(4712);
   }
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,8 @@ class UserRulesTest {
     "~a* +@all -acl, STATUS",
     "~* +@all -flushall -acl, STATUS",
     "~* +@read +info +config|set, STATUS",
+    "~* +@all -config|set -acl, STATUS",
+    "~* +@all -@search -acl, STATUS OPERATE",
     "role=writer -keys, ''",
     "role=writer +config|set +client|list, ''",
     "role=operator -keys, STATUS OPERATE",
@@ -69,6 +72,108 @@ class UserRulesTest {
     assertThat(UserRules.of(user.rules()).rules()).isEqualTo(user.rules());
     assertThat(user.keyRules()).containsExactly("~e", "~x*", "%R~y");
     assertThat(user.rules().toString()).doesNotContain("secret");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "on >a nopass, on nopass",
+    "on >a resetpass, on",
+    "on nopass resetpass, on",
+    "on nopass >a <a, on",
+    "~a &b resetkeys, off &b",
+    "~a &b resetchannels, off ~a",
+    "role=admin grant=read ~a resetgrants, off ~a",
+    "on >a ~a &b role=admin grant=read +@all reset, off",
+    "~a &b +get allkeys allchannels allcommands, off ~* &* +@all",
+    "role=admin +get nocommands, off role=admin -@all",
+    "~a %R~* &b &c grant=read, off ~a %R~* &b &c grant=read",
+    "+get +set -get, off +set -get"
+  })
+  void laterRulesReplaceEarlierOnes(String given, String stored) {
+    assertThat(rules(given).rules()).containsExactly(stored.split(" "));
+  }
+
+  @Test
+  void oldPasswordsCanBeRemoved() {
+    List<String> newest = rules("on >b").rules();
+
+    assertThat(newest).hasSize(2).isNotEqualTo(rules("on >a").rules());
+    assertThat(rules("on >a >b keepnewest").rules()).isEqualTo(newest);
+    assertThat(rules("on >a >b <a").rules()).isEqualTo(newest);
+  }
+
+  /** An operator would believe that it has taken a permission or a password away. */
+  @ParameterizedTest
+  @ValueSource(strings = {"<other", "-gte", "-get\n", "~a\n", "of", "drop=admin", "role=raeder"})
+  void mistypedRuleIsRefused(String rule) {
+    assertThatThrownBy(() -> rules("on >a").with(List.of(rule), "get"::equals))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageStartingWith("rule 1: ");
+  }
+
+  /** The empty name is that of clients that have not authenticated. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "a b", "a\n"})
+  void userNeedsAPrintableName(String name) {
+    assertThatThrownBy(() -> UserRules.initial(name)).hasMessageStartingWith("a user's name");
+  }
+
+  @Test
+  void userHasALimitedNumberAndLengthOfPatterns() {
+    UserRules some = rules(">a &c").with(patterns(1022, 4), _ -> true);
+
+    assertThatThrownBy(() -> some.with(List.of("~more"), _ -> true))
+        .hasMessage("more than 1024 passwords and patterns");
+    assertThatThrownBy(() -> rules("on").with(patterns(66, 1000), _ -> true))
+        .hasMessageContaining("more than 65536 characters");
+  }
+
+  private static List<String> patterns(int count, int length) {
+    return IntStream.range(1000, 1000 + count)
+        .mapToObj(i -> "~" + i + "x".repeat(length - 4))
+        .toList();
+  }
+
+  @Test
+  void disabledUserHasNoPermissionForTheCluster() {
+    assertThat(rules("on role=admin").allows(Verb.MANAGE, List.of())).isTrue();
+    assertThat(rules("off role=admin").allows(Verb.MANAGE, List.of())).isFalse();
+    assertThat(rules("on role=writer").allows(Verb.MANAGE, List.of())).isFalse();
+  }
+
+  @Test
+  void commandRulesKeepTheKeysOfARole() {
+    Grants grants = grants("role=reader -keys &own*");
+
+    assertThat(grants.keys(Verb.READ, "default").isAll()).isTrue();
+    assertThat(grants.allows(Verb.WRITE)).isFalse();
+    assertThat(grants.channels(Verb.PUBLISH).inOrder()).containsExactly(Bytes.utf8("own"));
+    assertThat(grants("~*").commands().allow("get")).as("without a role").isFalse();
+  }
+
+  @Test
+  void onlyARuleWithItsNameDeniesTheJavaClient() {
+    assertThat(grants("-@all +get").commands().allow("memdi|do")).isTrue();
+    assertThat(grants("+@all -memdi|do").commands().allow("memdi|do")).isFalse();
+  }
+
+  @Test
+  void onlyUsersWithRulesForAllKeyspacesNeedNoPatternForKeylessCommands() {
+    List<String> ofKeyspace = List.of("+@all", "grant=read cache/");
+
+    assertThat(grants("+@all ~a").areRedisRules()).isTrue();
+    assertThat(grants("role=reader").areRedisRules()).isFalse();
+    assertThat(UserRules.of(ofKeyspace).toUser("u", List::of).grants().areRedisRules()).isFalse();
+  }
+
+  @Test
+  void limitedUserWithAPasswordHasItsOwnSeal() {
+    SessionSeal seal = rules("on >a role=writer").toUser("u", List::of).seal();
+
+    assertThat(SessionSeal.COMMON.fits("c", 1, seal.on("c", 1))).isFalse();
+    assertThat(seal)
+        .isEqualTo(rules("on >a role=reader").toUser("u", List::of).seal())
+        .isNotEqualTo(rules("on >b role=writer").toUser("u", List::of).seal());
   }
 
   @Test
