@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -87,15 +88,16 @@ public final class HeaderAuthentication<T> {
     if (known != null && known.has(header.get())) {
       return known.node();
     }
-    return nobodyAuthenticates() ? anonymous() : authenticate(header.get());
+    List<User> users = access.users();
+    return users.isEmpty() && ignoresHeader() ? anonymous() : authenticate(header.get(), users);
   }
 
   /**
    * Without users, the header is meant for another party, such as a proxy in front of this node.
    */
-  private boolean nobodyAuthenticates() {
+  private boolean ignoresHeader() {
     User anybody = access.anonymous(origin).user();
-    return access.users().isEmpty() && (anybody.grants().isUnlimited() || anybody.isWaiting());
+    return anybody.grants().isUnlimited() || anybody.isWaiting();
   }
 
   /** The node for requests without a secret. */
@@ -109,7 +111,7 @@ public final class HeaderAuthentication<T> {
     return known;
   }
 
-  private CompletionStage<T> authenticate(String header) {
+  private CompletionStage<T> authenticate(String header, List<User> before) {
     Credentials credentials =
         Credentials.parse(header)
             .orElseThrow(
@@ -117,11 +119,16 @@ public final class HeaderAuthentication<T> {
     CompletableFuture<Authentication> answer =
         credentials.authenticate(access, origin).toCompletableFuture();
     return answer.isDone()
-        ? answer.thenApply(result -> accepted(header, result))
-        : answer.thenApplyAsync(result -> accepted(header, result), executor);
+        ? answer.thenApply(result -> accepted(header, before, result))
+        : answer.thenApplyAsync(result -> accepted(header, before, result), executor);
   }
 
-  private T accepted(String header, Authentication result) {
+  /**
+   * Remembers the header only if its user has not changed since {@code before} the check. Otherwise
+   * a password that was removed meanwhile would stay valid on this connection.
+   */
+  @SuppressWarnings("ReferenceEquality") // a changed user is another object, but may be equal
+  private T accepted(String header, List<User> before, Authentication result) {
     return switch (result) {
       case Authentication.Accepted(Caller caller) -> {
         T guarded = edge.guarded().apply(caller);
@@ -131,7 +138,7 @@ public final class HeaderAuthentication<T> {
                 caller,
                 caller.user(),
                 CompletableFuture.completedFuture(guarded));
-        last = known.user().isAnonymous() ? null : known; // the user may just have been removed
+        last = before.stream().anyMatch(user -> user == known.user()) ? known : null;
         yield guarded;
       }
       case Authentication.Rejected(String why) -> throw edge.rejected().apply(why);

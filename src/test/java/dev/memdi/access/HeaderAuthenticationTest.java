@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HeaderAuthenticationTest {
   private final UserFeed feed = new UserFeed();
   private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+  private volatile Runnable duringCheck = () -> {};
   private final AccessControl access =
       new AccessControl(
           new AccessSettings("", false, "", false, false),
@@ -30,7 +31,10 @@ class HeaderAuthenticationTest {
           new ManualClock(),
           meters,
           new AccessControl.Cluster(feed, List::of, Duration.ZERO, Optional::empty),
-          Secrets::pbkdf2,
+          (password, salt, rounds) -> {
+            duringCheck.run();
+            return Secrets.pbkdf2(password, salt, rounds);
+          },
           (_, task) -> task.run());
   private final HeaderAuthentication<Caller> connection =
       new HeaderAuthentication<>(
@@ -86,6 +90,16 @@ class HeaderAuthenticationTest {
     storeShop(Secrets.storedGenerated("new"));
 
     assertRejected(basic("shop", "grün:blau"));
+  }
+
+  @Test
+  void passwordThatIsReplacedDuringItsCheckAdmitsNoFurtherRequest() {
+    storeShop(QuickPasswords.stored("old"));
+    String replacement = QuickPasswords.stored("new");
+    duringCheck = () -> storeShop(replacement);
+    assertThat(userOf(basic("shop", "old")).name()).as("it began before").isEqualTo("shop");
+
+    assertRejected(basic("shop", "old"));
   }
 
   @ParameterizedTest
