@@ -135,10 +135,17 @@ class UserRulesTest {
   }
 
   @Test
+  void lockingAUserOutNeedsNoFreeHeap() {
+    assertThat(UserRules.heapBytes(rules("on ~a off -@all").rules()))
+        .isEqualTo(UserRules.heapBytes(rules("on ~a").rules()));
+  }
+
+  @Test
   void disabledUserHasNoPermissionForTheCluster() {
-    assertThat(rules("on role=admin").allows(Verb.MANAGE, List.of())).isTrue();
-    assertThat(rules("off role=admin").allows(Verb.MANAGE, List.of())).isFalse();
-    assertThat(rules("on role=writer").allows(Verb.MANAGE, List.of())).isFalse();
+    var table = StandardCommands.table().ruled();
+    assertThat(rules("on +@all").allows(Verb.MANAGE, table)).isTrue();
+    assertThat(rules("off +@all").allows(Verb.MANAGE, table)).isFalse();
+    assertThat(rules("on role=writer").allows(Verb.MANAGE, table)).isFalse();
   }
 
   @Test
