@@ -1487,7 +1487,6 @@
                     <param>dev.memdi.access.*Test</param>
                     <param>dev.memdi.routing.guard.*Test</param>
                     <param>dev.memdi.admin.GuardedAdministrationTest</param>
-                    <param>dev.memdi.edge.http.HttpAuthenticationTest</param>
                   </targetTests>
                   <reportsDirectory>${project.build.directory}/pit-reports/access</reportsDirectory>
                 </configuration>

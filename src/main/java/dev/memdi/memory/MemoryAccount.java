@@ -97,12 +97,14 @@ public final class MemoryAccount implements Extension {
    */
   public long sizeInCommand(long length, long limit) {
     long unused = sizeOf(length) - length;
-    if (unused == 0) {
-      return length;
-    }
+    return unused == 0 ? length : length + countedPart(unused, limit);
+  }
+
+  /** The part of the unused bytes in an array's regions that counts towards that limit. */
+  long countedPart(long unused, long limit) {
     long others = children.stream().mapToLong(ChildAccount::used).sum() - child(Use.SCRIPTS).used();
     long free = rules.total() - dataBytes() - others;
-    return length + (long) (unused * Math.clamp(2 - (double) free / limit, 0, 1));
+    return (long) (unused * Math.clamp(2 - (double) free / limit, 0, 1));
   }
 
   /** See {@link MemoryRules#affordable}. */

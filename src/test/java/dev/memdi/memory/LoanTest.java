@@ -2,16 +2,21 @@ package dev.memdi.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.resharding.SpaceReport;
+import dev.memdi.config.Settings;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.store.capacity.DataMemory;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -49,6 +54,35 @@ class LoanTest {
     boolean isRefused = memory.room(NEW) == Room.FULL;
     assertThat(account.tableBytes() > memory.ceiling()).as("the survey").isEqualTo(isRefused);
     return isRefused;
+  }
+
+  /** A script's own memory is part of its limit already. */
+  @ParameterizedTest
+  @CsvSource({"30, 0", "20, 0", "15, 500", "10, 1000", "5, 1000"})
+  void unusedPartOfARegionCountsAsTheFreeHeapFallsBelowTwiceTheLimit(long freeMib, long counted) {
+    MemoryAccount node = Accounts.ample();
+    node.countData(() -> node.rules().total() - (freeMib + 3) * MIB);
+    assertThat(node.reserve(Use.REQUESTS).growOrWait(3 * MIB, () -> {})).isTrue();
+    assertThat(node.reserve(Use.SCRIPTS).growOrWait(4 * MIB, () -> {})).isTrue();
+
+    assertThat(node.countedPart(1000, 10 * MIB)).isEqualTo(counted);
+  }
+
+  @Test
+  void messageMayTakeAThirdOfWhatALoanLeavesOfTheConfiguredLimit() {
+    Config config =
+        ConfigFactory.parseString("memdi.limits.command-memory = 40MiB")
+            .withFallback(ConfigFactory.load());
+    ActorTestKit kit = ActorTestKit.create();
+    try {
+      MemoryAccount node = MemoryAccount.of(kit.system(), Settings.from(config));
+      node.countLoan(() -> 10 * MIB, () -> 10 * MIB);
+
+      assertThat(node.hasLentMemoryFor(10 * MIB)).isFalse();
+      assertThat(node.hasLentMemoryFor(10 * MIB + 1)).isTrue();
+    } finally {
+      kit.shutdownTestKit();
+    }
   }
 
   @Test
