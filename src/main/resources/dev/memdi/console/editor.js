@@ -101,9 +101,9 @@ export async function checkKey() {
     return;
   }
   const own = ++begun;
-  const { revision, length } = newer ?? stored;
+  const { revision, length, isRenamed } = newer ?? stored;
   try {
-    const known = length === undefined ? undefined : revision; // a save does not tell the facts
+    const known = length === undefined || isRenamed ? undefined : revision; // a save does not tell the facts
     const tag = documentTag(); // so that an unchanged document is not sent again
     const found = await readKey(asked.keyspace, asked.key, tag ?? known);
     if (asked !== open || own < latest) {
@@ -137,9 +137,11 @@ export async function checkKey() {
 
 function take(found) {
   updateTtl(open.key, found.ttlMillis);
-  // A renamed key has a new revision, so only its value tells whether somebody has changed it.
-  const isMoved = stored.isRenamed && found.form && found.form === stored.form && found.text === stored.text;
-  if (isChanged() && !newer && (isMoved || found.revision === stored.revision)) {
+  // Revisions of two names can't be compared, so the content tells whether somebody has changed a renamed key.
+  const isUntouched = stored.isRenamed
+    ? found.form && found.form === stored.form && found.text === stored.text && (found.ttlMillis === undefined) === (stored.ttlMillis === undefined)
+    : found.revision === stored.revision;
+  if (isChanged() && !newer && isUntouched) {
     stored = { ...stored, revision: found.revision, length: found.length, ttlMillis: found.ttlMillis, isRenamed: false };
     showFacts(found);
     return;
@@ -283,7 +285,8 @@ byId('collection-rename').addEventListener('click', () => openRenaming(open, fol
 /** Opens a renamed key under its new name, with its unsaved edits. */
 async function follow(from, key) {
   const to = { keyspace: from.keyspace, key };
-  const isOpen = from === open;
+  const isOpen = open && draftOf(open) === draftOf(from);
+  const back = open?.back;
   if (isOpen) {
     openEditor({}); // closing keeps the drafts
   }
@@ -293,8 +296,8 @@ async function follow(from, key) {
   }
   byId('keys').dispatchEvent(new Event('keyrenamed'));
   if (isOpen && !byId('keys').hidden) {
-    location.replace(`${from.back}/${key}`);
-    await openEditor(to, from.back);
+    location.replace(`${back}/${key}`);
+    await openEditor(to, back);
     if (open?.key === key) {
       say(byId(form.hidden ? 'collection-news' : 'news'), 'Renamed.');
       byId(form.hidden ? 'collection-rename' : 'rename').focus();

@@ -1096,6 +1096,61 @@ class ConsoleKeysTest {
     assertThat(store.hashes().get("edit:moved", "f")).contains("typed");
   }
 
+  /** A save with "never" would remove the TTL without a question. */
+  @Test
+  void renamingDoesNotHideATtlThatSomebodyElseHasSet() {
+    store.set("timed:a", "saved");
+    browser.openTab(keys("/timed%3Aa"));
+    browser.awaitValue("#value", "saved");
+    browser.type("#value", "mine");
+    call("EXPIRE", "timed:a", "900000");
+    rename("#rename", "timed:b");
+    browser.text("#news", "Renamed."::equals);
+    browser.text("#facts", text -> text.endsWith("10 days"));
+    assertThat(browser.isShown("#conflict")).isTrue();
+  }
+
+  /** Each shard counts its own revisions. The script gives the new name that of the old one. */
+  @Test
+  void renamingDoesNotHideAChangeBehindAnEqualRevision() {
+    store.set("twin:a", "saved");
+    browser.openTab(keys("/twin%3Aa"));
+    browser.awaitValue("#value", "saved");
+    browser.type("#value", "mine");
+    browser.run(
+        """
+        const send = window.fetch;
+        return send('/kv/twin%3Aa').then((old) => {
+          const ETag = old.headers.get('ETag');
+          window.fetch = async (url, options) => {
+            if (url.pathname !== '/kv/twin%3Ab') return send(url, options);
+            if (options.headers['If-None-Match'] === ETag) return new Response(null, { status: 304 });
+            return new Response((await send(url, options)).body, { headers: { ETag } });
+          };
+        });
+        """);
+    store.set("twin:a", "theirs");
+    rename("#rename", "twin:b");
+    browser.text("#news", "Renamed."::equals);
+    browser.text("#newer", "theirs"::equals);
+  }
+
+  @Test
+  void keyThatIsOpenedAgainBehindTheDialogFollowsItsName() {
+    store.set("behind:a", "saved");
+    browser.openTab(keys("/behind%3Aa"));
+    browser.awaitValue("#value", "saved");
+    browser.type("#value", "mine");
+    browser.click("#rename");
+    browser.run("location.hash = '#keys/default/'"); // as the browser's Back and Forward do
+    browser.text("#editor", String::isEmpty);
+    browser.run("location.hash = '#keys/default//behind%3Aa'");
+    browser.text("#key-name", "behind:a"::equals);
+    browser.type("#rename-name", "behind:b" + Keys.ENTER);
+    browser.text("#key-name", "behind:b"::equals);
+    browser.awaitValue("#value", "mine");
+  }
+
   @Test
   void binaryNameKeepsItsBytesAndItsDatabase() {
     browser.openTab(cluster.console(0, "#commands"));
