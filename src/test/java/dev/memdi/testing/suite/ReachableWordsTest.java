@@ -23,13 +23,13 @@ class ReachableWordsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "multijvm.SplitIT, memdi.aot",
+    "multijvm.SplitIT, kill memdi.aot",
     "multijvm.PekkoArtifactIT, ''",
     "rdb.DumpComparisonTest, redis-server", // not the other servers that its helper can start
     "clients.ConsoleKeysTest, chromium chromedriver",
     "multijvm.CutOffDiskIT, mkfs", // from a concatenation
-    "multijvm.DebianPackageIT, curl ip -Prelease", // from its script
-    "multijvm.ShopDeploymentIT, curl" // from a script in its folder
+    "multijvm.DebianPackageIT, curl kill ip -Prelease", // from its script
+    "multijvm.ShopDeploymentIT, curl kill" // from a script in its folder
   })
   void classAsksOnlyForWhatItUses(String test, String expected) throws IOException {
     Set<String> words = ReachableWords.of(List.of(TestClass.PREFIX + test));
