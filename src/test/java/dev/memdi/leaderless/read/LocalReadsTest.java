@@ -82,4 +82,25 @@ class LocalReadsTest {
     published.quorumChanged(ReadQuorum.NONE);
     assertThat(get()).as("the replica gets what it has missed").isEmpty();
   }
+
+  /** The reader would count this replica in a quorum that no longer meets those of writes. */
+  @Test
+  void digestIsConfirmedOnlyByACompleteReplicaThatKnowsNoLaterQuorum() {
+    ReadQuorum known = new ReadQuorum(true, 2, 3, List.of());
+    published.quorumChanged(known);
+    get();
+    set("a");
+    long hash = reads.draft(new Operation.Get(KEY)).digest();
+    DigestMessage.Digest digest = new DigestMessage.Digest(0, 2, 3, List.of(KEY), hash);
+    assertThat(reads.hasSame(digest)).isTrue();
+
+    for (ReadQuorum other :
+        List.of(
+            new ReadQuorum(true, 3, 3, List.of()),
+            new ReadQuorum(true, 2, 4, List.of()),
+            new ReadQuorum(false, 2, 3, List.of()))) {
+      published.quorumChanged(other);
+      assertThat(reads.hasSame(digest)).as("%s", other).isFalse();
+    }
+  }
 }

@@ -1,0 +1,211 @@
+package dev.memdi.leaderless.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Key;
+import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Siblings;
+import dev.memdi.edge.http.data.ManualClock;
+import dev.memdi.leaderless.core.LeaderlessRules;
+import dev.memdi.leaderless.core.PartitionPlan;
+import dev.memdi.leaderless.core.PartitionState;
+import dev.memdi.leaderless.core.Put;
+import dev.memdi.leaderless.core.StoredChange;
+import dev.memdi.leaderless.core.TestValues;
+import dev.memdi.leaderless.core.replication.TreeKeyTable;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.TableKeys;
+import dev.memdi.leaderless.core.version.Version;
+import dev.memdi.leaderless.data.PartitionListener;
+import dev.memdi.leaderless.log.LocalReplica;
+import dev.memdi.leaderless.message.PartitionMessage;
+import dev.memdi.leaderless.message.UnansweredWrites;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The reads of n1, which is one of five replicas. The test responds for the others. */
+class QuorumReadsTest {
+  private static final Key KEY = TableKeys.of(Key.utf8("k"));
+  private static final Key OTHER = TableKeys.of(Key.utf8("other"));
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final PartitionPlan PLAN =
+      new PartitionPlan("carts", 0, 1, 5, LeaderlessKeyspace.EVERYWHERE, Siblings.HIDDEN, false);
+
+  private final ManualClock clock = new ManualClock();
+  private final long deadline = clock.nanos() + TIMEOUT.toNanos();
+  private final List<PartitionMessage.ReadRequest> requests = new ArrayList<>();
+  private final Map<String, Put> repairs = new TreeMap<>();
+  private final List<Optional<Refusal>> ends = new ArrayList<>();
+  private final LocalReplica replica =
+      new LocalReplica(
+          "n1",
+          PLAN,
+          new PartitionListener() {},
+          state(1),
+          Optional.empty(),
+          StoredChange.Complete.FROM_THE_START);
+  private final PartitionNodes nodes =
+      new PartitionNodes(
+          new NodeId("n1", 1),
+          PLAN,
+          this::sent,
+          new UnansweredWrites(1, Long.MAX_VALUE),
+          LeaderlessRules.SOUND,
+          1 << 20,
+          false);
+  private final QuorumReads reads = new QuorumReads(replica, nodes, clock);
+  private final PartitionState empty = state(9);
+
+  private static PartitionState state(long writer) {
+    return new PartitionState(writer, () -> 1 << 20, new TreeKeyTable(), LeaderlessRules.SOUND);
+  }
+
+  private void sent(String address, PartitionMessage message) {
+    if (message instanceof PartitionMessage.ReadRequest request) {
+      requests.add(request);
+    } else {
+      repairs.put(address, ((PartitionMessage.Replicate) message).put());
+    }
+  }
+
+  @BeforeEach
+  void join() {
+    nodes.changed(
+        new ClusterView(
+            IntStream.rangeClosed(1, 5)
+                .mapToObj(i ->
+                    new ClusterView.Node(
+                        new NodeId("n" + i, i), "n" + i, Optional.empty(), true, false))
+                .toList()));
+    nodes.review(clock.nanos());
+    nodes.update(replica.others());
+  }
+
+  private void read(Consistency wanted) {
+    reads.begin(wanted, List.of(KEY), deadline, ends::add);
+  }
+
+  /** Responds to the latest request. The partition merges a response before it counts. */
+  private void respond(String node, boolean complete, Put put) {
+    Put news = put.newsFor(replica.state());
+    replica.merge(news);
+    var status = TestValues.status(9, put.versionVector(), 0, complete, 5);
+    reads.onResponse(
+        new PartitionMessage.ReadResponse(node, status, requests.getLast().number(), put),
+        !news.items().isEmpty());
+  }
+
+  private void respond(PartitionState with, String... responders) {
+    Put put = with.statesOf(requests.getLast().keys());
+    List.of(responders).forEach(node -> respond(node, true, put));
+  }
+
+  private void respondThatItIsTooLarge() {
+    respond("n2", true, new Put(DotSet.NONE, List.of()));
+  }
+
+  private void pass(Duration time) {
+    clock.advance(time);
+    reads.review(clock.nanos());
+  }
+
+  private void assertRefusedAs(Class<? extends Refusal> kind) {
+    assertThat(ends).hasSize(1);
+    assertThat(ends.getFirst()).containsInstanceOf(kind);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ONE, 1", "QUORUM, 3", "ALL, 5"})
+  void readEndsWithTheLastResponseThatItNeeds(Consistency wanted, int replicas) {
+    read(wanted);
+
+    for (int i = 2; i <= replicas; i++) {
+      assertThat(ends).isEmpty();
+      respond(empty, "n" + i);
+    }
+
+    assertThat(ends).containsExactly(Optional.empty());
+  }
+
+  @Test
+  void duplicateResponseAndThatOfAnIncompleteReplicaMakeNoQuorum() {
+    read(Consistency.QUORUM);
+    respond(empty, "n2", "n2");
+    respond("n3", false, empty.statesOf(List.of(KEY)));
+
+    pass(TIMEOUT);
+
+    assertRefusedAs(Refusal.Unavailable.class);
+  }
+
+  @Test
+  void responseWithoutTheValuesFailsTheRead() {
+    read(Consistency.QUORUM);
+    respond(empty, "n3");
+
+    respondThatItIsTooLarge();
+
+    assertRefusedAs(Refusal.Invalid.class);
+  }
+
+  /** Else a later read could miss the value that this one has returned. */
+  @Test
+  void responderThatLacksTheNewestValueGetsIt() {
+    PartitionState newer = state(2);
+    TestValues.set(newer, KEY, 1, Version.NO_DEADLINE, Bytes.EMPTY);
+    read(Consistency.QUORUM);
+
+    respond(newer, "n2");
+    respond(empty, "n3");
+
+    assertThat(repairs).containsOnlyKeys("n3");
+    empty.merge(repairs.get("n3"));
+    assertThat(empty.get(KEY).versions()).isEqualTo(newer.get(KEY).versions());
+  }
+
+  @Test
+  void deletionReadsTargetsInPartsIfNoResponseCanHoldAll() {
+    reads.getTargets(List.of(KEY, OTHER), deadline, ends::add);
+    respondThatItIsTooLarge();
+
+    for (Key part : List.of(KEY, OTHER)) {
+      assertThat(ends).isEmpty();
+      assertThat(requests.getLast().keys()).containsExactly(part);
+      respond(empty, "n2", "n3");
+    }
+
+    assertThat(ends).containsExactly(Optional.empty());
+  }
+
+  @Test
+  void keyThatNoResponseCanHoldStaysDeletable() {
+    reads.getTargets(List.of(KEY), deadline, ends::add);
+
+    respondThatItIsTooLarge();
+
+    assertThat(ends).containsExactly(Optional.empty());
+  }
+
+  @Test
+  void deletionIsRefusedIfNoQuorumReportsItsTargets() {
+    reads.getTargets(List.of(KEY, OTHER), deadline, ends::add);
+
+    pass(TIMEOUT);
+
+    assertRefusedAs(Refusal.Unavailable.class);
+  }
+}
