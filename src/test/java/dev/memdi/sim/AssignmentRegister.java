@@ -67,6 +67,10 @@ final class AssignmentRegister {
     while (nodes.size() > COPIES) {
       nodes.remove(random.nextInt(nodes.size()));
     }
+    moveTo(nodes);
+  }
+
+  void moveTo(List<String> nodes) {
     target = new TargetAssignment(nodes, members);
     spread();
   }

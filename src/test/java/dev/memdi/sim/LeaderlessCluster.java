@@ -38,7 +38,7 @@ final class LeaderlessCluster implements AutoCloseable {
   private LeaderlessRun run;
   private final LeaderlessChecks checks;
   private final LeaderlessClients clients;
-  private final PartitionPlan plan;
+  private PartitionPlan plan;
   private final RandomGenerator random;
   private final Nemesis nemesis;
   private final AssignmentRegister assignment;
@@ -113,6 +113,11 @@ final class LeaderlessCluster implements AutoCloseable {
     return run.hasAssignment() ? new TreeSet<>(assignment.assignment().nodes()) : members;
   }
 
+  /** The replicas belong on these nodes from now on, and move while time passes. */
+  void moveTo(String... nodes) {
+    assignment.moveTo(List.of(nodes));
+  }
+
   private ClusterView view(Set<String> names) {
     return new ClusterView(
         world.nodes().stream()
@@ -168,6 +173,11 @@ final class LeaderlessCluster implements AutoCloseable {
   /** Nodes that start from now on have this storage. */
   void useDisks(LeaderlessDisks disks) {
     run = run.on(disks);
+  }
+
+  /** Nodes that start from now on act as if they had seen the creation of the keyspace. */
+  void startAsInitial() {
+    plan = new PartitionPlan(plan.keyspace(), 0, 1, EXPECT, run.copies(), plan.siblings(), true);
   }
 
   SimReplica replica(SimNode machine) {

@@ -31,9 +31,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Arranged events in the life of a leaderless partition in a storage engine. */
-@Tag("long")
 class LeaderlessEngineTest {
   private static final Bytes VALUE = Bytes.utf8("v".repeat(100));
   private static final LeaderlessDisks SYNC = LeaderlessDisks.inEngine(Durability.SYNC);
@@ -153,8 +155,47 @@ class LeaderlessEngineTest {
     assertThat(engine(last).names()).isEqualTo(stores).hasSize(1);
   }
 
+  /** No other node can send what the restarted one has lost. */
+  @ParameterizedTest(name = "in the engine before: {0}")
+  @ValueSource(booleans = {false, true})
+  void ownDiskHasAllWritesAndDeletionsAfterLossesOfPower(boolean wasInEngine) {
+    start(wasInEngine ? SYNC : new LeaderlessDisks(Durability.SYNC));
+    fill(200);
+    cutOffLast();
+    cluster.useDisks(SYNC);
+
+    for (int left = 199; left > 196; left--) {
+      cluster.ask(last, Operation.Delete.of(key(left)), Ack.ONE);
+      restart(last);
+
+      assertHas(last, left);
+      assertThat(engine(last).names()).hasSize(1);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"WRITE", "SYNC"})
+  void failedFlushLosesNothing(Call failing) {
+    start(SYNC);
+    fill(100);
+    cutOffLast();
+    fail(last, failing, EngineException.failure("no answer of the disk", null));
+    cluster.ask(last, setHundred(100), Ack.ONE);
+    world.run(Duration.ofSeconds(2));
+    assertThat(cluster.replica(last).table().failure()).contains("no answer of the disk");
+
+    engine(last).setFaults(SimEngine.Faults.NONE);
+    world.run(Duration.ofSeconds(5));
+    cluster.ask(last, setHundred(200), Ack.ONE);
+    world.run(Duration.ofSeconds(2));
+    restart(last);
+
+    assertHas(last, 300);
+  }
+
   /** After their restarts, the others have no recent writes, so each change needs a full sync. */
   @Test
+  @Tag("long")
   void fullSyncsAddAndDeleteManyKeysInBoundedMemory() {
     start(SYNC);
     last.kill();
@@ -314,6 +355,7 @@ class LeaderlessEngineTest {
   void damagedStoreStaysUntilTheOthersHaveFilledANewOne() {
     start(SYNC);
     fill(300);
+    cluster.startAsInitial(); // its first log would be complete, but not the one that replaces it
     restart(last);
     cutOffLast();
     String damaged = engine(last).names().getFirst();

@@ -25,7 +25,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -164,7 +163,6 @@ class WithoutDataSimulationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"everywhere", "spread"})
-  @Tag("long")
   void leaderlessWriteIsAcknowledgedOnlyByNodesWithData(String keyspace) {
     try (Run run = new Run(1, SCENARIO.onDisk(), KEYSPACES, "a", true)) {
       run.world.run(Duration.ofSeconds(5));
