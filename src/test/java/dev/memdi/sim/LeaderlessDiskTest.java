@@ -320,7 +320,9 @@ class LeaderlessDiskTest {
   void movedReplicaIsDroppedOnlyWhenItsSuccessorHasItOnDisk() {
     try (LeaderlessCluster cluster = withSpareNodes()) {
       cluster.ask(cluster.world().node("n1"), SET, Ack.DISK);
-      delay(SLOW, cluster.world(), "n4");
+      ActiveDiskFaults disk = cluster.world().node("n4").disks().troubles();
+      disk.failWrites(1);
+      cluster.world().schedule(Duration.ofSeconds(20), () -> disk.failWrites(0));
       cluster.moveTo("n2", "n3", "n4");
 
       assertHandsOff(cluster, "n1", "n2 n3 n4");

@@ -173,6 +173,41 @@ class LeaderlessEngineTest {
     }
   }
 
+  /** After a loss of power, a store that is ahead of its snapshot would not fit the log. */
+  @Test
+  void storeChangesOnlyAfterTheSnapshotIsOnDisk() {
+    start(SYNC);
+    fill(100);
+    int[] writes = {0};
+    engine(last).setFaults((call, _) -> writes[0] += call == Call.WRITE ? 1 : 0);
+    last.disks().troubles().delays(Duration.ofSeconds(3), Duration.ofSeconds(3));
+
+    cluster.submit(last, setHundred(100));
+    world.run(Duration.ofSeconds(2));
+
+    assertThat(writes[0]).isZero();
+    assertThat(world.runUntil(() -> writes[0] >= 100, Duration.ofMinutes(1))).isTrue();
+  }
+
+  /** A second flush could overtake the first one, which would then store the older value. */
+  @Test
+  void slowFlushDoesNotOverwriteALaterValue() {
+    start(SYNC);
+    fill(100);
+    Bytes large = Bytes.wrap(new byte[(int) SimPartitionTable.DELTA_BYTES]);
+    first.delayActors(name -> name.startsWith("flush") ? Duration.ofSeconds(3).toNanos() : 0);
+    cluster.ask(first, Operation.Set.of(key(1), large), Ack.ALL);
+    world.run(Duration.ofSeconds(1));
+    first.delayActors(_ -> 0);
+    Bytes later = large.concat(VALUE);
+
+    cluster.ask(first, Operation.Set.of(key(1), later), Ack.ALL);
+    world.run(Duration.ofSeconds(10));
+
+    Result read = cluster.ask(first, new Operation.Get(key(1)), Ack.ONE);
+    assertThat(((Result.Found) read).value()).isEqualTo(later);
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"WRITE", "SYNC"})
   void failedFlushLosesNothing(Call failing) {

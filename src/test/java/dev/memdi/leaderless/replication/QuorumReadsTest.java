@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.LeaderlessKeyspace;
@@ -15,10 +16,17 @@ import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
+import dev.memdi.leaderless.core.Replaced;
 import dev.memdi.leaderless.core.StoredChange;
 import dev.memdi.leaderless.core.TestValues;
+import dev.memdi.leaderless.core.replication.AssignedReplicas;
+import dev.memdi.leaderless.core.replication.OtherReplicas;
+import dev.memdi.leaderless.core.replication.PartitionAssignment;
+import dev.memdi.leaderless.core.replication.ReplicaStatus;
+import dev.memdi.leaderless.core.replication.TargetAssignment;
 import dev.memdi.leaderless.core.replication.TreeKeyTable;
 import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.Header;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.data.PartitionListener;
@@ -30,17 +38,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The reads of n1, which is one of five replicas. The test responds for the others. */
 class QuorumReadsTest {
   private static final Key KEY = TableKeys.of(Key.utf8("k"));
   private static final Key OTHER = TableKeys.of(Key.utf8("other"));
+  private static final Key FIELD =
+      TableKeys.element(Key.utf8("k"), CollectionType.HASH, Bytes.utf8("f"));
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final PartitionPlan PLAN =
       new PartitionPlan("carts", 0, 1, 5, LeaderlessKeyspace.EVERYWHERE, Siblings.HIDDEN, false);
@@ -48,6 +60,7 @@ class QuorumReadsTest {
   private final ManualClock clock = new ManualClock();
   private final long deadline = clock.nanos() + TIMEOUT.toNanos();
   private final List<PartitionMessage.ReadRequest> requests = new ArrayList<>();
+  private final List<Put> responses = new ArrayList<>();
   private final Map<String, Put> repairs = new TreeMap<>();
   private final List<Optional<Refusal>> ends = new ArrayList<>();
   private final LocalReplica replica =
@@ -77,6 +90,8 @@ class QuorumReadsTest {
   private void sent(String address, PartitionMessage message) {
     if (message instanceof PartitionMessage.ReadRequest request) {
       requests.add(request);
+    } else if (message instanceof PartitionMessage.ReadResponse response) {
+      responses.add(response.put());
     } else {
       repairs.put(address, ((PartitionMessage.Replicate) message).put());
     }
@@ -100,13 +115,16 @@ class QuorumReadsTest {
   }
 
   /** Responds to the latest request. The partition merges a response before it counts. */
-  private void respond(String node, boolean complete, Put put) {
+  private void respond(String node, ReplicaStatus status, Put put) {
     Put news = put.newsFor(replica.state());
     replica.merge(news);
-    var status = TestValues.status(9, put.versionVector(), 0, complete, 5);
     reads.onResponse(
         new PartitionMessage.ReadResponse(node, status, requests.getLast().number(), put),
         !news.items().isEmpty());
+  }
+
+  private void respond(String node, boolean complete, Put put) {
+    respond(node, TestValues.status(9, put.versionVector(), 0, complete, 5), put);
   }
 
   private void respond(PartitionState with, String... responders) {
@@ -150,6 +168,28 @@ class QuorumReadsTest {
     pass(TIMEOUT);
 
     assertRefusedAs(Refusal.Unavailable.class);
+  }
+
+  /** A quorum of the later epoch need not overlap with one of this epoch. */
+  @Test
+  void neitherUnassignedNodeNorOneInALaterEpochCounts() {
+    List<String> assigned = List.of("n1", "n2", "n3");
+    var assignment = new PartitionAssignment(1, assigned, List.of());
+    var target = new TargetAssignment(assigned, Set.copyOf(assigned));
+    OtherReplicas others = replica.others();
+    others.assignmentChanged(
+        new AssignedReplicas("n1", assignment, target, LeaderlessRules.SOUND, 1));
+    others.changed(List.of("n2", "n3"), Set.of("n2", "n3"), 3, true);
+    var later =
+        new ReplicaStatus(9, DotSet.NONE, 0, true, 3, 2, false, DotSet.NONE, false, List.of());
+    read(Consistency.QUORUM);
+
+    respond(empty, "n4");
+    respond("n2", later, empty.statesOf(List.of(KEY)));
+    assertThat(ends).isEmpty();
+
+    respond(empty, "n3");
+    assertThat(ends).containsExactly(Optional.empty());
   }
 
   @Test
@@ -201,11 +241,75 @@ class QuorumReadsTest {
   }
 
   @Test
-  void deletionIsRefusedIfNoQuorumReportsItsTargets() {
+  void deletionStaysRefusedIfAQuorumReportsItsTargetsTooLate() {
     reads.getTargets(List.of(KEY, OTHER), deadline, ends::add);
 
     pass(TIMEOUT);
+    respond(empty, "n2", "n3");
 
     assertRefusedAs(Refusal.Unavailable.class);
+  }
+
+  private static PartitionState withHash() {
+    PartitionState state = state(2);
+    Header header = new Header(CollectionType.HASH, 0);
+    state.write(
+        KEY,
+        Replaced.of(DotSet.NONE),
+        dot -> Optional.of(new Version(dot, 1, Version.NO_DEADLINE, header)));
+    TestValues.set(state, FIELD, 1, Version.NO_DEADLINE, Bytes.EMPTY);
+    return state;
+  }
+
+  private void catchUpWith(PartitionState other) {
+    replica.merge(other.lackedBy(replica.state().versionVector(), 0, 100).orElseThrow());
+  }
+
+  private void assertWaitsForAllWritesOf(PartitionState other, boolean theyArrive) {
+    pass(TIMEOUT.dividedBy(2));
+    assertThat(ends).isEmpty();
+    if (theyArrive) {
+      catchUpWith(other);
+      pass(Duration.ZERO);
+      assertThat(ends).containsExactly(Optional.empty());
+    } else {
+      pass(TIMEOUT);
+      assertRefusedAs(Refusal.Unavailable.class);
+    }
+  }
+
+  /** Else the hash would be invisible to a reader that lacks its fields. */
+  @Test
+  void responseForAHashHasOneOfItsFields() {
+    catchUpWith(withHash());
+
+    reads.onRequest(new PartitionMessage.ReadRequest("n2", 1, List.of(KEY)));
+
+    assertThat(responses.getFirst().items()).extracting(Put.Item::key).containsExactly(KEY, FIELD);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deletionOfAHashWaitsForTheFieldsThatAQuorumHas(boolean theyArrive) {
+    PartitionState other = withHash();
+    reads.getTargets(List.of(KEY), deadline, ends::add);
+
+    respond(other, "n2", "n3");
+
+    assertWaitsForAllWritesOf(other, theyArrive);
+  }
+
+  /** Until then, the fields would still show the hash. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void readOfADeletedHashWaitsForTheDeletionOfItsFields(boolean theyArrive) {
+    PartitionState other = withHash();
+    catchUpWith(other);
+    List.of(KEY, FIELD).forEach(row -> other.delete(row, Replaced.of(other.seen(row))));
+    read(Consistency.QUORUM);
+
+    respond(other, "n2", "n3");
+
+    assertWaitsForAllWritesOf(other, theyArrive);
   }
 }

@@ -99,8 +99,10 @@ class WaitingWritesTest {
     syncHere();
     hasIt("n2", true, 4, 0);
     hasIt("n3", false, 4, 0);
+    assertThat(writes.isEmpty()).isFalse();
 
     writes.review(DEADLINE);
+    hasIt("n4", true, 4, 0);
 
     assertThat(outcomes).hasExactlyElementsOfTypes(Outcome.Unknown.class);
   }
