@@ -1462,13 +1462,18 @@
                     <param>dev.memdi.leaderless.replication.WaitingWrites*</param>
                     <param>dev.memdi.leaderless.replication.PendingAcks*</param>
                     <param>dev.memdi.leaderless.replication.QuorumReads*</param>
+                    <param>dev.memdi.leaderless.core.replication.OtherReplicas*</param>
                     <param>dev.memdi.leaderless.core.replication.ReadQuorum*</param>
+                    <param>dev.memdi.leaderless.core.replication.ReplicaCount*</param>
                     <param>dev.memdi.leaderless.core.replication.StoredWrites*</param>
                     <param>dev.memdi.leaderless.log.PartitionFlusher*</param>
+                    <param>dev.memdi.leaderless.log.PartitionLog</param>
                   </targetClasses>
                   <targetTests>
                     <param>dev.memdi.leaderless.*Test</param>
                     <param>dev.memdi.sim.Leaderless*Test</param>
+                    <param>dev.memdi.sim.LeavingNodesTest</param>
+                    <param>dev.memdi.sim.WriteFanOutTest</param>
                   </targetTests>
                   <reportsDirectory>${project.build.directory}/pit-reports/leaderless</reportsDirectory>
                 </configuration>
