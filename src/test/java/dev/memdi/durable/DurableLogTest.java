@@ -1,6 +1,7 @@
 package dev.memdi.durable;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -13,6 +14,7 @@ import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -345,5 +347,160 @@ class DurableLogTest {
 
     assertThat(unreadable.receiveMessage().cause()).hasMessageContaining("a damaged record");
     kit.<Void>createTestProbe().expectTerminated(log);
+  }
+
+  @Test
+  void quarantinedLogStaysInTheJournalWhileANewOneBegins() throws IOException {
+    loadQuarantine();
+    write("old");
+    assertThat(DamagedLog.place(kit.system(), NAME, PLUGINS)).isEmpty();
+
+    assertThat(quarantine(NAME)).isEmpty();
+    assertThat(quarantine("memdi/n1/default/1")).isEmpty();
+
+    loadQuarantine();
+    assertThat(isBeingDiscarded()).isTrue();
+    assertThat(DamagedLog.place(kit.system(), NAME, PLUGINS).orElseThrow()).contains(NAME);
+    write("new");
+    assertThat(markReplaced()).isEmpty();
+    loadQuarantine();
+    assertThat(isBeingDiscarded()).isFalse();
+    assertThat(read()).containsExactly("new");
+    assertThat(journal.persistedInStorage(NAME)).containsExactly("old");
+  }
+
+  @Test
+  void disposalDeletesTheQuarantinedLogsAndSparesTheCurrentOne() throws IOException {
+    loadQuarantine();
+    for (String word : List.of("first", "second")) {
+      write(word);
+      assertThat(quarantine(NAME)).isEmpty();
+      assertThat(markReplaced()).isEmpty();
+    }
+    write("current");
+    assertThat(journal.persistedInStorage(NAME + "#1")).containsExactly("second");
+    TestProbe<DamagedLog.Disposed> disposed = kit.createTestProbe();
+
+    kit.spawn(DamagedLog.dispose(NAME, PLUGINS, disposed.getRef()));
+
+    assertThat(disposed.receiveMessage().failure()).isEmpty();
+    assertThat(journal.persistedInStorage(NAME)).isEmpty();
+    assertThat(journal.persistedInStorage(NAME + "#1")).isEmpty();
+    loadQuarantine();
+    assertThat(DamagedLog.place(kit.system(), NAME, PLUGINS)).isEmpty();
+    assertThat(isBeingDiscarded()).isFalse();
+    assertThat(read()).containsExactly("current");
+  }
+
+  /** Otherwise a log would acknowledge writes that the next start does not read. */
+  @Test
+  void quarantineAndReplacementCountOnlyOnceTheirNoteIsWritten() throws IOException {
+    loadQuarantine();
+    write("old");
+
+    journal.failNextPersisted(quarantineNote().name());
+    assertThat(quarantine(NAME)).isPresent();
+    assertThat(isBeingDiscarded()).isFalse();
+    assertThat(read()).containsExactly("old");
+
+    assertThat(quarantine(NAME)).isEmpty();
+    journal.failNextPersisted(quarantineNote().name());
+    assertThat(markReplaced()).isPresent();
+    assertThat(isBeingDiscarded()).isTrue();
+  }
+
+  /** Without the note, an outdated log would pass for the current one. */
+  @Test
+  void unreadableQuarantineNoteIsNotTakenForAnEmptyOne() throws IOException {
+    journal.failNextRead(quarantineNote().name());
+    assertThatThrownBy(this::loadQuarantine).isInstanceOf(IOException.class);
+
+    quarantineNote().write(NAME + " 0 1 tru");
+    assertThatThrownBy(this::loadQuarantine).hasMessageContaining("unreadable line");
+  }
+
+  @Test
+  void deletedLogLeavesNeitherEventsNorAQuarantine() throws IOException {
+    loadQuarantine();
+    write("old");
+    assertThat(quarantine(NAME)).isEmpty();
+    write("new");
+
+    LogTask.delete(kit.system(), NAME, PLUGINS);
+
+    assertThat(read()).isEmpty();
+    assertThat(journal.persistedInStorage(NAME)).isEmpty();
+    assertThat(DamagedLog.place(kit.system(), NAME, PLUGINS)).isEmpty();
+  }
+
+  /** A snapshot without the events after it would pass for a whole log. */
+  @Test
+  void failedDeletionIsReportedAndNeverLeavesOnlyTheSnapshots() {
+    write("a");
+
+    var refusing = new DurableLog.Plugins(PLUGINS.journal(), "pekko.persistence.no-snapshot-store");
+    assertThatThrownBy(() -> LogTask.delete(kit.system(), NAME, refusing))
+        .hasMessageContaining("No snapshot store");
+    assertThat(read()).containsExactly("a");
+
+    journal.failNextDelete(NAME, new IOException("events stay"));
+    assertThatThrownBy(() -> LogTask.delete(kit.system(), NAME, PLUGINS)).hasMessage("events stay");
+  }
+
+  /** The note names the journal of the snapshots, so a failure must not read as "none". */
+  @Test
+  void noteInASnapshotStoreIsKeptAndItsFailuresAreReported() throws IOException {
+    SnapshotNote note = new SnapshotNote(kit.system(), PLUGINS.snapshots(), "note");
+    assertThat(note.exists()).isFalse();
+    assertThat(note.read()).isEmpty();
+    snapshots.failNextPersisted("note", new IOException("not written"));
+    assertThatThrownBy(() -> note.write("lost")).hasMessage("not written");
+
+    note.write("text");
+
+    assertThat(note.exists()).isTrue();
+    assertThat(note.read()).isEqualTo("text");
+    snapshots.failNextRead("note", new IOException("not read"));
+    assertThatThrownBy(note::read).hasMessage("not read");
+  }
+
+  /** Reads the note from the journal, as a node does when it starts. */
+  private void loadQuarantine() throws IOException {
+    JournalQuarantine.load(kit.system(), PLUGINS, "n1");
+  }
+
+  private JournalNote quarantineNote() {
+    return JournalNote.of(kit.system(), PLUGINS, "n1", "quarantine");
+  }
+
+  private boolean isBeingDiscarded() throws IOException {
+    return DamagedLog.isBeingDiscarded(kit.system(), NAME, PLUGINS);
+  }
+
+  private Optional<Throwable> quarantine(String name) {
+    TestProbe<DurableLog.Discarded> discarded = kit.createTestProbe();
+    kit.spawn(DurableLog.quarantineBesideEarlier(name, PLUGINS, discarded.getRef()));
+    return discarded.receiveMessage().failure();
+  }
+
+  private Optional<Throwable> markReplaced() {
+    TestProbe<DamagedLog.Replaced> replaced = kit.createTestProbe();
+    kit.spawn(DamagedLog.markReplaced(NAME, PLUGINS, replaced.getRef()));
+    return replaced.receiveMessage().failure();
+  }
+
+  private void write(String word) {
+    ActorRef<DurableLog.Command<String>> log = start();
+    recovered.receiveMessage();
+    append(log, 1, word);
+    replies.expectMessage(new DurableLog.Done(1));
+    stop(log);
+  }
+
+  private List<String> read() {
+    ActorRef<DurableLog.Command<String>> log = start();
+    List<String> words = recovered.receiveMessage().state();
+    stop(log);
+    return words;
   }
 }

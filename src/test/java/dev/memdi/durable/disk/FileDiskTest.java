@@ -3,6 +3,7 @@ package dev.memdi.durable.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,5 +34,16 @@ class FileDiskTest {
     var shared = PosixFilePermissions.fromString("rwxr-x---");
     FileDisk.open(Files.setPosixFilePermissions(folder, shared)).close();
     assertThat(Files.getPosixFilePermissions(folder)).isEqualTo(shared);
+  }
+
+  @Test
+  void readerAndNodeKeepEachOtherOut() throws IOException {
+    try (Disk _ = FileDisk.open(folder)) {
+      assertThatThrownBy(() -> FileDisk.lockForReading(folder)).hasMessageContaining("is in use");
+    }
+    try (Closeable _ = FileDisk.lockForReading(folder)) {
+      assertThatThrownBy(() -> FileDisk.open(folder)).hasMessageContaining("is in use");
+    }
+    FileDisk.open(folder).close();
   }
 }

@@ -1,9 +1,13 @@
 package dev.memdi.durable.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.durable.DurableLog;
+import dev.memdi.durable.disk.SegmentName;
 import dev.memdi.testing.FewerTries;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -143,6 +147,143 @@ class DamagePropertyTest {
       again = new LogDriver(damaged, SEGMENT);
       assertThat(again.read(id)).containsExactly(next + "-" + next + ":new");
     }
+  }
+
+  @Test
+  void indexThatRotsAfterTheStartIsReplacedByTheRecords() throws IOException {
+    FragileDisk disk = threeSegments();
+    var log = new LogDriver(disk, SEGMENT);
+    List<String> events = log.read("a");
+    Footer.Summary summary = log.plan("a", 1, 1).get().parts().getFirst().summary();
+    byte[] bytes = disk.bytes(SegmentName.plain(1));
+
+    bytes[(int) summary.block().offset()] ^= 1;
+    assertThat(log.read("a")).hasSize(9).isEqualTo(events);
+
+    bytes[(int) summary.lastOffset()] ^= 1;
+    assertThatThrownBy(() -> log.read("a", 1, 3)).isInstanceOf(JournalDamagedException.class);
+  }
+
+  @Test
+  void missingSegmentIsDamageAndNoReplaySkipsIt() throws IOException {
+    for (int missing = 1; missing <= 2; missing++) {
+      FragileDisk disk = threeSegments();
+      disk.delete(SegmentName.plain(missing));
+
+      assertThat(new LogDriver(disk, SEGMENT).highest("a").failure())
+          .hasMessageContaining("are missing");
+      ReplayPlan plan = ReplayPlan.of("a", 0, Long.MAX_VALUE, JournalRecovery.read(disk));
+      var cursor = new ReplayCursor(plan, new ReplayCursor.SharedWindow());
+      for (int event = 1; event <= 3 * (missing - 1); event++) {
+        assertThat(cursor.next().head().first()).isEqualTo(event);
+      }
+      assertThatThrownBy(cursor::next).hasMessageContaining("follows event");
+    }
+  }
+
+  @Test
+  void lostLastEventsAreMissedIfADeletionHasRecordedTheirNumber() throws IOException {
+    FragileDisk disk = threeSegments();
+    new LogDriver(disk, SEGMENT).delete("a", 1).get();
+    FragileDisk damaged = disk.restart();
+    damaged.delete(SegmentName.plain(3));
+
+    assertDamaged(new LogDriver(damaged, SEGMENT), "a");
+  }
+
+  @Test
+  void recordLostBetweenTwoOthersStopsWritesAndPartialDeletions() throws IOException {
+    FragileDisk disk = new FragileDisk();
+    var log = new LogDriver(disk, SEGMENT);
+    log.write("a", 1, "one").get();
+    log.write("a", 2, "two").get();
+    long second = log.plan("a", 2, 2).get().parts().getFirst().summary().lastOffset();
+    log.write("a", 3, "three").get();
+    FragileDisk damaged = disk.restart();
+    damaged.bytes(SegmentName.plain(1))[(int) second] ^= 1;
+
+    var again = new LogDriver(damaged, SEGMENT);
+
+    assertThat(again.write("a", 4, "four").failure()).isInstanceOf(JournalDamagedException.class);
+    assertThat(again.delete("a", 3).failure()).isInstanceOf(JournalDamagedException.class);
+    assertThat(again.plan("a", 3, 3).failure()).isInstanceOf(JournalDamagedException.class);
+  }
+
+  @Test
+  void segmentNeedsOneCopyOfItsHeaderAndIsKeptWithoutAny() throws IOException {
+    FragileDisk disk = threeSegments();
+    String last = SegmentName.plain(3);
+
+    disk.bytes(last)[20] ^= 1;
+    assertThat(new LogDriver(disk, SEGMENT).read("a")).hasSize(9);
+
+    disk.bytes(last)[SegmentHeader.BYTES / 2 + 20] ^= 1;
+    assertDamaged(new LogDriver(disk, SEGMENT), "a");
+    assertThat(disk.list()).contains(last);
+  }
+
+  /** As damage, it would be discarded. */
+  @Test
+  void segmentOfANewerFormatIsRefusedAndIsNoDamage() throws IOException {
+    FragileDisk disk = threeSegments();
+    byte[] bytes = disk.bytes(SegmentName.plain(3));
+    ByteBuffer.wrap(bytes).putInt(8, 2).putInt(28, Frames.crc(bytes, 0, 28));
+
+    Throwable failure = new LogDriver(disk, SEGMENT).highest("a").failure();
+
+    assertThat(failure).hasMessageContaining("format version 2");
+    assertThat(DurableLog.isDamage(failure)).isFalse();
+    assertThat(JournalRecovery.read(disk).damage("a")).as("for a reader").isNotNull();
+  }
+
+  @Test
+  void damagedCompressedBlockHidesOnlyItsOwnRecords() throws IOException {
+    FragileDisk disk = new FragileDisk();
+    var log = new LogDriver(disk, 1 << 18);
+    String large = "x".repeat(PackedSource.BLOCK);
+    log.write("hit", 1, large).get();
+    log.write("spared", 1, large).get();
+    log.log.close();
+    var packing = new LogDriver(disk, SEGMENT);
+    packing.highest("hit").get();
+    packing.pack();
+    disk.bytes(SegmentName.packed(1))[SegmentHeader.BYTES + 4] ^= 1;
+
+    var again = new LogDriver(disk, SEGMENT);
+
+    assertDamaged(again, "hit");
+    assertThat(again.read("spared")).containsExactly("1-1:" + large);
+  }
+
+  /** The index of the repaired segment would hide that a record is missing. */
+  @Test
+  void damageThatARepairFindsIsStillKnownAfterARestart() throws IOException {
+    FragileDisk disk = new FragileDisk();
+    var log = new LogDriver(disk, SEGMENT);
+    log.write("hit", 1, "one").get();
+    log.write("another", 1, "one").get();
+    flip(disk, "hit");
+    disk.slow = true;
+    var failing = log.write("another", 2, "two");
+    disk.slow = false;
+    disk.failForces();
+    assertThat(failing.failure()).hasMessageContaining("Input/output");
+
+    assertThat(new LogDriver(disk.restart(), SEGMENT).highest("hit").failure())
+        .isInstanceOf(JournalDamagedException.class);
+  }
+
+  /** A closed journal with three events of "a" in each segment, and one of "b" in the first. */
+  private static FragileDisk threeSegments() throws IOException {
+    FragileDisk disk = new FragileDisk();
+    var log = new LogDriver(disk, SEGMENT);
+    log.write("b", 1, "b").get();
+    for (int i = 1; i <= 9; i++) {
+      log.write("a", i, "x".repeat(1200)).get();
+    }
+    log.log.close();
+    assertThat(disk.list()).hasSize(3);
+    return disk;
   }
 
   private static void flip(FragileDisk disk, String text) {
