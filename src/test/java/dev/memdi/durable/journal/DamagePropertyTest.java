@@ -273,6 +273,47 @@ class DamagePropertyTest {
         .isInstanceOf(JournalDamagedException.class);
   }
 
+  /** Only the mark that an idle writer adds tells this damage from a torn write. */
+  @Test
+  void damageToTheLastConfirmedRecordIsReported() throws IOException {
+    FragileDisk disk = new FragileDisk();
+    new LogDriver(disk, SEGMENT).write("a", 1, "confirmed").get();
+    flip(disk, "confirmed");
+
+    assertDamaged(new LogDriver(disk.restart(), SEGMENT), "a");
+  }
+
+  @Test
+  void damagedRecordSparesOtherLogsAlsoWhenItsSegmentIsNoLongerTheLast() throws IOException {
+    FragileDisk disk = new FragileDisk();
+    var log = new LogDriver(disk, SEGMENT);
+    log.write("quiet", 1, "one").get();
+    log.write("a", 1, "this one is hit").get();
+    flip(disk, "this one");
+    new LogDriver(disk, SEGMENT).write("later", 1, "one").get();
+
+    assertThat(new LogDriver(disk, SEGMENT).read("quiet")).containsExactly("1-1:one");
+  }
+
+  /** Without the segment, a log that had its only events in the hole would look new. */
+  @Test
+  void segmentWithAHoleIsNeverDeleted() throws IOException {
+    FragileDisk disk = new FragileDisk();
+    var log = new LogDriver(disk, SEGMENT);
+    log.write("hit", 1, "one").get();
+    log.write("another", 1, "x".repeat(1000)).get();
+    flip(disk, "hit");
+
+    var again = new LogDriver(disk, SEGMENT);
+    again.delete("another", 1).get();
+
+    assertThat(again.log.catalog().segments())
+        .filteredOn(again.log.catalog()::isDead)
+        .extracting(Segment::number)
+        .doesNotContain(1L);
+    assertDamaged(new LogDriver(disk, SEGMENT), "hit");
+  }
+
   /** A closed journal with three events of "a" in each segment, and one of "b" in the first. */
   private static FragileDisk threeSegments() throws IOException {
     FragileDisk disk = new FragileDisk();

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.durable.disk.DiskSetup;
 import dev.memdi.durable.disk.Stamps;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
@@ -13,8 +16,10 @@ import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.persistence.AbstractPersistentActor;
+import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.Test;
+import scala.Option;
 
 /** Persistent actors over the plugin, on a disk in memory. */
 class EmbeddedJournalTest {
@@ -40,6 +45,10 @@ class EmbeddedJournalTest {
     @Override
     public Receive createReceive() {
       return receiveBuilder()
+          .match(Long.class, this::deleteMessages)
+          .match(DeleteMessagesSuccess.class, _ -> reader.tell("deleted", getSelf()))
+          .match(String[].class, texts -> persistAll(List.of(texts), _ -> {}))
+          .match(Hasty.class, event -> persist(event, _ -> {}))
           .matchEquals("?", _ -> reader.tell(notes.toString(), getSelf()))
           .match(
               String.class,
@@ -54,9 +63,18 @@ class EmbeddedJournalTest {
     }
 
     @Override
+    public void onRecoveryFailure(Throwable cause, Option<Object> event) {
+      reader.tell("not recovered: " + cause.getMessage(), getSelf());
+    }
+
+    @Override
     public void onPersistFailure(Throwable cause, Object event, long number) {
       reader.tell("failed: " + cause.getMessage(), getSelf());
     }
+  }
+
+  private enum Hasty implements Unforced {
+    EVENT
   }
 
   private final FragileDisk disk = new FragileDisk();
@@ -85,6 +103,45 @@ class EmbeddedJournalTest {
     in(kit -> tell(kit, notebook(kit), "?", "ac"));
   }
 
+  @Test
+  void unforcedEventIsSyncedWithoutAFurtherRequest() throws Exception {
+    CompletableFuture<Boolean> synced = new CompletableFuture<>();
+    in(kit -> {
+      ActorRef notebook = notebook(kit);
+      tell(kit, notebook, "a", "kept a");
+      disk.afterForce = () -> synced.complete(true);
+
+      notebook.tell(Hasty.EVENT, ActorRef.noSender());
+
+      assertThat(synced).succeedsWithin(Duration.ofSeconds(10));
+    });
+  }
+
+  @Test
+  void replayBeginsInTheMiddleOfAnAtomicWrite() throws Exception {
+    in(kit -> {
+      ActorRef notebook = notebook(kit);
+      notebook.tell(new String[] {"a", "b", "c"}, ActorRef.noSender());
+      tell(kit, notebook, 2L, "deleted");
+
+      tell(kit, notebook(kit), "?", "c");
+    });
+  }
+
+  @Test
+  void damagedEventFailsTheRecovery() throws Exception {
+    in(kit -> tell(kit, notebook(kit), "to be spoilt", "kept to be spoilt"));
+    byte[] bytes = disk.bytes(disk.list().getFirst());
+    bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf("spoilt")]++;
+
+    in(kit -> {
+      notebook(kit);
+      assertThat(kit.expectMsgClass(Duration.ofSeconds(10), String.class))
+          .startsWith("not recovered")
+          .contains("checksum");
+    });
+  }
+
   private interface Scene {
     void play(TestKit kit);
   }
@@ -96,6 +153,7 @@ class EmbeddedJournalTest {
                 pekko.persistence.journal.plugin = memdi-journal
                 pekko.persistence.snapshot-store.plugin = pekko.persistence.no-snapshot-store
                 pekko.loglevel = off
+                pekko.actor.allow-java-serialization = on
                 memdi-journal.segment-bytes = 64KiB
                 """)
             .withFallback(ConfigFactory.load());
@@ -117,8 +175,8 @@ class EmbeddedJournalTest {
     return kit.getSystem().actorOf(Props.create(Notebook.class, () -> new Notebook(reader)));
   }
 
-  private static void tell(TestKit kit, ActorRef notebook, String text, String answer) {
-    notebook.tell(text, ActorRef.noSender());
+  private static void tell(TestKit kit, ActorRef notebook, Object message, String answer) {
+    notebook.tell(message, ActorRef.noSender());
     kit.expectMsg(Duration.ofSeconds(10), answer);
   }
 }

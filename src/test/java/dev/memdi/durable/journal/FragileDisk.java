@@ -44,6 +44,7 @@ public final class FragileDisk implements Disk {
   boolean full;
   boolean slow;
   int forces;
+  Runnable afterForce = () -> {};
   final List<String> deleted = new ArrayList<>();
   long bytesRead;
 
@@ -144,6 +145,7 @@ public final class FragileDisk implements Disk {
       return CompletableFuture.failedFuture(new IOException("Input/output error"));
     }
     done.run();
+    afterForce.run();
     if (!slow) {
       return CompletableFuture.completedFuture(null);
     }

@@ -3,10 +3,15 @@ package dev.memdi.durable.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.durable.disk.Disk;
+import dev.memdi.durable.disk.DiskFile;
 import dev.memdi.durable.disk.SegmentName;
 import dev.memdi.sim.disk.SimDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -148,6 +153,31 @@ class SegmentedLogTest {
     assertThat(third.read("a")).containsExactly("1-1:one", "2-2:" + large);
   }
 
+  /** Once another segment follows, a torn index counts as damage. */
+  @Test
+  void indexThatWasReadAfterAFailedFsyncSurvivesAPowerLoss() throws IOException {
+    log.write("a", 1, "one").get();
+    log.log.close();
+    byte[] sealed = disk.bytes(SegmentName.plain(1));
+    int index = (int) ByteBuffer.wrap(sealed).getLong(sealed.length - Footer.TRAILER);
+    for (int seed = 0; seed < 16; seed++) {
+      var machine = new SimDisk(new SplittableRandom(seed));
+      Disk open = machine.open();
+      DiskFile file = open.create(SegmentName.plain(1), 0);
+      file.write(ByteBuffer.wrap(sealed, 0, index), 0);
+      assertThat(file.force().thenCompose(_ -> open.forceNames())).isCompleted();
+      file.write(ByteBuffer.wrap(sealed, index, sealed.length - index), index);
+      machine.troubles().failForces(1);
+      assertThat(file.force()).isCompletedExceptionally();
+      machine.troubles().failForces(0);
+
+      new LogDriver(open, SEGMENT).write("b", 1, "b").get();
+      machine.crash();
+
+      assertThat(new LogDriver(machine.open(), SEGMENT).read("a")).containsExactly("1-1:one");
+    }
+  }
+
   @Test
   void anUnusedSegmentThatWasNotDeletedIsNoDamage() throws IOException {
     for (int operations = 0; operations < 20; operations++) {
@@ -271,6 +301,112 @@ class SegmentedLogTest {
       FragileDisk after = copy.crash(new SplittableRandom(operations));
       assertThat(new LogDriver(after, SEGMENT).read("a")).hasSize(50);
     }
+  }
+
+  /** The first write is still in the buffer when the second one seals the segment. */
+  @Test
+  void batchThatSpansTwoSegmentsKeepsExactlyWhatItConfirms() throws IOException {
+    String large = "x".repeat((int) SEGMENT);
+    Set<List<Boolean>> seen = new HashSet<>();
+    for (int operation = 0; operation < 16; operation++) {
+      FragileDisk failing = new FragileDisk();
+      var first = new LogDriver(failing, SEGMENT);
+      first.write("earlier", 1, "one").get();
+      var small = first.queue(false, LogDriver.events("small", 1, 1, "one"));
+      var rolling = first.queue(false, LogDriver.events("large", 1, 1, large));
+      failing.operationsLeft = operation;
+      first.log.turn();
+      failing.operationsLeft = Integer.MAX_VALUE;
+      var _ = first.write("refused or not", 1, "x");
+      first.write("later", 1, "one").get();
+
+      var again = new LogDriver(failing.crash(new SplittableRandom(operation)), SEGMENT);
+      assertThat(again.read("small")).hasSize(small.isDone() ? 1 : 0);
+      assertThat(again.read("large")).hasSize(rolling.isDone() ? 1 : 0);
+      seen.add(List.of(small.isDone(), rolling.isDone()));
+    }
+    assertThat(seen).containsOnly(List.of(false, false), List.of(true, false), List.of(true, true));
+  }
+
+  @Test
+  void writeAfterARefusedOneIsRefusedUntilItsWriterRecovers() throws IOException {
+    log.write("a", 1, "one").get();
+    assertThat(log.write("a", 1, "other").failure()).hasMessageContaining("two writers");
+
+    assertThat(log.write("a", 2, "follows other").failure()).hasMessageContaining("recover first");
+  }
+
+  @Test
+  void failedDeletionIsNotAppliedByALaterFsync() throws IOException {
+    log.write("a", 1, "one").get();
+    disk.forcesFail = true;
+    assertThat(log.delete("a", 1).failure()).hasMessageContaining("Input/output");
+    disk.forcesFail = false;
+
+    log.write("b", 1, "b").get();
+
+    assertThat(log.read("a")).containsExactly("1-1:one");
+  }
+
+  /** A log that began at 1 again would hide its new events behind its snapshot. */
+  @Test
+  void highestNumberOutlivesTheSegmentThatRecordedTheDeletion() throws IOException {
+    log.write("a", 1, "x".repeat(1000)).get();
+    log.delete("a", 1).get();
+    log.write("b", 1, "x".repeat((int) SEGMENT)).get();
+    log.write("b", 2, "two").get();
+    log.delete("b", 1).get();
+    assertThat(disk.list()).containsExactly(SegmentName.plain(3));
+
+    assertThat(new LogDriver(disk.restart(), SEGMENT).highest("a").get()).isEqualTo(1);
+  }
+
+  @Test
+  void leftoversOfACrashAreDeletedByTheNextStartButNotByAReader() throws IOException {
+    log.write("a", 1, "one").get();
+    log.log.close();
+    for (String name :
+        List.of(SegmentName.unfinished(1), SegmentName.packed(1), SegmentName.plain(2))) {
+      disk.create(name, SEGMENT).close();
+    }
+
+    try (ReadOnlyJournal reader = new ReadOnlyJournal(disk)) {
+      assertThat(reader.highest("a")).isEqualTo(1);
+      assertThat(reader.damage("a")).isEmpty();
+    }
+    assertThat(disk.list()).hasSize(4);
+
+    var again = new LogDriver(disk, SEGMENT);
+    assertThat(again.read("a")).containsExactly("1-1:one");
+    assertThat(disk.list()).containsExactly(SegmentName.plain(1));
+    again.write("a", 2, "two").get();
+    assertThat(disk.list())
+        .as("the unused name, whose deletion may not last")
+        .containsExactly(SegmentName.plain(1), SegmentName.plain(2));
+  }
+
+  @Test
+  void indexWithoutItsTrailerIsWrittenAgainAndIsNoDamage() throws IOException {
+    log.write("a", 1, "one").get();
+    log.log.close();
+    byte[] sealed = disk.bytes(SegmentName.plain(1)).clone();
+    disk.open(SegmentName.plain(1)).truncate(sealed.length - Footer.TRAILER);
+
+    assertThat(new LogDriver(disk, SEGMENT).read("a")).containsExactly("1-1:one");
+
+    assertThat(disk.bytes(SegmentName.plain(1))).isEqualTo(sealed);
+  }
+
+  @Test
+  void originalSegmentStaysIfTheNameOfItsCompressedCopyIsNotSynced() throws IOException {
+    log.write("a", 1, "one").get();
+    log.write("a", 2, "x".repeat((int) SEGMENT)).get();
+    disk.forcesFail = true;
+
+    log.pack();
+
+    assertThat(disk.list()).containsExactly(SegmentName.plain(1), SegmentName.plain(2));
+    assertThat(log.read("a")).hasSize(2);
   }
 
   @Test
