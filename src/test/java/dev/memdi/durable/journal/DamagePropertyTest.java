@@ -9,6 +9,7 @@ import dev.memdi.testing.FewerTries;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -281,6 +282,31 @@ class DamagePropertyTest {
     flip(disk, "confirmed");
 
     assertDamaged(new LogDriver(disk.restart(), SEGMENT), "a");
+  }
+
+  @Test
+  void damageNextToATornWriteIsNotCutOffWithIt() throws IOException {
+    FragileDisk disk = new FragileDisk();
+    var log = new LogDriver(disk, SEGMENT);
+    log.write("a", 1, "confirmed").get();
+    log.queue(true, LogDriver.events("torn", 1, 1, "one"));
+    log.queue(true, LogDriver.events("intact", 1, 1, "one"));
+    long intact = log.plan("intact", 1, 1).get().parts().getFirst().summary().lastOffset();
+    Arrays.fill(disk.bytes(SegmentName.plain(1)), SegmentHeader.BYTES, (int) intact, (byte) 0);
+
+    var again = new LogDriver(disk, SEGMENT);
+
+    assertDamaged(again, "a");
+    assertThat(again.log.catalog().highest("intact")).as("after the torn write").isZero();
+  }
+
+  @Test
+  void zerosInsteadOfTheRecordsOfAnEarlierSegmentAreNoUnusedSpace() throws IOException {
+    FragileDisk disk = threeSegments();
+    byte[] bytes = disk.bytes(SegmentName.plain(1));
+    Arrays.fill(bytes, SegmentHeader.BYTES, bytes.length, (byte) 0);
+
+    assertDamaged(new LogDriver(disk, SEGMENT), "b");
   }
 
   @Test

@@ -3,18 +3,23 @@ package dev.memdi.durable.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.disk.DiskSetup;
+import dev.memdi.durable.disk.SegmentName;
+import dev.memdi.durable.disk.SnapshotName;
 import dev.memdi.durable.disk.Stamps;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.testkit.javadsl.TestKit;
@@ -47,7 +52,7 @@ class EmbeddedJournalTest {
       return receiveBuilder()
           .match(Long.class, this::deleteMessages)
           .match(DeleteMessagesSuccess.class, _ -> reader.tell("deleted", getSelf()))
-          .match(String[].class, texts -> persistAll(List.of(texts), _ -> {}))
+          .match(Object[].class, events -> persistAll(List.of(events), _ -> {}))
           .match(Hasty.class, event -> persist(event, _ -> {}))
           .matchEquals("?", _ -> reader.tell(notes.toString(), getSelf()))
           .match(
@@ -118,6 +123,49 @@ class EmbeddedJournalTest {
   }
 
   @Test
+  void writeWithOneOrdinaryEventIsNotConfirmedWithoutAnFsync() throws Exception {
+    in(kit -> {
+      ActorRef notebook = notebook(kit);
+      tell(kit, notebook, "a", "kept a");
+      disk.forcesFail = true;
+
+      notebook.tell(new Object[] {Hasty.EVENT, "b", Hasty.EVENT}, ActorRef.noSender());
+
+      assertThat(kit.expectMsgClass(Duration.ofSeconds(10), String.class)).startsWith("failed");
+    });
+  }
+
+  @Test
+  void compressedCopyIsOfferedOnlyIfItIsSyncedAndReadsBack() throws Exception {
+    var log = new LogDriver(disk, 8192);
+    log.write("a", 1, "one").get();
+    log.write("a", 2, "x".repeat(8192)).get();
+    Segment sealed = log.log.catalog().segments().iterator().next();
+    List<String> before = disk.list();
+    in(kit -> {
+      ActorRef writer = kit.getRef();
+      ActorRef packer =
+          kit.getSystem()
+              .actorOf(Props.create(JournalPacker.class, () -> new JournalPacker(disk, writer)));
+      Supplier<Source> packed =
+          () -> {
+            packer.tell(new JournalPacker.Pack(sealed, sealed.source()), writer);
+            return kit.expectMsgClass(Duration.ofSeconds(10), JournalRequest.Swap.class).packed();
+          };
+
+      disk.forcesFail = true;
+      assertThat(packed.get()).isNull();
+      disk.forcesFail = false;
+      disk.afterForce = () -> disk.bytes(SegmentName.unfinished(1))[SegmentHeader.BYTES + 40]++;
+      assertThat(packed.get()).isNull();
+      assertThat(disk.list()).isEqualTo(before);
+
+      disk.afterForce = () -> {};
+      assertThat(packed.get().name()).isEqualTo(SegmentName.packed(1));
+    });
+  }
+
+  @Test
   void replayBeginsInTheMiddleOfAnAtomicWrite() throws Exception {
     in(kit -> {
       ActorRef notebook = notebook(kit);
@@ -140,6 +188,24 @@ class EmbeddedJournalTest {
           .startsWith("not recovered")
           .contains("checksum");
     });
+  }
+
+  @Test
+  void nothingOfALogIsDeletedWhileItsQuarantineIsNotSynced() throws Exception {
+    String snapshot = SnapshotName.of("notebook", 1, 1).file();
+    disk.create(snapshot, 0).close();
+    disk.forcesFail = true;
+    var plugins = new DurableLog.Plugins("memdi-journal", "memdi-snapshot-store");
+
+    in(kit -> {
+      Adapter.spawnAnonymous(
+          kit.getSystem(),
+          DurableLog.quarantine("notebook", plugins, Adapter.toTyped(kit.getRef())));
+      assertThat(kit.expectMsgClass(Duration.ofSeconds(10), DurableLog.Discarded.class).failure())
+          .isPresent();
+    });
+
+    assertThat(disk.list()).containsExactly(snapshot);
   }
 
   private interface Scene {

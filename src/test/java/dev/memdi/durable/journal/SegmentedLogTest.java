@@ -329,6 +329,43 @@ class SegmentedLogTest {
   }
 
   @Test
+  void recordThatBypassesTheBufferKeepsItsPlaceInTheBatch() throws IOException {
+    var roomy = new LogDriver(disk, 1 << 20);
+    String large = "x".repeat(300_001);
+    roomy.queue(false, LogDriver.events("a", 1, 1, "one"));
+    roomy.queue(false, LogDriver.events("a", 2, 2, large));
+    roomy.write("a", 3, "three").get();
+
+    assertThat(new LogDriver(disk.restart(), SEGMENT).read("a"))
+        .containsExactly("1-1:one", "2-2:" + large, "3-3:three");
+  }
+
+  @Test
+  void tornBodyRightAfterTheSyncedPartIsNoDamage() throws IOException {
+    log.write("a", 1, "one").get();
+    log.queue(true, LogDriver.events("a", 2, 2, "x".repeat((int) SEGMENT)));
+    log.log.turn();
+    disk.bytes(SegmentName.plain(2))[(int) SEGMENT] = 0;
+
+    assertThat(new LogDriver(disk, SEGMENT).read("a")).containsExactly("1-1:one");
+  }
+
+  @Test
+  void deletionSurvivesAFailedWriteToItsSegment() throws IOException {
+    log.write("a", 1, "x".repeat((int) SEGMENT)).get();
+    log.write("b", 1, "b").get();
+    log.delete("a", 1).get();
+    assertThat(disk.list()).containsExactly(SegmentName.plain(2));
+    disk.slow = true;
+    var failing = log.write("b", 2, "two");
+    disk.slow = false;
+    disk.failForces();
+    assertThat(failing.failure()).hasMessageContaining("Input/output");
+
+    assertThat(new LogDriver(disk.restart(), SEGMENT).highest("a").get()).isEqualTo(1);
+  }
+
+  @Test
   void writeAfterARefusedOneIsRefusedUntilItsWriterRecovers() throws IOException {
     log.write("a", 1, "one").get();
     assertThat(log.write("a", 1, "other").failure()).hasMessageContaining("two writers");
