@@ -148,8 +148,7 @@ class SetRunPropertyTest {
   }
 
   private static void assertMalformed(Burst burst) {
-    assertThatThrownBy(() -> new BurstDecoder(burst).forEachRemaining(_ -> {}))
-        .isInstanceOf(MalformedBytesException.class);
+    assertThatThrownBy(() -> BurstDecoder.check(burst)).isInstanceOf(MalformedBytesException.class);
   }
 
   private static Burst twoWrites() {

@@ -212,7 +212,7 @@ class BurstTest {
   }
 
   private static void malformed(String message, Burst burst) {
-    assertThatThrownBy(() -> new BurstDecoder(burst).forEachRemaining(_ -> {}))
+    assertThatThrownBy(() -> BurstDecoder.check(burst))
         .isInstanceOf(MalformedBytesException.class)
         .hasMessageContaining(message);
   }
