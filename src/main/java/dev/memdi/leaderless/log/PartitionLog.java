@@ -191,6 +191,7 @@ public final class PartitionLog {
   private void openedAgain(PartitionLogMessage.Opened opened) {
     opened.found().chunks().ifPresent(Chunked.Chunks::release);
     begin(opened);
+    unwritten.removeIf(StoredChange.Complete.class::isInstance); // it may no longer be true
     maySave = true;
     if (opened.replacesDamaged()) {
       onDisk = DotSet.NONE;

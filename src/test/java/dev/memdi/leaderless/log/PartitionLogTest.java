@@ -174,6 +174,21 @@ class PartitionLogTest {
     assertThat(append().changes()).containsExactly(COMPLETE);
   }
 
+  /** After a crash before the snapshot, the replica would count in quorums without its data. */
+  @Test
+  void failedBatchDoesNotMarkTheSuccessorOfADamagedLogAsComplete() {
+    startInHeap(true);
+    set("a");
+    log.on(done(append()));
+    Complete inNextEpoch = new Complete(true, 2);
+    log.write(inNextEpoch, false);
+    assertThat(append().changes()).containsExactly(inNextEpoch);
+
+    reopen(Complete.NOT, true);
+
+    assertThat(snapshot().changes()).containsExactly(Complete.NOT);
+  }
+
   @Test
   void asyncLogThatHasFailedMayLackWhatItHasConfirmed() {
     startInHeap(false);
