@@ -166,6 +166,30 @@ class EmbeddedJournalTest {
   }
 
   @Test
+  void unforcedEventThatArrivesDuringAnFsyncGetsOneOfItsOwn() throws Exception {
+    CompletableFuture<Boolean> begun = new CompletableFuture<>();
+    CompletableFuture<Boolean> synced = new CompletableFuture<>();
+    in(kit -> {
+      ActorRef notebook = notebook(kit);
+      tell(kit, notebook, "a", "kept a");
+      disk.slow = true;
+      disk.afterForce = () -> begun.complete(true);
+      notebook.tell(Hasty.EVENT, ActorRef.noSender());
+      assertThat(begun).succeedsWithin(Duration.ofSeconds(10));
+      var arrived = Pace.Load.of(kit.getSystem()).journalBytes;
+      long before = arrived.get();
+      notebook.tell(Hasty.EVENT, ActorRef.noSender());
+      kit.awaitCond(Duration.ofSeconds(10), Duration.ofMillis(5), () -> arrived.get() > before);
+      disk.slow = false;
+      disk.afterForce = () -> synced.complete(true);
+
+      disk.complete();
+
+      assertThat(synced).succeedsWithin(Duration.ofSeconds(10));
+    });
+  }
+
+  @Test
   void replayBeginsInTheMiddleOfAnAtomicWrite() throws Exception {
     in(kit -> {
       ActorRef notebook = notebook(kit);
