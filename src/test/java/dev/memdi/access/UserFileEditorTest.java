@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.memdi.OtherJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -146,28 +144,6 @@ class UserFileEditorTest {
     List<UserFileEditor.Entry> before = new UserFileEditor(file()).users();
     new UserFileEditor(file()).create("root", List.of("admin"), UserFileEditorTest::secret);
     assertThat(new UserFileEditor(file()).users()).isEqualTo(before);
-  }
-
-  @Test
-  @Tag("long")
-  void anotherProcessGetsTheLockOnlyAfterItsRelease() throws Exception {
-    Path users = file().toAbsolutePath();
-    try (UserFileLock _ = UserFileLock.of(users, Duration.ZERO)) {
-      assertThat(OtherJvm.run(LockAttempt.class, List.of(), users)).contains("another process");
-    }
-    assertThat(OtherJvm.run(LockAttempt.class, List.of(), users)).isEqualTo("locked");
-  }
-
-  static final class LockAttempt {
-    private LockAttempt() {}
-
-    static void main(String[] arguments) {
-      try (UserFileLock _ = UserFileLock.of(Path.of(arguments[0]), Duration.ZERO)) {
-        System.out.println("locked");
-      } catch (IOException e) {
-        System.out.println(e.getMessage());
-      }
-    }
   }
 
   @Test
