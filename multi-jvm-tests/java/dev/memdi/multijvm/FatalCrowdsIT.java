@@ -3,6 +3,7 @@ package dev.memdi.multijvm;
 import static dev.memdi.multijvm.CrowdGenerator.GET;
 import static dev.memdi.multijvm.CrowdGenerator.PAGE;
 import static dev.memdi.multijvm.CrowdGenerator.PUBLISH;
+import static dev.memdi.multijvm.CrowdGenerator.SET;
 import static dev.memdi.multijvm.CrowdGenerator.SUBSCRIBE;
 
 import dev.memdi.multijvm.Crowd.Form;
@@ -73,7 +74,14 @@ class FatalCrowdsIT extends ServingCrowds {
   }
 
   private static Stream<Crowd> hugeMessages() {
+    Template getset = new Template(Data.STRING, "GETSET <data> <value>");
     return Stream.of(
+        Crowd.of(
+                Layout.ONE_SHARD_IN_MEMORY,
+                80,
+                Group.of(135, SET, 1_019_182).over(Protocol.JAVA).times(12),
+                Group.of(30, getset, 4_193_000).over(Protocol.GRPC).in(Form.SCRIPT, 10).times(3))
+            .with(Crowd.Event.SNAPSHOT),
         Crowd.of(
             Layout.EIGHT_SHARDS_ON_DISK,
             62,

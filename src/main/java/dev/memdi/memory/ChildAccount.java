@@ -74,10 +74,13 @@ public final class ChildAccount {
     return others - (most == null || most.equals(own) ? 0 : most.bytes()) > 2 * limit();
   }
 
-  void resized(Reservation reservation) {
+  long largestBytes() {
     Reservation most = largest;
-    if (use == Use.REQUESTS
-        && reservation.bytes() > Math.max(Intake.STEP, most == null ? 0 : most.bytes())) {
+    return most == null ? 0 : most.bytes();
+  }
+
+  void resized(Reservation reservation) {
+    if (use == Use.REQUESTS && reservation.bytes() > Math.max(Intake.STEP, largestBytes())) {
       largest = reservation;
     }
   }

@@ -78,6 +78,15 @@ public final class Intake {
     return (bytes > MAX_ADVANCE ? MessageCopies.AT_ONCE : 2) * HeapUse.ofArray(bytes);
   }
 
+  /**
+   * What this node has paid in advance for the copies of a very large request, which its work may
+   * use. A forwarded request has paid elsewhere, so at most the largest payment here counts.
+   */
+  public static long paidCopiesOf(long bytes, MemoryAccount account) {
+    long largest = account.child(Use.REQUESTS).largestBytes();
+    return bytes > MAX_ADVANCE ? Math.min(MessageCopies.AT_ONCE * bytes, largest) : 0;
+  }
+
   /** Whether connections must read in small pieces, since each read is counted only afterwards. */
   public static boolean isShort(MemoryAccount account) {
     ChildAccount requests = account.child(Use.REQUESTS);

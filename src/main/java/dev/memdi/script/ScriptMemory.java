@@ -2,8 +2,8 @@ package dev.memdi.script;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.command.OwnRefusals;
+import dev.memdi.memory.Intake;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
@@ -61,9 +61,8 @@ final class ScriptMemory implements AutoCloseable {
     return Math.min(growth, 16 << 20);
   }
 
-  /** An edge has already paid for the copies of large arguments. */
   private long ownCopies() {
-    return MessageCopies.AT_ONCE * request.args().stream().mapToLong(Bytes::length).sum();
+    return Intake.paidCopiesOf(request.args().stream().mapToLong(Bytes::length).sum(), account);
   }
 
   private boolean grow(Reservation paid, long bytes) {

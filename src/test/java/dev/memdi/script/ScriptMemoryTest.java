@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.memory.Accounts;
 import dev.memdi.memory.ChildAccount;
+import dev.memdi.memory.Intake;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.MemoryRules;
 import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
 import dev.memdi.testing.Await;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ScriptMemoryTest {
   private static final String KEEPS_8_MB =
@@ -51,6 +55,22 @@ class ScriptMemoryTest {
 
     assertThat(shard.eval(script.formatted(700_000))).startsWith("refused BUSY");
     assertThat(shard.eval(script.formatted(600_000))).isEqualTo(":2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // the argument's bytes, whether an edge of this node has paid for it, the reply
+    "4000000, false, refused BUSY",
+    "4000000, true,  refused BUSY",
+    "4200000, false, refused BUSY",
+    "4200000, true,  :80",
+  })
+  void scriptUsesOnlyTheSpareCopiesThatAnEdgeHasPaidFor(int bytes, boolean isPaid, String reply) {
+    MemoryAccount account = shard.account();
+    account.reserve(Use.REQUESTS).set(isPaid ? Intake.costOf(bytes) : 0);
+    account.reserve(Use.STATE).set(account.affordable() - (8 << 20));
+
+    assertThat(shard.eval(KEEPS_8_MB, "x".repeat(bytes))).startsWith(reply);
   }
 
   @Test
