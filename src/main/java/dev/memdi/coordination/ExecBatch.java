@@ -5,7 +5,7 @@ import dev.memdi.api.ClientSession;
 import dev.memdi.api.Key;
 import dev.memdi.api.OperationSize;
 import dev.memdi.api.codec.Allowance;
-import dev.memdi.api.codec.MessageCopies;
+import dev.memdi.memory.Intake;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
@@ -131,7 +131,8 @@ final class ExecBatch implements Batch {
     WaitingExec last = preparation.requests().getLast();
     long paid =
         last.replyTo.path().address().hasLocalScope()
-            ? (MessageCopies.AT_ONCE + 4L) * last.bytes
+            ? Intake.costOf(last.bytes)
+                + 4L * last.bytes
                 + (last.allowance == Allowance.ANY ? 0 : last.allowance)
             : 0;
     CoordinatorHost host = context.host();

@@ -22,6 +22,9 @@ public final class Intake {
    */
   private static final int MAX_ADVANCE = 4 << 20;
 
+  /** What each word of a command takes beside its bytes. */
+  public static final int WORD_BYTES = 64;
+
   /** A client is slow if it moves less than {@link #PROGRESS} bytes in this many checks. */
   static final int SLOW_CHECKS = 16;
 
@@ -82,9 +85,10 @@ public final class Intake {
    * What this node has paid in advance for the copies of a very large request, which its work may
    * use. A forwarded request has paid elsewhere, so at most the largest payment here counts.
    */
-  public static long paidCopiesOf(long bytes, MemoryAccount account) {
+  public static long paidCopiesOf(long bytes, int words, MemoryAccount account) {
     long largest = account.child(Use.REQUESTS).largestBytes();
-    return bytes > MAX_ADVANCE ? Math.min(MessageCopies.AT_ONCE * bytes, largest) : 0;
+    boolean isVeryLarge = bytes + (long) WORD_BYTES * words > MAX_ADVANCE;
+    return isVeryLarge ? Math.min(MessageCopies.AT_ONCE * bytes, largest) : 0;
   }
 
   /** Whether connections must read in small pieces, since each read is counted only afterwards. */

@@ -53,6 +53,7 @@ public final class MemoryAccount implements Extension {
   private volatile LongSupplier loan = () -> 0;
   private volatile LongSupplier borrowed = () -> 0;
   private volatile BooleanSupplier isLoanRetired = () -> false;
+  private volatile boolean areLogsPinned;
   private volatile boolean recallsLoan; // until the loan has been returned
   private volatile boolean isHeapFull; // from an action of the guard until it is within the total
   private volatile double scale = 1; // see MemoryRules.loanLimit
@@ -107,9 +108,17 @@ public final class MemoryAccount implements Extension {
     return (long) (unused * Math.clamp(2 - (double) free / limit, 0, 1));
   }
 
-  /** See {@link MemoryRules#affordable}. */
+  /** See {@link MemoryRules#affordable}. Pinned logs don't yield, so all of them count. */
   public long affordable() {
-    return present().affordable(commandLimit(commandLimit), dataBytes(), use -> child(use).used());
+    MemoryRules now = present();
+    long pinned = areLogsPinned ? child(Use.LOGS).used() - now.guarantee(Use.LOGS) : 0;
+    return now.affordable(commandLimit(commandLimit), dataBytes(), use -> child(use).used())
+        - Math.max(0, pinned);
+  }
+
+  /** Records whether a leader keeps its log for a member that gets a snapshot, or catches up. */
+  public void pinLogs(boolean arePinned) {
+    areLogsPinned = arePinned;
   }
 
   /** What remains of a limit for commands, which run on other nodes too, beside all loans. */

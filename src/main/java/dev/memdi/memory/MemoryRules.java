@@ -126,15 +126,12 @@ public record MemoryRules(long heap, long data, long clientMemory) {
 
   /**
    * What one large piece of work may still take, since a turn alone would let it exceed the total.
-   * Logs yield to it, unless a snapshot in progress needs their entries. Replies count twice, since
-   * a shard may be building the next ones. On an idle node it may always reach the limit for
-   * commands, whatever a user has configured.
+   * Logs yield to it. Replies count twice, since a shard may be building the next ones. On an idle
+   * node it may always reach the limit for commands, whatever a user has configured.
    */
   public long affordable(long commandLimit, long dataBytes, ToLongFunction<Use> held) {
     long tables = dataBytes + held.applyAsLong(Use.RESHARDING);
-    long pinned = held.applyAsLong(Use.SNAPSHOTS) > 0 ? held.applyAsLong(Use.LOGS) : 0;
-    long logs = Math.max(guarantee(Use.LOGS), pinned);
-    long free = Math.max(total() - tables - logs, commandLimit + commandLimit / 8);
+    long free = Math.max(total() - tables - guarantee(Use.LOGS), commandLimit + commandLimit / 8);
     for (Use use : USES) {
       free -= use == Use.LOGS || use == Use.RESHARDING ? 0 : held.applyAsLong(use);
     }

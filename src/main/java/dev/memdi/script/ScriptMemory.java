@@ -62,7 +62,8 @@ final class ScriptMemory implements AutoCloseable {
   }
 
   private long ownCopies() {
-    return Intake.paidCopiesOf(request.args().stream().mapToLong(Bytes::length).sum(), account);
+    long bytes = request.args().stream().mapToLong(Bytes::length).sum();
+    return Intake.paidCopiesOf(bytes, request.keys().size() + request.args().size(), account);
   }
 
   private boolean grow(Reservation paid, long bytes) {

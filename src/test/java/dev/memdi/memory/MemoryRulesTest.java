@@ -117,17 +117,6 @@ class MemoryRulesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"30, 0, 104", "30, 1, 86", "5, 1, 103", "60, 1, 71"})
-  void logsYieldToLargeWorkUnlessASnapshotNeedsThem(long logs, long snapshots, long affordable) {
-    Map<Use, Long> held = Map.of(Use.LOGS, logs * MIB, Use.SNAPSHOTS, snapshots * MIB);
-
-    long bytes =
-        byDefault(256 * MIB).affordable(64 * MIB, 100 * MIB, it -> held.getOrDefault(it, 0L));
-
-    assertThat(bytes / MIB).isEqualTo(affordable);
-  }
-
-  @ParameterizedTest
   @CsvSource({"0, 150, 0", "112, 60, 0", "112, 150, 70", "200, 20, 0"})
   void dataRecallsWhatClientsHaveBorrowed(long data, long lasting, long recalled) {
     assertThat(byDefault(256 * MIB).recalled(data * MIB, lasting * MIB) / MIB).isEqualTo(recalled);

@@ -63,6 +63,7 @@ class ScriptMemoryTest {
     "4000000, false, refused BUSY",
     "4000000, true,  refused BUSY",
     "4200000, false, refused BUSY",
+    "4194304, true,  :80",
     "4200000, true,  :80",
   })
   void scriptUsesOnlyTheSpareCopiesThatAnEdgeHasPaidFor(int bytes, boolean isPaid, String reply) {

@@ -97,14 +97,15 @@ public final class CacheBudget {
   /** The node no longer has data of that shard in memory. */
   public synchronized void stopped(int shard) {
     shards.remove(shard);
-    retaining.remove(shard);
+    retains(shard, false);
     endTurn(shard);
     share = share(1, 1);
   }
 
   /** Records whether the leader of that shard keeps more than its share for members that lag. */
-  public void retains(int shard, boolean does) {
+  public synchronized void retains(int shard, boolean does) {
     var _ = does ? retaining.add(shard) : retaining.remove(shard);
+    account.pinLogs(!retaining.isEmpty());
   }
 
   /** What each such leader may keep. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.config.Settings;
 import dev.memdi.memory.Accounts;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Use;
 import dev.memdi.raft.storage.Flusher;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +50,22 @@ class CacheBudgetTest {
       budget.stopped(shard); // as when it had ended already
     }
     assertShare(budget, 64, 16, 16);
+  }
+
+  @Test
+  void largeWorkCanCountOnLogsOnlyWhileNoLeaderRetainsOne() {
+    MemoryAccount account = budget.account();
+    long idle = account.affordable();
+    account.reserve(Use.LOGS).set(account.rules().guarantee(Use.LOGS) + 20 * MIB);
+    assertThat(account.affordable()).isEqualTo(idle);
+
+    budget.retains(1, true);
+    budget.retains(2, true);
+    budget.retains(1, false);
+    assertThat(account.affordable()).isEqualTo(idle - 20 * MIB);
+
+    budget.stopped(2);
+    assertThat(account.affordable()).isEqualTo(idle);
   }
 
   /** That is the memory for data in a heap of 256 MiB. */

@@ -2,6 +2,7 @@ package dev.memdi.edge.resp.protocol;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.command.Arguments;
+import dev.memdi.memory.Intake;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,7 @@ public record WireRequest(List<Bytes> words, long weight, @Nullable String error
   /** The maximum number of characters of a client's input that an error echoes. */
   public static final int SHOWN = 128;
 
-  private static final int OVERHEAD = 64;
+  private static final int OVERHEAD = Intake.WORD_BYTES;
 
   public WireRequest(List<Bytes> words) {
     this(words, weight(words, bytes(words)), null);
