@@ -26,7 +26,10 @@ class CoreSimulationTest {
     }
   }
 
-  /** Always takes the same seeds, since others may miss the rarest step by chance. */
+  /**
+   * Always takes the same seeds, since others may miss the rarest step by chance. Only a core's
+   * driver sends a {@code SaveClaim}, which {@code SaveTurnsSimulationTest} covers.
+   */
   private static void rareStepsHappen() {
     CoreCoverage coverage = new CoreCoverage();
     for (long seed = 0; seed < SEEDS_FOR_COVERAGE; seed++) {
@@ -34,7 +37,7 @@ class CoreSimulationTest {
     }
     assertThat(coverage.missing(4, Effect.class, Message.class, DurableChange.class))
         .as("what hardly ever happened; no step founds, discards, begins or ends one")
-        .containsExactlyInAnyOrder("Created", "Discarded", "Exposed", "Settled");
+        .containsExactlyInAnyOrder("Created", "Discarded", "Exposed", "Settled", "SaveClaim");
   }
 
   @Test
