@@ -46,6 +46,7 @@ class LargeMessagesIT {
               "memdi.keyspaces",
               "[{name=default},{name=cache,durability=memory,shards=1},{name=one,mode=leaderless}]")
           .with("memdi.requests.timeout", "60s")
+          .with("memdi.placement.balance", "off") // its planned moves would count as elections
           .with("memdi.raft.suspect-after.min", "8s")
           .with("memdi.raft.suspect-after.max", "9s")
           .preparing(Node::serveResp);
