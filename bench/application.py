@@ -26,6 +26,7 @@ FIXED_RATE = 3000
 GOOD_P99_MS = 100
 TURN_SECONDS = 5
 FIXED_RATE_SECONDS = 20  # long enough for a collection of the whole heap
+BULLMQ_ROUNDS = 9  # its turns are short, and one stall halves a rate
 IDLE_CORES = 0.1
 
 
@@ -135,8 +136,8 @@ def cluster(client, memdi, valkey, first_seconds, args):
     client.run(memdi, "mix", args.warm / 3, port=other[memdi])
     found |= compare("mix at another node", memdi, valkey, args.rounds,
                      lambda it: client.run(it, "mix", TURN_SECONDS, port=other[it]))
-    bullmq(memdi, args.warm / 4)
-    return found | compare("BullMQ", memdi, valkey, 3, bullmq)
+    bullmq(memdi, args.warm / 2)
+    return found | compare("BullMQ", memdi, valkey, BULLMQ_ROUNDS, bullmq)
 
 
 def restarts(client, memdi):
