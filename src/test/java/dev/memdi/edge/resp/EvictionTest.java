@@ -9,6 +9,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.routing.Administration;
 import dev.memdi.testing.Await;
+import dev.memdi.testing.SharedClusters;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -44,7 +45,9 @@ class EvictionTest {
 
   @BeforeAll
   static void start() {
-    nodes = RespNode.start(3, "memdi { limits.memory = %d, cluster.shards = 4 }".formatted(LIMIT));
+    // a new leader has no records of accesses, so a stall must cause no election
+    String own = "memdi { limits.memory = %d, cluster { shards = 4, leaders = auto } }";
+    nodes = RespNode.start(3, SharedClusters.STEADY + own.formatted(LIMIT));
   }
 
   @AfterAll
