@@ -58,6 +58,11 @@ public abstract class ForwardingRouter extends NodeRouter {
   }
 
   @Override
+  public boolean hasGenerationAfter(int first) {
+    return delegate() instanceof NodeRouter own && own.hasGenerationAfter(first);
+  }
+
+  @Override
   public void continueAfter(ShardGeneration ended, Consumer<Optional<Continuation>> whenDone) {
     if (delegate() instanceof NodeRouter own) {
       own.continueAfter(ended, whenDone);

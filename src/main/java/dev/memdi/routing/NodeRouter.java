@@ -56,6 +56,11 @@ public abstract class NodeRouter implements Router {
     return ShardGeneration.of(keyspace());
   }
 
+  /** Whether this node runs a later generation than the one with this first shard. */
+  public boolean hasGenerationAfter(int first) {
+    return false;
+  }
+
   /** Final, since an override would miss the requests that come as a {@link Submission}. */
   @Override
   public final void submit(Request request, Consumer<Outcome> whenDone) {

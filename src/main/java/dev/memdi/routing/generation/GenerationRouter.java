@@ -94,6 +94,11 @@ final class GenerationRouter extends PinnedRouter {
   }
 
   @Override
+  public boolean hasGenerationAfter(int first) {
+    return generations.hasAfter(first);
+  }
+
+  @Override
   public Optional<NodeRouter> pinnedAt(int first) {
     return generations.at(first).filter(GenerationRouter::isRunning).map(view -> view);
   }

@@ -179,6 +179,10 @@ final class GenerationSwitch {
     return Optional.ofNullable(byFirst.get(first));
   }
 
+  boolean hasAfter(int first) {
+    return byFirst.higherKey(first) != null;
+  }
+
   // What the node and the shards report
 
   void add(ShardRouter shards) {

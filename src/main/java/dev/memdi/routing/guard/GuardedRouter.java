@@ -136,6 +136,11 @@ public final class GuardedRouter extends NodeRouter {
   }
 
   @Override
+  public boolean hasGenerationAfter(int first) {
+    return router.hasGenerationAfter(first);
+  }
+
+  @Override
   public void continueAfter(ShardGeneration ended, Consumer<Optional<Continuation>> whenDone) {
     router.continueAfter(ended, whenDone);
   }

@@ -14,8 +14,8 @@ import java.util.Optional;
 
 /**
  * Redirects clients of Redis Cluster to the leader of a key's shard, if {@code
- * memdi.node.resp.redirect} is on. If the leader or its address is unknown, this node serves the
- * command itself, as any node can.
+ * memdi.node.resp.redirect} is on. If the leader or its address is unknown, and during a
+ * resharding, this node serves the command itself, as any node can.
  */
 public record Redirection(boolean isOn, NodeId self, LeaderDirectory leaders) {
 
@@ -45,7 +45,9 @@ public record Redirection(boolean isOn, NodeId self, LeaderDirectory leaders) {
     Keyspace keyspace = client.router().keyspace();
     int shard = keyspace.first() + HashSlot.shardOf(slot, keyspace.shards());
 
-    if (!(reads && client.readsLocally(shard))) {
+    // The old leader may have switched to the new shards already, and would send the client back.
+    boolean mayBeRetired = client.router().hasGenerationAfter(keyspace.first());
+    if (!mayBeRetired && !(reads && client.readsLocally(shard))) {
       elsewhere(shard)
           .ifPresent(node -> {
             throw new CommandException("MOVED " + slot + " " + node);

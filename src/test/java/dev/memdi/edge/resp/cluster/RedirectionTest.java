@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.RespNode;
+import dev.memdi.routing.Administration;
 import dev.memdi.testing.Await;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -79,6 +83,55 @@ class RedirectionTest {
         }
       }
     }
+  }
+
+  /** The nodes learn of a switch at different times, and clients give up after five attempts. */
+  @Test
+  void redirectionsEndDuringReshardings() {
+    try (RespNode three = RespNode.startRedirecting(3, "memdi.cluster.shards = 1");
+        RawRespClient first = three.raw(0);
+        RawRespClient second = three.raw(1);
+        RawRespClient third = three.raw(2)) {
+      Map<Integer, RawRespClient> byPort =
+          Map.of(three.port(0), first, three.port(1), second, three.port(2), third);
+      Administration administration = three.cluster().node(0).administration();
+      for (int shards : List.of(5, 2, 4, 3, 6, 2)) {
+        var accepted = administration.execute(new AdminCommand.ReshardKeyspace("default", shards));
+        assertThat(accepted.toCompletableFuture().join())
+            .isInstanceOf(Administration.Verdict.Accepted.class);
+        String firstRange = "[[:0, :%d,".formatted(Math.ceilDiv(HashSlot.SLOTS, shards) - 1);
+        for (int key = 0; !allShow(firstRange, byPort.values()); key++) {
+          assertThat(replies("k" + key, first, byPort)).endsWith("nil");
+        }
+        Await.that(
+            "the switch in the catalog",
+            () ->
+                administration.reshardings().toCompletableFuture().join().getFirst().shards()
+                    == shards);
+        Await.that(
+            "redirections again",
+            () -> byPort.values().stream().filter(RedirectionTest::redirects).count() == 2);
+      }
+    }
+  }
+
+  private static boolean redirects(RawRespClient client) {
+    return client.call("GET", "key").startsWith("-MOVED ");
+  }
+
+  private static boolean allShow(String firstRange, Collection<RawRespClient> clients) {
+    return clients.stream().allMatch(it -> it.call("CLUSTER", "SLOTS").startsWith(firstRange));
+  }
+
+  /** The replies to at most five attempts to read a key. */
+  private static List<String> replies(
+      String key, RawRespClient first, Map<Integer, RawRespClient> byPort) {
+    List<String> replies = new ArrayList<>(List.of(first.call("GET", key)));
+    while (replies.size() < 5 && replies.getLast().startsWith("-MOVED ")) {
+      int port = Integer.parseInt(replies.getLast().replaceAll(".*:", ""));
+      replies.add(byPort.get(port).call("GET", key));
+    }
+    return replies;
   }
 
   @Test
