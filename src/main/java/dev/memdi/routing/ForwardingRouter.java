@@ -22,6 +22,7 @@ import dev.memdi.raft.LogPage;
 import dev.memdi.raft.core.log.LogPosition;
 import java.time.Duration;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -58,8 +59,8 @@ public abstract class ForwardingRouter extends NodeRouter {
   }
 
   @Override
-  public boolean hasGenerationAfter(int first) {
-    return delegate() instanceof NodeRouter own && own.hasGenerationAfter(first);
+  public NavigableSet<Integer> generations() {
+    return delegate() instanceof NodeRouter own ? own.generations() : super.generations();
   }
 
   @Override

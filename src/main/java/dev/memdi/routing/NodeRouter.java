@@ -4,6 +4,8 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.ShardGeneration;
+import java.util.Collections;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -56,9 +58,9 @@ public abstract class NodeRouter implements Router {
     return ShardGeneration.of(keyspace());
   }
 
-  /** Whether this node runs a later generation than the one with this first shard. */
-  public boolean hasGenerationAfter(int first) {
-    return false;
+  /** The first shard of each generation that this node runs; empty if there can be only one. */
+  public NavigableSet<Integer> generations() {
+    return Collections.emptyNavigableSet();
   }
 
   /** Final, since an override would miss the requests that come as a {@link Submission}. */

@@ -20,6 +20,7 @@ import dev.memdi.routing.ShardRouter;
 import dev.memdi.routing.Submission;
 import java.time.Duration;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -94,8 +95,8 @@ final class GenerationRouter extends PinnedRouter {
   }
 
   @Override
-  public boolean hasGenerationAfter(int first) {
-    return generations.hasAfter(first);
+  public NavigableSet<Integer> generations() {
+    return generations.firstShards();
   }
 
   @Override

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -179,8 +180,8 @@ final class GenerationSwitch {
     return Optional.ofNullable(byFirst.get(first));
   }
 
-  boolean hasAfter(int first) {
-    return byFirst.higherKey(first) != null;
+  NavigableSet<Integer> firstShards() {
+    return byFirst.navigableKeySet();
   }
 
   // What the node and the shards report

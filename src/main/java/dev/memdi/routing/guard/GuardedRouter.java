@@ -40,6 +40,7 @@ import dev.memdi.routing.search.IndexReads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -136,8 +137,8 @@ public final class GuardedRouter extends NodeRouter {
   }
 
   @Override
-  public boolean hasGenerationAfter(int first) {
-    return router.hasGenerationAfter(first);
+  public NavigableSet<Integer> generations() {
+    return router.generations();
   }
 
   @Override

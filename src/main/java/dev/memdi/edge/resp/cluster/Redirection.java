@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * Redirects clients of Redis Cluster to the leader of a key's shard, if {@code
- * memdi.node.resp.redirect} is on. If the leader or its address is unknown, and during a
+ * memdi.node.resp.redirect} is on. If the leader or its address is unknown, and around a
  * resharding, this node serves the command itself, as any node can.
  */
 public record Redirection(boolean isOn, NodeId self, LeaderDirectory leaders) {
@@ -45,9 +45,12 @@ public record Redirection(boolean isOn, NodeId self, LeaderDirectory leaders) {
     Keyspace keyspace = client.router().keyspace();
     int shard = keyspace.first() + HashSlot.shardOf(slot, keyspace.shards());
 
-    // The old leader may have switched to the new shards already, and would send the client back.
-    boolean mayBeRetired = client.router().hasGenerationAfter(keyspace.first());
-    if (!mayBeRetired && !(reads && client.readsLocally(shard))) {
+    // an old leader that has switched, or an assigned one that has not, would send the client back
+    var generations = client.router().generations();
+    boolean mayDisagree =
+        generations.higher(keyspace.first()) != null
+            || (generations.lower(keyspace.first()) != null && leaders.leader(shard).isEmpty());
+    if (!mayDisagree && !(reads && client.readsLocally(shard))) {
       elsewhere(shard)
           .ifPresent(node -> {
             throw new CommandException("MOVED " + slot + " " + node);

@@ -9,6 +9,7 @@ import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.RespNode;
 import dev.memdi.routing.Administration;
 import dev.memdi.testing.Await;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes that are to clients as those of a Redis Cluster are. */
 @Tag("cluster")
@@ -96,11 +99,10 @@ class RedirectionTest {
           Map.of(three.port(0), first, three.port(1), second, three.port(2), third);
       Administration administration = three.cluster().node(0).administration();
       for (int shards : List.of(5, 2, 4, 3, 6, 2)) {
-        var accepted = administration.execute(new AdminCommand.ReshardKeyspace("default", shards));
-        assertThat(accepted.toCompletableFuture().join())
-            .isInstanceOf(Administration.Verdict.Accepted.class);
-        String firstRange = "[[:0, :%d,".formatted(Math.ceilDiv(HashSlot.SLOTS, shards) - 1);
-        for (int key = 0; !allShow(firstRange, byPort.values()); key++) {
+        reshard(administration, shards);
+        long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        for (int key = 0; !allShow(shards, byPort.values()); key++) {
+          assertThat(System.nanoTime() - deadline).as("the delay of the switch").isNegative();
           assertThat(replies("k" + key, first, byPort)).endsWith("nil");
         }
         Await.that(
@@ -108,18 +110,45 @@ class RedirectionTest {
             () ->
                 administration.reshardings().toCompletableFuture().join().getFirst().shards()
                     == shards);
-        Await.that(
-            "redirections again",
-            () -> byPort.values().stream().filter(RedirectionTest::redirects).count() == 2);
+        Await.that("redirections again", () -> redirecting(byPort.values()) == 2);
       }
     }
   }
 
-  private static boolean redirects(RawRespClient client) {
-    return client.call("GET", "key").startsWith("-MOVED ");
+  /** The assigned leader may still use the old shards, and name this node as their leader. */
+  @ParameterizedTest
+  @CsvSource({"1h, 2", "1s, 3"})
+  void nodeWithoutAReplicaForwardsUntilTheOldShardsAreDropped(String dropAfter, int expected) {
+    String settings =
+        "memdi { cluster.shards = 1, placement.report-interval = 1s, resharding.drop-after = %s }"
+            .formatted(dropAfter);
+    try (RespNode four = RespNode.startRedirecting(4, settings);
+        RawRespClient first = four.raw(0);
+        RawRespClient second = four.raw(1);
+        RawRespClient third = four.raw(2);
+        RawRespClient fourth = four.raw(3)) {
+      List<RawRespClient> clients = List.of(first, second, third, fourth);
+      Await.that("all but the leader redirect", () -> redirecting(clients) == 3);
+      reshard(four.cluster().node(0).administration(), 2);
+      Await.that("the switch", () -> allShow(2, clients));
+      assertThat(Await.value("redirections", () -> redirecting(clients), it -> it >= expected))
+          .isEqualTo(expected);
+    }
   }
 
-  private static boolean allShow(String firstRange, Collection<RawRespClient> clients) {
+  /** How many of the nodes redirect a read. */
+  private static long redirecting(Collection<RawRespClient> clients) {
+    return clients.stream().filter(it -> it.call("GET", "key").startsWith("-MOVED ")).count();
+  }
+
+  private static void reshard(Administration administration, int shards) {
+    var verdict = administration.execute(new AdminCommand.ReshardKeyspace("default", shards));
+    assertThat(verdict.toCompletableFuture().join())
+        .isInstanceOf(Administration.Verdict.Accepted.class);
+  }
+
+  private static boolean allShow(int shards, Collection<RawRespClient> clients) {
+    String firstRange = "[[:0, :%d,".formatted(Math.ceilDiv(HashSlot.SLOTS, shards) - 1);
     return clients.stream().allMatch(it -> it.call("CLUSTER", "SLOTS").startsWith(firstRange));
   }
 
