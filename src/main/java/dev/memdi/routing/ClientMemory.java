@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,7 @@ public final class ClientMemory implements Extension {
 
   public static final int PROGRESS = 1 << 20;
 
-  /** The time that a connection gets to count an answer that has arrived. */
+  /** The time for an answer to reach the queue of its connection's thread. */
   private static final Duration HANDOVER = Duration.ofMillis(50);
 
   private static final ExtensionId<ClientMemory> ID =
@@ -66,6 +67,7 @@ public final class ClientMemory implements Extension {
   private final Executor later;
 
   private volatile LongSupplier freeForData = () -> 0;
+  private volatile Iterable<? extends Executor> connectionThreads = List.of();
   private volatile boolean tight;
   private volatile long commandMemory = Runtime.getRuntime().maxMemory();
 
@@ -99,6 +101,11 @@ public final class ClientMemory implements Extension {
   /** Names the source of {@link #freeForData}, which must be thread-safe. */
   public void besideData(LongSupplier free) {
     freeForData = free;
+  }
+
+  /** Names the threads on which connections count their answers. They must outlive the node. */
+  public void countedOn(Iterable<? extends Executor> threads) {
+    connectionThreads = threads;
   }
 
   /** The unused memory for data, which the copies of a large request may take for a moment. */
@@ -260,7 +267,16 @@ public final class ClientMemory implements Extension {
 
     /** Frees it when a connection that doesn't know of it has had time to count the answer. */
     public void releaseAfterHandover() {
-      later.execute(this::free);
+      later.execute(() -> freeAfter(connectionThreads.iterator()));
+    }
+
+    /** A thread may be busy for long, also with encoding the answer. */
+    private void freeAfter(Iterator<? extends Executor> threads) {
+      if (threads.hasNext()) {
+        threads.next().execute(() -> freeAfter(threads));
+      } else {
+        free();
+      }
     }
 
     /**
@@ -271,7 +287,7 @@ public final class ClientMemory implements Extension {
     public void release() {
       synchronized (ClientMemory.this) {
         if (granted && bytes > pace() / 4 && used + bytes >= limit()) {
-          later.execute(this::free);
+          releaseAfterHandover();
         } else {
           free();
         }

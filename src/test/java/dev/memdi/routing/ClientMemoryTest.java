@@ -7,6 +7,7 @@ import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.MemoryRules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 class ClientMemoryTest {
@@ -92,6 +93,19 @@ class ClientMemoryTest {
     timers.forEach(Runnable::run);
     assertThat(events).isEmpty();
     reader.hold(0, 0);
+    assertThat(events).containsExactly("second");
+  }
+
+  @Test
+  void nextAnswerWaitsForABusyThreadToCountTheFirst() {
+    List<Runnable> busyThread = new ArrayList<>();
+    memory.countedOn(List.<Executor>of(Runnable::run, busyThread::add));
+    ClientMemory.AnswerSpace first = memory.reserve(2000, _ -> {});
+    memory.reserve(2000, _ -> events.add("second"));
+    first.release();
+    timers.forEach(Runnable::run);
+    assertThat(events).isEmpty();
+    busyThread.forEach(Runnable::run);
     assertThat(events).containsExactly("second");
   }
 

@@ -93,6 +93,7 @@ public final class RespAssembly {
     NodeSettings.Resp resp = settings.node().resp();
     Router home = routers.home(resp.keyspace());
     ClientMemory memory = ClientMemory.of(system, settings);
+    memory.countedOn(threads);
     Subscriptions subscriptions = new Subscriptions();
     Topology topology = new Topology(administration, self, leaders);
     Clients clients = new Clients(channels.peers());
