@@ -116,6 +116,12 @@ public final class MemoryAccount implements Extension {
         - Math.max(0, pinned);
   }
 
+  /** What a script leaves free beside other clients' writes, so that the guard need not act. */
+  public long scriptMargin() {
+    long requests = child(Use.REQUESTS).used() - child(Use.REQUESTS).largestBytes();
+    return Math.clamp(requests + child(Use.REPLICATION).used(), 0, rules.beyondGuard());
+  }
+
   /** Records whether a leader keeps its log for a member that gets a snapshot, or catches up. */
   public void pinLogs(boolean arePinned) {
     areLogsPinned = arePinned;

@@ -38,6 +38,11 @@ public record MemoryRules(long heap, long data, long clientMemory) {
     return Math.max(1, Math.min(heap - OWN_NEEDS, (long) (MAX_FILL * heap)));
   }
 
+  /** The part of the total at which the heap guard would already act. Only small heaps have it. */
+  long beyondGuard() {
+    return Math.max(0, total() + OWN_NEEDS - (long) (HeapGuard.NEARLY_FULL * heap));
+  }
+
   /** What a child may hold whatever the others do, unless it has a lower cap. */
   public long guarantee(Use use) {
     long reserve = Math.max(total() - data, total() / 8); // a user may give the data all of it

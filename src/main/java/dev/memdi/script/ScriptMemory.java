@@ -49,7 +49,8 @@ final class ScriptMemory implements AutoCloseable {
     if (needed <= before) {
       paid.set(Math.min(before, needed + STEP));
     } else if (!grow(paid, needed + STEP)
-        || account.affordable() + ownCopies() < nextCopy(needed - before)) {
+        || account.affordable() + ownCopies()
+            < nextCopy(needed - before) + account.scriptMargin()) {
       paid.set(before);
       paid.child().refused();
     }

@@ -10,6 +10,7 @@ import dev.memdi.memory.MemoryRules;
 import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
 import dev.memdi.testing.Await;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,33 @@ class ScriptMemoryTest {
     account.reserve(Use.STATE).set(account.affordable() - (8 << 20));
 
     assertThat(shard.eval(KEEPS_8_MB, "x".repeat(bytes))).startsWith(reply);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // MiB: the heap, the script's own request, the writes of others, the margin
+    "256,  30,  0,  0",
+    "256,  30,  8,  8",
+    "256,  30, 50, 19",
+    "1024, 30, 50,  0",
+  })
+  void scriptInASmallHeapLeavesAMarginForOtherWrites(long heap, long own, long others, long mib) {
+    var rules = new MemoryRules(heap << 20, heap << 18, MemoryRules.NO_CAP);
+    var account = new MemoryAccount(rules, (_, _) -> {});
+    account.reserve(Use.REQUESTS).set(own << 20);
+    account.reserve(Use.REQUESTS).set(others << 19);
+    account.reserve(Use.REPLICATION).set(others << 19);
+    long free = account.affordable();
+    var request = new ScriptRequest(List.of(), List.of(), false, 0, 0, 0, ScriptPermissions.ALL);
+
+    long size = 0;
+    try (var memory = new ScriptMemory(account, request)) {
+      while (memory.resize(size + (1 << 20)) > size) {
+        size += 1 << 20;
+      }
+    }
+
+    assertThat((free - size) >> 20).isBetween(mib, mib + 3);
   }
 
   @Test
