@@ -116,7 +116,7 @@ public final class MemoryAccount implements Extension {
         - Math.max(0, pinned);
   }
 
-  /** What a script leaves free beside other clients' writes, so that the guard need not act. */
+  /** What a script leaves free beside other writes in flight, so that the guard need not act. */
   public long scriptMargin() {
     long requests = child(Use.REQUESTS).used() - child(Use.REQUESTS).largestBytes();
     return Math.clamp(requests + child(Use.REPLICATION).used(), 0, rules.beyondGuard());

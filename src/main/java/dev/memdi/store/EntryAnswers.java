@@ -33,6 +33,7 @@ final class EntryAnswers implements StateMachine.OutcomeListener {
   private final HeldWrites heldWrites;
   private final ExpiryScheduler expiry;
   private final List<Answers.Answer> forSession = new ArrayList<>();
+  private long bytesForSession;
   private @Nullable CommittedEntry entry;
   private int checked; // the burst that was last compared with the local session
   private boolean local;
@@ -77,13 +78,24 @@ final class EntryAnswers implements StateMachine.OutcomeListener {
     if (!forSession.isEmpty()) {
       session.orElseThrow().answers().accept(new Answers(shard, forSession));
       forSession.clear();
+      bytesForSession = 0;
     }
+  }
+
+  /** A follower that catches up must not collect answers that its edge paid for one at a time. */
+  boolean areHuge() {
+    return bytesForSession > HUGE_ANSWER;
+  }
+
+  private void addForSession(long sequence, Outcome outcome) {
+    forSession.add(new Answers.Answer(sequence, outcome));
+    bytesForSession += SizeEstimate.of(outcome);
   }
 
   @Override
   public void answered(int burst, long sequence, Outcome outcome) {
     if (isLocal(burst)) {
-      forSession.add(new Answers.Answer(sequence, outcome));
+      addForSession(sequence, outcome);
     } else if (!isLeftToFollower(burst, outcome)) {
       requester(burst).ifPresent(requester -> replies.add(requester, sequence, outcome));
     }
@@ -104,7 +116,7 @@ final class EntryAnswers implements StateMachine.OutcomeListener {
     if (session.isPresent() && commit.edge() == session.get().incarnation()) {
       for (BatchAnswer answer : commit.answers()) {
         if (answer.incarnation() == commit.edge() && !answer.provisional()) {
-          forSession.add(new Answers.Answer(answer.sequence(), answer.outcome()));
+          addForSession(answer.sequence(), answer.outcome());
         }
       }
     }

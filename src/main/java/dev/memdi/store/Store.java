@@ -466,17 +466,24 @@ public final class Store extends AbstractBehavior<Store.Command> {
     while (nextEntry < entries.size() && !mustPauseAt(entries.get(nextEntry))) {
       applyEntry(entries.get(nextEntry));
       nextEntry++;
+      if (answers.areHuge()) {
+        answer();
+      }
     }
     state.budget().end();
+    answer();
+    if (state.appliedIndex() > before) {
+      listener.applied(before + 1, state.appliedIndex(), state);
+      wakeWatches();
+    }
+  }
+
+  private void answer() {
     listener.answering(state); // quotas must count the entries before their index is published
     if (rules.showsEveryChange()) {
       publishedTable.changed(state, bounds); // before any answer is sent
     }
     answers.send();
-    if (state.appliedIndex() > before) {
-      listener.applied(before + 1, state.appliedIndex(), state);
-      wakeWatches();
-    }
   }
 
   /** A new leader's first entry is empty, and its reads need no flush. */

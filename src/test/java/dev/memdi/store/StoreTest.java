@@ -28,6 +28,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
@@ -115,6 +116,29 @@ class StoreTest {
           .first()
           .isEqualTo("1 Written");
     }
+  }
+
+  /** The edge had memory for one at a time, and a follower that catches up gets all at once. */
+  @Test
+  void followerHandsOverHugeAnswersBeforeItBuildsMore() {
+    List<List<Long>> messages = new ArrayList<>();
+    Consumer<Answers> edge =
+        it -> messages.add(it.answers().stream().map(Answers.Answer::sequence).toList());
+    TestStore follower = new TestStore(new Store.LocalSession(2, edge, _ -> {}));
+    Operation.Write large =
+        new Operation.Steps(List.of(), Collections.nCopies(6, new Step.Look(key("a"))));
+    List<Operation.Write> writes =
+        List.of(set("a", "x".repeat(600_000)), large, large, set("b", "1"), set("b", "2"));
+    List<CommittedEntry> entries = new ArrayList<>();
+    for (int i = 1; i <= writes.size(); i++) {
+      Burst burst = TestShard.burst(2, i, i, writes.get(i - 1));
+      entries.add(new CommittedEntry(i, 0, List.of(burst), List.of()));
+    }
+
+    follower.tell(new Store.Apply(entries));
+
+    assertThat(messages).containsExactly(List.of(1L, 2L), List.of(3L), List.of(4L, 5L));
+    assertThat(follower.heard).containsExactly("applied 1 to 5");
   }
 
   /** On another event loop, the requester's next write may follow its answer at once. */

@@ -82,6 +82,29 @@ final class TestStore {
       KeyspaceUse use,
       AnswerDelivery delivery,
       Function<Clock, IndexHost> indexHost) {
+    this(rules, settings, engine, use, delivery, indexHost, Optional.empty());
+  }
+
+  /** A store on the node of that session. */
+  TestStore(Store.LocalSession session) {
+    this(
+        StoreRules.SOUND,
+        StoreBounds.DEFAULT,
+        Optional.empty(),
+        KeyspaceUse.unlimited(),
+        AnswerDelivery.DIRECT,
+        IndexHosts::unused,
+        Optional.of(session));
+  }
+
+  private TestStore(
+      StoreRules rules,
+      StoreBounds settings,
+      Optional<ReplicaStores> engine,
+      KeyspaceUse use,
+      AnswerDelivery delivery,
+      Function<Clock, IndexHost> indexHost,
+      Optional<Store.LocalSession> session) {
     Clock clock =
         new Clock() {
           @Override
@@ -118,7 +141,7 @@ final class TestStore {
                 engine,
                 this::propose,
                 delivery,
-                Optional.empty(),
+                session,
                 publishedTable,
                 indexHost.apply(clock),
                 use.listener(TestShard.SHARD, listener)));
