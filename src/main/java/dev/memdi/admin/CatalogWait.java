@@ -3,9 +3,12 @@ package dev.memdi.admin;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.Seats;
 import dev.memdi.api.feature.Feature;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedSet;
 
 /**
  * Keeps a starting node from being ready before it has the catalog. It would lack settings and
@@ -17,6 +20,12 @@ import java.util.OptionalLong;
 final class CatalogWait {
   /** Counts from the time at which only the catalog is missing. Several elections fit into it. */
   static final Duration MAX_WAIT = Duration.ofSeconds(10);
+
+  /**
+   * For a node that a working catalog has assigned a replica. The leader first has to find the
+   * node's earlier replica silent, which takes an election timeout.
+   */
+  static final Duration MAX_WAIT_FOR_VOTE = Duration.ofSeconds(60);
 
   private final NodeReport board;
   private final Clock clock;
@@ -35,13 +44,22 @@ final class CatalogWait {
     if (!isOver) {
       long now = clock.nanos();
       since = OptionalLong.of(since.orElse(now));
-      boolean mayBeSpare = view.isWithoutData(self) || view.holders().nodes().size() > replicas;
+      Optional<SortedSet<String>> assigned = board.catalogAssignment().map(Seats::nodes);
+      boolean isAssigned = assigned.filter(nodes -> nodes.contains(self.name())).isPresent();
       isOver =
-          (board.hasCatalog() && (mayBeSpare || board.votesInCatalog()))
+          assigned.filter(nodes -> board.votesInCatalog() || isSpare(self, view, nodes)).isPresent()
               || hasNodeWithoutCatalog(view)
-              || now - since.getAsLong() >= MAX_WAIT.toNanos();
+              || now - since.getAsLong() >= (isAssigned ? MAX_WAIT_FOR_VOTE : MAX_WAIT).toNanos();
     }
     return !isOver;
+  }
+
+  /** Until the balancer has assigned the catalog, any node with data may have been a voter. */
+  private boolean isSpare(NodeId self, ClusterView view, SortedSet<String> assigned) {
+    return view.isWithoutData(self)
+        || (view.holders().nodes().size() > replicas
+            && !assigned.isEmpty()
+            && !assigned.contains(self.name()));
   }
 
   /** The release without collections has no catalog either. It starts after the upgrade. */

@@ -4,6 +4,7 @@ import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Findings;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeUsage;
+import dev.memdi.api.Seats;
 import dev.memdi.api.Status;
 import dev.memdi.api.resharding.ReplicaIndexes;
 import dev.memdi.api.resharding.SpaceReport;
@@ -79,11 +80,15 @@ public interface NodeReport {
    */
   boolean knowsAllKeyspaces();
 
-  /** Called when the node has cached a catalog that lists its current incarnation. */
-  void catalogCached();
+  /**
+   * Called when the node has cached a catalog that lists its current incarnation.
+   *
+   * @param assignment that of the catalog's own shard
+   */
+  void catalogCached(Seats assignment);
 
-  /** Whether {@link #catalogCached} has happened, or the node takes no part in a catalog. */
-  boolean hasCatalog();
+  /** The assignment of the latest {@link #catalogCached}; empty before the first one. */
+  Optional<Seats> catalogAssignment();
 
   /** Called when the node has found a cached catalog on its disk. */
   void catalogRestored();

@@ -13,6 +13,7 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.ReplicaCopy;
+import dev.memdi.api.Seats;
 import dev.memdi.api.Status;
 import dev.memdi.api.resharding.ReplicaIndexes;
 import dev.memdi.api.resharding.SpaceReport;
@@ -82,7 +83,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   private final LongAdder expired = new LongAdder();
   private final LongAdder evicted = new LongAdder();
   private volatile @Nullable EngineMeters engines;
-  private volatile boolean hasCatalog;
+  private volatile Optional<Seats> catalogAssignment = Optional.empty();
   private volatile boolean hadCatalog;
 
   private record Shard(Keyspace keyspace, ReplicaBoard replica, ShardMeters meters) {
@@ -504,13 +505,13 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   }
 
   @Override
-  public void catalogCached() {
-    hasCatalog = true;
+  public void catalogCached(Seats assignment) {
+    catalogAssignment = Optional.of(assignment);
   }
 
   @Override
-  public boolean hasCatalog() {
-    return hasCatalog;
+  public Optional<Seats> catalogAssignment() {
+    return catalogAssignment;
   }
 
   @Override
@@ -520,7 +521,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
 
   @Override
   public boolean hasBeenInCluster() {
-    return hasCatalog || hadCatalog;
+    return catalogAssignment.isPresent() || hadCatalog;
   }
 
   @Override

@@ -13,11 +13,13 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.Seats;
 import dev.memdi.api.Status;
 import dev.memdi.api.resharding.ReplicaIndexes;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.raft.environment.UnreadyIndexes;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -204,7 +206,7 @@ class NodeHealthTest {
   /** A node whose shards are well, and which has no catalog at first. */
   private static final class Starting implements StubReport, Clock {
     private final NodeHealth health = new NodeHealth(Reports.id("b"), this, Reports.SETTINGS, this);
-    private boolean hasCatalog;
+    private Optional<Seats> assignment = Optional.empty();
     private boolean votes;
     private long nanos = Duration.ofHours(1).toNanos();
 
@@ -214,8 +216,12 @@ class NodeHealthTest {
     }
 
     @Override
-    public boolean hasCatalog() {
-      return hasCatalog;
+    public Optional<Seats> catalogAssignment() {
+      return assignment;
+    }
+
+    void cachesCatalogAssignedTo(String... nodes) {
+      assignment = Optional.of(new Seats(new TreeSet<>(List.of(nodes))));
     }
 
     @Override
@@ -244,7 +250,7 @@ class NodeHealthTest {
     ClusterView two = upgraded("a", "b");
 
     assertThat(node.readiness(two)).isEqualTo("waiting for the catalog");
-    node.hasCatalog = true;
+    node.cachesCatalogAssignedTo();
     assertThat(node.readiness(two)).as("no voter yet").isEqualTo("waiting for the catalog");
     node.votes = true;
     assertThat(node.readiness(two)).isEqualTo("serving");
@@ -258,8 +264,35 @@ class NodeHealthTest {
     ClusterView four = upgraded("a", "b", "c", "d");
 
     assertThat(node.readiness(four)).isEqualTo("waiting for the catalog");
-    node.hasCatalog = true;
+    node.cachesCatalogAssignedTo();
+    assertThat(node.readiness(four)).as("it may be needed").isEqualTo("waiting for the catalog");
+    node.cachesCatalogAssignedTo("a", "c", "d");
     assertThat(node.readiness(four)).isEqualTo("serving");
+  }
+
+  /** Otherwise the next step of a rolling restart leaves the catalog with one voter of three. */
+  @Test
+  void nodeThatIsAssignedTheCatalogWaitsForItsVoteBesideSpareNodes() {
+    Starting node = new Starting();
+    ClusterView four = upgraded("a", "b", "c", "d");
+    node.cachesCatalogAssignedTo("a", "b", "c");
+
+    assertThat(node.readiness(four)).isEqualTo("waiting for the catalog");
+    node.votes = true;
+    assertThat(node.readiness(four)).isEqualTo("serving");
+  }
+
+  @Test
+  void nodeWaitsLongerForItsVoteThanForALostCatalogButNotForEver() {
+    Starting node = new Starting();
+    ClusterView three = upgraded("a", "b", "c");
+    node.cachesCatalogAssignedTo("a", "b", "c");
+    node.readiness(three);
+
+    node.nanos += CatalogWait.MAX_WAIT_FOR_VOTE.toNanos() - 1;
+    assertThat(node.readiness(three)).isEqualTo("waiting for the catalog");
+    node.nanos++;
+    assertThat(node.readiness(three)).isEqualTo("serving");
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Findings;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeUsage;
+import dev.memdi.api.Seats;
 import dev.memdi.api.Status;
 import dev.memdi.api.resharding.ReplicaIndexes;
 import dev.memdi.api.resharding.SpaceReport;
@@ -90,11 +91,11 @@ public interface StubReport extends NodeReport {
   }
 
   @Override
-  default void catalogCached() {}
+  default void catalogCached(Seats assignment) {}
 
   @Override
-  default boolean hasCatalog() {
-    return true;
+  default Optional<Seats> catalogAssignment() {
+    return Optional.of(Seats.ANYWHERE);
   }
 
   @Override

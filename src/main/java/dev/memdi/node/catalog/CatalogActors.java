@@ -218,7 +218,8 @@ public record CatalogActors(
         afterwards(() -> generations.tell(new Generations.CatalogChanged(catalog)));
         cached.changed(catalog);
         if (catalog.has(parts.self().id())) {
-          parts.board().catalogCached();
+          Seats own = catalog.assignments().getOrDefault(Keyspaces.SYSTEM_SHARD, Seats.ANYWHERE);
+          parts.board().catalogCached(own);
         }
       }
     }
