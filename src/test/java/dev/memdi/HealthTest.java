@@ -1,5 +1,6 @@
 package dev.memdi;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -119,8 +120,11 @@ class HealthTest {
 
       InetSocketAddress resp = node.serveResp().orElseThrow();
       InetSocketAddress http = node.serveHttp().orElseThrow();
-      try (Socket _ = connect(resp);
+      try (Socket only = connect(resp);
           Socket _ = connect(http)) {
+        // Otherwise a later connection, on another event loop, could take the only place first.
+        only.getOutputStream().write("PING\r\n".getBytes(US_ASCII));
+        assertThat(only.getInputStream().readNBytes(7)).asString(US_ASCII).isEqualTo("+PONG\r\n");
         Await.until(
             "both servers to be full",
             () -> {
