@@ -1103,8 +1103,9 @@ class ConsoleKeysTest {
     browser.openTab(keys("/timed%3Aa"));
     browser.awaitValue("#value", "saved");
     browser.type("#value", "mine");
+    browser.click("#rename"); // first, since the notice of a change moves the button
     call("EXPIRE", "timed:a", "900000");
-    rename("#rename", "timed:b");
+    browser.type("#rename-name", "timed:b" + Keys.ENTER);
     browser.text("#news", "Renamed."::equals);
     browser.text("#facts", text -> text.endsWith("10 days"));
     assertThat(browser.isShown("#conflict")).isTrue();
@@ -1129,8 +1130,9 @@ class ConsoleKeysTest {
           };
         });
         """);
+    browser.click("#rename"); // first, since the notice of a change moves the button
     store.set("twin:a", "theirs");
-    rename("#rename", "twin:b");
+    browser.type("#rename-name", "twin:b" + Keys.ENTER);
     browser.text("#news", "Renamed."::equals);
     browser.text("#newer", "theirs"::equals);
   }
