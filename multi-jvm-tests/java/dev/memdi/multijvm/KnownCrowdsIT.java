@@ -44,6 +44,17 @@ class KnownCrowdsIT extends ServingCrowds {
   }
 
   @Test
+  void largeWritesAtManyShardsDoNotCongestTheLinks() throws Exception {
+    Template set = new Template(Data.NONE, "SET <own> <value>");
+    Group writers = Group.of(1000, set, 1_044_298).times(2).thatRead(Reading.NEVER);
+    Crowd crowd = Crowd.of(Layout.EIGHT_SHARDS_ON_DISK, 95, writers).with(Crowd.Event.SNAPSHOT);
+    on(
+        new Shape(3, HEAP_MIB, false),
+        test,
+        nodes -> CrowdRun.serve(nodes, test, crowd, Duration.ofSeconds(7)));
+  }
+
+  @Test
   void concurrentCopiesSucceedOrFindTheNodesFull() throws Exception {
     Group copiers = Group.of(60, new Template(Data.STRING, "COPY <data> <own>"), 8 * MIB);
     assertAnswers(THREE_NODES, Crowd.of(Layout.ONE_SHARD_IN_MEMORY, 0, copiers), 60, OK, "OOM");

@@ -68,6 +68,7 @@ final class CoreDriver {
   private final BackPressure pressure;
   private final EntryRetention retention;
   private final Compaction compaction = new Compaction();
+  private final LargeAppends largeAppends = new LargeAppends();
   private final TableReplacement replacement = new TableReplacement();
   private final LogReaders readers;
   private final TurnClaimant turns;
@@ -639,11 +640,20 @@ final class CoreDriver {
         .ifPresent(peer -> {
           var whole = new Replicator.FromPeer(self, to, lineage, message);
           MessageSender sender = environment.sender();
+          int size = MessageSize.of(message);
           if (message instanceof Message.SnapshotChunk it
               && snapshots.isLarge(it.bytes().length())) {
-            sender.sendCounted(refs.replicator(peer), whole, MessageSize.of(message));
+            sender.sendCounted(refs.replicator(peer), whole, size);
+          } else if (message instanceof Message.Append it
+              && !it.entries().isEmpty()
+              && sender.isLargeButWhole(size)) {
+            switch (largeAppends.route(to, it.entries().getLast().last(), bytesInFlight(to) > 0)) {
+              case USUAL -> sender.send(refs.replicator(peer), whole, size);
+              case FRAGMENTS -> sender.sendInFragments(refs.replicator(peer), whole, size);
+              case DROPPED -> {}
+            }
           } else {
-            sender.send(refs.replicator(peer), whole, MessageSize.of(message));
+            sender.send(refs.replicator(peer), whole, size);
           }
         });
   }

@@ -111,6 +111,20 @@ public final class MessageSender {
     }
   }
 
+  /** Like {@link #sendCounted}, for a message that its sender pays for. */
+  public <T> void sendInFragments(ActorRef<T> to, T message, int sizeEstimate) {
+    if (!isLargeAndRemote(to, sizeEstimate)
+        || !transfers.send(to, message, sizeEstimate, /* isCopy= */ false)) {
+      send(to, message, sizeEstimate);
+    }
+  }
+
+  /** Whether others may overtake a message of that size, which does not count as in flight. */
+  public boolean isLargeButWhole(int sizeEstimate) {
+    return sizeEstimate > largestOrdinary
+        && sizeEstimate <= FragmentSender.WINDOW * largestOrdinary;
+  }
+
   private boolean isLargeAndRemote(ActorRef<?> to, int sizeEstimate) {
     return sizeEstimate > largestOrdinary && to.path().address().hasGlobalScope();
   }
@@ -121,7 +135,7 @@ public final class MessageSender {
     boolean remote = node.hasGlobalScope();
     if (remote && sizeEstimate > largestOrdinary) {
       boolean inFragments = // also if it would overtake another large message
-          sizeEstimate > FragmentSender.WINDOW * largestOrdinary || bytesInFlight(to) > 0;
+          !isLargeButWhole(sizeEstimate) || bytesInFlight(to) > 0;
       if (!(inFragments && transfers.send(to, message, sizeEstimate, message instanceof Answers))
           && !relays.send(to, message, sizeEstimate, true)) {
         LargeMessageReceiver.at(node, resolver)
