@@ -68,7 +68,7 @@ final class CoreDriver {
   private final BackPressure pressure;
   private final EntryRetention retention;
   private final Compaction compaction = new Compaction();
-  private final LargeAppends largeAppends = new LargeAppends();
+  private final LargeResends resends = new LargeResends();
   private final TableReplacement replacement = new TableReplacement();
   private final LogReaders readers;
   private final TurnClaimant turns;
@@ -644,10 +644,8 @@ final class CoreDriver {
           if (message instanceof Message.SnapshotChunk it
               && snapshots.isLarge(it.bytes().length())) {
             sender.sendCounted(refs.replicator(peer), whole, size);
-          } else if (message instanceof Message.Append it
-              && !it.entries().isEmpty()
-              && sender.isLargeButWhole(size)) {
-            switch (largeAppends.route(to, it.entries().getLast().last(), bytesInFlight(to) > 0)) {
+          } else if (sender.isLargeButWhole(size)) {
+            switch (resends.route(to, message, bytesInFlight(to) > 0)) {
               case USUAL -> sender.send(refs.replicator(peer), whole, size);
               case FRAGMENTS -> sender.sendInFragments(refs.replicator(peer), whole, size);
               case DROPPED -> {}

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -153,6 +154,27 @@ class MessageSenderTest {
     assertThat(there.post.bytesInFlight(there.receiver.ref())).isZero();
     assertThat(there.parcels.receiveSeveralMessages(20, LONG))
         .anyMatch(Fragment.Data.class::isInstance);
+  }
+
+  @Test
+  void messageThatWouldTravelWholeCanBeSentInFragments() {
+    ActorRef<Answers> to = there.receiverSeenFrom(here);
+    assertThat(IntStream.of(MAX_ORDINARY, MAX_ORDINARY + 1, 3 * MIB, 3 * MIB + 1))
+        .map(here.post::isLargeButWhole)
+        .containsExactly(false, true, true, false);
+    Transfers.of(here.kit.system()).allow(true);
+    try {
+      here.post.sendInFragments(to, answers(MIB + 7), MIB);
+    } finally {
+      Transfers.of(here.kit.system()).allow(false);
+    }
+
+    assertThat(there.receiver.receiveMessage(LONG)).isEqualTo(answers(MIB + 7));
+    here.parcels.awaitAssert(
+        LONG, Duration.ofMillis(1), () -> assertThat(here.post.bytesInFlight(to)).isZero());
+    here.post.send(to, answers(MIB), MIB);
+    assertThat(there.receiver.receiveMessage(LONG)).isEqualTo(answers(MIB));
+    assertThat(there.nextParcel()).as("the first whole message").isEqualTo(answers(MIB));
   }
 
   @Test

@@ -2,8 +2,9 @@ package dev.memdi.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
-import dev.memdi.raft.LargeAppends.Route;
+import dev.memdi.raft.LargeResends.Route;
 import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Message;
@@ -11,13 +12,14 @@ import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.Subject;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A leader's core and one follower. Large entries take a slow link, and all else is instant. */
-class LargeAppendsTest {
+class LargeResendsTest {
   private static final NodeId FOLLOWER = Subject.ids("b").getFirst();
   private static final long HEARTBEAT_NANOS = 30_000_000;
   private static final int LARGE_BYTES = 400;
@@ -31,7 +33,7 @@ class LargeAppendsTest {
   private final Subject leader = Subject.leader("b");
   private final Deque<Large> slowLink = new ArrayDeque<>();
   private final Deque<Message.Append> arrived = new ArrayDeque<>();
-  private final LargeAppends appends = new LargeAppends();
+  private final LargeResends resends = new LargeResends();
   private long followerHas = leader.core.log().lastIndex();
   private boolean dropsDuplicates = true;
   private int losses;
@@ -56,6 +58,20 @@ class LargeAppendsTest {
     dropsDuplicates = false;
     assertThat(replicate(2000, 0)).isGreaterThan(10 * ENTRIES * DELAY);
     assertThat(longestQueue).isGreaterThan(ENTRIES);
+  }
+
+  @Test
+  void windowOfChunksIsResentOnceWhileItsFragmentsAreInFlight() {
+    assertThat(sendChunks(false)).containsExactly(Route.USUAL, Route.USUAL, Route.USUAL);
+    assertThat(sendChunks(false)).containsExactly(Route.FRAGMENTS, Route.USUAL, Route.USUAL);
+    assertThat(sendChunks(true)).containsExactly(Route.DROPPED, Route.DROPPED, Route.DROPPED);
+  }
+
+  private List<Route> sendChunks(boolean inFlight) {
+    return Stream.of(0, 1, 2)
+        .map(it -> new Message.SnapshotChunk(1, leader.core.log().base(), it, 3, Bytes.EMPTY, 0, 0))
+        .map(chunk -> resends.route(FOLLOWER, chunk, inFlight))
+        .toList();
   }
 
   /** Returns the heartbeats until all entries are committed, or a large number. */
@@ -103,7 +119,7 @@ class LargeAppendsTest {
       return;
     }
     boolean inFlight = hasFragmentsInFlight();
-    Route route = dropsDuplicates ? appends.route(FOLLOWER, last(append), inFlight) : Route.USUAL;
+    Route route = dropsDuplicates ? resends.route(FOLLOWER, append, inFlight) : Route.USUAL;
     if (route != Route.DROPPED) {
       slowLink.add(new Large(append, inFlight || route == Route.FRAGMENTS));
     }
