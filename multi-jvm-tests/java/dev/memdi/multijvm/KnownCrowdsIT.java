@@ -44,6 +44,7 @@ class KnownCrowdsIT extends ServingCrowds {
   }
 
   @Test
+  @Tag("soak")
   void largeWritesAtManyShardsDoNotCongestTheLinks() throws Exception {
     Template set = new Template(Data.NONE, "SET <own> <value>");
     Group writers = Group.of(1000, set, 1_044_298).times(2).thatRead(Reading.NEVER);

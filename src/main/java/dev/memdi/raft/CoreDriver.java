@@ -68,7 +68,7 @@ final class CoreDriver {
   private final BackPressure pressure;
   private final EntryRetention retention;
   private final Compaction compaction = new Compaction();
-  private final LargeResends resends = new LargeResends();
+  private final LargeResends resends;
   private final TableReplacement replacement = new TableReplacement();
   private final LogReaders readers;
   private final TurnClaimant turns;
@@ -119,6 +119,7 @@ final class CoreDriver {
     this.notifier = new LeaderNotifier(shard, environment, self, actors);
     this.holdback = new ReplayHoldback(actors.publishedTable(), core);
     this.snapshots = snapshots;
+    this.resends = new LargeResends(environment.caches().account().rules().heap());
     this.pressure = pressure;
     this.retention = retention.apply(this::send);
     this.readers = new LogReaders(lineage);
@@ -645,7 +646,7 @@ final class CoreDriver {
               && snapshots.isLarge(it.bytes().length())) {
             sender.sendCounted(refs.replicator(peer), whole, size);
           } else if (sender.isLargeButWhole(size)) {
-            switch (resends.route(to, message, bytesInFlight(to) > 0)) {
+            switch (resends.route(to, message, size, bytesInFlight(to) > 0)) {
               case USUAL -> sender.send(refs.replicator(peer), whole, size);
               case FRAGMENTS -> sender.sendInFragments(refs.replicator(peer), whole, size);
               case DROPPED -> {}

@@ -23,6 +23,7 @@ class LargeResendsTest {
   private static final NodeId FOLLOWER = Subject.ids("b").getFirst();
   private static final long HEARTBEAT_NANOS = 30_000_000;
   private static final int LARGE_BYTES = 400;
+  private static final int COUNTED_BYTES = 3 << 20; // for each large message
   private static final int ENTRIES = 20;
 
   /** A large entry takes that many heartbeats. */
@@ -33,24 +34,27 @@ class LargeResendsTest {
   private final Subject leader = Subject.leader("b");
   private final Deque<Large> slowLink = new ArrayDeque<>();
   private final Deque<Message.Append> arrived = new ArrayDeque<>();
-  private final LargeResends resends = new LargeResends();
+  private final LargeResends resends = new LargeResends(8L << 30);
   private long followerHas = leader.core.log().lastIndex();
   private boolean dropsDuplicates = true;
   private int losses;
   private int longestQueue;
 
-  /** The leader's window has 800 bytes. Small entries overtake the large ones before them. */
+  /**
+   * An entry may travel five times: itself, three tolerated duplicates, and one in fragments. The
+   * leader's window has 800 bytes. Small entries overtake the large ones before them.
+   */
   @ParameterizedTest
   @CsvSource({"450, 0", "450, 10", "790, 10", "2000, 0", "2000, 10"})
   void slowLinkCarriesFewDuplicates(int largeBytes, int smallBytes) {
-    assertThat(replicate(largeBytes, smallBytes)).isLessThan(3 * ENTRIES * DELAY);
-    assertThat(longestQueue).isLessThanOrEqualTo(5);
+    assertThat(replicate(largeBytes, smallBytes)).isLessThan(5 * ENTRIES * DELAY);
+    assertThat(longestQueue).isLessThanOrEqualTo(8);
   }
 
   @Test
   void lostEntriesAndTheirLostDuplicatesAreSentAgain() {
     losses = 7;
-    assertThat(replicate(450, 10)).isLessThan(3 * (ENTRIES + 7) * DELAY);
+    assertThat(replicate(450, 10)).isLessThan(5 * (ENTRIES + 7) * DELAY);
   }
 
   @Test
@@ -61,16 +65,25 @@ class LargeResendsTest {
   }
 
   @Test
-  void windowOfChunksIsResentOnceWhileItsFragmentsAreInFlight() {
+  void chunksAreResentWholeAtFirstThenInFragmentsAndThenNoMore() {
+    assertThat(sendChunks(false)).containsExactly(Route.USUAL, Route.USUAL, Route.USUAL);
     assertThat(sendChunks(false)).containsExactly(Route.USUAL, Route.USUAL, Route.USUAL);
     assertThat(sendChunks(false)).containsExactly(Route.FRAGMENTS, Route.USUAL, Route.USUAL);
     assertThat(sendChunks(true)).containsExactly(Route.DROPPED, Route.DROPPED, Route.DROPPED);
   }
 
+  @Test
+  void smallHeapToleratesNoDuplicateOfAMegabyte() {
+    LargeResends small = new LargeResends(256 << 20);
+    var chunk = new Message.SnapshotChunk(1, leader.core.log().base(), 0, 1, Bytes.EMPTY, 0, 0);
+    assertThat(small.route(FOLLOWER, chunk, 1_000_000, false)).isEqualTo(Route.USUAL);
+    assertThat(small.route(FOLLOWER, chunk, 1_000_000, false)).isEqualTo(Route.FRAGMENTS);
+  }
+
   private List<Route> sendChunks(boolean inFlight) {
     return Stream.of(0, 1, 2)
         .map(it -> new Message.SnapshotChunk(1, leader.core.log().base(), it, 3, Bytes.EMPTY, 0, 0))
-        .map(chunk -> resends.route(FOLLOWER, chunk, inFlight))
+        .map(chunk -> resends.route(FOLLOWER, chunk, COUNTED_BYTES, inFlight))
         .toList();
   }
 
@@ -119,7 +132,8 @@ class LargeResendsTest {
       return;
     }
     boolean inFlight = hasFragmentsInFlight();
-    Route route = dropsDuplicates ? resends.route(FOLLOWER, append, inFlight) : Route.USUAL;
+    Route route =
+        dropsDuplicates ? resends.route(FOLLOWER, append, COUNTED_BYTES, inFlight) : Route.USUAL;
     if (route != Route.DROPPED) {
       slowLink.add(new Large(append, inFlight || route == Route.FRAGMENTS));
     }
