@@ -6,7 +6,7 @@
 
   <groupId>dev.memdi</groupId>
   <artifactId>memdi</artifactId>
-  <version>0.6.0-SNAPSHOT</version>
+  <version>0.7.0-SNAPSHOT</version>
   <packaging>jar</packaging>
 
   <name>memdi</name>

@@ -1,7 +1,7 @@
 openapi: 3.1.0
 info:
   title: memdi
-  version: 0.6.0
+  version: 0.7.0
   summary: A distributed in-memory key-value store
   description: >
     Every node serves all routes and forwards operations to the leader of the key's shard. Keys and

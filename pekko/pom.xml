@@ -9,7 +9,7 @@
 
   <groupId>dev.memdi</groupId>
   <artifactId>memdi-pekko</artifactId>
-  <version>0.6.0-SNAPSHOT</version>
+  <version>0.7.0-SNAPSHOT</version>
 
   <name>memdi-pekko</name>
   <description>Pekko Persistence, Projections, leases and sources on a memdi cluster</description>

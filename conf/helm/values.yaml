@@ -5,7 +5,7 @@
 # this chart is a dependency. A change makes a new cluster, with new volumes.
 fullnameOverride: ""
 
-# Built from the Dockerfile, such as registry.example.com/memdi:0.6.0.
+# Built from the Dockerfile, such as registry.example.com/memdi:0.7.0.
 image: memdi
 imagePullSecrets: []
 

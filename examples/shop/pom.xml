@@ -10,7 +10,7 @@
     <!-- Jackson needs the names of parameters. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <memdi.version>0.6.0-SNAPSHOT</memdi.version>
+    <memdi.version>0.7.0-SNAPSHOT</memdi.version>
     <!-- That of memdi. -->
     <pekko.version>1.7.0</pekko.version>
     <!-- Netty and Pekko would cause warnings without these. -->

@@ -28,13 +28,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * An application of release 0.1.0, which RollingUpgrade compiles and runs with an earlier release's
- * Java client. Its arguments are the addresses of the nodes. It writes to four keyspaces all the
- * time, ends at the first fault, and answers each line of its input with "done: ":
+ * An application that RollingUpgradeIT compiles and runs with the last release's Java client. Its
+ * arguments are the addresses of the nodes. It writes to four keyspaces all the time, ends at the
+ * first fault, and answers each line of its input with "done: ":
  *
  * <ul>
  *   <li>{@code work} waits for more writes in each keyspace.
- *   <li>{@code features KEYSPACE PREFIX} uses each feature once, with new keys. All nodes must be up.
+ *   <li>{@code features KEYSPACE PREFIX} uses each feature once, with new keys. All nodes must be
+ *       up.
  *   <li>{@code check} stops writing, and reads every acknowledged write.
  * </ul>
  */

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Uses what release 0.2.0 has added to the Java client. RollingUpgrade compiles and runs it with that
+ * Uses Redis' types through the Java client. RollingUpgradeIT compiles and runs it with the last
  * release's client. Its arguments are the addresses of the nodes.
  */
 final class ReleasedTypes {
@@ -45,7 +45,12 @@ final class ReleasedTypes {
   }
 
   private static void severalShards(KeyValues store) {
-    await(store.batch(List.of(), List.of(Operation.Set.of(Key.utf8("{a}both"), TEA), Operation.Set.of(Key.utf8("{b}both"), TEA))));
+    await(
+        store.batch(
+            List.of(),
+            List.of(
+                Operation.Set.of(Key.utf8("{a}both"), TEA),
+                Operation.Set.of(Key.utf8("{b}both"), TEA))));
     expect(ReplyValue.integer(2), await(store.call("DEL", "{a}both", "{b}both")));
   }
 

@@ -10,8 +10,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An application of release 0.1.0 that is idle while its cluster reshards, so its map gets stale.
- * For each line of its input it checks a new watch, and then prints the line.
+ * An application that is idle while its cluster reshards, so its map gets stale. For each line of
+ * its input it checks a new watch, and then prints the line.
  */
 final class ReleasedWatches {
   public static void main(String[] node) throws Exception {

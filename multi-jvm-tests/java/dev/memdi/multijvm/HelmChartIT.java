@@ -23,8 +23,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
 /** The chart in conf/helm, with Kubernetes' own API server and controllers. */
@@ -33,7 +31,7 @@ import org.yaml.snakeyaml.Yaml;
 class HelmChartIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String MANIFEST = "conf/kubernetes.yaml";
-  private static final String RELEASED = "src/test/compat/kubernetes-%s.yaml";
+  private static final String RELEASED = "src/test/compat/kubernetes.yaml";
   private static final String TEMPLATE =
       "helm template memdi conf/helm -n shop --kube-version 1.34.0 ";
   private static final String JOBS =
@@ -101,50 +99,38 @@ class HelmChartIT {
     assertThat(cluster.run("kubectl -n shop get pvc")).contains("data-memdi-4", "memdi-backups");
   }
 
-  /** The planted faults are the released manifests, before any guard covers their namespaces. */
+  /** The planted fault is the manifest without its guard. */
   @Test
   @Order(2)
-  void releasedManifestsAreUnsafeAndTakeTheNewOne() {
-    PlayedPods restarted = released("restarted", "0.2.0");
+  void manifestIsUnsafeWithoutItsGuard() {
+    String unguarded = MANIFEST + " -l !memdi.dev/guard";
+    PlayedPods restarted = started("restarted", unguarded);
     restarted.fail("memdi-0");
     cluster.run("kubectl -n restarted rollout restart statefulset/memdi");
     assertThatThrownBy(restarted::assertSafe).hasMessageContaining(PlayedPods.UNSAFE);
 
-    PlayedPods scaled = released("scaled", "0.2.0");
+    PlayedPods scaled = started("scaled", unguarded);
     cluster.run("kubectl -n scaled scale statefulset/memdi --replicas 5");
     scaled.start(5);
-    cluster.run("kubectl -n scaled apply -f " + RELEASED.formatted("0.2.0"));
+    cluster.run("kubectl -n scaled scale statefulset/memdi --replicas 3");
     assertThatThrownBy(scaled::assertSafe).hasMessageContaining(PlayedPods.UNSAFE);
-
-    for (String version : List.of("0.1.0", "0.2.0")) {
-      String namespace = "from-" + version.replace('.', '-');
-      String apply = "kubectl -n %s apply -f %s".formatted(namespace, MANIFEST);
-      PlayedPods pods = released(namespace, version);
-      pods.fail("memdi-0");
-      cluster.run(apply + " -l memdi.dev/guard");
-      awaitGuard(namespace);
-      cluster.run(apply);
-      pods.rollOut();
-
-      cluster.run("kubectl -n %s scale statefulset/memdi --replicas 5".formatted(namespace));
-      pods.start(5);
-      assertThat(cluster.refusal(apply)).contains("Keep replicas at 5");
-      pods.assertSafe();
-    }
   }
 
-  /** The manifests since 0.3.0 have the guard, so they need no first step. */
-  @ParameterizedTest
-  @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0"})
+  @Test
   @Order(3)
-  void guardedReleasedManifestTakesTheNewOne(String version) {
-    String namespace = "from-" + version.replace('.', '-');
-    PlayedPods pods = released(namespace, version);
+  void releasedManifestTakesTheNewOne() {
+    String namespace = "released";
+    PlayedPods pods = started(namespace, RELEASED);
     awaitGuard(namespace);
     pods.fail("memdi-0");
     cluster.run("kubectl -n %s apply -f %s".formatted(namespace, MANIFEST));
     cluster.run("kubectl -n %s rollout restart statefulset/memdi".formatted(namespace));
     pods.rollOut();
+
+    cluster.run("kubectl -n %s scale statefulset/memdi --replicas 5".formatted(namespace));
+    pods.start(5);
+    assertThat(cluster.refusal("kubectl -n %s apply -f %s".formatted(namespace, MANIFEST)))
+        .contains("Keep replicas at 5");
     pods.assertSafe();
   }
 
@@ -366,9 +352,9 @@ class HelmChartIT {
     return new PlayedPods(cluster, name);
   }
 
-  private static PlayedPods released(String namespace, String version) {
+  private static PlayedPods started(String namespace, String manifest) {
     PlayedPods pods = namespace(namespace, "baseline");
-    cluster.run("kubectl -n %s apply -f %s".formatted(namespace, RELEASED.formatted(version)));
+    cluster.run("kubectl -n %s apply -f %s".formatted(namespace, manifest));
     pods.start(3);
     return pods;
   }

@@ -75,13 +75,6 @@ final class RealCluster
     return new RealCluster(new DirectWiring(), shards);
   }
 
-  /** Three nodes without a setting for shards. A release up to 0.3 gives them eight. */
-  static RealCluster withEarlierDefault() {
-    RealCluster cluster = direct(8);
-    cluster.settings.remove("memdi.cluster.shards");
-    return cluster;
-  }
-
   /** Three nodes that reach each other through {@code wiring}. */
   static RealCluster through(Wiring wiring, int shards) {
     return new RealCluster(wiring, shards);

@@ -14,27 +14,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.pekko.projection.Projection;
-import org.junit.jupiter.api.Test;
 
 /**
- * An earlier release, built from the history of this clone, with the libraries and the JVM options
+ * The last release, built from the history of this clone, with the libraries and the JVM options
  * that it had. The build stays in {@code ~/.cache/memdi/releases} for all clones.
  *
- * <p>It has no start cache: a run starts three nodes of a release, which is too few to pay for one.
+ * <p>It has no start cache: a run starts three nodes of the release, which is too few to pay for
+ * one.
  */
 public record Release(String version, String commit) {
-  static final Release V0_1_0 = new Release("0.1.0", "7e982930757a353fb4ef9a25134dc830a05a6c47");
-  static final Release V0_2_0 = new Release("0.2.0", "8f6286a475aea635361f8e9450bdd149b7fec4e4");
-  static final Release V0_3_0 = new Release("0.3.0", "b766bc89dc7de45061a79e612dc04181cfdb3884");
-  static final Release V0_4_0 = new Release("0.4.0", "56ac00d8757088b6863ef50ab09985e0421d693a");
-  static final Release V0_5_0 = new Release("0.5.0", "1620b9291bc7c83ed1437b742a8ad58b4ff8b51c");
-  static final List<Release> ALL = List.of(V0_5_0, V0_4_0, V0_3_0, V0_2_0, V0_1_0);
+  static final Release LAST = new Release("0.6.0", "a9f348651b6935b6aaa8c76a0492a7eb3f98295c");
 
   private static final List<String> SHORT_LIVED =
       List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
@@ -42,28 +33,9 @@ public record Release(String version, String commit) {
   /** A build may run at a low priority beside the tests. */
   private static final Duration PATIENCE = Duration.ofMinutes(20);
 
-  /** Builds these versions, or all if none is named. Run it in the root folder of the clone. */
-  public static void main(String[] versions) throws Exception {
-    List<Callable<Release>> builds = new ArrayList<>();
-    for (Release release :
-        versions.length == 0 ? ALL : Stream.of(versions).map(Release::of).toList()) {
-      builds.add(release::build);
-    }
-    try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
-      for (Future<Release> build : threads.invokeAll(builds)) {
-        build.get();
-      }
-    }
-  }
-
-  private static Release of(String version) {
-    if (version.equals("last")) {
-      return ALL.getFirst();
-    }
-    return ALL.stream()
-        .filter(release -> release.version.equals(version))
-        .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("there is no release " + version));
+  /** Builds the last release. Run it in the root folder of the clone. */
+  public static void main(String[] arguments) throws Exception {
+    LAST.build();
   }
 
   private Path home() {
@@ -125,9 +97,7 @@ public record Release(String version, String commit) {
     List<String> goals = new ArrayList<>();
     goals.add("dependency:copy-dependencies");
     goals.addAll(List.of("-DincludeScope=runtime", "-DoutputDirectory=" + home().resolve("lib")));
-    if (Files.exists(work().resolve("src/main/proto"))) {
-      goals.add("protobuf:generate");
-    }
+    goals.add("protobuf:generate");
     TestCommand.run(Maven.in(work(), Maven.REPOSITORY, goals.toArray(String[]::new)), PATIENCE);
     compile();
     Files.writeString(work().resolve("manifest"), "Implementation-Version: " + version + "\n");
@@ -170,8 +140,7 @@ public record Release(String version, String commit) {
 
   /**
    * Leaves out the JCache provider and the test kit, whose APIs are not among the libraries of a
-   * node. A class of 0.4.0 has an unused import from JUnit. Since 0.5.0, the adapters need Pekko
-   * Projections, which a node lacks too.
+   * node. The adapters need Pekko Projections, which a node lacks too.
    */
   private void compile() throws IOException, InterruptedException, URISyntaxException {
     Path sources = work().resolve("src/main/java/dev/memdi");
@@ -184,7 +153,6 @@ public record Release(String version, String commit) {
               .map(file -> work().relativize(file).toString())
               .toList());
     }
-    Files.copy(jarOf(Test.class), work().resolve("junit.jar"));
     Files.copy(jarOf(Projection.class), work().resolve("projection.jar"));
     tool("javac", "-g -parameters -proc:none -nowarn -cp ../lib/*:* -d classes @sources");
   }

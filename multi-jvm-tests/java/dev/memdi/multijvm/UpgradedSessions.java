@@ -51,7 +51,7 @@ final class UpgradedSessions {
 
   private static SessionTicket open(Node node) {
     try (RawRespClient client = new RawRespClient(node.respPort())) {
-      return ClusterMap.of(bytes(client.call("MEMDI", "HELLO", "1"))).ticket().orElseThrow();
+      return ClusterMap.of(bytes(client.call("MEMDI", "HELLO", "4"))).ticket().orElseThrow();
     }
   }
 

@@ -46,10 +46,14 @@ class EarlierReleasesLongTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"stopped.tar.zst", "killed.tar.zst"})
-  void directoriesOfFormat5AreOpened(String sample) throws Exception {
+  @CsvSource({
+    "0.4.0, stopped", "0.4.0, killed",
+    "0.5.0, stopped", "0.5.0, killed",
+    "0.6.0, stopped", "0.6.0, killed"
+  })
+  void directoriesOfFormat5AreOpened(String release, String end) throws Exception {
     try (SampleCluster cluster = new SampleCluster(folder)) {
-      RedisTypeSamples.assertOpensWhole(cluster, "0.4.0", sample);
+      RedisTypeSamples.assertOpensWhole(cluster, release, end + ".tar.zst");
 
       assertThat(cluster.keyspace("default").shards()).isEqualTo(1);
       assertThat(cluster.keyspace("default").isCreated()).as("as the upgrade notes say").isTrue();
@@ -57,23 +61,16 @@ class EarlierReleasesLongTest {
     }
   }
 
-  @Test
-  void backupOfVersion6IsRestored() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"0.2.0, 5", "0.3.0, 5", "0.4.0, 6", "0.5.0, 6", "0.6.0, 7"})
+  void backupIsRestoredWithAllTypesAndScripts(String release, int version) throws Exception {
     try (SampleCluster cluster = new SampleCluster(folder)) {
-      RedisTypeSamples.assertRestoresBackup(cluster, "0.4.0", "version-6.backup");
+      RedisTypeSamples.assertRestoresBackup(cluster, release, "version-" + version + ".backup");
     }
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.2.0", "0.3.0"})
-  void backupOfVersion5IsRestoredWithAllTypesAndScripts(String release) throws Exception {
-    try (SampleCluster cluster = new SampleCluster(folder)) {
-      RedisTypeSamples.assertRestoresBackup(cluster, release, "version-5.backup");
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"0.3.0", "0.4.0"})
+  @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0"})
   void archiveIsRestored(String release) throws Exception {
     try (SampleCluster cluster = new SampleCluster(folder)) {
       RedisTypeSamples.assertRestoresArchive(cluster, release);

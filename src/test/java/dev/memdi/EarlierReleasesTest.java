@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * This build opens what earlier releases stored, and all of it is there. {@link
- * EarlierReleasesLongTest} and {@link LastReleaseLongTest} have the other samples.
+ * EarlierReleasesLongTest} has the other samples.
  */
 @Tag("cluster")
 class EarlierReleasesTest {

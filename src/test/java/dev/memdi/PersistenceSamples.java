@@ -39,6 +39,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * What the plugins for Pekko Persistence have stored in the samples since release 0.4.0: the tagged
  * events "a" to "e", a snapshot after the third, and a durable state. 0.5.0 adds an imported and an
  * erased entity with the tag "moved", and two projections of that tag, of which one is paused.
+ * 0.6.0 adds a grouped projection.
  */
 final class PersistenceSamples {
   private static final String SETTINGS =
@@ -56,7 +57,7 @@ final class PersistenceSamples {
    * Returns the entity's recovered state, the durable state, and the tag's later events. With
    * projections, their events and their states follow.
    */
-  static List<String> read(String url, boolean hasProjections) {
+  static List<String> read(String url, boolean hasProjections, boolean hasGroups) {
     Config config = ConfigFactory.load(ConfigFactory.parseString(SETTINGS.formatted(url)));
     ActorSystem system = ActorSystem.create("sample", config);
     try {
@@ -72,6 +73,9 @@ final class PersistenceSamples {
       found.add(await(recovered));
       found.add(await(states.getObject("profile|1")).toString());
       found.add(await(tagged.runWith(Sink.seq(), system)).toString());
+      if (hasGroups) {
+        found.add(offsetOfGroups(system));
+      }
       if (hasProjections) {
         found.addAll(projections(system));
       }
@@ -97,6 +101,25 @@ final class PersistenceSamples {
     String events = await(moved.runWith(Sink.seq(), system)).toString();
     await(projection(system, "running").mappedSource(Adapter.toTyped(system)).asJava().run(system));
     return List.of(events, stateOf(system, "running"), stateOf(system, "paused"));
+  }
+
+  /** Also runs the projection to the end of its tag. */
+  private static String offsetOfGroups(ActorSystem system) {
+    Projection<EventEnvelope> grouped =
+        MemdiProjection.groupedWithin(
+            ProjectionId.of("sold", "grouped"),
+            new MovedEvents(system),
+            (envelopes, commands) -> {
+              envelopes.forEach(it -> commands.add("HINCRBY", "sold in groups", it.event(), 1));
+              return CompletableFuture.completedStage(Done.done());
+            },
+            Adapter.toTyped(system));
+    await(grouped.mappedSource(Adapter.toTyped(system)).asJava().run(system));
+    RunningProjection running = grouped.run(Adapter.toTyped(system));
+    String offset =
+        await(asJava(((RunningProjectionManagement<?>) running).getOffset())).toString();
+    await(asJava(running.stop()));
+    return offset;
   }
 
   /** Returns the projection's offset, and whether it is paused. */

@@ -1,7 +1,7 @@
 package dev.memdi;
 
+import static dev.memdi.SampleClient.isOverADay;
 import static dev.memdi.SampleClient.items;
-import static dev.memdi.SampleClient.notation;
 import static dev.memdi.SampleClient.truth;
 import static dev.memdi.SampleClient.tuple;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -15,6 +15,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.command.WireReply;
 import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -33,6 +34,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The contents of the samples since release 0.2.0: each of Redis' types in five sizes and two
@@ -40,7 +42,8 @@ import java.util.stream.IntStream;
  * one that evicts. 0.3.0 adds strings in pieces, and a user and settings in the catalog. 0.4.0 adds
  * JSON documents, Bloom filters, the {@link SearchSamples} and the {@link PersistenceSamples}.
  * 0.5.0 adds writes whose JSON paths have regular expressions, the default dialect and postponed
- * growth.
+ * growth. 0.6.0 adds the newer options of Redis 8 and Valkey, {@code redis.undo}, pops with and
+ * without tickets, and the {@link LockSamples}. In its killed cluster, one ticket is still open.
  *
  * <p>{@code answers.json} has digests of that release's replies. They were taken from Python's
  * notation for the values, which {@link SampleClient} writes.
@@ -102,10 +105,12 @@ final class RedisTypeSamples {
         : SETTINGS.withValue("memdi.cluster.shards", ConfigValueFactory.fromAnyRef("auto"));
   }
 
-  /** Checks a restored cluster. Backups and archives do not have the catalog. */
+  /** Checks a restored cluster. Backups and archives have neither the catalog nor revisions. */
   static void assertKeyspacesAreIn(Memdi node, String release) throws Exception {
     Map<String, String> expected = answersOf(release);
-    expected.keySet().removeIf(name -> name.startsWith("catalog: "));
+    expected
+        .keySet()
+        .removeIf(name -> name.startsWith("catalog: ") || name.startsWith("directory: "));
     assertAnswers(node, "default", expected);
   }
 
@@ -128,13 +133,21 @@ final class RedisTypeSamples {
       if (expected.containsKey("journal")) {
         String url =
             "memdi://%s:%s@127.0.0.1:%d".formatted(user, PASSWORD.replace(" ", "%20"), port);
-        List<String> stored = PersistenceSamples.read(url, expected.containsKey("default 0 sold"));
+        List<String> stored =
+            PersistenceSamples.read(
+                url,
+                expected.containsKey("default 0 sold"),
+                expected.containsKey("a grouped projection"));
         found.put("journal", stored.stream().map("'found %s'"::formatted).toList().toString());
       }
       if (expected.containsKey("catalog: growth")) {
         found.put("catalog: growth", growth(node, user));
       }
-      found.putAll(new RedisTypeSamples(new SampleClient(connection)).answers(expected.keySet()));
+      SampleClient client = new SampleClient(connection);
+      found.putAll(new RedisTypeSamples(client).answers(expected.keySet()));
+      if (expected.containsKey("locks")) {
+        found.putAll(LockSamples.answers(node, client, expected.keySet()));
+      }
     }
     for (var answer : found.entrySet()) {
       answer.setValue(sha1(answer.getValue()).substring(0, 10));
@@ -179,13 +192,29 @@ final class RedisTypeSamples {
             found.put(name, question.get());
           }
         };
+    if (answered.contains("cache 0 unconfirmed")) {
+      client.call("CLIENT KEYSPACE cache");
+      Await.value("the open ticket's element", () -> client.read("LLEN unconfirmed"), "3"::equals);
+    }
     SearchSamples search = new SearchSamples(client);
     for (String keyspace : List.of("default", "archive", "cache")) {
       contents(keyspace).forEach((name, answer) -> found.put(keyspace + name, answer));
       client.call("SELECT 0");
       search.questions().forEach((name, question) -> ask.accept(keyspace + ": " + name, question));
+      ask.accept(keyspace + ": pending entries", this::pendingEntries);
+      ask.accept(
+          keyspace + ": undo",
+          () -> tuple(client.refusal("FCALL regret 1 calls"), client.read("GET calls")));
+      ask.accept(keyspace + ": TTLs of HSETEX", this::ttlsOfFields);
     }
     client.call("CLIENT KEYSPACE default");
+    ask.accept(
+        "a grouped projection",
+        () ->
+            tuple(
+                client.read("HGET pekko:projection:sold:grouped position"),
+                value("sold in groups")));
+    ask.accept("catalog: alldbs", () -> client.read("ACL DRYRUN valkey GET n"));
     ask.accept("languages", search::languages);
     ask.accept("catalog: rights", search::rights);
     OF_CATALOG.forEach((name, question) -> {
@@ -193,6 +222,26 @@ final class RedisTypeSamples {
       ask.accept(name, () -> client.read(question.command()));
     });
     return found;
+  }
+
+  /** Returns what each way to trim a stream has left, without the idle times. */
+  private String pendingEntries() {
+    return Stream.of("KEEPREF", "DELREF", "ACKED")
+        .flatMap(policy -> Stream.of("XADD " + policy, "XTRIM " + policy))
+        .map(key ->
+            client.call(List.of("XPENDING", key, "g", "-", "+", "10")).items().stream()
+                .map(entry -> items(entry).toList())
+                .map(entry -> tuple(entry.get(0), entry.get(1), entry.get(3)))
+                .toList())
+        .toList()
+        .toString();
+  }
+
+  private String ttlsOfFields() {
+    return client.call("HTTL session FIELDS 2 first second").items().stream()
+        .map(SampleClient::isOverADay)
+        .toList()
+        .toString();
   }
 
   private Map<String, String> contents(String keyspace) throws NoSuchAlgorithmException {
@@ -220,37 +269,31 @@ final class RedisTypeSamples {
 
   private String value(String key) {
     return switch (client.call(List.of("TYPE", key)).text()) {
-      case "list" -> client.read("LRANGE " + key + " 0 -1");
-      case "set" -> items(client.call("SMEMBERS " + key)).sorted().toList().toString();
+      case "list" -> client.read("LRANGE", key, "0", "-1");
+      case "set" -> items(client.call(List.of("SMEMBERS", key))).sorted().toList().toString();
       case "hash" ->
-          items(client.call("HGETALL " + key))
+          items(client.call(List.of("HGETALL", key)))
               .gather(Gatherers.windowFixed(2))
               .map(field -> tuple(field.getFirst(), field.getLast()))
               .sorted()
               .toList()
               .toString();
-      case "zset" -> client.read("ZRANGE " + key + " 0 -1 WITHSCORES");
+      case "zset" -> client.read("ZRANGE", key, "0", "-1", "WITHSCORES");
       case "stream" ->
           tuple(
-              client.read("XRANGE " + key + " - +"),
-              client.read("XPENDING " + key + " g"),
-              client.read("XINFO GROUPS " + key));
+              client.read("XRANGE", key, "-", "+"),
+              client.read("XPENDING", key, "g"),
+              client.read("XINFO", "GROUPS", key));
       case "MBbloom--" ->
           tuple(
               client.read(
                   IntStream.range(0, 1000)
                       .mapToObj(Integer::toString)
                       .collect(joining(" ", "BF.MEXISTS " + key + " ", ""))),
-              client.read("BF.CARD " + key));
-      // Only the names of these two types have spaces.
-      case "ReJSON-RL" -> notation(client.call(List.of("JSON.GET", key)));
-      default -> notation(client.call(List.of("GET", key)));
+              client.read("BF.CARD", key));
+      case "ReJSON-RL" -> client.read("JSON.GET", key);
+      default -> client.read("GET", key);
     };
-  }
-
-  /** The TTLs were ten years when the samples were made. */
-  private static String isOverADay(WireReply seconds) {
-    return truth(Long.parseLong(seconds.text()) > 86_400);
   }
 
   private static String sha1(String text) throws NoSuchAlgorithmException {

@@ -30,6 +30,17 @@ final class SampleClient {
     return notation(call(line));
   }
 
+  String read(String... arguments) {
+    return notation(call(List.of(arguments)));
+  }
+
+  /** Returns the first word of the error. */
+  String refusal(String line) {
+    WireReply reply = connection.exactly(List.of(line.split(" ")));
+    assertThat(reply.kind()).as(() -> line + ": " + reply).isEqualTo('-');
+    return "'" + reply.text().split(" ", 2)[0] + "'";
+  }
+
   static Stream<String> items(WireReply array) {
     return array.items().stream().map(SampleClient::notation);
   }
@@ -62,6 +73,11 @@ final class SampleClient {
 
   static String tuple(String... parts) {
     return "(" + String.join(", ", parts) + ")";
+  }
+
+  /** The TTLs were ten years when the samples were made. */
+  static String isOverADay(WireReply seconds) {
+    return truth(Long.parseLong(seconds.text()) > 86_400);
   }
 
   static String truth(boolean value) {

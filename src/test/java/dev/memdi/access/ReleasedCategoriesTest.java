@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Stored rules are evaluated with today's categories, so a change of these changes the permissions
- * of existing users. The files in {@code src/test/compat} have the categories of each release.
+ * of existing users. {@code src/test/compat/categories.txt} has the categories of the last release.
  */
 class ReleasedCategoriesTest {
   private static final Path COMPAT = Path.of("src/test/compat");
@@ -33,19 +33,11 @@ class ReleasedCategoriesTest {
     List<String> lines = today.stream().map(ReleasedCategoriesTest::line).toList();
     Files.write(Files.createDirectories(Path.of("target")).resolve("categories.txt"), lines);
 
-    try (var jars = Files.newDirectoryStream(COMPAT, "api-*.*.*.jar")) {
-      for (Path jar : jars) {
-        String release = jar.getFileName().toString().replaceAll("api-|\\.jar", "");
-        Path file = COMPAT.resolve("categories-" + release + ".txt");
-        if (!release.matches("0\\.[1-4]\\.0")) {
-          assertThat(Files.readAllLines(file))
-              .isNotEmpty()
-              .filteredOn(it -> !lines.contains(it))
-              .as("changed since " + release)
-              .isEmpty();
-        }
-      }
-    }
+    assertThat(Files.readAllLines(COMPAT.resolve("categories.txt")))
+        .isNotEmpty()
+        .filteredOn(it -> !lines.contains(it))
+        .as("changed since the last release")
+        .isEmpty();
   }
 
   private static String line(RuledCommand command) {

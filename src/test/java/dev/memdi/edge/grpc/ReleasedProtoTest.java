@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * the present declarations to {@code target/proto.txt}, for the next release.
  */
 class ReleasedProtoTest {
-  private static final Path RELEASED = Path.of("src/test/compat/proto-0.5.0.txt");
+  private static final Path RELEASED = Path.of("src/test/compat/proto.txt");
 
   private final List<String> declarations = new ArrayList<>();
 
