@@ -45,6 +45,18 @@ public interface CommandContext {
     return 0;
   }
 
+  /** Whether the keyspace has leaders, and is not leaderless. */
+  default boolean hasLeaders() {
+    return true;
+  }
+
+  /** Throws the command's error in a leaderless keyspace. */
+  default void requireLeaders() {
+    if (!hasLeaders()) {
+      throw new CommandException(Refusal.Invalid.needsLeader("this command"));
+    }
+  }
+
   /** Whether the keyspace has that feature, by its mode and by the releases of the nodes. */
   default boolean has(Feature feature) {
     return true;

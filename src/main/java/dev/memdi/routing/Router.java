@@ -90,6 +90,11 @@ public interface Router {
 
   Keyspace keyspace();
 
+  /** Whether each shard has a leader, which transactions, scripts and most commands need. */
+  default boolean hasLeaders() {
+    return !keyspace().isLeaderless();
+  }
+
   /**
    * Whether any shard has no heap or disk for more data, as far as this node knows. A node without
    * a replica of a shard does not know. The shard's leader decides whether a write is refused.

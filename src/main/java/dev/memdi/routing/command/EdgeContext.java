@@ -58,6 +58,11 @@ public interface EdgeContext extends CommandContext {
   }
 
   @Override
+  default boolean hasLeaders() {
+    return router().hasLeaders();
+  }
+
+  @Override
   default boolean has(Feature feature) {
     return router().has(feature);
   }
