@@ -272,15 +272,14 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       keepAlive.run();
     }
     if (worksLong) {
-      reportBusy(edges);
+      report(Answers.Progress.LONG_COMMAND, edges);
       stash.add(
           new Task(() ->
               Optional.ofNullable(coordinator)
                   .ifPresent(TransactionCoordinator::restartAllTimeouts)));
     }
     if (lent || workedLong || progressed) {
-      var nothing = new Answers(setup.firstShard + home, List.of());
-      edges.forEach(edge -> setup.delivery.deliver(edge, nothing, 0));
+      report(Answers.Progress.QUEUE, edges);
     }
     progressed = false;
     workedLong = false;
@@ -289,8 +288,9 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     reportLater();
   }
 
-  private void reportBusy(Set<ActorRef<Answers>> waiting) {
-    waiting.forEach(edge -> setup.delivery.deliver(edge, Answers.busy(setup.firstShard + home), 0));
+  private void report(Answers.Progress progress, Set<ActorRef<Answers>> waiting) {
+    var report = new Answers(setup.firstShard + home, progress);
+    waiting.forEach(edge -> setup.delivery.deliver(edge, report, 0));
   }
 
   private void reportLater() {
@@ -344,7 +344,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
         Set<ActorRef<Answers>> waiting = current.shardIsBusy(shard);
         // The report came from this node's session with the home. An echo would loop forever.
         waiting.removeIf(edge -> shard == home && edge.path().address().hasLocalScope());
-        reportBusy(waiting);
+        report(Answers.Progress.LONG_COMMAND, waiting);
         awaitsBusyShard = true;
       }
       case ShardBusy _ -> {}

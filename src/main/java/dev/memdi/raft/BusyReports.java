@@ -34,7 +34,7 @@ final class BusyReports {
       Executor thread) {
     this.environment = environment;
     this.driver = driver;
-    this.report = Answers.busy(shard);
+    this.report = new Answers(shard, Answers.Progress.LONG_COMMAND);
     table.onBusy(toOwnSession -> thread.execute(() -> send(toOwnSession)));
   }
 

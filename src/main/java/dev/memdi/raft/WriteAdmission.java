@@ -294,7 +294,7 @@ final class WriteAdmission {
       movedAt = now;
     }
     if (now - movedAt < environment.raft().suspectAfter().min().toNanos()) {
-      environment.sender().send(write.replyTo(), new Answers(shard, List.of()), 0);
+      environment.sender().send(write.replyTo(), new Answers(shard, Answers.Progress.QUEUE), 0);
     }
     write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.Busy()));
   }

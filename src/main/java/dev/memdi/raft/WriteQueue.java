@@ -220,7 +220,7 @@ final class WriteQueue {
     Set<ActorRef<Answers>> edges = new LinkedHashSet<>();
     requesters.values().forEach(all -> all.forEach(one -> one.edge().ifPresent(edges::add)));
     waiting.forEach(one -> one.write().ifPresent(write -> edges.add(write.replyTo())));
-    Answers report = Answers.busy(shard);
+    Answers report = new Answers(shard, Answers.Progress.LONG_COMMAND);
     edges.forEach(edge -> sender.send(edge, report, MessageSize.of(report)));
   }
 

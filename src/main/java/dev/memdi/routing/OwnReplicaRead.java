@@ -71,6 +71,7 @@ final class OwnReplicaRead {
 
   private Behavior<Command> on(Command command) {
     return switch (command) {
+      case Answered(Answers all) when all.answers().isEmpty() -> Behaviors.same(); // only progress
       case Answered(Answers all) -> answered(all.answers().getFirst().outcome());
       case Granted() -> {
         ask();

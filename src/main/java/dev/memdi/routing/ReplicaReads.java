@@ -176,6 +176,7 @@ final class ReplicaReads {
     return Behaviors.receive(Reply.class)
         .onMessage(
             Has.class,
+            has -> !has.answers().answers().isEmpty(), // a report of progress is no answer
             has -> {
               Outcome outcome = has.answers().answers().getFirst().outcome();
               Optional<Result.Found> found =

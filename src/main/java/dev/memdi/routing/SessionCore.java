@@ -204,9 +204,6 @@ final class SessionCore {
   /** Returns whether a withdrawal may now wait to be sent. */
   boolean answered(Answers answers, long now) {
     boolean withdrew = false;
-    if (answers.answers().isEmpty()) {
-      reported(Progress.QUEUE, now);
-    }
     for (Answers.Answer answer : answers.answers()) {
       timedOut.answered(answer.sequence());
       PendingOperation pending = requests.awaiting(answer.sequence());
@@ -217,11 +214,13 @@ final class SessionCore {
           onOutcome(pending, outcome, now);
         }
         withdrew |= outcome == null;
-      } else if (answer.equals(Answers.LOCK_PROGRESS)) {
-        reported(Progress.LOCK, now);
-      } else if (answer.equals(Answers.BUSY)) {
-        reported(Progress.LONG_COMMAND, now);
       }
+    }
+    switch (answers.progress()) {
+      case null -> {}
+      case QUEUE -> reported(Progress.QUEUE, now);
+      case LOCK -> reported(Progress.LOCK, now);
+      case LONG_COMMAND -> reported(Progress.LONG_COMMAND, now);
     }
     return withdrew;
   }

@@ -5,7 +5,7 @@ import java.util.Map;
 
 /** Records the signs that a session's shard still works. {@link RetryPolicy} judges them. */
 final class ShardProgress {
-  /** A report other than an operation's answer. */
+  /** A report other than an operation's answer, from the shard or from this node. */
   enum Progress {
     /** The queue of the leader or of its coordinator moves. */
     QUEUE,

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,13 @@ public final class AnswerBatcher {
     byRequester.clear();
     last = null;
     ofLast = List.of();
+  }
+
+  /** Sends all answers, and then tells each of these requesters that its request must wait on. */
+  void reportLock(Stream<ActorRef<Answers>> waiting) {
+    send();
+    var report = new Answers(shard, Answers.Progress.LOCK);
+    waiting.distinct().forEach(requester -> delivery.deliver(requester, report, 0));
   }
 
   private void send(ActorRef<Answers> requester, List<Answers.Answer> answers) {

@@ -30,12 +30,7 @@ final class LockProgress {
   void review(long progress) {
     if (progress != seen && clock.nanos() - reportedAt >= PAUSE_NANOS) {
       reportedAt = clock.nanos();
-      Answers.Answer report = Answers.LOCK_PROGRESS;
-      waiting
-          .get()
-          .distinct()
-          .forEach(edge -> replies.add(edge, report.sequence(), report.outcome()));
-      replies.send();
+      replies.reportLock(waiting.get());
     }
     seen = progress;
   }

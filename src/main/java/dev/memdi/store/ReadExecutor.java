@@ -392,10 +392,8 @@ final class ReadExecutor {
 
   /** Keeps the patient requests among the scans and postponed reads from timing out. */
   void reportScans() {
-    Answers.Answer report = Answers.LOCK_PROGRESS;
-    Stream.concat(scans.keySet().stream(), postponed.keySet().stream())
-        .forEach(id -> replies.add(id.edge(), report.sequence(), report.outcome()));
-    replies.send();
+    replies.reportLock(
+        Stream.concat(scans.keySet().stream(), postponed.keySet().stream()).map(id -> id.edge()));
   }
 
   /** The store has stopped, and its children before it. */

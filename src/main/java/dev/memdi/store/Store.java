@@ -308,8 +308,9 @@ public final class Store extends AbstractBehavior<Store.Command> {
       case Returned(Runnable then) -> returned(then);
       case BusyTimer() when !rules.reportsLongRuns() -> {}
       case BusyTimer() ->
-          publishedTable.reportBusy(
-              () -> session.ifPresent(own -> own.answers().accept(Answers.busy(shard))));
+          publishedTable.reportBusy(() ->
+              session.ifPresent(
+                  own -> own.answers().accept(new Answers(shard, Answers.Progress.LONG_COMMAND))));
       default -> {
         if (longRuns.isLent()) {
           stash(command);

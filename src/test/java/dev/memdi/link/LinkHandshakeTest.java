@@ -12,7 +12,6 @@ import dev.memdi.tls.Tls;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -83,7 +82,7 @@ class LinkHandshakeTest {
   @Test
   void messageThatComesWithTheAnswerArrives() {
     connecting.pipeline().addLast(said());
-    Answers message = new Answers(7, List.of());
+    Answers message = new Answers(7, Answers.Progress.QUEUE);
     answer(message);
     move(listening, connecting);
     assertThat(receiver.receiveMessage()).isEqualTo(message);
@@ -98,7 +97,7 @@ class LinkHandshakeTest {
       // until both have finished the handshake of TLS
     }
     connecting.pipeline().addLast(said());
-    Answers message = new Answers(7, List.of());
+    Answers message = new Answers(7, Answers.Progress.QUEUE);
     answer(message);
     move(listening, connecting);
     assertThat(receiver.receiveMessage()).isEqualTo(message);

@@ -419,7 +419,7 @@ class ReplicatorTest {
 
     assertThat(only(RejectedBurst.class, heard)).map(RejectedBurst::burst).containsExactly(3L, 4L);
     assertThat(only(Answers.class, replicator.tell(new Replicator.Heartbeat())))
-        .containsExactly(Answers.busy(0));
+        .containsExactly(new Answers(0, Answers.Progress.LONG_COMMAND));
   }
 
   /** Otherwise its batch would keep its locks for ever. */

@@ -177,7 +177,7 @@ class SessionCoreTest {
     assertThat(List.of(sent.floor(), sent.sequence())).containsExactly(1L, 2L);
     assertThat(sent.write().equals(set)).isTrue();
 
-    core.answered(Answers.busy(0), 60_000 * MILLI);
+    core.answered(new Answers(0, Answers.Progress.LONG_COMMAND), 60_000 * MILLI);
     assertThat(core.retryOverdue(60_000 * MILLI, true)).isTrue();
     assertThat(core.takeWrites(60_000 * MILLI)).noneMatch(WriteBursts.WriteBurst::isLarge);
   }

@@ -105,7 +105,8 @@ class ExpiryBacklogTest {
     store.apply(50, set("m", "1"));
     assertThat(store.answers()).containsExactly("8 Missing", "9 Page", "3 Written");
     store.pass(SearchReads.TICK.toMillis());
-    assertThat(store.edge.receiveMessage().answers()).containsExactly(Answers.LOCK_PROGRESS);
+    assertThat(store.edge.receiveMessage())
+        .isEqualTo(new Answers(TestShard.SHARD, Answers.Progress.LOCK));
 
     store.endScans();
     List<Result> pages = results(store);

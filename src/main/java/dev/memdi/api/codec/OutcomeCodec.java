@@ -2,6 +2,8 @@ package dev.memdi.api.codec;
 
 import dev.memdi.api.Ack;
 import dev.memdi.api.Answers;
+import dev.memdi.api.Answers.Answer;
+import dev.memdi.api.Answers.Progress;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -25,6 +27,10 @@ public final class OutcomeCodec {
   private static final int ACKNOWLEDGED_ALL = 7;
   private static final int REPLICAS = 8;
   private static final int COPIES = 9;
+
+  // The forms of progress: no operation has the number 0. QUEUE is a message without any answer.
+  private static final Answer LOCK = new Answer(0, new Outcome.Unknown("locked"));
+  private static final Answer LONG_COMMAND = new Answer(0, new Outcome.Unknown("busy"));
 
   private OutcomeCodec() {}
 
@@ -57,10 +63,15 @@ public final class OutcomeCodec {
   }
 
   public static void writeAnswers(Answers answers, ByteWriter out) {
+    List<Answer> all = answers.answers();
+    if (answers.progress() != null && answers.progress() != Progress.QUEUE) {
+      all = new ArrayList<>(all);
+      all.add(answers.progress() == Progress.LOCK ? LOCK : LONG_COMMAND);
+    }
     out.putVarint(answers.shard());
-    out.putVarint(answers.answers().size());
+    out.putVarint(all.size());
     long previous = 0;
-    for (Answers.Answer answer : answers.answers()) {
+    for (Answer answer : all) {
       out.putSigned(answer.sequence() - previous);
       write(answer.outcome(), out);
       previous = answer.sequence();
@@ -70,13 +81,19 @@ public final class OutcomeCodec {
   public static Answers readAnswers(ByteReader in) {
     int shard = (int) in.takeUpTo(Integer.MAX_VALUE, "a shard");
     int count = in.takeCount("answers");
-    List<Answers.Answer> answers = new ArrayList<>(count);
+    List<Answer> answers = new ArrayList<>(count);
+    Progress progress = count == 0 ? Progress.QUEUE : null;
     long sequence = 0;
     for (int i = 0; i < count; i++) {
       sequence += in.takeSigned();
-      answers.add(new Answers.Answer(sequence, read(in)));
+      var answer = new Answer(sequence, read(in));
+      if (sequence == 0 && (answer.equals(LOCK) || answer.equals(LONG_COMMAND))) {
+        progress = answer.equals(LOCK) ? Progress.LOCK : Progress.LONG_COMMAND;
+      } else {
+        answers.add(answer);
+      }
     }
-    return new Answers(shard, answers);
+    return new Answers(shard, answers, progress);
   }
 
   private static void putAssurance(Assurance assurance, ByteWriter out) {

@@ -94,7 +94,7 @@ public final class ApiArbitraries extends DomainContextBase {
   public static Arbitrary<Answers> answers() {
     Arbitrary<Answers.Answer> answer =
         Combinators.combine(numbers(), outcomes()).as(Answers.Answer::new);
-    return Combinators.combine(shards(), answer.list().ofMaxSize(5)).as(Answers::new);
+    return Combinators.combine(shards(), answer.list().ofMinSize(1).ofMaxSize(5)).as(Answers::new);
   }
 
   @Provide

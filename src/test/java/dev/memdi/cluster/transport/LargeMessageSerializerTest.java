@@ -42,7 +42,11 @@ class LargeMessageSerializerTest {
   void messagesOfAllKindsOfSerializers() throws Exception {
     ActorRef<Object> servedByASerializerWithoutBuffers = to;
     for (Object message :
-        List.of("text", 77L, servedByASerializerWithoutBuffers, new Answers(1, List.of()))) {
+        List.of(
+            "text",
+            77L,
+            servedByASerializerWithoutBuffers,
+            new Answers(1, Answers.Progress.QUEUE))) {
       LargeMessageReceiver.LargeMessage<Object> parcel =
           new LargeMessageReceiver.LargeMessage<>(to, message);
       assertThat(serializer.fromBinary(serializer.toBinary(parcel), "p1")).isEqualTo(parcel);
@@ -52,7 +56,7 @@ class LargeMessageSerializerTest {
   @Test
   void bothFormsAreTheSameBytes() {
     LargeMessageReceiver.LargeMessage<Object> parcel =
-        new LargeMessageReceiver.LargeMessage<>(to, new Answers(1, List.of()));
+        new LargeMessageReceiver.LargeMessage<>(to, new Answers(1, Answers.Progress.QUEUE));
     byte[] bytes = serializer.toBinary(parcel);
 
     ByteBuffer buffer = ByteBuffer.allocate(bytes.length);
