@@ -16,6 +16,7 @@ import dev.memdi.routing.StoredData;
 import java.io.NotSerializableException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -41,6 +42,10 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
   private static final String UNWANT = "u1";
   private static final String LEAVE = "l1";
   private static final String FULL = "m2";
+
+  // A report lists two fields of its loan among its shards, under numbers that no shard has.
+  private static final int LOAN_EXCESS = Integer.MAX_VALUE;
+  private static final int LOAN_BLOCKED = Integer.MAX_VALUE - 1;
 
   private final RefCodec refs;
 
@@ -114,18 +119,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
       case Administrator.Leave leave -> StatusCodec.writeNodeId(leave.node(), out);
       case Administrator.Full(NodeId node, SpaceReport shortage) -> {
         StatusCodec.writeNodeId(node, out);
-        out.putVarint(shortage.heap().size());
-        shortage
-            .heap()
-            .forEach((shard, bytes) -> {
-              out.putVarint(shard);
-              out.putSigned(bytes);
-            });
-        out.putList(shortage.inEngine(), shard -> out.putVarint(shard));
-        out.putBoolean(shortage.diskIsFull());
-        if (shortage.borrowed() > 0) { // only with Feature.LOANS
-          out.putVarint(shortage.borrowed());
-        }
+        writeShortage(shortage, out);
       }
     }
   }
@@ -215,6 +209,23 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
     return in.takeList("keyspaces", in::takeText);
   }
 
+  private static void writeShortage(SpaceReport report, ByteWriter out) {
+    SpaceReport.Loan loan = report.loan();
+    Map<Integer, Long> bytes =
+        new TreeMap<>(Map.of(LOAN_EXCESS, loan.excess(), LOAN_BLOCKED, loan.blocked()));
+    bytes.values().removeIf(count -> count == 0);
+    bytes.putAll(report.heap());
+    out.putList(bytes.entrySet(), shard -> {
+      out.putVarint(shard.getKey());
+      out.putSigned(shard.getValue());
+    });
+    out.putList(report.inEngine(), shard -> out.putVarint(shard));
+    out.putBoolean(report.diskIsFull());
+    if (loan.borrowed() > 0) {
+      out.putVarint(loan.borrowed());
+    }
+  }
+
   private static SpaceReport readShortage(ByteReader in) {
     int count = in.takeCount("shards");
     Map<Integer, Long> bytes = new TreeMap<>();
@@ -223,8 +234,12 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
     }
     List<Integer> inEngine = in.takeList("shards", () -> readShard(in));
     boolean diskIsFull = in.takeBoolean();
-    long borrowed = in.remaining() > 0 ? in.takeVarint() : 0;
-    return new SpaceReport(bytes, new TreeSet<>(inEngine), diskIsFull, borrowed);
+    var loan =
+        new SpaceReport.Loan(
+            in.remaining() > 0 ? in.takeVarint() : 0,
+            Objects.requireNonNullElse(bytes.remove(LOAN_EXCESS), 0L),
+            Objects.requireNonNullElse(bytes.remove(LOAN_BLOCKED), 0L));
+    return new SpaceReport(bytes, new TreeSet<>(inEngine), diskIsFull, loan);
   }
 
   private static int readShard(ByteReader in) {

@@ -61,7 +61,7 @@ final class FullNodes {
     boolean hasEnded = own.equals(SpaceReport.NONE) && !lastReport.equals(SpaceReport.NONE);
     if (hasEnded
         || own.diskIsFull() != lastReport.diskIsFull()
-        || own.borrowed() != lastReport.borrowed()) {
+        || own.loan().borrowed() != lastReport.loan().borrowed()) {
       report(own, view);
     }
   }

@@ -21,6 +21,7 @@ import dev.memdi.routing.StoredData;
 import java.io.NotSerializableException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -151,9 +152,23 @@ class AdministratorSerializerTest {
     roundtrip(
         new Administrator.Full(
             b, new SpaceReport(Map.of(0, 5L, 1 << 24, 1L << 40), Set.of(1, 7), true)));
-    roundtrip(
-        new Administrator.Full(
-            b, new SpaceReport(Map.of(SpaceReport.BEYOND_LOAN, 5L), Set.of(), false, 9)));
+  }
+
+  /** Release 0.6.0 has written these bytes. */
+  @Example
+  void loanKeepsItsBytes() {
+    assertBytes(new SpaceReport.Loan(0, 0, 0), "016100000000000000010200b4010100010101");
+    assertBytes(new SpaceReport.Loan(9, 0, 0), "016100000000000000010200b401010001010109");
+    assertBytes(new SpaceReport.Loan(9, 5, 0), "016100000000000000010300b4010100ffffffff070a01010109");
+    assertBytes(new SpaceReport.Loan(9, 5, 100), "016100000000000000010400b4010100feffffff07c801ffffffff070a01010109");
+  }
+
+  private static void assertBytes(SpaceReport.Loan loan, String hex) {
+    var report = new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(1), true, loan);
+    var message = new Administrator.Full(new NodeId("a", 1), report);
+
+    assertThat(HexFormat.of().formatHex(serializer(message).toBinary(message))).isEqualTo(hex);
+    roundtrip(message);
   }
 
   /** Such a report ends after the shards. */

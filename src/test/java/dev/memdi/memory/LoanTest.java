@@ -196,7 +196,8 @@ class LoanTest {
       grow(NEW, 0.001);
     }
     assertThat((double) account.tableBytes() / (HEAP - 32 * MIB)).isBetween(0.88, 0.9);
-    assertThat(memory.shortage().heap().values().stream().mapToLong(it -> it).sum())
+    SpaceReport report = memory.shortage();
+    assertThat(report.heap().values().stream().reduce(report.loan().excess(), Long::sum))
         .isEqualTo(memory.used());
   }
 
@@ -206,7 +207,7 @@ class LoanTest {
     memory.share(NEW).standsBy(false);
     account.guard().collected(HEAP / 100 * 92, HEAP, true);
     assertThat(memory.room(NEW)).isEqualTo(Room.FULL);
-    assertThat(memory.shortage().heap()).containsValue(memory.limit());
+    assertThat(memory.shortage().loan().blocked()).isEqualTo(memory.limit());
 
     grow(OLD, -0.9);
     assertThat(memory.room(NEW)).isEqualTo(Room.FREE);
@@ -224,7 +225,7 @@ class LoanTest {
 
     account.guard().bounded(HEAP / 100 * 84, HEAP);
     assertThat(memory.room(NEW)).isEqualTo(Room.FREE);
-    assertThat(memory.shortage().heap()).isEmpty();
+    assertThat(memory.shortage().heapIsFull()).isFalse();
     assertThat(memory.ceiling()).as("the driver still drops the shard early").isZero();
   }
 
@@ -233,14 +234,14 @@ class LoanTest {
     account.recallLoan();
     assertThat(copyYields()).isTrue();
     assertThat(memory.room(OLD)).isEqualTo(Room.FREE);
-    assertThat(memory.shortage().heap()).doesNotContainValue(memory.limit());
+    assertThat(memory.shortage().loan().blocked()).isZero();
   }
 
   @Test
   void fullHeapWithACacheStopsTheWritesOfOtherLeadersToo() {
     memory.share(2).relievedBy(() -> true);
     account.guard().collected(HEAP / 100 * 92, HEAP, true);
-    assertThat(memory.shortage().heap()).containsValue(memory.limit());
+    assertThat(memory.shortage().loan().blocked()).isEqualTo(memory.limit());
   }
 
   @Test
@@ -325,12 +326,12 @@ class LoanTest {
 
   @Test
   void commandsOfANodeWithoutALoanFitIntoTheNodesThatHaveOne() {
-    long borrowed = memory.shortage().borrowed();
+    long borrowed = memory.shortage().loan().borrowed();
     long ofBorrower = account.commandLimit(74 * MIB);
     grow(NEW, -0.675);
     assertThat(account.commandLimit(74 * MIB)).isEqualTo(74 * MIB);
 
-    memory.reported(Map.of("other", new SpaceReport(Map.of(), Set.of(), false, borrowed)));
+    memory.reported(Map.of("other", new SpaceReport(Map.of(), Set.of(), false, new SpaceReport.Loan(borrowed, 0, 0))));
     assertThat(account.commandLimit(74 * MIB)).isEqualTo(ofBorrower).isLessThan(12 * MIB);
   }
 }

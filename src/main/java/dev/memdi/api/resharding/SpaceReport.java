@@ -1,42 +1,45 @@
 package dev.memdi.api.resharding;
 
-import dev.memdi.api.Shortage;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * What a node tells the others while it is full, or while a resharding has borrowed its heap.
  *
- * @param borrowed what the loan takes beyond the node's limit for data
+ * @param heap the bytes of each shard in its heap while that is full; otherwise empty
+ * @param inEngine the shards that it keeps in a storage engine. Only its disk limits these, and
+ *     only its heap limits the others
  */
-public record SpaceReport(Shortage shortage, long borrowed) {
-  /** In {@link #heap}, the loading and retired shards as far as they exceed the loan. */
-  public static final int BEYOND_LOAN = Integer.MAX_VALUE;
-
-  /** In {@link #heap}, the whole limit while a loan fills the real heap. No cache evicts for it. */
-  public static final int AWAITS_LOAN = BEYOND_LOAN - 1;
-
+public record SpaceReport(
+    Map<Integer, Long> heap, Set<Integer> inEngine, boolean diskIsFull, Loan loan) {
   /** A node that has free capacity, and has lent nothing. */
-  public static final SpaceReport NONE = new SpaceReport(Shortage.NONE, 0);
+  public static final SpaceReport NONE = new SpaceReport(Map.of(), Set.of(), false);
 
-  public SpaceReport(
-      Map<Integer, Long> heap, Set<Integer> inEngine, boolean diskIsFull, long borrowed) {
-    this(new Shortage(heap, inEngine, diskIsFull), borrowed);
+  /**
+   * The heap that loading and retired shards take on a node, in bytes.
+   *
+   * @param borrowed what the loan takes beyond the node's limit for data
+   * @param excess what these shards take beyond the loan, while the heap is full. It counts as data
+   * @param blocked the node's whole limit while a recalled loan fills the real heap; otherwise 0.
+   *     It counts against writes, but no cache evicts for it
+   */
+  public record Loan(long borrowed, long excess, long blocked) {
+    public static final Loan NONE = new Loan(0, 0, 0);
+  }
+
+  public SpaceReport {
+    heap = Collections.unmodifiableMap(new TreeMap<>(heap));
+    inEngine = Collections.unmodifiableSet(new TreeSet<>(inEngine));
   }
 
   public SpaceReport(Map<Integer, Long> heap, Set<Integer> inEngine, boolean diskIsFull) {
-    this(heap, inEngine, diskIsFull, 0);
+    this(heap, inEngine, diskIsFull, Loan.NONE);
   }
 
-  public Map<Integer, Long> heap() {
-    return shortage.heap();
-  }
-
-  public Set<Integer> inEngine() {
-    return shortage.inEngine();
-  }
-
-  public boolean diskIsFull() {
-    return shortage.diskIsFull();
+  public boolean heapIsFull() {
+    return !heap.isEmpty() || loan.excess > 0 || loan.blocked > 0;
   }
 }

@@ -327,31 +327,27 @@ public final class DataMemory implements IndexMemory.NodeHeap {
         inEngine.add(shard);
       }
     });
-    if (awaitsLoan) {
-      bytes.put(SpaceReport.AWAITS_LOAN, limit);
-    }
-    long beyondLoan = standby.get() - lendable;
-    if (beyondLoan > 0) {
-      bytes.put(SpaceReport.BEYOND_LOAN, beyondLoan);
-    }
-    return new SpaceReport(heapIsFull ? bytes : Map.of(), inEngine, diskIsFull, borrowed);
+    long excess = heapIsFull ? Math.max(0, standby.get() - lendable) : 0;
+    var loan = new SpaceReport.Loan(borrowed, excess, awaitsLoan ? limit : 0);
+    return new SpaceReport(heapIsFull ? bytes : Map.of(), inEngine, diskIsFull, loan);
   }
 
   /** Records the latest {@linkplain #shortage reports} of the other nodes that are full. */
   public void reported(Map<String, SpaceReport> byNode) {
     reported = new TreeMap<>(byNode);
-    borrowedByOthers = byNode.values().stream().mapToLong(SpaceReport::borrowed).max().orElse(0);
+    borrowedByOthers = byNode.values().stream().mapToLong(it -> it.loan().borrowed()).max().orElse(0);
     othersAreFull = !byNode.entrySet().stream().allMatch(it -> isEarly(it.getKey(), it.getValue()));
   }
 
   /** Whether a node has sent that report only for the sake of eviction, or of its loan. */
   private boolean isEarly(String node, SpaceReport report) {
-    long held = report.heap().values().stream().mapToLong(Long::longValue).sum();
+    SpaceReport.Loan loan = report.loan();
+    long held = report.heap().values().stream().reduce(loan.excess() + loan.blocked(), Long::sum);
     return !report.diskIsFull()
         && limits.stream()
             .anyMatch(it ->
                 it.node().equals(node)
-                    && (held >= FillPolicy.NEARLY_FULL * it.bytes() || report.borrowed() > 0)
+                    && (held >= FillPolicy.NEARLY_FULL * it.bytes() || loan.borrowed() > 0)
                     && held < it.bytes());
   }
 
@@ -571,7 +567,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
 
   private boolean isHeapFull(Limit node, SpaceReport report, double maxFill) {
     double max = maxFill * node.bytes();
-    if (smallest < 0 || (report.heap().isEmpty() && used.get() < max)) {
+    if (smallest < 0 || (!report.heapIsFull() && used.get() < max)) {
       return false;
     }
     return heldBy(node, report, false) >= max;
@@ -585,17 +581,15 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     long held = 0;
     for (Map.Entry<Integer, Share> shard : shares.entrySet()) {
       Share share = shard.getValue();
-      boolean counts = report.heap().isEmpty() ? share.here : isAlike(shard.getKey(), report);
+      boolean counts = report.heapIsFull() ? isAlike(shard.getKey(), report) : share.here;
       held += counts && share.holders.test(node.node()) ? share.servingBytes() : 0;
     }
-    long unseen = 0;
+    long unseen = report.loan().excess() + (evicting ? 0 : report.loan().blocked());
     long heldThen = 0;
     for (Map.Entry<Integer, Long> shard : report.heap().entrySet()) {
       Share share = shares.get(shard.getKey());
       if (share != null && share.isStandby) {
         continue; // the report is from the other side of a switch, and would count the keys twice
-      } else if (evicting && shard.getKey() == SpaceReport.AWAITS_LOAN) {
-        continue;
       }
       unseen += isAlike(shard.getKey(), report) ? 0 : shard.getValue();
       heldThen += isAlike(shard.getKey(), report) ? shard.getValue() : 0;

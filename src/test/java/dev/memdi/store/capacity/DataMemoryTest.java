@@ -8,6 +8,7 @@ import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.api.resharding.SpaceReport;
+import dev.memdi.api.resharding.SpaceReport.Loan;
 import dev.memdi.engine.SimEngine;
 import dev.memdi.table.layered.FlushRules;
 import dev.memdi.table.layered.ReplicaStores;
@@ -82,19 +83,19 @@ class DataMemoryTest {
     level = Feature.LOANS.level();
     nodesWith(100, 100);
     assertThat(memory.ceiling()).isEqualTo(168);
-    assertThat(memory.shortage().borrowed()).isEqualTo(60);
+    assertThat(memory.shortage().loan().borrowed()).isEqualTo(60);
   }
 
   @Test
   void loanOfAnotherNodeEvictsNothing() {
     nodesWith(100, 100);
     borrow();
-    memory.reported(Map.of("n1", new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(), false, 60)));
+    memory.reported(Map.of("n1", new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(), false, new Loan(60, 0, 0))));
     assertThat(memory.fill(0)).isEqualTo(0.9);
     assertThat(memory.mayBeFull()).isFalse();
 
-    Map<Integer, Long> full = Map.of(0, 90L, 1, 0L, SpaceReport.AWAITS_LOAN, 100L);
-    memory.reported(Map.of("n1", new SpaceReport(full, Set.of(), false, 60)));
+    Map<Integer, Long> full = Map.of(0, 90L, 1, 0L);
+    memory.reported(Map.of("n1", new SpaceReport(full, Set.of(), false, new Loan(60, 0, 100))));
     assertThat(memory.fill(0)).isEqualTo(0.9);
     assertThat(isFull(0)).isTrue();
   }
@@ -104,14 +105,14 @@ class DataMemoryTest {
     nodesWith(100, 100);
     shard(0, 0, "n1").standsBy(true);
     shard(1, 45, "n0", "n1");
-    memory.reported(Map.of("n1", new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(), false, 60)));
+    memory.reported(Map.of("n1", new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(), false, new Loan(60, 0, 0))));
     assertThat(memory.fill(1)).isEqualTo(0.45);
 
     memory.reported(
         Map.of(
             "n1",
             new SpaceReport(
-                Map.of(1, 45L, 2, 43L, SpaceReport.BEYOND_LOAN, 12L), Set.of(), false, 78)));
+                Map.of(1, 45L, 2, 43L), Set.of(), false, new Loan(78, 12, 0))));
     assertThat(isFull(1)).isTrue();
   }
 
