@@ -1,5 +1,8 @@
 package dev.memdi.client;
 
+import java.net.ProtocolException;
+import java.util.Arrays;
+import java.nio.charset.Charset;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
 import java.io.EOFException;
@@ -9,14 +12,74 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads messages of a node from a stream. */
-final class RespReader {
+/**
+ * Reads the Redis protocol: the messages of a node, and the replies and append-only files of Redis.
+ * As a stream, it gives the raw bytes between messages, such as an RDB file. Not thread-safe.
+ */
+public final class RespReader extends InputLines {
   private static final String CLOSED = "the node has closed the connection";
 
-  private final InputLines in;
+  private static final int MAX_BULK = 512 << 20;
+
+  /** A longer string grows as it arrives, since its length may be damaged. */
+  private static final int MAX_PREALLOCATED = 16 << 20;
+
+  private final Charset ofLines;
 
   RespReader(InputStream in) {
-    this.in = new InputLines(in::read);
+    this(in::read, StandardCharsets.UTF_8);
+  }
+
+  /**
+   * @param ofLines the encoding of simple strings and errors
+   */
+  public RespReader(Source source, Charset ofLines) {
+    super(source);
+    this.ofLines = ofLines;
+  }
+
+  /** Waits for the next reply. */
+  public ReplyValue reply() throws IOException {
+    return next().value();
+  }
+
+  /** Reads a command, which is an array of bulk strings. An error names its key. */
+  public List<Bytes> command() throws IOException {
+    List<Bytes> words = new ArrayList<>();
+    try {
+      for (int left = length('*', 1, Integer.MAX_VALUE); left > 0; left--) {
+        words.add(bytes(length('$', 0, MAX_BULK)));
+      }
+      return words;
+    } catch (ProtocolException e) {
+      throw words.size() < 2
+          ? e
+          : new IOException(
+              "%s, in %s of key '%s'".formatted(e.getMessage(), words.get(0), words.get(1)), e);
+    }
+  }
+
+  private int length(char kind, int min, int max) throws IOException {
+    String head = head();
+    int length = head.charAt(0) == kind ? number(head.substring(1)) : -1;
+    if (length < min || length > max) {
+      throw new ProtocolException("expected %s and a length, not '%s'".formatted(kind, Bytes.utf8(head)));
+    }
+    return length;
+  }
+
+  /** Reads only the first line of a message, with the character for its type. */
+  public String head() throws IOException {
+    return (char) kind() + line();
+  }
+
+  /** Skips empty lines, which Redis sends while it prepares a snapshot. */
+  private int kind() throws IOException {
+    int kind = take();
+    while (kind == '\n' || kind == '\r') {
+      kind = take();
+    }
+    return kind;
   }
 
   /** Waits for the next message. */
@@ -28,7 +91,7 @@ final class RespReader {
     if (depth > ReplyValue.DEEPEST) {
       throw new IOException("a reply is nested too deeply");
     }
-    int kind = read();
+    int kind = kind();
     String line = line();
     return switch (kind) {
       case '-' -> new RespMessage.Failure(line);
@@ -85,24 +148,32 @@ final class RespReader {
   }
 
   private RespMessage bulk(int length) throws IOException {
-    if (length < 0) {
-      return new RespMessage.Other(ReplyValue.NULL);
+    return length < 0
+        ? new RespMessage.Other(ReplyValue.NULL)
+        : new RespMessage.Bulk(bytes(length));
+  }
+
+  private Bytes bytes(int length) throws IOException {
+    byte[] bytes = new byte[Math.min(length, MAX_PREALLOCATED)];
+    for (int at = 0; at < length; at = bytes.length) {
+      if (at > 0) {
+        bytes = Arrays.copyOf(bytes, (int) Math.min(length, 4L * at));
+      }
+      if (readNBytes(bytes, at, bytes.length - at) < bytes.length - at) {
+        throw new EOFException(CLOSED);
+      }
     }
-    byte[] bytes = new byte[length];
-    if (in.readNBytes(bytes, 0, length) < length) {
-      throw new EOFException();
+    if (take() != '\r' || take() != '\n') {
+      throw new ProtocolException("a bulk string is longer than announced");
     }
-    if (read() != '\r' || read() != '\n') {
-      throw new IOException("a bulk string is longer than announced");
-    }
-    return new RespMessage.Bulk(Bytes.wrap(bytes));
+    return Bytes.wrap(bytes);
   }
 
   private static int number(String line) throws IOException {
     try {
       return Integer.parseInt(line);
     } catch (NumberFormatException e) {
-      throw new IOException("expected a length, not '" + line + "'", e);
+      throw new ProtocolException("expected a length, not '" + Bytes.utf8(line) + "'");
     }
   }
 
@@ -115,17 +186,17 @@ final class RespReader {
   }
 
   private String line() throws IOException {
-    String line = in.lineUpTo('\r', StandardCharsets.UTF_8);
+    String line = lineUpTo('\r', ofLines);
     if (line == null) {
       throw new EOFException(CLOSED);
-    } else if (read() != '\n') {
-      throw new IOException("a line has no end");
+    } else if (take() != '\n') {
+      throw new ProtocolException("a line has no end");
     }
     return line;
   }
 
-  private int read() throws IOException {
-    int next = in.read();
+  private int take() throws IOException {
+    int next = read();
     if (next < 0) {
       throw new EOFException(CLOSED);
     }

@@ -1,5 +1,6 @@
 package dev.memdi.client;
 
+import java.net.ProtocolException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -56,6 +57,29 @@ class RespReaderTest {
     assertThat(in.next()).isEqualTo(new RespMessage.Bulk(Bytes.utf8(text)));
     assertThat(in.next()).isEqualTo(new RespMessage.Failure("ERR no"));
     assertThatThrownBy(reader("$200001\r\n" + text)::next).isInstanceOf(EOFException.class);
+  }
+
+  @Test
+  void longStringGrowsAsItArrives() throws IOException {
+    String text = "0123456789".repeat(1_700_000);
+
+    assertThat(reader("$17000000\r\n" + text + "\r\n").reply()).isEqualTo(ReplyValue.text(text));
+    assertThatThrownBy(reader("$2147483647\r\nab")::next).isInstanceOf(EOFException.class);
+  }
+
+  @Test
+  void commandMayFollowEmptyLines() throws IOException {
+    RespReader in = reader("\n\n*2\r\n$3\r\nDEL\r\n$0\r\n\r\n");
+
+    assertThat(in.command()).containsExactly(Bytes.utf8("DEL"), Bytes.EMPTY);
+    assertThat(in.position()).isEqualTo(21);
+  }
+
+  /** An import takes the end of the stream for a log that a crash has cut short. */
+  @ParameterizedTest
+  @ValueSource(strings = {"*0\r\n", "*1\r\n*1\r\n", "*1\r\n$-1\r\n", "*1\r\n$999999999\r\n"})
+  void damagedCommandIsNotTakenForTheEndOfTheStream(String text) {
+    assertThatThrownBy(reader(text)::command).isInstanceOf(ProtocolException.class);
   }
 
   @Test

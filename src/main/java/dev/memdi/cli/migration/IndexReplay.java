@@ -33,7 +33,7 @@ final class IndexReplay {
     List<Bytes> names = List.of();
     try {
       names = redis.call("FT._LIST");
-    } catch (RespInput.ErrorReply e) {
+    } catch (RedisConnection.ErrorReply e) {
       if (!e.isRefusal()) {
         throw e;
       } else if (!String.valueOf(e.getMessage()).contains("unknown command")) {
@@ -43,8 +43,8 @@ final class IndexReplay {
     for (Bytes name : names) {
       try {
         redis.send(List.of(arguments("FT.INFO", name)));
-        create(arguments(name, RedisIndexInfo.definition(redis.in().nestedReply())));
-      } catch (SearchException | RespInput.ErrorReply e) {
+        create(arguments(name, RedisIndexInfo.definition(redis.in().reply())));
+      } catch (SearchException | RedisConnection.ErrorReply e) {
         if (redis.call("FT._LIST").contains(name)) { // else it was dropped meanwhile
           skip(name, e);
         }

@@ -1,5 +1,9 @@
 package dev.memdi.cli.migration;
 
+import java.util.ArrayList;
+import dev.memdi.client.RespReader;
+import dev.memdi.api.ReplyValue;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static dev.memdi.rdb.PieceCommands.arguments;
 
 import dev.memdi.api.Bytes;
@@ -31,6 +35,20 @@ final class RedisConnection implements Closeable {
   /** Work on a connection. */
   interface Request<T> {
     T on(RedisConnection redis) throws IOException;
+  }
+
+  /** An error reply. */
+  static final class ErrorReply extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    ErrorReply(String line) {
+      super(line);
+    }
+
+    /** Whether the server lacks or forbids the command, and a later try would not help. */
+    boolean isRefusal() {
+      return !String.valueOf(getMessage()).matches("(LOADING|BUSY|NOAUTH|DENIED) .*");
+    }
   }
 
   /** TLS, and the name that the certificate must have if it is not the host's. */
@@ -78,20 +96,20 @@ final class RedisConnection implements Closeable {
   }
 
   private final Socket socket;
-  private final RespInput in;
+  private final RespReader in;
   private Runnable whenReading = () -> {};
 
   private RedisConnection(Socket socket) {
     this.socket = socket;
     this.in =
-        new RespInput((into, offset, length) -> {
+        new RespReader((into, offset, length) -> {
           whenReading.run();
           int count = socket.getInputStream().read(into, offset, length);
           if (count < 0) { // so that nobody takes it for a damaged snapshot
             throw new SocketException("Redis has closed the connection");
           }
           return count;
-        });
+        }, ISO_8859_1);
   }
 
   static RedisConnection open(Server server) throws IOException {
@@ -122,7 +140,7 @@ final class RedisConnection implements Closeable {
     }
   }
 
-  RespInput in() {
+  RespReader in() {
     return in;
   }
 
@@ -132,7 +150,7 @@ final class RedisConnection implements Closeable {
 
   List<Bytes> call(Object... parts) throws IOException {
     send(List.of(arguments(parts)));
-    return in.reply();
+    return reply();
   }
 
   /** Returns an empty reply if the server lacks or forbids the command. */
@@ -141,10 +159,33 @@ final class RedisConnection implements Closeable {
     return replyIfAllowed();
   }
 
+  /** The strings and numbers of a reply, without its nesting and its nulls. */
+  List<Bytes> reply() throws IOException {
+    return arguments(nested(in.reply()));
+  }
+
+  /** A reply as {@link Bytes} or as a list of such replies. A null is an empty list. */
+  static Object nested(ReplyValue reply) throws ErrorReply {
+    return switch (reply) {
+      case ReplyValue.Failure(String line) -> throw new ErrorReply(line);
+      case ReplyValue.Bulk(Bytes bytes) -> bytes;
+      case ReplyValue.Simple(String line) -> Bytes.wrap(line.getBytes(ISO_8859_1));
+      case ReplyValue.Int(long number) -> Bytes.utf8(Long.toString(number));
+      case ReplyValue.Aggregate(var _, List<ReplyValue> items) -> {
+        List<Object> all = new ArrayList<>();
+        for (ReplyValue item : items) {
+          all.add(nested(item));
+        }
+        yield all;
+      }
+      default -> List.of();
+    };
+  }
+
   List<Bytes> replyIfAllowed() throws IOException {
     try {
-      return in.reply();
-    } catch (RespInput.ErrorReply e) {
+      return reply();
+    } catch (ErrorReply e) {
       if (!e.isRefusal()) {
         throw e;
       }
@@ -194,14 +235,22 @@ final class RedisConnection implements Closeable {
         throw new ImportException("Redis answers PSYNC with '%s'".formatted(answer));
       }
       return answer.split(" ", -1);
-    } catch (RespInput.ErrorReply e) {
+    } catch (ErrorReply e) {
       throw String.valueOf(e.getMessage()).startsWith("NOMASTERLINK ")
           ? new IOException(NO_PRIMARY, e)
           : e;
     }
   }
 
-  /** Reads a snapshot. Its first line has the length, or a mark that also follows the snapshot. */
+  /** Waits for a snapshot. Its first line has the length, or a mark that also follows its end. */
+  String snapshotHead() throws IOException {
+    String head = in.head();
+    if (head.startsWith("-")) {
+      throw new ErrorReply(head.substring(1));
+    }
+    return head;
+  }
+
   void readSnapshot(String head, RdbListener listener) throws IOException {
     var _ = RdbReader.read(in, listener);
     in.skipNBytes(head.startsWith("$EOF:") ? head.length() - "$EOF:".length() : 0);

@@ -1,5 +1,7 @@
 package dev.memdi.cli.migration;
 
+import dev.memdi.client.RespReader;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.memdi.api.Bytes;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.rdb.RdbReader;
@@ -71,8 +73,8 @@ record RedisFiles(List<Path> files) {
       try (FileChannel channel = FileChannel.open(file)) {
         ByteBuffer start = ByteBuffer.allocate(6);
         var _ = channel.read(start, 0);
-        RespInput in =
-            new RespInput((into, offset, length) -> {
+        RespReader in =
+            new RespReader((into, offset, length) -> {
               progress.update(
                   "%s %s: %d %%, %s"
                       .formatted(
@@ -81,7 +83,7 @@ record RedisFiles(List<Path> files) {
                           100 * channel.position() / Math.max(1, size),
                           ImportCommand.amount(replay)));
               return channel.read(ByteBuffer.wrap(into, offset, length));
-            });
+            }, ISO_8859_1);
         if (RdbReader.isRdb(start.array())) {
           var _ = RdbReader.read(in, replay);
         } else if (size > 0 && in.peek() != '*' && in.peek() != '#') {
@@ -105,12 +107,14 @@ record RedisFiles(List<Path> files) {
   }
 
   /** Returns the position after the last complete command. */
-  private static long commands(RespInput in, CommandReplay replay) throws IOException {
+  private static long commands(RespReader in, CommandReplay replay) throws IOException {
     long complete = in.position();
     try {
       for (; in.peek() >= 0; complete = in.position()) {
         if (in.peek() == '#') {
-          var _ = in.line(); // a timestamp
+          if (in.lineUpTo('\n', ISO_8859_1) == null) { // a timestamp
+            return complete;
+          }
         } else {
           replay.command(in.command());
         }

@@ -1,5 +1,6 @@
 package dev.memdi.cli.migration;
 
+import dev.memdi.client.RespReader;
 import static dev.memdi.rdb.PieceCommands.arguments;
 
 import dev.memdi.api.ByteSize;
@@ -122,7 +123,7 @@ final class RedisFollower implements Closeable {
         copies == 1
             ? "waiting for a snapshot of " + server
             : "Redis no longer has the missed writes: copying all keys again");
-    String head = link.in().line(); // the old copy stays until the new one begins
+    String head = link.snapshotHead(); // the old copy stays until the new one begins
     hasCopy = false;
     duringCopy.run();
     if (copies > 1 && source.scope.slots().isPresent()) {
@@ -163,7 +164,7 @@ final class RedisFollower implements Closeable {
     }
   }
 
-  private void round(RespInput in, long upTo) throws IOException {
+  private void round(RespReader in, long upTo) throws IOException {
     long begun = System.nanoTime();
     Map<String, String> info = replicationInfo();
     source.observe(info);

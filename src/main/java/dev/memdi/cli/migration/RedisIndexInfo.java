@@ -1,5 +1,6 @@
 package dev.memdi.cli.migration;
 
+import dev.memdi.api.ReplyValue;
 import static dev.memdi.cli.migration.CommandReplay.upper;
 import static dev.memdi.rdb.PieceCommands.arguments;
 
@@ -25,9 +26,9 @@ final class RedisIndexInfo {
 
   private RedisIndexInfo() {}
 
-  /** The arguments after the name, from a {@link RespInput#nestedReply}. */
-  static List<Bytes> definition(Object reply) {
-    Map<String, Object> info = pairs(reply);
+  /** The arguments after the name, from the reply of {@code FT.INFO}. */
+  static List<Bytes> definition(ReplyValue reply) throws RedisConnection.ErrorReply {
+    Map<String, Object> info = pairs(RedisConnection.nested(reply));
     List<Object> out = new ArrayList<>();
     pairs(info.getOrDefault("INDEX_DEFINITION", List.of()))
         .forEach((name, value) -> out.add(option(name, arguments(value))));

@@ -65,7 +65,7 @@ record RedisScan(RedisSource source, RedisConnection redis, RdbListener listener
     long now = System.currentTimeMillis();
     redis.send(keys.stream().map(it -> arguments("PTTL", it)).toList());
     for (int left = keys.size(); left > 0; left--) {
-      long ttl = CommandReplay.number(redis.in().reply().getFirst());
+      long ttl = CommandReplay.number(redis.reply().getFirst());
       deadlines.merge(
           ttl == -1 || ttl > MAX_READ_MILLIS ? Long.MAX_VALUE : (now + ttl) / 1000, 1L, Long::sum);
     }
@@ -86,7 +86,7 @@ record RedisScan(RedisSource source, RedisConnection redis, RdbListener listener
     try {
       var _ = redis.call("SELECT", database);
       return true;
-    } catch (RespInput.ErrorReply e) {
+    } catch (RedisConnection.ErrorReply e) {
       if (String.valueOf(e.getMessage()).matches("ERR .*(out of range|cluster mode).*")) {
         return false;
       }
@@ -127,8 +127,8 @@ record RedisScan(RedisSource source, RedisConnection redis, RdbListener listener
             .toList());
     long now = System.currentTimeMillis();
     for (Bytes key : keys) {
-      long ttl = CommandReplay.number(redis.in().reply().getFirst());
-      List<Bytes> payload = redis.in().reply();
+      long ttl = CommandReplay.number(redis.reply().getFirst());
+      List<Bytes> payload = redis.reply();
       if (ttl != -2 && !payload.isEmpty()) { // else it has gone meanwhile
         RdbReader.readDump(
             payload.getFirst(), database, key, ttl < 0 ? RdbKey.NEVER : now + ttl, listener);

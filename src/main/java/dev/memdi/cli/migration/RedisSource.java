@@ -114,7 +114,7 @@ final class RedisSource {
               "%s %s: %s".formatted(verb, server, ByteSize.text(redis.in().position()))));
       long at = replicates ? startSnapshot(redis) : Long.MAX_VALUE;
       if (replicates) {
-        redis.readSnapshot(redis.in().line(), listener);
+        redis.readSnapshot(redis.snapshotHead(), listener);
       } else {
         scan(redis, listener);
       }
@@ -139,7 +139,7 @@ final class RedisSource {
     }
     try {
       return Long.parseLong(redis.psync("?", -1)[2]);
-    } catch (RespInput.ErrorReply e) {
+    } catch (RedisConnection.ErrorReply e) {
       if (!e.isRefusal()) {
         throw e;
       }
@@ -167,7 +167,7 @@ final class RedisSource {
           RdbReader.libraries(redis.call("FUNCTION", "DUMP").getFirst(), Integer.MAX_VALUE)) {
         listener.library(code);
       }
-    } catch (RespInput.ErrorReply e) {
+    } catch (RedisConnection.ErrorReply e) {
       progress.print("memdi: warning: functions are not copied: " + e.getMessage());
     }
   }

@@ -32,7 +32,7 @@ record RedisTopology(Map<Server, KeyScope> servers, Optional<Sentinel> sentinel)
     Map<String, String> info;
     try {
       info = given.describe();
-    } catch (RespInput.ErrorReply refused) {
+    } catch (RedisConnection.ErrorReply refused) {
       asked = sentinel.server;
       try {
         info = asked.describe();

@@ -1,5 +1,7 @@
 package dev.memdi.cli.migration;
 
+import dev.memdi.client.RespReader;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -118,7 +120,7 @@ class IndexReplayTest implements ImportTarget {
     var wire = new ByteArrayInputStream(Bytes.utf8(encoded(tokens.next().utf8(), tokens)).array());
     return IndexDefinition.parse(
         PieceCommands.arguments(
-            "i", RedisIndexInfo.definition(new RespInput(wire::read).nestedReply())));
+            "i", RedisIndexInfo.definition(new RespReader(wire::read, ISO_8859_1).reply())));
   }
 
   private static String encoded(String first, Iterator<Bytes> tokens) {
