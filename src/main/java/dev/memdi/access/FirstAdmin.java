@@ -1,8 +1,8 @@
 package dev.memdi.access;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.TextFile;
 import dev.memdi.config.DurableFile;
-import dev.memdi.config.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ public final class FirstAdmin {
 
   /** Whether {@link #NAME} can authenticate with {@code secret}, by the file {@code users}. */
   public static boolean hasSecret(Path users, String secret) throws IOException {
-    String text = TextFile.decodeLeniently(Files.readAllBytes(users));
+    String text = TextFile.read(users);
     UserList list = new UserList(new UserText(text, users.toString()).accounts(), User.NOBODY);
     Bytes given = Bytes.utf8(secret);
     return (Secrets.isGenerated(given)

@@ -1,8 +1,8 @@
 package dev.memdi.access;
 
 import dev.memdi.access.UserList.Account;
+import dev.memdi.api.TextFile;
 import dev.memdi.config.DurableFile;
-import dev.memdi.config.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,9 @@
 package dev.memdi.access;
 
+import dev.memdi.api.TextFile;
 import dev.memdi.config.AccessSettings;
 import dev.memdi.config.InvalidConfigException;
-import dev.memdi.config.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -70,10 +69,9 @@ final class UserSource {
       return new Content("", Optional.empty());
     }
     try {
-      return new Content(
-          TextFile.decodeLeniently(Files.readAllBytes(Path.of(file))), Optional.empty());
+      return new Content(TextFile.read(Path.of(file)), Optional.empty());
     } catch (TextFile.NotUtf8Exception e) {
-      return unreadable(file, String.valueOf(e.getMessage()));
+      return new Content("", Optional.of("memdi.access.file = " + e.getMessage()));
     } catch (NoSuchFileException e) {
       return unreadable(
           file,

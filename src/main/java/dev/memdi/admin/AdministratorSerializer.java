@@ -215,10 +215,12 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
         new TreeMap<>(Map.of(LOAN_EXCESS, loan.excess(), LOAN_BLOCKED, loan.blocked()));
     bytes.values().removeIf(count -> count == 0);
     bytes.putAll(report.heap());
-    out.putList(bytes.entrySet(), shard -> {
-      out.putVarint(shard.getKey());
-      out.putSigned(shard.getValue());
-    });
+    out.putList(
+        bytes.entrySet(),
+        shard -> {
+          out.putVarint(shard.getKey());
+          out.putSigned(shard.getValue());
+        });
     out.putList(report.inEngine(), shard -> out.putVarint(shard));
     out.putBoolean(report.diskIsFull());
     if (loan.borrowed() > 0) {

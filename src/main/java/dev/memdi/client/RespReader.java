@@ -1,15 +1,15 @@
 package dev.memdi.client;
 
-import java.net.ProtocolException;
-import java.util.Arrays;
-import java.nio.charset.Charset;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ProtocolException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -63,7 +63,8 @@ public final class RespReader extends InputLines {
     String head = head();
     int length = head.charAt(0) == kind ? number(head.substring(1)) : -1;
     if (length < min || length > max) {
-      throw new ProtocolException("expected %s and a length, not '%s'".formatted(kind, Bytes.utf8(head)));
+      throw new ProtocolException(
+          "expected %s and a length, not '%s'".formatted(kind, Bytes.utf8(head)));
     }
     return length;
   }

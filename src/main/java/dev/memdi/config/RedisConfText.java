@@ -1,10 +1,9 @@
 package dev.memdi.config;
 
+import dev.memdi.api.TextFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.regex.Pattern;
 
 /**
@@ -28,25 +27,20 @@ public final class RedisConfText {
 
   private RedisConfText() {}
 
-  /** Takes any encoding. False for a pipe, which can be read once only. */
+  /** False for a pipe, which can be read once only. */
   public static boolean isIn(Path file) throws IOException {
     return Files.isRegularFile(file)
         && Files.size(file) <= MAX_BYTES
-        && matches(Files.readString(file, StandardCharsets.ISO_8859_1));
+        && matches(TextFile.read(file));
   }
 
   public static boolean matches(String text) {
-    return !isOwn(text) && lines(text).stream().anyMatch(DIRECTIVE.asMatchPredicate());
+    return !isOwn(text) && text.lines().map(String::strip).anyMatch(DIRECTIVE.asMatchPredicate());
   }
 
   /** Whether the text has a section of memdi's configuration or of its file of users. */
   public static boolean isOwn(String text) {
-    return lines(text).stream().anyMatch(OWN_SECTION.asMatchPredicate());
-  }
-
-  /** Without byte order marks, and without the zeros of UTF-16. */
-  private static List<String> lines(String text) {
-    return text.replaceAll("[^\\p{Print}\\s]", "").lines().map(String::strip).toList();
+    return text.lines().map(String::strip).anyMatch(OWN_SECTION.asMatchPredicate());
   }
 
   /** The message for such a file. It can follow the file's name and a colon. */

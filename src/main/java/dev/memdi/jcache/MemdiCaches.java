@@ -4,9 +4,10 @@ import dev.memdi.KeyValues;
 import dev.memdi.MemdiClient;
 import dev.memdi.RefusedException;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.TextFile;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.Reader;
+import java.io.InputStream;
+import java.io.StringReader;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -301,8 +302,8 @@ public final class MemdiCaches implements CacheManager {
 
   private static Properties readSettings(URI uri) {
     Properties properties = new Properties();
-    try (Reader text = new InputStreamReader(uri.toURL().openStream(), StandardCharsets.UTF_8)) {
-      properties.load(text);
+    try (InputStream in = uri.toURL().openStream()) {
+      properties.load(new StringReader(TextFile.decode(in.readAllBytes(), "it")));
     } catch (IOException | IllegalArgumentException e) {
       throw new CacheException("cannot read the settings in " + uri + ": " + e.getMessage(), e);
     }

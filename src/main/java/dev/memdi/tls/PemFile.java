@@ -1,7 +1,7 @@
 package dev.memdi.tls;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.config.TextFile;
+import dev.memdi.api.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -65,9 +65,9 @@ record PemFile(String path, Bytes content) {
   private List<Block> blocks() throws TlsFileException {
     String text;
     try {
-      text = TextFile.decodeLeniently(content.array());
-    } catch (IOException e) {
-      throw new TlsFileException(path, String.valueOf(e.getMessage()));
+      text = TextFile.decode(content.array(), "it");
+    } catch (TextFile.NotUtf8Exception e) {
+      throw new TlsFileException(path, e.getMessage() + ", or convert a binary file to PEM");
     }
     List<Block> blocks = new ArrayList<>();
     Matcher block = BLOCK.matcher(text);

@@ -262,15 +262,10 @@ class AccessControlTest {
           .containsExactly(Grant.parse("read default/größe:"));
     }
 
-    Files.writeString(file(), text, StandardCharsets.ISO_8859_1);
-    assertThatThrownBy(this::open)
-        .hasMessageContainingAll(file() + ": 2: roles.shop: ", "save the file as UTF-8");
-    Files.writeString(file(), text, StandardCharsets.UTF_16);
-    assertThatThrownBy(this::open).hasMessageContaining(file() + ": is in UTF-16; save it as");
-
-    // a comment does no harm, and such a node started before
-    Files.writeString(file(), "# für den Laden\n" + shop("reader"), StandardCharsets.ISO_8859_1);
-    accepted(authenticate(open(), HOME, "shop", secret));
+    for (var other : List.of(StandardCharsets.ISO_8859_1, StandardCharsets.UTF_16)) {
+      Files.writeString(file(), text, other);
+      assertThatThrownBy(this::open).hasMessageContaining(file() + " is not UTF-8 text");
+    }
   }
 
   /** A program with an old secret may try it all the time, at the address of a proxy. */

@@ -159,8 +159,11 @@ class AdministratorSerializerTest {
   void loanKeepsItsBytes() {
     assertBytes(new SpaceReport.Loan(0, 0, 0), "016100000000000000010200b4010100010101");
     assertBytes(new SpaceReport.Loan(9, 0, 0), "016100000000000000010200b401010001010109");
-    assertBytes(new SpaceReport.Loan(9, 5, 0), "016100000000000000010300b4010100ffffffff070a01010109");
-    assertBytes(new SpaceReport.Loan(9, 5, 100), "016100000000000000010400b4010100feffffff07c801ffffffff070a01010109");
+    assertBytes(
+        new SpaceReport.Loan(9, 5, 0), "016100000000000000010300b4010100ffffffff070a01010109");
+    assertBytes(
+        new SpaceReport.Loan(9, 5, 100),
+        "016100000000000000010400b4010100feffffff07c801ffffffff070a01010109");
   }
 
   private static void assertBytes(SpaceReport.Loan loan, String hex) {

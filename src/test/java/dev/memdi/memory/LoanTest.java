@@ -331,7 +331,10 @@ class LoanTest {
     grow(NEW, -0.675);
     assertThat(account.commandLimit(74 * MIB)).isEqualTo(74 * MIB);
 
-    memory.reported(Map.of("other", new SpaceReport(Map.of(), Set.of(), false, new SpaceReport.Loan(borrowed, 0, 0))));
+    memory.reported(
+        Map.of(
+            "other",
+            new SpaceReport(Map.of(), Set.of(), false, new SpaceReport.Loan(borrowed, 0, 0))));
     assertThat(account.commandLimit(74 * MIB)).isEqualTo(ofBorrower).isLessThan(12 * MIB);
   }
 }

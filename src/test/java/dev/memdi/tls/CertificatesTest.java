@@ -133,7 +133,7 @@ class CertificatesTest {
     assertThat(own(read())).isNotNull();
 
     Files.writeString(files.file("node.crt"), pem, StandardCharsets.UTF_16);
-    isRefused("node.crt: is in UTF-16; save it as UTF-8");
+    isRefused("node.crt: it is not UTF-8 text: save the file as UTF-8");
   }
 
   @Test

@@ -1,24 +1,15 @@
 package dev.memdi.cli.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.memdi.config.TextFile;
-import java.io.ByteArrayInputStream;
+import dev.memdi.tls.OutgoingTls;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 
 /** The CA that a command trusts when it connects to nodes with TLS. */
 public final class ClusterCa {
@@ -31,8 +22,6 @@ public final class ClusterCa {
 
   /** The CAs that this machine trusts. */
   public static final ClusterCa SYSTEM = new ClusterCa(Optional.empty());
-
-  private static final byte DER_SEQUENCE = 0x30;
 
   private final Optional<SSLSocketFactory> sockets;
 
@@ -50,35 +39,8 @@ public final class ClusterCa {
 
   /** Trusts the certificates in a PEM file, and no others. */
   public static ClusterCa in(Path file) throws IOException {
-    try (InputStream pem = new ByteArrayInputStream(content(file))) {
-      KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-      trusted.load(null, null);
-      for (Certificate ca : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
-        trusted.setCertificateEntry("ca-" + trusted.size(), ca);
-      }
-      if (trusted.size() == 0) {
-        throw new IOException(file + " has no certificate: it must be a PEM file with the CA's");
-      }
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(trusted);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return new ClusterCa(Optional.of(context.getSocketFactory()));
-    } catch (GeneralSecurityException e) {
-      throw new IOException(file + " is no PEM file with certificates: " + e.getMessage(), e);
-    }
-  }
-
-  /** The JDK finds no certificate behind a byte order mark. It also reads DER, which is no text. */
-  private static byte[] content(Path file) throws IOException {
-    byte[] bytes = Files.readAllBytes(file);
-    try {
-      boolean isDer = bytes.length > 0 && bytes[0] == DER_SEQUENCE;
-      return isDer ? bytes : TextFile.decodeLeniently(bytes).getBytes(UTF_8);
-    } catch (TextFile.NotUtf8Exception e) {
-      throw new IOException(file + ": " + e.getMessage(), e);
-    }
+    SSLContext context = OutgoingTls.of(Optional.of(file), Optional.empty(), Optional.empty());
+    return new ClusterCa(Optional.of(context.getSocketFactory()));
   }
 
   public void addTo(HttpURLConnection connection) {

@@ -1,7 +1,7 @@
 package dev.memdi.cli.keys;
 
+import dev.memdi.api.TextFile;
 import dev.memdi.cli.client.NodeClient;
-import dev.memdi.config.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -34,10 +34,9 @@ final class BatchKeysCommand extends KeyCommand {
   protected void run(NodeClient node) throws IOException {
     String json;
     try {
-      json = TextFile.decode(content(file));
+      json = TextFile.decode(content(file), file.toString().equals("-") ? "standard input" : file);
     } catch (TextFile.NotUtf8Exception e) {
-      throw usageError(
-          (file.toString().equals("-") ? "standard input" : file) + ": " + e.getMessage());
+      throw usageError(String.valueOf(e.getMessage()));
     }
     out().println(node.send("POST", target("/batch", Map.of()), json).strip());
   }

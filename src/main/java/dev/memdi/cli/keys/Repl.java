@@ -2,12 +2,12 @@ package dev.memdi.cli.keys;
 
 import dev.memdi.admin.json.AccessJson;
 import dev.memdi.admin.json.Endpoint;
+import dev.memdi.api.TextFile;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.StandardStreams;
 import dev.memdi.cli.terminal.TerminalText;
 import dev.memdi.cli.terminal.UndecodedText;
-import dev.memdi.config.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -69,15 +69,12 @@ final class Repl {
 
   /** Runs commands until the input ends or one of them fails. Returns its exit code. */
   int run(InputStream commands) throws IOException {
-    TextFile file = new TextFile(commands);
+    var lines = new TextFile.Lines(commands);
     try {
-      for (var line = file.nextLine(); line.isPresent(); line = file.nextLine()) {
-        if (isEnd(line.get())) {
-          break;
-        }
-        int code = run(line.get());
+      for (String line = lines.next(); line != null && !isEnd(line); line = lines.next()) {
+        int code = run(line);
         if (code != ExitCode.OK) {
-          err.println("memdi: line " + file.lineNumber() + " failed: what follows it was not run");
+          err.println("memdi: line " + lines.number() + " failed: what follows it was not run");
           return code;
         }
       }
@@ -87,9 +84,8 @@ final class Repl {
       }
       return ExitCode.OK;
     } catch (TextFile.NotUtf8Exception e) {
-      err.println("memdi: standard input: " + e.getMessage());
-      err.println(
-          e.isUtf16() ? "memdi: nothing was run" : "memdi: it and what follows it were not run");
+      err.println("memdi: " + e.getMessage());
+      err.println("memdi: that line and what follows it were not run");
       return ExitCode.USAGE;
     }
   }

@@ -2,9 +2,9 @@ package dev.memdi.cli.local;
 
 import com.typesafe.config.ConfigUtil;
 import dev.memdi.access.FirstAdmin;
+import dev.memdi.api.TextFile;
 import dev.memdi.cli.client.ClusterCa;
 import dev.memdi.cli.client.NodeAuthentication;
-import dev.memdi.config.TextFile;
 import dev.memdi.tls.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;

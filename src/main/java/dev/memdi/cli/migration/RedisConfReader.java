@@ -1,13 +1,10 @@
 package dev.memdi.cli.migration;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
-
 import dev.memdi.access.UserRules;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.TextFile;
 import dev.memdi.config.RedisConfText;
+import dev.memdi.rdb.RdbReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryStream;
@@ -107,19 +104,16 @@ final class RedisConfReader {
     try (InputStream in = Files.newInputStream(file)) {
       bytes = in.readNBytes(MAX_FILE + 1);
     }
-    String text = new String(bytes, ISO_8859_1);
-    if (text.startsWith("\u00ff\u00fe") || text.startsWith("\u00fe\u00ff")) {
-      text = RedisSetup.raw(Bytes.utf8(new String(bytes, UTF_16)));
-    } else if (bytes.length > 1 && (bytes[0] == 0) != (bytes[1] == 0)) {
-      text = RedisSetup.raw(Bytes.utf8(new String(bytes, bytes[0] == 0 ? UTF_16BE : UTF_16LE)));
-    }
-    if (bytes.length > MAX_FILE || text.contains("\0") || text.matches("(?s)\\*\\d+\r\n.*")) {
+    if (bytes.length > MAX_FILE
+        || RdbReader.isRdb(bytes)
+        || (bytes.length > 0 && bytes[0] == '*')) {
       throw new ImportException(
           file + " is no redis.conf and no ACL file. To import keys, leave out --settings");
     }
     setup.sources.add(file.toString());
-    return text.lines()
-        .map(line -> line.replaceFirst("^\u00ef\u00bb\u00bf", "").trim()) // a byte order mark
+    return RedisSetup.raw(Bytes.utf8(TextFile.decode(bytes, file)))
+        .lines()
+        .map(String::trim)
         .map(line -> line.startsWith("#") ? "" : line)
         .toList();
   }

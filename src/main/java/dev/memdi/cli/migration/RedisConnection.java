@@ -1,13 +1,12 @@
 package dev.memdi.cli.migration;
 
-import java.util.ArrayList;
-import dev.memdi.client.RespReader;
-import dev.memdi.api.ReplyValue;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static dev.memdi.rdb.PieceCommands.arguments;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.cli.client.NodeUrl;
+import dev.memdi.client.RespReader;
 import dev.memdi.rdb.RdbListener;
 import dev.memdi.rdb.RdbReader;
 import java.io.ByteArrayOutputStream;
@@ -16,6 +15,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -102,14 +102,16 @@ final class RedisConnection implements Closeable {
   private RedisConnection(Socket socket) {
     this.socket = socket;
     this.in =
-        new RespReader((into, offset, length) -> {
-          whenReading.run();
-          int count = socket.getInputStream().read(into, offset, length);
-          if (count < 0) { // so that nobody takes it for a damaged snapshot
-            throw new SocketException("Redis has closed the connection");
-          }
-          return count;
-        }, ISO_8859_1);
+        new RespReader(
+            (into, offset, length) -> {
+              whenReading.run();
+              int count = socket.getInputStream().read(into, offset, length);
+              if (count < 0) { // so that nobody takes it for a damaged snapshot
+                throw new SocketException("Redis has closed the connection");
+              }
+              return count;
+            },
+            ISO_8859_1);
   }
 
   static RedisConnection open(Server server) throws IOException {

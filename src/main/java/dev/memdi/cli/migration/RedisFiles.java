@@ -1,9 +1,11 @@
 package dev.memdi.cli.migration;
 
-import dev.memdi.client.RespReader;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.memdi.api.Bytes;
+import dev.memdi.api.TextFile;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.client.RespReader;
 import dev.memdi.rdb.RdbReader;
 import java.io.EOFException;
 import java.io.IOException;
@@ -44,7 +46,7 @@ record RedisFiles(List<Path> files) {
       return new RedisFiles(List.of(path));
     }
     List<Path> files = new ArrayList<>();
-    for (String line : Files.readAllLines(path)) {
+    for (String line : TextFile.read(path).lines().toList()) {
       Matcher file = FILE.matcher(line);
       Matcher type = TYPE.matcher(line);
       if (line.startsWith("#") || line.isBlank()) {
@@ -74,16 +76,18 @@ record RedisFiles(List<Path> files) {
         ByteBuffer start = ByteBuffer.allocate(6);
         var _ = channel.read(start, 0);
         RespReader in =
-            new RespReader((into, offset, length) -> {
-              progress.update(
-                  "%s %s: %d %%, %s"
-                      .formatted(
-                          verb,
-                          file,
-                          100 * channel.position() / Math.max(1, size),
-                          ImportCommand.amount(replay)));
-              return channel.read(ByteBuffer.wrap(into, offset, length));
-            }, ISO_8859_1);
+            new RespReader(
+                (into, offset, length) -> {
+                  progress.update(
+                      "%s %s: %d %%, %s"
+                          .formatted(
+                              verb,
+                              file,
+                              100 * channel.position() / Math.max(1, size),
+                              ImportCommand.amount(replay)));
+                  return channel.read(ByteBuffer.wrap(into, offset, length));
+                },
+                ISO_8859_1);
         if (RdbReader.isRdb(start.array())) {
           var _ = RdbReader.read(in, replay);
         } else if (size > 0 && in.peek() != '*' && in.peek() != '#') {

@@ -1,12 +1,12 @@
 package dev.memdi.cli.migration;
 
-import dev.memdi.client.RespReader;
 import static dev.memdi.rdb.PieceCommands.arguments;
 
 import dev.memdi.api.ByteSize;
 import dev.memdi.api.Bytes;
 import dev.memdi.cli.migration.RedisConnection.Server;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.client.RespReader;
 import dev.memdi.rdb.RdbException;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package dev.memdi.cli.migration;
 
-import dev.memdi.api.ReplyValue;
 import static dev.memdi.cli.migration.CommandReplay.upper;
 import static dev.memdi.rdb.PieceCommands.arguments;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.search.SearchArguments;
 import dev.memdi.search.SearchException;
 import java.util.ArrayList;

@@ -2,11 +2,12 @@ package dev.memdi.cli.security;
 
 import dev.memdi.access.Secrets;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.TextFile;
 import dev.memdi.cli.terminal.StandardStreams;
-import dev.memdi.config.TextFile;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Asks for a new password. It is never an option, since everyone can list those. */
@@ -35,11 +36,7 @@ final class NewPassword {
   }
 
   private static String firstLine() throws IOException {
-    try {
-      return new TextFile(System.in).nextLine().orElse("");
-    } catch (TextFile.NotUtf8Exception e) {
-      throw new IOException("standard input: " + e.getMessage(), e);
-    }
+    return Objects.requireNonNullElse(new TextFile.Lines(System.in).next(), "");
   }
 
   private static String read(Console console, PrintWriter err, String prompt) {

@@ -1,19 +1,27 @@
 package dev.memdi.cli.server;
 
+import static java.util.Objects.requireNonNull;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigIncludeContext;
+import com.typesafe.config.ConfigIncluder;
+import com.typesafe.config.ConfigIncluderFile;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigParseable;
 import com.typesafe.config.ConfigValue;
+import dev.memdi.api.TextFile;
 import dev.memdi.config.RedisConfText;
-import dev.memdi.config.TextFile;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the configuration file of {@code --config}, and checks it for likely mistakes. */
 public final class ConfigFile {
@@ -38,24 +46,21 @@ public final class ConfigFile {
       throw new ConfigException.Generic(
           "--config %s: user %s cannot read it".formatted(file, System.getProperty("user.name")));
     }
-    try {
-      if (RedisConfText.isIn(file)) {
-        throw new ConfigException.Generic("--config " + file + ": " + RedisConfText.advice(file));
-      }
-      var _ = text(file);
-    } catch (IOException e) {
-      if (!(e instanceof TextFile.NotUtf8Exception other) || other.isUtf16()) {
-        throw new ConfigException.Generic("--config " + e.getMessage(), e);
-      }
-      // only a warning, since the bytes may be in a comment
+    String text = checkedText(file);
+    if (RedisConfText.matches(text)) {
+      throw new ConfigException.Generic("--config " + file + ": " + RedisConfText.advice(file));
     }
-    return ConfigFactory.parseFile(
-        file.toFile(), ConfigParseOptions.defaults().setAllowMissing(false));
+    var options = ConfigParseOptions.defaults().setAllowMissing(false);
+    return ConfigFactory.parseFile(file.toFile(), options.setIncluder(new CheckedIncludes(null)));
   }
 
   /** Empty for a pipe, which can be read once only. */
-  private static String text(Path file) throws IOException {
-    return Files.isRegularFile(file) ? TextFile.read(file) : "";
+  private static String checkedText(Path file) {
+    try {
+      return Files.isRegularFile(file) ? TextFile.read(file) : "";
+    } catch (IOException e) {
+      throw new ConfigException.Generic("--config " + e.getMessage(), e);
+    }
   }
 
   /** Lists settings that have no effect but were probably meant to have one. */
@@ -80,14 +85,42 @@ public final class ConfigFile {
     return warnings;
   }
 
-  /** Reports text that HOCON's parser reads otherwise than an editor shows it. */
+  /** HOCON's parser does not take a lone CR for the end of a line. */
   private static List<String> misread(Path file) {
     try {
-      return text(file).contains("\n") && !Files.readString(file).contains("\n")
+      return checkedText(file).contains("\n") && !Files.readString(file).contains("\n")
           ? List.of(file + ": its lines end with CR only, so a comment hides the rest; use LF")
           : List.of();
     } catch (IOException e) {
       return List.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Checks each included file before HOCON's parser reads it, which replaces invalid bytes. */
+  private record CheckedIncludes(@Nullable ConfigIncluder standard)
+      implements ConfigIncluder, ConfigIncluderFile {
+    @Override
+    public ConfigIncluder withFallback(ConfigIncluder fallback) {
+      return new CheckedIncludes(fallback);
+    }
+
+    @Override
+    public ConfigObject include(ConfigIncludeContext context, String name) {
+      ConfigParseable found = context.relativeTo(withExtension(name));
+      if (found != null && found.origin().filename() != null) {
+        var _ = checkedText(Path.of(found.origin().filename()));
+      }
+      return requireNonNull(standard).include(context, name);
+    }
+
+    @Override
+    public ConfigObject includeFile(ConfigIncludeContext context, File file) {
+      var _ = checkedText(Path.of(withExtension(file.getPath())));
+      return ((ConfigIncluderFile) requireNonNull(standard)).includeFile(context, file);
+    }
+
+    private static String withExtension(String name) {
+      return name.matches(".*\\.(conf|json|properties)") ? name : name + ".conf";
     }
   }
 }

@@ -335,7 +335,8 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   /** Records the latest {@linkplain #shortage reports} of the other nodes that are full. */
   public void reported(Map<String, SpaceReport> byNode) {
     reported = new TreeMap<>(byNode);
-    borrowedByOthers = byNode.values().stream().mapToLong(it -> it.loan().borrowed()).max().orElse(0);
+    borrowedByOthers =
+        byNode.values().stream().mapToLong(it -> it.loan().borrowed()).max().orElse(0);
     othersAreFull = !byNode.entrySet().stream().allMatch(it -> isEarly(it.getKey(), it.getValue()));
   }
 

@@ -489,15 +489,16 @@ class KeyCommandsTest {
     Charset western = Charset.forName("windows-1252");
 
     assertThat(script(("\uFEFF" + commands).getBytes(UTF_8)).out()).isEqualTo("ok\nok\nMüller\n");
-    assertThat(script(commands.getBytes(UTF_16)).err()).contains("is in UTF-16");
+    assertThat(script(commands.getBytes(UTF_16)).err())
+        .contains("line 1 of standard input is not UTF-8");
     Ended refused = script(commands.getBytes(western));
-    assertThat(refused.err()).contains("line 2 is not valid UTF-8");
+    assertThat(refused.err()).contains("line 2 of standard input is not UTF-8");
     assertThat(refused.code()).isEqualTo(2);
     assertThat(cli("get", "win")).isEqualTo("a");
 
     String batch = "{\"operations\": [{\"op\": \"set\", \"key\": \"win\", \"value\": \"ü\"}]}";
     Path file = Files.writeString(folder.resolve("batch.json"), batch, western);
-    assertThat(at(url, "batch", file.toString()).err()).contains("line 1 is not valid UTF-8");
+    assertThat(at(url, "batch", file.toString()).err()).contains(file + " is not UTF-8");
     cli("batch", Files.writeString(file, "\uFEFF" + batch).toString());
     assertThat(cli("get", "win")).isEqualTo("ü");
   }

@@ -143,7 +143,7 @@ class LocalSecurityTest {
     Path text = Files.writeString(directory.resolve("notes.txt"), "no certificate");
 
     assertThatThrownBy(() -> ClusterCa.of(Map.of("MEMDI_CA_FILE", text.toString())))
-        .hasMessageContaining("notes.txt is no PEM file");
+        .hasMessageContaining("notes.txt: has no certificate");
     assertThatThrownBy(() -> ClusterCa.of(Map.of("MEMDI_CA_FILE", "missing.pem")))
         .hasMessage("cannot read the file missing.pem (MEMDI_CA_FILE)");
   }
@@ -159,6 +159,6 @@ class LocalSecurityTest {
     assertThat(LocalSecurity.in(folder, List.of()).curl()).content().contains("admin:" + secret);
     assertThatCode(() -> ClusterCa.in(copy)).doesNotThrowAnyException();
     Files.writeString(copy, pem, StandardCharsets.UTF_16);
-    assertThatThrownBy(() -> ClusterCa.in(copy)).hasMessageContaining(copy + ": is in UTF-16");
+    assertThatThrownBy(() -> ClusterCa.in(copy)).hasMessageContaining(copy + ": it is not UTF-8");
   }
 }

@@ -1,11 +1,11 @@
 package dev.memdi.cli.migration;
 
-import dev.memdi.client.RespReader;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.client.RespReader;
 import dev.memdi.rdb.PieceCommands;
 import dev.memdi.search.IndexDefinition;
 import java.io.ByteArrayInputStream;

@@ -138,21 +138,23 @@ class RedisSettingsTest {
   }
 
   @Test
-  void encodingsAndLineEndsDoNotMatter() throws IOException {
+  void byteOrderMarkAndLineEndsDoNotMatter() throws IOException {
     String text = "# é\r\n\tmaxclients\t77 \r\nrequirepass \"p\\x41 é\\n\"";
     for (byte[] bytes :
-        List.of(
-            ("\uFEFF" + text).getBytes(UTF_8),
-            text.replace("\r\n", "\r").getBytes(UTF_8),
-            text.getBytes(UTF_16),
-            text.getBytes(UTF_16LE))) {
+        List.of(("\uFEFF" + text).getBytes(UTF_8), text.replace("\r\n", "\r").getBytes(UTF_8))) {
       Path file = Files.write(directory.resolve("redis.conf"), bytes);
       assertThat(plan(file).live).extracting(it -> it.value()).containsExactly("77", "off");
       assertThat(plan(file).users.getFirst().rules().hashes()).containsExactly(hash("pA é\n"));
       assertThatThrownBy(() -> ConfigFile.read(file)).hasMessageContaining("import --settings");
     }
-    Path latin = Files.write(directory.resolve("a.acl"), "user a on >é".getBytes(ISO_8859_1));
-    assertThat(plan(latin).setup.users.get("a")).doesNotContain("#" + hash("é"));
+  }
+
+  @Test
+  void otherEncodingsAreRefused() throws IOException {
+    for (var other : List.of(ISO_8859_1, UTF_16, UTF_16LE)) {
+      Path file = Files.writeString(directory.resolve("a.acl"), "user a on >é", other);
+      assertThatThrownBy(() -> plan(file)).hasMessageContaining(file + " is not UTF-8 text");
+    }
   }
 
   @Test

@@ -308,12 +308,12 @@ class UserCommandTest {
     String text = "users.ada.roles = [admin]\n# für den Laden\n";
     Files.writeString(file(), text, StandardCharsets.ISO_8859_1);
     assertThat(user("add", "shop", "--role=reader")).isEqualTo(1);
-    assertThat(err.toString()).startsWith("memdi: " + file() + ": line 2 is not valid UTF-8");
+    assertThat(err.toString()).startsWith("memdi: " + file() + " is not UTF-8 text");
     assertThat(Files.readString(file(), StandardCharsets.ISO_8859_1)).isEqualTo(text);
 
     Files.writeString(file(), text, StandardCharsets.UTF_16LE);
     assertThat(user("list")).isEqualTo(1);
-    assertThat(err.toString()).startsWith("memdi: " + file() + ": is in UTF-16");
+    assertThat(err.toString()).startsWith("memdi: " + file() + " is not UTF-8 text");
   }
 
   @Test
@@ -331,7 +331,7 @@ class UserCommandTest {
     } finally {
       System.setIn(before);
     }
-    assertThat(err.toString()).startsWith("memdi: standard input: line 1 is not valid UTF-8");
+    assertThat(err.toString()).startsWith("memdi: line 1 of standard input is not UTF-8");
     assertThat(authenticate("ada", generated)).isInstanceOf(Authentication.Accepted.class);
   }
 }

@@ -166,7 +166,7 @@ class NodeCommandTest {
 
     assertThat(refuse("--config=none.conf")).startsWith("--config none.conf: no such file");
     assertThat(refuse("--config=" + directory)).contains("is a directory, not a file");
-    assertThat(refuse("--config=" + utf16)).contains("is in UTF-16; save it as UTF-8");
+    assertThat(refuse("--config=" + utf16)).contains(utf16 + " is not UTF-8 text");
   }
 
   @Test
@@ -191,13 +191,25 @@ class NodeCommandTest {
   }
 
   @Test
-  void fileInAnotherEncodingIsReadWithAWarning() throws Exception {
-    Path latin = directory.resolve("latin-1.conf");
-    Files.write(latin, "memdi {\n# für\n}".getBytes(StandardCharsets.ISO_8859_1));
-    Path utf8 = Files.writeString(directory.resolve("utf-8.conf"), "memdi {\n# für\n}");
+  void includedFileMustBeUtf8() throws Exception {
+    Path inner = directory.resolve("inner.conf");
+    Path outer = directory.resolve("outer.conf");
+    Files.writeString(directory.resolve("middle.conf"), "include \"inner.conf\"");
 
-    assertThat(ConfigFile.warnings(latin, ConfigFile.read(latin)))
-        .containsExactly(latin + ": line 2 is not valid UTF-8; save the file as UTF-8");
+    for (String include :
+        List.of("\"inner\"", "\"middle.conf\"", "required(file(\"" + inner + "\"))")) {
+      Files.writeString(outer, "include \"absent.conf\"\ninclude " + include);
+      Files.writeString(inner, "\ufeffmemdi.a = für");
+      assertThat(ConfigFile.read(outer).getString("memdi.a")).isEqualTo("für");
+
+      Files.writeString(inner, "memdi.a = für", StandardCharsets.ISO_8859_1);
+      assertThat(refuse("--config=" + outer)).contains(inner + " is not UTF-8 text");
+    }
+  }
+
+  @Test
+  void linesThatEndWithCrCauseAWarning() throws Exception {
+    Path utf8 = Files.writeString(directory.resolve("utf-8.conf"), "memdi {\n# für\n}");
     assertThat(ConfigFile.warnings(utf8, ConfigFile.read(utf8))).isEmpty();
     Path mac = Files.writeString(directory.resolve("cr.conf"), "memdi {}\r# a\rmemdi.b = 1\r");
     assertThat(ConfigFile.warnings(mac, ConfigFile.read(mac)).getFirst()).contains("CR only");

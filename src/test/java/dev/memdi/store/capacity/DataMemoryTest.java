@@ -90,7 +90,8 @@ class DataMemoryTest {
   void loanOfAnotherNodeEvictsNothing() {
     nodesWith(100, 100);
     borrow();
-    memory.reported(Map.of("n1", new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(), false, new Loan(60, 0, 0))));
+    memory.reported(
+        Map.of("n1", new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(), false, new Loan(60, 0, 0))));
     assertThat(memory.fill(0)).isEqualTo(0.9);
     assertThat(memory.mayBeFull()).isFalse();
 
@@ -105,14 +106,13 @@ class DataMemoryTest {
     nodesWith(100, 100);
     shard(0, 0, "n1").standsBy(true);
     shard(1, 45, "n0", "n1");
-    memory.reported(Map.of("n1", new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(), false, new Loan(60, 0, 0))));
+    memory.reported(
+        Map.of("n1", new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(), false, new Loan(60, 0, 0))));
     assertThat(memory.fill(1)).isEqualTo(0.45);
 
     memory.reported(
         Map.of(
-            "n1",
-            new SpaceReport(
-                Map.of(1, 45L, 2, 43L), Set.of(), false, new Loan(78, 12, 0))));
+            "n1", new SpaceReport(Map.of(1, 45L, 2, 43L), Set.of(), false, new Loan(78, 12, 0))));
     assertThat(isFull(1)).isTrue();
   }
 

@@ -2,7 +2,7 @@ package dev.memdi.recovery.archive.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.memdi.config.TextFile;
+import dev.memdi.api.TextFile;
 import dev.memdi.recovery.archive.store.ArchiveStore.DeniedException;
 import dev.memdi.tls.OutgoingTls;
 import java.io.IOException;
@@ -70,7 +70,7 @@ final class S3Clients {
     try {
       if (Files.isReadable(file)) {
         byte[] bytes = Files.readAllBytes(file);
-        String text = TextFile.decodeLeniently(bytes);
+        String text = TextFile.decode(bytes, "it");
         if (!Arrays.equals(bytes, text.getBytes(UTF_8))) { // a byte order mark, for example
           hideFromSdk(setting);
         }
