@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import dev.memdi.access.Access;
 import dev.memdi.access.OpenPorts;
 import dev.memdi.admin.AdministratorClient;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.EdgeFindings;
 import dev.memdi.admin.RedisGateway;
 import dev.memdi.api.Internal;
@@ -29,6 +30,7 @@ import dev.memdi.metrics.StatusBoard;
 import dev.memdi.node.NodeGuardian;
 import dev.memdi.node.NodeStart;
 import dev.memdi.node.OwnDrain;
+import dev.memdi.node.catalog.CatalogActors;
 import dev.memdi.node.embedded.EmbeddedBackend;
 import dev.memdi.node.embedded.GatewayConnector;
 import dev.memdi.node.embedded.PendingWatchPolls;
@@ -109,7 +111,7 @@ public final class Memdi implements Extension {
   private final PendingWatchPolls questions;
   private final RedisConnections redis;
   private final Queue<RespEdge> respWithoutPort = new ConcurrentLinkedQueue<>(); // at most one
-  private final Administration administration;
+  private final ClusterAdministration administration;
   private final Access access;
   private final Channels channels;
   private final LeaderDirectory placement;
@@ -168,19 +170,11 @@ public final class Memdi implements Extension {
     this.questions = new PendingWatchPolls(routers);
     var _ = system.getWhenTerminated().thenRun(questions::end);
     this.redis = GatewayConnector.connections(system, settings);
-    parts
-        .catalog()
-        .ifPresent(catalog -> PlacementMeters.register(board::node, catalog::assignments, meters));
-    parts
-        .catalog()
-        .ifPresent(catalog ->
-            ReshardingMeters.register(catalog::reshardings, catalog::missingNodes, meters));
+    CatalogActors catalog = parts.catalog().orElseThrow();
+    PlacementMeters.register(board::node, catalog::assignments, meters);
+    ReshardingMeters.register(catalog::reshardings, catalog::missingNodes, meters);
     PlacementMeters.register(parts.leaders().primary(), board.node().id().name(), meters);
-    if (parts.catalog().isEmpty()) {
-      live.users().begin(new TreeMap<>());
-    }
-    Administration own = new AdministratorClient(parts.administrator());
-    this.administration = parts.catalog().map(catalog -> catalog.addTo(own, routers)).orElse(own);
+    this.administration = catalog.addTo(new AdministratorClient(parts.administrator()), routers);
     new ReadinessMonitor(system, administration, board.findings(), routers, startupLog)
         .start(meters);
     LeaderlessMeters.start(system, routers, meters);
@@ -397,8 +391,8 @@ public final class Memdi implements Extension {
 
   /**
    * Moves all replicas of this node to others, and completes when it has none. It gets none again
-   * until {@link Administration#takeBackDrain}. The stage fails, and the drain is cancelled, if too
-   * few other nodes hold data, or after the timeout.
+   * until an operator cancels the drain. The stage fails, and the drain is cancelled, if too few
+   * other nodes hold data, or after the timeout.
    */
   public CompletionStage<Done> drain(Duration timeout) {
     return settings.node().holdsData()
@@ -429,12 +423,19 @@ public final class Memdi implements Extension {
   }
 
   /** The routers of all keyspaces, for code that serves clients. */
+  @Internal
   public Routers routers() {
     return routers;
   }
 
-  /** Status and administration of the node and the cluster. */
+  /** Says whether this node can stop safely, and removes nodes. */
   public Administration administration() {
+    return administration;
+  }
+
+  /** All of an operator's queries and commands. */
+  @Internal
+  public ClusterAdministration clusterAdministration() {
     return administration;
   }
 

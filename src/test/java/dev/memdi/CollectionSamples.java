@@ -53,7 +53,7 @@ final class CollectionSamples {
 
     assertKeyspacesAreIn(cluster);
     assertThat(siblings(cluster)).containsExactlyInAnyOrder("1 l", "2 l");
-    assertThat(await(cluster.node(1).administration().settings()))
+    assertThat(await(cluster.node(1).clusterAdministration().settings()))
         .extracting(setting -> setting.key() + " = " + setting.value())
         .containsExactly("memdi.requests.timeout = 20s");
     String url = cluster.serveHttp();

@@ -12,6 +12,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Quota;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.testing.SharedClusters;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -38,16 +39,26 @@ class CreatedKeyspacesTest extends OperatedCluster {
   }
 
   private Verdict create(int node, String name, int shards) throws Exception {
-    return get(cluster.node(node).administration().createKeyspace(wanted(name, shards)));
+    return get(
+        cluster
+            .node(node)
+            .clusterAdministration()
+            .execute(new AdminCommand.CreateKeyspace(wanted(name, shards))));
   }
 
   private Verdict drop(int node, String name) throws Exception {
-    return get(cluster.node(node).administration().dropKeyspace(name));
+    return get(
+        cluster.node(node).clusterAdministration().execute(new AdminCommand.DropKeyspace(name)));
   }
 
   /** Returns when all nodes apply the quota. */
   private void limit(String name, Quota quota) throws Exception {
-    assertThat(get(cluster.node(2).administration().limitKeyspace(name, quota)))
+    assertThat(
+            get(
+                cluster
+                    .node(2)
+                    .clusterAdministration()
+                    .execute(new AdminCommand.LimitKeyspace(name, quota))))
         .isInstanceOf(Verdict.Accepted.class);
     for (int i = 0; i < cluster.size(); i++) {
       int node = i;
@@ -108,8 +119,8 @@ class CreatedKeyspacesTest extends OperatedCluster {
   void aConfiguredKeyspaceCanHaveAQuotaToo() throws Exception {
     KeyValues store = cluster.keyValues(1);
     get(store.set(KEY, VALUE));
-    var limited = cluster.node(2).administration();
-    assertThat(get(limited.limitKeyspace("default", new Quota(0, 1, 0))))
+    var limited = cluster.node(2).clusterAdministration();
+    assertThat(get(limited.execute(new AdminCommand.LimitKeyspace("default", new Quota(0, 1, 0)))))
         .isEqualTo(new Verdict.Accepted("keyspace default has a quota of 1 key"));
 
     AtomicInteger number = new AtomicInteger(); // the first ones may come before the quota
@@ -119,7 +130,7 @@ class CreatedKeyspacesTest extends OperatedCluster {
                 "the quota of the keyspace is used up: delete keys, or raise the quota"));
     get(store.set(KEY, Bytes.utf8("w")));
 
-    assertThat(get(limited.limitKeyspace("default", Quota.NONE)))
+    assertThat(get(limited.execute(new AdminCommand.LimitKeyspace("default", Quota.NONE))))
         .isEqualTo(new Verdict.Accepted("keyspace default has no quota"));
     eventually(() -> get(store.set(Key.utf8("last"), VALUE)));
     assertThat(get(store.delete(KEY))).isTrue();

@@ -3,6 +3,7 @@ package dev.memdi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
@@ -12,7 +13,7 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Siblings;
-import dev.memdi.routing.Administration;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.routing.Administration.Verdict;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -27,12 +28,22 @@ class CreatedLeaderlessTest extends OperatedCluster {
   }
 
   private void create(int node, LeaderlessKeyspace wanted) throws Exception {
-    assertThat(get(cluster.node(node).administration().createKeyspace(wanted)))
+    assertThat(
+            get(
+                cluster
+                    .node(node)
+                    .clusterAdministration()
+                    .execute(new AdminCommand.CreateLeaderlessKeyspace(wanted))))
         .isEqualTo(new Verdict.Accepted("keyspace %s is created".formatted(wanted.name())));
   }
 
   private void drop(int node, String name) throws Exception {
-    assertThat(get(cluster.node(node).administration().dropKeyspace(name)))
+    assertThat(
+            get(
+                cluster
+                    .node(node)
+                    .clusterAdministration()
+                    .execute(new AdminCommand.DropKeyspace(name))))
         .isEqualTo(new Verdict.Accepted("keyspace %s is dropped".formatted(name)));
   }
 
@@ -47,7 +58,7 @@ class CreatedLeaderlessTest extends OperatedCluster {
 
   /** The number of partitions of which the sequencer has conditional writes. */
   private long decisions() throws Exception {
-    return get(cluster.node(0).administration().usage()).stream()
+    return get(cluster.node(0).clusterAdministration().usage()).stream()
         .flatMap(node -> node.leads().stream())
         .filter(shard -> shard.shard() >= Keyspaces.FIRST_CREATED)
         .mapToLong(NodeUsage.ShardSize::keys)
@@ -109,25 +120,34 @@ class CreatedLeaderlessTest extends OperatedCluster {
   void itsDefaultsForRequestsCanChange() throws Exception {
     create(0, wanted("changed", LeaderlessKeyspace.EVERYWHERE));
     store(2, "changed");
-    Administration operator = cluster.node(2).administration();
+    ClusterAdministration operator = cluster.node(2).clusterAdministration();
     eventually(
         () -> // this node hears of the keyspace a little later
         assertThat(
                     get(
-                        operator.changeSetting(
-                            "memdi.keyspaces.changed.ack", Optional.of("leader"))))
+                        operator.execute(
+                            new AdminCommand.ChangeSetting(
+                                "memdi.keyspaces.changed.ack", Optional.of("leader")))))
                 .isInstanceOfSatisfying(
                     Verdict.Impossible.class,
                     told ->
                         assertThat(told.message())
                             .contains("needs a leader: use one, quorum or all")));
-    assertThat(get(operator.changeSetting("memdi.keyspaces.changed.merge", Optional.of("last"))))
+    assertThat(
+            get(
+                operator.execute(
+                    new AdminCommand.ChangeSetting(
+                        "memdi.keyspaces.changed.merge", Optional.of("last")))))
         .isInstanceOfSatisfying(
             Verdict.Impossible.class,
             told ->
                 assertThat(told.message())
                     .contains("only ack, read, eviction, on-majority-loss and redeliver"));
-    assertThat(get(operator.changeSetting("memdi.keyspaces.changed.ack", Optional.of("all"))))
+    assertThat(
+            get(
+                operator.execute(
+                    new AdminCommand.ChangeSetting(
+                        "memdi.keyspaces.changed.ack", Optional.of("all")))))
         .isInstanceOf(Verdict.Accepted.class);
     cluster.kill(1);
     eventually(() ->

@@ -6,16 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.admin.ClusterHealth;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Quota;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.DiskFile;
 import dev.memdi.durable.disk.DiskSetup;
 import dev.memdi.durable.disk.FileDisk;
 import dev.memdi.durable.disk.Stamps;
 import dev.memdi.routing.Administration.Verdict;
-import dev.memdi.routing.ClusterHealth;
 import dev.memdi.testing.Await;
 import dev.memdi.testkit.MemdiTestKit;
 import java.io.IOException;
@@ -47,7 +48,9 @@ class HealthTest {
 
   private static ClusterHealth await(Memdi node, Predicate<ClusterHealth> wanted) {
     return Await.value(
-        "the health", () -> node.administration().health(1).toCompletableFuture().join(), wanted);
+        "the health",
+        () -> node.clusterAdministration().health(1).toCompletableFuture().join(),
+        wanted);
   }
 
   private static ClusterHealth awaitProblem(Memdi node, String text) {
@@ -89,7 +92,11 @@ class HealthTest {
 
       Quota oneKey = new Quota(0, 1, 0);
       assertThat(
-              asked.administration().limitKeyspace("default", oneKey).toCompletableFuture().join())
+              asked
+                  .clusterAdministration()
+                  .execute(new AdminCommand.LimitKeyspace("default", oneKey))
+                  .toCompletableFuture()
+                  .join())
           .as("a command while memory is full")
           .isInstanceOf(Verdict.Accepted.class);
       for (int i = 0; i < 10; i++) {

@@ -3,6 +3,7 @@ package dev.memdi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
@@ -12,9 +13,9 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Status;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
-import dev.memdi.routing.Administration;
 import dev.memdi.testing.Await;
 import dev.memdi.testkit.MemdiTestKit;
 import java.io.IOException;
@@ -45,17 +46,18 @@ class InterruptedDropTest {
     return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
   }
 
-  private static void create(Administration administration) throws Exception {
+  private static void create(ClusterAdministration administration) throws Exception {
     get(
-        administration.createKeyspace(
-            new Keyspace(
-                "carts",
-                Keyspaces.FIRST_CREATED,
-                1,
-                Durability.SYNC,
-                OnMajorityLoss.WAIT,
-                Ack.QUORUM,
-                Consistency.LINEARIZABLE)));
+        administration.execute(
+            new AdminCommand.CreateKeyspace(
+                new Keyspace(
+                    "carts",
+                    Keyspaces.FIRST_CREATED,
+                    1,
+                    Durability.SYNC,
+                    OnMajorityLoss.WAIT,
+                    Ack.QUORUM,
+                    Consistency.LINEARIZABLE))));
   }
 
   private Properties stored() throws IOException {
@@ -83,10 +85,10 @@ class InterruptedDropTest {
                     "sync",
                     "memdi.node.data",
                     data.toString())))) {
-      create(cluster.node(0).administration());
+      create(cluster.node(0).clusterAdministration());
       CreatedKeyspaces before = created(stored());
-      get(cluster.node(0).administration().dropKeyspace("carts"));
-      create(cluster.node(0).administration());
+      get(cluster.node(0).clusterAdministration().execute(new AdminCommand.DropKeyspace("carts")));
+      create(cluster.node(0).clusterAdministration());
       get(cluster.node(0).keyspace("carts").set(KEY, Bytes.utf8("new")));
       cluster.stop(0);
 
@@ -113,7 +115,7 @@ class InterruptedDropTest {
 
   private static Iterable<Integer> shards(Memdi node) {
     try {
-      return get(node.administration().node()).replicas().stream()
+      return get(node.clusterAdministration().node()).replicas().stream()
           .map(Status.Replica::shard)
           .toList();
     } catch (Exception e) {

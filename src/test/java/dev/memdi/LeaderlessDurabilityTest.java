@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.admin.ClusterAdministration;
+import dev.memdi.admin.StoredData;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.routing.Administration;
-import dev.memdi.routing.StoredData;
 import dev.memdi.testing.Await;
 import dev.memdi.testkit.MemdiTestKit;
 import java.nio.file.Path;
@@ -59,7 +61,7 @@ class LeaderlessDurabilityTest {
   }
 
   private static List<String> warnings(MemdiTestKit cluster) throws Exception {
-    return get(cluster.node(0).administration().health(cluster.size())).warnings();
+    return get(cluster.node(0).clusterAdministration().health(cluster.size())).warnings();
   }
 
   @Test
@@ -91,11 +93,11 @@ class LeaderlessDurabilityTest {
       get(carts(cluster).with(Ack.ALL).set(KEY, Bytes.utf8("v")));
     }
     try (MemdiTestKit cluster = start(2, "memory", "")) {
-      Administration administration = cluster.node(1).administration();
+      ClusterAdministration administration = cluster.node(1).clusterAdministration();
       assertThat(StoredData.unusedAt(get(administration.storedData())))
           .isEqualTo(Map.of("carts", List.of("node-0", "node-1")));
 
-      assertThat(get(administration.dropKeyspace("carts")))
+      assertThat(get(administration.execute(new AdminCommand.DropKeyspace("carts"))))
           .isInstanceOf(Administration.Verdict.Accepted.class);
       assertThat(warnings(cluster)).isEmpty();
     }
@@ -108,8 +110,10 @@ class LeaderlessDurabilityTest {
   void storesOfAnEngineAreLimitedByTheDiskAndDeletedOnlyByADrop() throws Exception {
     try (MemdiTestKit cluster = start("durability = sync, engine = rocksdb")) {
       get(carts(cluster).set(KEY, Bytes.utf8("v")));
-      Administration administration = cluster.node(0).administration();
-      get(administration.changeSetting("memdi.engine.disk-reserve", Optional.of("100%")));
+      ClusterAdministration administration = cluster.node(0).clusterAdministration();
+      get(
+          administration.execute(
+              new AdminCommand.ChangeSetting("memdi.engine.disk-reserve", Optional.of("100%"))));
       Await.success(
           "a refusal",
           () ->
@@ -120,7 +124,12 @@ class LeaderlessDurabilityTest {
     List<String> stores = stores();
     try (MemdiTestKit cluster = start(1, "sync", "")) {
       assertThat(stores()).isEqualTo(stores);
-      assertThat(get(cluster.node(0).administration().dropKeyspace("carts")))
+      assertThat(
+              get(
+                  cluster
+                      .node(0)
+                      .clusterAdministration()
+                      .execute(new AdminCommand.DropKeyspace("carts"))))
           .isInstanceOf(Administration.Verdict.Accepted.class);
       assertThat(stores()).isEmpty();
     }

@@ -131,7 +131,7 @@ class LeaderlessLocksTest {
     assertThat(
             cluster
                 .node(0)
-                .administration()
+                .clusterAdministration()
                 .cluster()
                 .toCompletableFuture()
                 .join()

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterPlacement;
@@ -18,11 +19,11 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Siblings;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.cluster.UnfitConfiguration;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.config.Settings;
 import dev.memdi.node.storage.DataClaim;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
@@ -85,29 +86,31 @@ class NodeWithoutDataTest {
       Await.that(
           "sessions at the edge", AdmissionStatus.of(cluster.node(EDGE).system()).seals()::isKnown);
       Memdi edge = cluster.node(EDGE);
-      Administration admin = edge.administration();
+      ClusterAdministration admin = edge.clusterAdministration();
       assertThat(
               get(
-                  admin.createKeyspace(
-                      new Keyspace(
-                          "created",
-                          Keyspaces.FIRST_CREATED,
-                          1,
-                          Durability.SYNC,
-                          OnMajorityLoss.WAIT,
-                          Ack.QUORUM,
-                          Consistency.LINEARIZABLE))))
+                  admin.execute(
+                      new AdminCommand.CreateKeyspace(
+                          new Keyspace(
+                              "created",
+                              Keyspaces.FIRST_CREATED,
+                              1,
+                              Durability.SYNC,
+                              OnMajorityLoss.WAIT,
+                              Ack.QUORUM,
+                              Consistency.LINEARIZABLE)))))
           .isInstanceOf(Verdict.Accepted.class);
       assertThat(
               get(
-                  admin.createKeyspace(
-                      new LeaderlessKeyspace(
-                          "carts",
-                          0,
-                          Ack.QUORUM,
-                          Consistency.QUORUM,
-                          Siblings.HIDDEN,
-                          LeaderlessKeyspace.EVERYWHERE))))
+                  admin.execute(
+                      new AdminCommand.CreateLeaderlessKeyspace(
+                          new LeaderlessKeyspace(
+                              "carts",
+                              0,
+                              Ack.QUORUM,
+                              Consistency.QUORUM,
+                              Siblings.HIDDEN,
+                              LeaderlessKeyspace.EVERYWHERE)))))
           .isInstanceOf(Verdict.Accepted.class);
       awaitWell(admin);
 
@@ -124,27 +127,28 @@ class NodeWithoutDataTest {
           .containsExactly(tuple("node-3", 0));
       for (var refused :
           List.of(
-              admin.moveReplica(0, "node-0", "node-3"),
-              admin.transferLeadership(0, "node-3"),
-              admin.drainNode("node-3"))) {
+              admin.execute(new AdminCommand.MoveReplica(0, "node-0", "node-3")),
+              admin.execute(new AdminCommand.TransferLeadership(0, "node-3")),
+              admin.execute(new AdminCommand.DrainNode("node-3")))) {
         assertThat(get(refused))
             .isInstanceOf(Verdict.Impossible.class)
             .asString()
             .contains("holds-data is off");
       }
-      assertThat(get(admin.dropKeyspace("carts"))).isInstanceOf(Verdict.Accepted.class);
+      assertThat(get(admin.execute(new AdminCommand.DropKeyspace("carts"))))
+          .isInstanceOf(Verdict.Accepted.class);
 
       cluster.stop(EDGE);
       assertThat(get(cluster.node(0).keyspace("everywhere").with(Ack.ALL).delete(KEYS.getFirst())))
           .as("the absent node is no replica")
           .isTrue();
       cluster.restart(EDGE);
-      awaitWell(cluster.node(0).administration());
+      awaitWell(cluster.node(0).clusterAdministration());
       nodeWithReplicasDoesNotStartWithoutData(cluster);
     }
   }
 
-  private static void awaitWell(Administration admin) {
+  private static void awaitWell(ClusterAdministration admin) {
     Await.value(
         "the cluster is well",
         () -> get(admin.health(3)).summary(),

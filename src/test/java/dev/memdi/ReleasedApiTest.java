@@ -30,7 +30,7 @@ class ReleasedApiTest {
    */
   private static final List<String> CHANGED_BEFORE_THIS_CHECK =
       List.of(
-          "api-f9b4c77.jar Administration$Verdict$Accepted",
+          "api-f9b4c77.jar ClusterAdministration$Verdict$Accepted",
           "api-f9b4c77.jar ClusterView",
           "api-f9b4c77.jar ClusterView$Node",
           "api-f9b4c77.jar CopyStream$Page",

@@ -73,7 +73,7 @@ class ReshardedNodesTest {
         execute(node, new AdminCommand.ReshardKeyspace(name, 2));
       }
       Await.value("the switches", () -> counts(node), List.of(2, 1, 2, 2)::equals);
-      assertThat(node.administration().engineOf(node.routers().home("brief").keyspace()))
+      assertThat(node.clusterAdministration().engineOf(node.routers().home("brief").keyspace()))
           .isEqualTo("rocksdb");
       assertThat(node.keyValues().set(Key.utf8("more"), Bytes.EMPTY))
           .failsWithin(Duration.ofMinutes(1))
@@ -82,7 +82,7 @@ class ReshardedNodesTest {
 
       Await.value(
           "the catalog follows",
-          () -> join(node.administration().reshardings()),
+          () -> join(node.clusterAdministration().reshardings()),
           all -> all.stream().allMatch(it -> it.phase() == ReshardingStatus.Phase.IDLE));
       int last = replicas(node).getLast();
       execute(node, new AdminCommand.ReshardKeyspace("brief", 3));
@@ -100,7 +100,7 @@ class ReshardedNodesTest {
       assertThat(replicas(again)).isEqualTo(left);
       assertThat(join(again.keyspace("large").get(KEY))).isPresent();
       assertThat(join(again.keyValues().get(KEY))).isPresent();
-      assertThat(join(again.administration().health(1)).problems())
+      assertThat(join(again.clusterAdministration().health(1)).problems())
           .singleElement()
           .asString()
           .contains("default has reached its quota");
@@ -141,7 +141,7 @@ class ReshardedNodesTest {
   }
 
   private static int retiredShards(Memdi node) {
-    return join(node.administration().reshardings()).stream()
+    return join(node.clusterAdministration().reshardings()).stream()
         .mapToInt(ReshardingStatus::retiredShards)
         .sum();
   }
@@ -151,13 +151,13 @@ class ReshardedNodesTest {
   }
 
   private static List<Integer> replicas(Memdi node) {
-    return join(node.administration().node()).replicas().stream()
+    return join(node.clusterAdministration().node()).replicas().stream()
         .map(Status.Replica::shard)
         .toList();
   }
 
   private static void execute(Memdi node, AdminCommand command) {
-    assertThat(join(node.administration().execute(command)))
+    assertThat(join(node.clusterAdministration().execute(command)))
         .isInstanceOf(Administration.Verdict.Accepted.class);
   }
 

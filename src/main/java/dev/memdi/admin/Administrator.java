@@ -13,9 +13,6 @@ import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.routing.Administration.Verdict;
-import dev.memdi.routing.ClusterHealth;
-import dev.memdi.routing.Probe;
-import dev.memdi.routing.StoredData;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -141,7 +138,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
 
   public record ViewChanged(ClusterView view) implements Command {}
 
-  /** See {@code Administration.node}; {@code whenDone} runs on this actor's thread. */
+  /** See {@code ClusterAdministration.node}; {@code whenDone} runs on this actor's thread. */
   record GetNode(Consumer<Status.Node> whenDone) implements Command {}
 
   record GetEngine(Consumer<Optional<EngineUsage>> whenDone) implements Command {}

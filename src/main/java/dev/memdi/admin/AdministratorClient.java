@@ -5,9 +5,6 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
-import dev.memdi.routing.ClusterHealth;
-import dev.memdi.routing.Probe;
-import dev.memdi.routing.StoredData;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +20,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * thread and never fail. If the node stops first, they never complete, so callers need a timeout of
  * their own.
  */
-public final class AdministratorClient implements CommandExecutor {
+public final class AdministratorClient implements NodeAdministration {
   private final ActorRef<Administrator.Command> administrator;
 
   public AdministratorClient(ActorRef<Administrator.Command> administrator) {

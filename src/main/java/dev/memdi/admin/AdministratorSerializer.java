@@ -12,7 +12,6 @@ import dev.memdi.api.codec.StatusCodec;
 import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.cluster.transport.ActorMessageSerializer;
 import dev.memdi.cluster.transport.RefCodec;
-import dev.memdi.routing.StoredData;
 import java.io.NotSerializableException;
 import java.util.List;
 import java.util.Map;

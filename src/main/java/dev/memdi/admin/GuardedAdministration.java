@@ -20,10 +20,6 @@ import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.api.admin.ReshardingStatus;
-import dev.memdi.routing.Administration;
-import dev.memdi.routing.ClusterHealth;
-import dev.memdi.routing.Probe;
-import dev.memdi.routing.StoredData;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -37,14 +33,17 @@ import org.jspecify.annotations.Nullable;
  * Checks the caller's permissions before each query and command. Writes denials and commands to the
  * audit log, and accepted commands to the cluster's list of operations.
  */
-public final class GuardedAdministration implements CommandExecutor {
-  private final Administration administration;
+public final class GuardedAdministration implements ClusterAdministration {
+  private final ClusterAdministration administration;
   private final Supplier<Keyspaces> keyspaces;
   private final Caller caller;
   private final AuditLog audit;
 
   public GuardedAdministration(
-      Administration administration, Supplier<Keyspaces> keyspaces, Caller caller, AuditLog audit) {
+      ClusterAdministration administration,
+      Supplier<Keyspaces> keyspaces,
+      Caller caller,
+      AuditLog audit) {
     this.administration = administration;
     this.keyspaces = keyspaces;
     this.caller = caller;
@@ -148,7 +147,7 @@ public final class GuardedAdministration implements CommandExecutor {
   }
 
   @Override
-  public Administration within(Duration timeout) {
+  public ClusterAdministration within(Duration timeout) {
     return new GuardedAdministration(administration.within(timeout), keyspaces, caller, audit);
   }
 
@@ -266,5 +265,16 @@ public final class GuardedAdministration implements CommandExecutor {
   @Override
   public CompletionStage<Map<String, StoredData>> storedData() {
     return guarded(Verb.STATUS, "see-cluster", "", administration::storedData);
+  }
+
+  @Override
+  public CompletionStage<Map<String, StoredData>> dropUnusedData(String keyspace) {
+    return guarded(
+        Verb.OPERATE, "drop-keyspace", keyspace, () -> administration.dropUnusedData(keyspace));
+  }
+
+  @Override
+  public void record(String user, String action, String target) {
+    throw new UnsupportedOperationException("the guard records the commands that it executes");
   }
 }

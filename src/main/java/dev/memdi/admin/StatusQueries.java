@@ -9,7 +9,6 @@ import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.cluster.transport.MessageSender;
-import dev.memdi.routing.StoredData;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

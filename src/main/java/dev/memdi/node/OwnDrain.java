@@ -1,7 +1,8 @@
 package dev.memdi.node;
 
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.ClusterPlacement;
-import dev.memdi.routing.Administration;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.routing.Administration.Verdict;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param replicas how many each shard should have
  */
-public record OwnDrain(Administration administration, String node, int replicas) {
+public record OwnDrain(ClusterAdministration administration, String node, int replicas) {
   private static final Logger LOG = LoggerFactory.getLogger(OwnDrain.class);
   private static final Duration PAUSE = Duration.ofMillis(250);
 
@@ -31,7 +32,7 @@ public record OwnDrain(Administration administration, String node, int replicas)
             .thenCompose(placement -> {
               requireOthers(placement);
               isOwn.set(own(placement).state().equals("in"));
-              return administration.drainNode(node);
+              return administration.execute(new AdminCommand.DrainNode(node));
             })
             .thenCompose(verdict ->
                 switch (verdict) {
@@ -44,7 +45,9 @@ public record OwnDrain(Administration administration, String node, int replicas)
     var _ = after(timeout).thenRun(() -> drained.completeExceptionally(late));
     return drained.exceptionallyCompose(failure -> {
       CompletionStage<?> cancelled =
-          isOwn.get() ? administration.takeBackDrain(node) : CompletableFuture.completedStage(true);
+          isOwn.get()
+              ? administration.execute(new AdminCommand.CancelDrain(node))
+              : CompletableFuture.completedStage(true);
       return cancelled.handle((_, _) -> failure).thenCompose(CompletableFuture::failedStage);
     });
   }

@@ -42,7 +42,7 @@ final class NodeOfSystem implements OwnNode {
   }
 
   private static CompletionStage<KeyValues> notReady(Memdi node) {
-    return node.administration()
+    return node.clusterAdministration()
         .node()
         .thenApply(status -> {
           throw new IllegalStateException("the memdi node is not ready: " + status.readiness());

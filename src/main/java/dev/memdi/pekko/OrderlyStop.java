@@ -85,7 +85,7 @@ final class OrderlyStop {
         node.administration()
             .stopObstacle()
             .thenAcceptBoth(
-                node.administration().node(),
+                node.clusterAdministration().node(),
                 (obstacle, own) ->
                     obstacle
                         .filter(_ -> hasOthers(own))

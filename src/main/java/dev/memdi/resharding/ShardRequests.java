@@ -94,7 +94,8 @@ record ShardRequests(Function<ShardGeneration, Optional<ShardRouter>> routers) {
     routers
         .apply(generation)
         .ifPresentOrElse(
-            submission::sendTo, () -> submission.refuse(Refusal.Unavailable.NO_REPLICA));
+            router -> router.submit(submission),
+            () -> submission.refuse(Refusal.Unavailable.NO_REPLICA));
     return outcome;
   }
 }

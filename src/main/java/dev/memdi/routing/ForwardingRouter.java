@@ -29,52 +29,42 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A router that passes every call to another router. Subclasses override what they do differently.
- * A wrapper that implemented {@link Router} itself would silently get the default of each method
- * that it forgot.
- */
-public abstract class ForwardingRouter extends NodeRouter {
-  /** The router that takes the next call. If it has only the API, it has one generation. */
+/** A router that passes every call to another one. Subclasses override what they change. */
+public abstract class ForwardingRouter implements Router {
+  /** The router that takes the next call. */
   protected abstract Router delegate();
 
   /** This wrapper around a view of its delegate. */
-  protected abstract NodeRouter around(NodeRouter view);
+  protected abstract Router around(Router view);
 
   @Override
-  public NodeRouter pinned() {
-    return delegate() instanceof NodeRouter own ? around(own.pinned()) : this;
+  public Router pinned() {
+    return around(delegate().pinned());
   }
 
   @Override
-  public Optional<NodeRouter> pinnedAt(int first) {
-    return delegate() instanceof NodeRouter own
-        ? own.pinnedAt(first).map(this::around)
-        : super.pinnedAt(first);
+  public Optional<Router> pinnedAt(int first) {
+    return delegate().pinnedAt(first).map(this::around);
   }
 
   @Override
   public ShardGeneration initial() {
-    return delegate() instanceof NodeRouter own ? own.initial() : super.initial();
+    return delegate().initial();
   }
 
   @Override
   public NavigableSet<Integer> generations() {
-    return delegate() instanceof NodeRouter own ? own.generations() : super.generations();
+    return delegate().generations();
   }
 
   @Override
   public void continueAfter(ShardGeneration ended, Consumer<Optional<Continuation>> whenDone) {
-    if (delegate() instanceof NodeRouter own) {
-      own.continueAfter(ended, whenDone);
-    } else {
-      super.continueAfter(ended, whenDone);
-    }
+    delegate().continueAfter(ended, whenDone);
   }
 
   @Override
   public void submit(Submission submission) {
-    submission.sendTo(delegate());
+    delegate().submit(submission);
   }
 
   @Override
@@ -155,7 +145,7 @@ public abstract class ForwardingRouter extends NodeRouter {
 
   @Override
   public long lastChange(int shard) {
-    return delegate() instanceof NodeRouter own ? own.lastChange(shard) : super.lastChange(shard);
+    return delegate().lastChange(shard);
   }
 
   @Override

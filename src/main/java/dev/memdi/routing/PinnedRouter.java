@@ -3,7 +3,7 @@ package dev.memdi.routing;
 /** A wrapper whose shards never change, so it is its own pinned view. */
 public abstract class PinnedRouter extends ForwardingRouter {
   @Override
-  protected final NodeRouter around(NodeRouter view) {
+  protected final Router around(Router view) {
     return this;
   }
 }

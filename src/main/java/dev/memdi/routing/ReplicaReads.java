@@ -27,9 +27,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a key from several replicas at once, until enough have answered or time is up. */
-final class ReplicaReads {
+public final class ReplicaReads {
   /** The answer for a retired shard, whose voters no longer hold the key. */
-  static final Copies NO_VOTERS = new Copies(0, List.of());
+  public static final Copies NO_VOTERS = new Copies(0, List.of());
 
   private sealed interface Command {}
 

@@ -18,61 +18,59 @@ import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.api.resharding.Continuation;
+import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.Popped;
 import dev.memdi.raft.LogPage;
 import dev.memdi.raft.core.log.LogPosition;
 import java.time.Duration;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes operations on one keyspace, for edges and embedding applications. Never blocks.
- * Callbacks run on a thread of the store, or on the caller's before the call returns if this node
- * can answer at once. Shards are numbered from 0 here; their number in the cluster is higher by
- * {@link Keyspace#first}.
+ * Executes operations on one keyspace. Never blocks. Callbacks run on a thread of the store, or on
+ * the caller's before the call returns if this node can answer at once. Shards are numbered from 0
+ * here; their number in the cluster is higher by {@link Keyspace#first}.
  */
 public interface Router {
-  /**
-   * Executes {@code request} and calls {@code whenDone} exactly once, at the latest at the
-   * request's timeout.
-   */
-  void submit(Request request, Consumer<Outcome> whenDone);
+  /** Executes a request, and completes it exactly once, at the latest at its timeout. */
+  void submit(Submission submission);
+
+  /** Submits a request with the default options. */
+  default void submit(Request request, Consumer<Outcome> whenDone) {
+    submit(new Submission(request, whenDone));
+  }
 
   /**
    * Like {@link #submit(Request, Consumer)}, for a request whose keys all lie in {@code shard}. The
    * caller has checked that.
    */
   default void submit(int shard, Request request, Consumer<Outcome> whenDone) {
-    submit(request, whenDone);
+    submit(new Submission(request, whenDone).inShard(shard));
   }
 
   /**
    * Executes a blocking command, which waits until it finds something, its own timeout passes or it
-   * is cancelled. It keeps waiting if its shard has no leader. This default makes a single attempt.
+   * is cancelled. It keeps waiting if its shard has no leader.
    */
-  default void block(BlockingCall call) {
-    submit(call.request(), call::complete);
-  }
+  void block(BlockingCall call);
 
   /**
    * Reports the delivery status of the replies to pops, given in the order in which they happened.
    * An edge must report each pop that has a ticket: its shard keeps the elements until then.
    */
-  default void report(List<Popped> pops, Delivery delivery) {}
+  void report(List<Popped> pops, Delivery delivery);
 
   /**
    * Reads the replica of {@code shard} on this node, which may be stale. It never asks another
    * node, and refuses with {@link Refusal.Unavailable#NO_REPLICA} if there is no such replica.
    */
-  default void readOwnReplica(
-      int shard, Operation.Read read, Duration timeout, Consumer<Outcome> whenDone) {
-    whenDone.accept(new Outcome.Refused(Refusal.Unavailable.NO_REPLICA));
-  }
+  void readOwnReplica(int shard, Operation.Read read, Duration timeout, Consumer<Outcome> whenDone);
 
   /** Direct reads of single keys from one state of a shard on this node. */
   interface Glance {
@@ -84,9 +82,7 @@ public interface Router {
    * Returns direct access to a shard's state on this node; null if other nodes must be asked. It is
    * valid only for reads that clients sent before this call.
    */
-  default @Nullable Glance glance(int shard, Consistency consistency) {
-    return null;
-  }
+  @Nullable Glance glance(int shard, Consistency consistency);
 
   Keyspace keyspace();
 
@@ -99,18 +95,14 @@ public interface Router {
    * Whether any shard has no heap or disk for more data, as far as this node knows. A node without
    * a replica of a shard does not know. The shard's leader decides whether a write is refused.
    */
-  default boolean isMemoryFull() {
-    return false;
-  }
+  boolean isMemoryFull();
 
   /**
    * The lowest {@link ClusterView.Node#level} in the cluster, which limits what a log may hold.
    * Until this node {@link #knowsCluster}, it is the latest. A request that relies on that waits,
    * and in an older cluster loses its corrections, or is refused as a whole.
    */
-  default int level() {
-    return ClusterView.Node.LATEST;
-  }
+  int level();
 
   /** Whether the keyspace has that feature, by its mode and by {@link #level}. */
   default boolean has(Feature feature) {
@@ -118,14 +110,10 @@ public interface Router {
   }
 
   /** Whether this node has joined its cluster, so that {@link #level} is certain. */
-  default boolean knowsCluster() {
-    return true;
-  }
+  boolean knowsCluster();
 
   /** Whether that shard has heap and disk for more data, as in {@link #isMemoryFull()}. */
-  default Room room(int shard) {
-    return Room.FREE;
-  }
+  Room room(int shard);
 
   /** The refusal for a write that adds data to these shards, if one of them is full. */
   default Optional<Refusal.Busy> lackOfRoom(IntStream shards) {
@@ -134,11 +122,6 @@ public interface Router {
         .filter(room -> room != Room.FREE)
         .findFirst()
         .map(Room::refusal);
-  }
-
-  /** Whether keys may hold collections, which all nodes must support. */
-  default boolean allowsCollections() {
-    return has(Feature.COLLECTIONS);
   }
 
   /** Number of shards of the keyspace. */
@@ -150,14 +133,10 @@ public interface Router {
    * The size of the keyspace if this node has all of its data; empty if the data are divided among
    * the nodes.
    */
-  default Optional<KeyspaceSize> size() {
-    return Optional.empty();
-  }
+  Optional<KeyspaceSize> size();
 
   /** The settings of a keyspace without leaders; empty if it has leaders. */
-  default Optional<LeaderlessKeyspace> leaderless() {
-    return Optional.empty();
-  }
+  Optional<LeaderlessKeyspace> leaderless();
 
   /** The shard of a key. */
   int shardOf(Key key);
@@ -179,9 +158,7 @@ public interface Router {
    * so that a small change of a long string costs little. With {@link Feature#NEW_KEY_EVENTS},
    * their causes include the creation of keys.
    */
-  default void changedKeys(int shard, long from, Consumer<Changes> whenDone) {
-    changes(shard, Bytes.EMPTY, from, whenDone);
-  }
+  void changedKeys(int shard, long from, Consumer<Changes> whenDone);
 
   /**
    * Reads a key from each replica of its shard separately. Answers when {@code needed} replicas
@@ -189,20 +166,15 @@ public interface Router {
    *
    * @param voters the names of the nodes that hold the replicas
    */
-  default void copies(
-      Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {
-    whenDone.accept(new Copies(voters.size(), List.of()));
-  }
+  void copies(
+      Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone);
 
   /**
    * Makes all later revisions of {@code shard} higher than {@code floor}, for a restore. Calls
    * {@code whenDone} when that is committed, or with the reason why it is not. Only for keyspaces
    * with leaders.
    */
-  default void raise(
-      int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
-    whenDone.accept(Optional.empty());
-  }
+  void raise(int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone);
 
   /**
    * Opens a snapshot of {@code shard} that includes every write done before this call, without
@@ -215,23 +187,16 @@ public interface Router {
    * open while any of them is read, and the caller must close each. The refusal is {@link
    * Refusal.CrossShard} if the keyspace has no transactions over shards; use {@link #copy} then.
    */
-  default void copyAll(
-      Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
-    whenRefused.accept(new Refusal.CrossShard());
-  }
+  void copyAll(Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused);
 
   /**
    * Changes whether all shards serve clients. If the outcome is done, each shard has applied the
    * change. Only the node's own routers can do this, and not those that clients get.
    */
-  default void freeze(FreezeChange change, Duration timeout, Consumer<Outcome> whenDone) {
-    whenDone.accept(new Outcome.Refused(Refusal.Invalid.needsLeader("a freeze")));
-  }
+  void freeze(FreezeChange change, Duration timeout, Consumer<Outcome> whenDone);
 
   /** Whether the keyspace serves clients, by a replica of each shard. Empty if none answers. */
-  default CompletionStage<Optional<Freeze.State>> freezeState() {
-    return CompletableFuture.completedFuture(Optional.of(Freeze.State.OPEN));
-  }
+  CompletionStage<Optional<Freeze.State>> freezeState();
 
   /**
    * Asks the leader of {@code shard} once for about {@code maxBytes} of the committed entries after
@@ -239,8 +204,30 @@ public interface Router {
    *
    * @param reader the same number in all requests of one archiver
    */
-  default void readLog(
-      int shard, long reader, LogPosition after, int maxBytes, Consumer<LogPage> whenDone) {
-    whenDone.accept(LogPage.of(LogPage.Status.SILENT));
-  }
+  void readLog(int shard, long reader, LogPosition after, int maxBytes, Consumer<LogPage> whenDone);
+
+  /** The revision of the last change that this node's replica has applied; 0 if none is known. */
+  long lastChange(int shard);
+
+  /**
+   * A view of the serving generation, for code that uses the numbers of shards. Its shards never
+   * change, and its requests are forwarded once they are retired.
+   */
+  Router pinned();
+
+  /** A view of the generation with this first shard; empty if this node does not run it. */
+  Optional<Router> pinnedAt(int first);
+
+  /**
+   * Finds where a watch continues that has read all of a generation. If that is retired, this node
+   * serves a later one by then. If it is open or dropped, the answer is the present of the serving
+   * generation. It is empty if a shard does not answer in time.
+   */
+  void continueAfter(ShardGeneration generation, Consumer<Optional<Continuation>> whenDone);
+
+  /** The generation with which the keyspace was created. It identifies the keyspace for good. */
+  ShardGeneration initial();
+
+  /** The first shard of each generation that this node runs; empty if there can be only one. */
+  NavigableSet<Integer> generations();
 }

@@ -2,8 +2,6 @@ package dev.memdi.routing;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
-import dev.memdi.cluster.peer.Peers;
-import dev.memdi.raft.DirectReads;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +9,6 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,25 +62,6 @@ public record Routers(
    */
   public Routers andInternal(IntFunction<Optional<Keyspace>> keyspaces) {
     return new Routers(inOrder, leaderless, keyspaces);
-  }
-
-  /** Creates the routers of a node whose memory can't be full. */
-  public static Routers of(
-      Keyspaces keyspaces,
-      List<ActorRef<ShardSession.Command>> sessions,
-      List<DirectReads> reads,
-      long answerBytes) {
-    return of(keyspaces, sessions, reads, answerBytes, ClusterLimits.none());
-  }
-
-  /** Creates routers whose {@code SCRIPT KILL} reaches no node. */
-  public static Routers of(
-      Keyspaces keyspaces,
-      List<ActorRef<ShardSession.Command>> sessions,
-      List<DirectReads> reads,
-      long answerBytes,
-      ClusterLimits limits) {
-    return ShardRouter.ofKeyspaces(keyspaces, sessions, reads, answerBytes, limits, Peers.none());
   }
 
   /** Returns these routers, followed by a live view of {@code created}. */

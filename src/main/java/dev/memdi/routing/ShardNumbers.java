@@ -13,7 +13,7 @@ public final class ShardNumbers {
    */
   public static int resolve(Routers routers, int shard) {
     return routers.inOrder().stream()
-        .filter(router -> NodeRouter.of(router).initial().first() == shard)
+        .filter(router -> router.initial().first() == shard)
         .map(Router::keyspace)
         .filter(keyspace -> keyspace.shards() == 1)
         .findFirst()

@@ -9,7 +9,6 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
-import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -48,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * Sends each request of a keyspace to the {@link ShardSession} of its shard. A request for several
  * shards is split. A read that this node may answer from its own table skips the session.
  */
-public final class ShardRouter extends NodeRouter {
+public final class ShardRouter extends OneGenerationRouter {
   /** Short, since the status must also work while a shard has no replica. */
   private static final Duration STATE_TIMEOUT = Duration.ofMillis(500);
 
@@ -98,28 +97,6 @@ public final class ShardRouter extends NodeRouter {
       Peers peers,
       Optional<PartMemory> partMemory) {
     return new ShardRouter(keyspace, sessions, reads, answerBytes, limits, peers, partMemory);
-  }
-
-  /** Creates the routers of keyspaces; the lists have an entry for each shard of the cluster. */
-  public static Routers ofKeyspaces(
-      Keyspaces keyspaces,
-      List<ActorRef<ShardSession.Command>> sessions,
-      List<DirectReads> reads,
-      long answerBytes,
-      ClusterLimits limits,
-      Peers peers) {
-    return new Routers(
-        keyspaces.inOrder().stream()
-            .<Router>map(keyspace ->
-                ofShards(
-                    keyspace,
-                    sessions.subList(keyspace.first(), keyspace.end()),
-                    reads.subList(keyspace.first(), keyspace.end()),
-                    answerBytes,
-                    limits,
-                    peers,
-                    Optional.empty()))
-            .toList());
   }
 
   /** A router of a keyspace with one shard. */

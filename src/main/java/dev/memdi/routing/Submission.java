@@ -96,15 +96,4 @@ public record Submission(
   public void refuse(Refusal refusal) {
     complete(new Outcome.Refused(refusal));
   }
-
-  /** Submits the request. A router that an application has implemented takes no options. */
-  public void sendTo(Router router) {
-    if (router instanceof NodeRouter own) {
-      own.submit(this);
-    } else if (shard == ANY_SHARD) {
-      router.submit(request, whenDone);
-    } else {
-      router.submit(shard, request, whenDone);
-    }
-  }
 }

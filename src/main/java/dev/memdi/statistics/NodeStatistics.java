@@ -4,7 +4,6 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Latencies;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.Submission;
@@ -174,7 +173,7 @@ public final class NodeStatistics implements Extension {
     return routers.with(router -> measuring(protocol, router));
   }
 
-  private NodeRouter measuring(Protocol protocol, Router router) {
+  private Router measuring(Protocol protocol, Router router) {
     return new ForwardingRouter() {
       @Override
       protected Router delegate() {
@@ -183,11 +182,11 @@ public final class NodeStatistics implements Extension {
 
       @Override
       public void submit(Submission submission) {
-        counting(protocol, submission).sendTo(router);
+        router.submit(counting(protocol, submission));
       }
 
       @Override
-      protected NodeRouter around(NodeRouter view) {
+      protected Router around(Router view) {
         return view.equals(router) ? this : measuring(protocol, view);
       }
     };

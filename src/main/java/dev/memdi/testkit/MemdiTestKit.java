@@ -164,7 +164,7 @@ public final class MemdiTestKit implements AutoCloseable {
       ShardGeneration serving = ShardGeneration.of(any.routers().byDefault().keyspace());
       int number = serving.first() + serving.shardOf(key);
       Optional<String> leader =
-          await(any.administration().cluster()).shards().stream()
+          await(any.clusterAdministration().cluster()).shards().stream()
               .filter(shard -> shard.shard() == number)
               .findFirst()
               .flatMap(Status.Shard::leader)
@@ -320,13 +320,13 @@ public final class MemdiTestKit implements AutoCloseable {
       TestNode node, StartProgress progress, Map<String, String> readiness) {
     var _ =
         node.memdi()
-            .administration()
+            .clusterAdministration()
             .cluster()
             .thenAccept(
                 cluster -> cluster.nodes().forEach(it -> progress.note(node.name, it.address())));
     var _ =
         node.memdi()
-            .administration()
+            .clusterAdministration()
             .node()
             .thenAccept(status -> {
               readiness.put(node.name, status.readiness());

@@ -17,7 +17,6 @@ import dev.memdi.api.Status;
 import dev.memdi.api.codec.ApiArbitraries;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.resharding.SpaceReport;
-import dev.memdi.routing.StoredData;
 import java.io.NotSerializableException;
 import java.time.Duration;
 import java.util.Arrays;

@@ -20,12 +20,11 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Status;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.routing.Administration.Verdict;
-import dev.memdi.routing.ClusterHealth;
-import dev.memdi.routing.StoredData;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -516,7 +515,7 @@ class AdministratorTest {
 
   private Verdict transfer(int shard, String to) throws Exception {
     see(view("a", "b", "c", "d"));
-    CompletionStage<Verdict> stage = client.transferLeadership(shard, to);
+    CompletionStage<Verdict> stage = client.execute(new AdminCommand.TransferLeadership(shard, to));
     Status.Replica withLearner =
         Reports.replica(1, Status.Role.LEADER, 2, "b", List.of("a", "b"), List.of("c"));
     answer("b", follower(0, 1, "a", "a", "b", "c"), withLearner);
@@ -577,10 +576,11 @@ class AdministratorTest {
   @Test
   void nobodyIsAskedOfWhatDoesNotExist() throws Exception {
     see(THREE);
-    assertThat(result(client.transferLeadership(2, "a")))
+    assertThat(result(client.execute(new AdminCommand.TransferLeadership(2, "a"))))
         .isEqualTo(new Verdict.NotFound("there is no shard 2"));
-    assertThat(result(client.transferLeadership(-1, "a"))).isInstanceOf(Verdict.NotFound.class);
-    assertThat(result(client.transferLeadership(0, "z")))
+    assertThat(result(client.execute(new AdminCommand.TransferLeadership(-1, "a"))))
+        .isInstanceOf(Verdict.NotFound.class);
+    assertThat(result(client.execute(new AdminCommand.TransferLeadership(0, "z"))))
         .isEqualTo(new Verdict.NotFound("there is no node z"));
     colleague("b").expectNoMessage();
   }
@@ -751,7 +751,7 @@ class AdministratorTest {
                     + " good, repeat the request with gone=true"));
     assertThat(told).isEmpty();
 
-    assertThat(result(client.removeGoneNode("c")))
+    assertThat(result(client.execute(new AdminCommand.RemoveGoneNode("c"))))
         .isEqualTo(
             new Verdict.Accepted(
                 "c is marked as down, and other nodes can join; it stays a member of shards 0, 1"
@@ -764,7 +764,7 @@ class AdministratorTest {
   @Test
   void nodeThatIsMarkedDownIsWantedOutUntilNoShardHasItOrItIsBack() throws Exception {
     loseTheMajority();
-    result(client.removeGoneNode("c"));
+    result(client.execute(new AdminCommand.RemoveGoneNode("c")));
     nextTold();
     nextTold();
     see(view("a", "b"));
@@ -783,7 +783,7 @@ class AdministratorTest {
   @Test
   void anotherLifeOfANodeThatWasMarkedDownIsNotUnwanted() throws Exception {
     loseTheMajority();
-    result(client.removeGoneNode("c"));
+    result(client.execute(new AdminCommand.RemoveGoneNode("c")));
     nextTold();
     nextTold();
     ClusterView.Node next =
@@ -796,7 +796,7 @@ class AdministratorTest {
   @Test
   void nodeThatAnswersIsNotGone() throws Exception {
     see(THREE);
-    CompletionStage<Verdict> verdict = client.removeGoneNode("c");
+    CompletionStage<Verdict> verdict = client.execute(new AdminCommand.RemoveGoneNode("c"));
     answerWithC();
     answer("c");
 
@@ -904,20 +904,22 @@ class AdministratorTest {
   @Test
   void stopsTheNodeThatAnOperatorNames() throws Exception {
     see(THREE);
-    CompletionStage<Verdict> stage = client.stopNode("b");
+    CompletionStage<Verdict> stage = client.execute(new AdminCommand.StopNode("b"));
     answer("b", follower(0, 1, "a", "a", "b", "c"), follower(1, 1, "a", "a", "b", "c"));
     answer("c", follower(0, 1, "a", "a", "b", "c"), follower(1, 1, "a", "a", "b", "c"));
 
     assertThat(result(stage)).isInstanceOf(Verdict.Accepted.class);
     colleague("b").expectMessage(new Administrator.Leave(id("b")));
-    assertThat(result(client.stopNode("z"))).isEqualTo(new Verdict.NotFound("there is no node z"));
+    assertThat(result(client.execute(new AdminCommand.StopNode("z"))))
+        .isEqualTo(new Verdict.NotFound("there is no node z"));
   }
 
   @Test
   void stopsNoNodeThatDoesNotAnswer() throws Exception {
     see(new ClusterView(List.of(there("a", true, false), there("b", false, false))));
 
-    assertThat(result(client.stopNode("b"))).isEqualTo(new Verdict.Impossible("b does not answer"));
+    assertThat(result(client.execute(new AdminCommand.StopNode("b"))))
+        .isEqualTo(new Verdict.Impossible("b does not answer"));
   }
 
   @Test

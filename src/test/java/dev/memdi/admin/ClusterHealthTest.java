@@ -16,8 +16,6 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
-import dev.memdi.routing.ClusterDiagnosis;
-import dev.memdi.routing.ClusterHealth;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

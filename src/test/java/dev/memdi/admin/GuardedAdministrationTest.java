@@ -8,6 +8,7 @@ import dev.memdi.access.Grant;
 import dev.memdi.access.Grants;
 import dev.memdi.access.Origin;
 import dev.memdi.access.User;
+import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
@@ -52,7 +53,7 @@ class GuardedAdministrationTest {
           });
 
   /** Knows no node {@code b}. */
-  private final class Recording implements CommandExecutor {
+  private final class Recording extends StandInAdministration {
     @Override
     public CompletionStage<Status.Node> node() {
       done.add("node");
@@ -69,6 +70,11 @@ class GuardedAdministrationTest {
     public CompletionStage<Status.Losses> losses() {
       done.add("losses");
       return losses;
+    }
+
+    @Override
+    public CompletionStage<List<ClusterOperation>> operations(long from) {
+      return new CompletableFuture<>();
     }
 
     @Override
@@ -97,9 +103,9 @@ class GuardedAdministrationTest {
         administration.cluster(),
         administration.losses(),
         administration.operations(0),
-        administration.transferLeadership(1, node),
+        administration.execute(new AdminCommand.TransferLeadership(1, node)),
         administration.removeNode(node),
-        administration.removeGoneNode(node));
+        administration.execute(new AdminCommand.RemoveGoneNode(node)));
   }
 
   private static boolean isDenied(CompletionStage<?> answer) {
@@ -189,17 +195,17 @@ class GuardedAdministrationTest {
   void everyCommandIsRecordedUnderItsStoredName() {
     may("operate");
     Keyspace cache = Reports.TWO_KEYSPACES.keyspaces().named("cache").orElseThrow();
-    administration.drainNode("a");
-    administration.takeBackDrain("a");
-    administration.stopNode("a");
-    administration.moveReplica(1, "a", "c");
-    administration.takeBackMove(1);
-    administration.changeSetting("x", Optional.of("1"));
-    administration.changeSetting("x", Optional.empty());
-    administration.createKeyspace(cache);
-    administration.limitKeyspace("cache", Quota.NONE);
-    administration.dropKeyspace("cache");
-    administration.rebuildCatalog();
+    administration.execute(new AdminCommand.DrainNode("a"));
+    administration.execute(new AdminCommand.CancelDrain("a"));
+    administration.execute(new AdminCommand.StopNode("a"));
+    administration.execute(new AdminCommand.MoveReplica(1, "a", "c"));
+    administration.execute(new AdminCommand.CancelMove(1));
+    administration.execute(new AdminCommand.ChangeSetting("x", Optional.of("1")));
+    administration.execute(new AdminCommand.ChangeSetting("x", Optional.empty()));
+    administration.execute(new AdminCommand.CreateKeyspace(cache));
+    administration.execute(new AdminCommand.LimitKeyspace("cache", Quota.NONE));
+    administration.execute(new AdminCommand.DropKeyspace("cache"));
+    administration.execute(new AdminCommand.RebuildCatalog());
 
     assertThat(operations)
         .containsExactly(

@@ -11,7 +11,6 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Reach;
 import dev.memdi.api.Status;
-import dev.memdi.routing.Probe;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

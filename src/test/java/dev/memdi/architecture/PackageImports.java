@@ -211,7 +211,8 @@ record PackageImports(String name, List<String> mayImport) {
               "api",
               "config", // to read a node's setting as the node does
               "edge.http", // the root returns the routes as a type of that edge
-              "routing"), // and its administration
+              "admin", // and its administration
+              "routing"),
           row("jcache", ROOT, "api"),
           row("catalog", "access", "admin", "api", "cluster", "config", "routing"),
           row("placement", "api", "catalog", "cluster", "placement.core", "routing"),
@@ -269,7 +270,7 @@ record PackageImports(String name, List<String> mayImport) {
               "table",
               "engine",
               "tls"),
-          row("testkit", ROOT, "api", "engine", "link", "routing"));
+          row("testkit", ROOT, "admin", "api", "engine", "link", "routing"));
 
   static List<PackageImports> all() {
     String[] names = TABLE.stream().map(PackageImports::name).toArray(String[]::new);

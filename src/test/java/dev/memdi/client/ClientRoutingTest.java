@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.MemdiClient;
 import dev.memdi.Texts;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.Key;
-import dev.memdi.routing.Administration;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
@@ -55,7 +56,7 @@ class ClientRoutingTest {
 
   /** A transfer may come to nothing, so it is asked for until it is done. */
   private static void handOver(ClientCluster cluster, int to) {
-    Administration administration = cluster.nodes().node(to).administration();
+    ClusterAdministration administration = cluster.nodes().node(to).clusterAdministration();
     int shard = cluster.nodes().node(to).routers().byDefault().shardOf(Key.utf8(KEY));
     Await.that(
         "node-" + to + " leads",
@@ -64,7 +65,10 @@ class ClientRoutingTest {
             return true;
           }
           var _ =
-              administration.transferLeadership(shard, "node-" + to).toCompletableFuture().join();
+              administration
+                  .execute(new AdminCommand.TransferLeadership(shard, "node-" + to))
+                  .toCompletableFuture()
+                  .join();
           return false;
         });
   }

@@ -67,7 +67,7 @@ class ReshardedWatchesTest {
   private void reshard(int shards) {
     Memdi node = cluster.nodes().node(0);
     Verdict verdict =
-        node.administration()
+        node.clusterAdministration()
             .execute(new AdminCommand.ReshardKeyspace("default", shards))
             .toCompletableFuture()
             .join();
@@ -75,7 +75,12 @@ class ReshardedWatchesTest {
     Await.that(
         shards + " shards",
         () ->
-            node.administration().reshardings().toCompletableFuture().join().getFirst().shards()
+            node.clusterAdministration()
+                    .reshardings()
+                    .toCompletableFuture()
+                    .join()
+                    .getFirst()
+                    .shards()
                 == shards);
   }
 

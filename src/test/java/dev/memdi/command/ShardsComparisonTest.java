@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.Key;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.command.bitmap.BitmapComparisonTest;
 import dev.memdi.command.bitmap.LongStringComparisonTest;
 import dev.memdi.command.geo.GeoComparisonTest;
@@ -18,7 +20,6 @@ import dev.memdi.command.stream.StreamComparisonTest;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.RespNode;
 import dev.memdi.edge.resp.dispatch.RedisServer;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.Router;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.TestProfile;
@@ -72,11 +73,15 @@ class ShardsComparisonTest {
   void withShardsOfWhichTheCoordinatorHasNoReplica() throws IOException {
     String settings = "memdi.cluster { expect = 1, replicas = 1 }, memdi.placement.balance = off";
     try (RespNode nodes = RespNode.start(2, SHARDS + settings)) {
-      Administration cluster = nodes.cluster().node(0).administration();
+      ClusterAdministration cluster = nodes.cluster().node(0).clusterAdministration();
       for (int shard : List.of(1, 5, 7)) { // of the keys b, d and a
         Await.value(
             "the move of shard " + shard,
-            () -> cluster.moveReplica(shard, "node-0", "node-1").toCompletableFuture().join(),
+            () ->
+                cluster
+                    .execute(new AdminCommand.MoveReplica(shard, "node-0", "node-1"))
+                    .toCompletableFuture()
+                    .join(),
             verdict -> verdict.toString().contains("node-0 has no replica"));
       }
       compare(nodes, 201, 1);

@@ -123,7 +123,7 @@ class MetricsPageTest {
       }
       callGrpc(node.serveGrpc().orElseThrow().getPort());
       var freeze = new AdminCommand.FreezeKeyspace("default");
-      var _ = node.administration().execute(freeze).toCompletableFuture().join();
+      var _ = node.clusterAdministration().execute(freeze).toCompletableFuture().join();
       URI uri =
           URI.create("http://127.0.0.1:" + node.serveHttp().orElseThrow().getPort() + "/metrics");
       // These appear only after a request has ended, or with a periodic refresh.

@@ -99,7 +99,7 @@ class RemovedReplicaHeapTest {
   private static Status.Node await(Memdi node, Predicate<Status.Replica> condition) {
     return Await.value(
         "the state of the replica",
-        () -> node.administration().node().toCompletableFuture().join(),
+        () -> node.clusterAdministration().node().toCompletableFuture().join(),
         status -> condition.test(status.replicas().getFirst()));
   }
 

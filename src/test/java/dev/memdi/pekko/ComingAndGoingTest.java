@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.Memdi;
 import dev.memdi.Ports;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.ClusterPlacement;
-import dev.memdi.routing.Administration;
 import dev.memdi.testing.Await;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ class ComingAndGoingTest {
     systems.forEach(Applications::stop);
   }
 
-  private static List<String> members(Administration cluster) {
+  private static List<String> members(ClusterAdministration cluster) {
     return await(cluster.placement()).shards().getFirst().members();
   }
 
@@ -58,14 +58,14 @@ class ComingAndGoingTest {
   void spareNodeHandsOverItsReplicasAndANeededOneKeepsThem() {
     List<Memdi> nodes = List.of(start(0), start(1), start(2));
     nodes.forEach(node -> await(node.whenReady()));
-    Administration cluster = nodes.getFirst().administration();
+    ClusterAdministration cluster = nodes.getFirst().clusterAdministration();
     nodes.getFirst().keyValues().texts().set("k", "v");
     assertThatThrownBy(() -> await(nodes.get(2).drain(Duration.ofMinutes(1))))
         .hasMessageContaining("3 replicas need as many other nodes with data");
     await(start(3).whenReady());
     Await.value(
         "four nodes",
-        () -> await(nodes.get(2).administration().placement()).nodes(),
+        () -> await(nodes.get(2).clusterAdministration().placement()).nodes(),
         all -> all.size() == 4 && all.stream().allMatch(ComingAndGoingTest::canTakeReplicas));
 
     Applications.stop(systems.get(2));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.MemdiClient;
 import dev.memdi.Watch;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.RespNode;
@@ -172,7 +173,7 @@ class ReshardedApplicationTest {
   }
 
   private void reshard(int shards) {
-    Administration administration = nodes.cluster().node(0).administration();
+    ClusterAdministration administration = nodes.cluster().node(0).clusterAdministration();
     assertThat(await(administration.execute(new AdminCommand.ReshardKeyspace("default", shards))))
         .isInstanceOf(Administration.Verdict.Accepted.class);
     Await.that(

@@ -11,7 +11,6 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.linearizability.PlainStore;
@@ -24,7 +23,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** A keyspace with one shard, which executes each request at once. It remembers all changes. */
-public class PlainRouter implements Router {
+public class PlainRouter extends FakeRouter {
   private static final Assurance ASSURANCE = new Assurance.Linearizable();
 
   private final PlainStore store = new PlainStore();
@@ -58,13 +57,20 @@ public class PlainRouter implements Router {
   }
 
   @Override
-  public void submit(Request request, Consumer<Outcome> whenDone) {
-    whenDone.accept(execute(request.operation()));
+  public void submit(Submission submission) {
+    submission.complete(execute(submission.operation()));
   }
 
   @Override
   public Glance glance(int shard, Consistency consistency) {
     return this::execute;
+  }
+
+  @Override
+  public void raise(
+      int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
+    revision = Math.max(revision, floor.index());
+    whenDone.accept(Optional.empty());
   }
 
   @Override

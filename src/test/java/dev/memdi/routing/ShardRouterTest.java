@@ -180,7 +180,7 @@ class ShardRouterTest {
             .abandonedIf(() -> true)
             .onBusy(() -> {});
 
-    sent.sendTo(new CreatedRouter(router));
+    new CreatedRouter(router).submit(sent);
 
     Submission arrived = ((ShardSession.Submit) sessions.getFirst().receiveMessage()).submission();
     assertThat(arrived.operation()).isInstanceOf(Operation.Exec.class);

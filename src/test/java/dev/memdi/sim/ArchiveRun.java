@@ -20,7 +20,6 @@ import dev.memdi.recovery.archive.MapStore;
 import dev.memdi.recovery.archive.PointReplay;
 import dev.memdi.recovery.archive.SegmentHead;
 import dev.memdi.routing.ForwardingRouter;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.sim.engine.RunTrace;
@@ -135,7 +134,7 @@ final class ArchiveRun implements AutoCloseable {
     return Optional.of(reading(onlyAt.orElseGet(bank::anyLife).routers().byDefault()));
   }
 
-  private NodeRouter reading(Router real) {
+  private Router reading(Router real) {
     return new ForwardingRouter() {
       @Override
       protected Router delegate() {
@@ -143,7 +142,7 @@ final class ArchiveRun implements AutoCloseable {
       }
 
       @Override
-      protected NodeRouter around(NodeRouter view) {
+      protected Router around(Router view) {
         return reading(view);
       }
 

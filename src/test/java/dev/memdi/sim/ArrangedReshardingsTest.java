@@ -22,7 +22,6 @@ import dev.memdi.api.resharding.ReshardingRules;
 import dev.memdi.api.resharding.ReshardingRules.Rule;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.ShardReplica;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.sim.ReshardingRun.Phase;
 import dev.memdi.sim.engine.LinkProfile;
@@ -444,7 +443,9 @@ class ArrangedReshardingsTest {
     if (phase == Phase.DROPPED) { // the old shard would close the session after ten idle minutes
       var close =
           new ReshardingMessage.CloseSessions(List.of(write.number().orElseThrow().session()));
-      NodeRouter.of(run.anyNode().routers().byDefault())
+      run.anyNode()
+          .routers()
+          .byDefault()
           .pinnedAt(0)
           .orElseThrow()
           .submit(0, TransactionClients.request(close.operation()), _ -> {});

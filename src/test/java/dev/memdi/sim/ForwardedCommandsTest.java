@@ -17,7 +17,6 @@ import dev.memdi.command.SampleRequests;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.registry.DataCommands;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.command.CommandBatch;
 import dev.memdi.routing.command.EdgeContext;
@@ -56,7 +55,7 @@ class ForwardedCommandsTest {
   private final ReshardingRun run =
       new ReshardingRun(1, Scenario.threeNodes().ofShards(1).withoutClients());
 
-  private final Router oneShard = NodeRouter.of(run.anyNode().routers().byDefault()).pinned();
+  private final Router oneShard = run.anyNode().routers().byDefault().pinned();
 
   @Test
   void aloneAndInPipelines() {

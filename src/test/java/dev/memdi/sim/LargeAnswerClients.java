@@ -115,9 +115,9 @@ final class LargeAnswerClients implements ExtraClients {
   }
 
   private void submit(Cluster.Life life, Request request, Key counter) {
-    new Submission(request, it -> outcomes.put(counter, it))
-        .with(Pacing.WAIT)
-        .sendTo(life.routers().byDefault());
+    life.routers()
+        .byDefault()
+        .submit(new Submission(request, it -> outcomes.put(counter, it)).with(Pacing.WAIT));
   }
 
   private static Request request(Operation operation) {

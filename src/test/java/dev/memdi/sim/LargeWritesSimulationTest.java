@@ -78,11 +78,17 @@ class LargeWritesSimulationTest {
       List<Bytes> arguments = Stream.of(line.split(" ")).map(Bytes::utf8).toList();
       Operation write = DataCommands.operation(DataCommands.step(arguments, 0, 0, 1));
       Key key = write.keys().getFirst();
-      new Submission(
-              new Request(write, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5)),
-              outcome -> outcomes.add(DataCommands.outcome(outcome)))
-          .with(Pacing.WAIT)
-          .sendTo(cluster.lives().iterator().next().router(key));
+      cluster
+          .lives()
+          .iterator()
+          .next()
+          .router(key)
+          .submit(
+              new Submission(
+                      new Request(
+                          write, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5)),
+                      outcome -> outcomes.add(DataCommands.outcome(outcome)))
+                  .with(Pacing.WAIT));
     }
     assertThat(world.runUntil(() -> outcomes.size() == lines.size(), Duration.ofMinutes(1)))
         .isTrue();

@@ -12,7 +12,6 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.recovery.archive.ArchiveRules;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.generation.GenerationSnapshots;
@@ -108,7 +107,7 @@ class ReshardedBackupTest {
       run.reshard(3);
       run.runTo(phase);
       Revision floor = new Revision(Revision.HIGHEST_FLOOR.index() / 2);
-      Router pinned = NodeRouter.of(run.anyNode().routers().byDefault()).pinned();
+      Router pinned = run.anyNode().routers().byDefault().pinned();
       List<Optional<Refusal>> answers = new ArrayList<>();
 
       IntStream.range(0, pinned.shards())

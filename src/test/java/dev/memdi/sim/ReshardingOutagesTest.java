@@ -12,7 +12,6 @@ import dev.memdi.api.WriteNumber;
 import dev.memdi.api.resharding.ReshardingMessage;
 import dev.memdi.command.Popped;
 import dev.memdi.routing.BlockingCall;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.sim.ReshardingRun.Phase;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.WithheldMessages;
@@ -242,7 +241,7 @@ class ReshardingOutagesTest {
         "all nodes drop the old shards",
         () ->
             run.cluster.lives().stream()
-                .allMatch(life -> NodeRouter.of(life.routers().byDefault()).pinnedAt(0).isEmpty()));
+                .allMatch(life -> life.routers().byDefault().pinnedAt(0).isEmpty()));
     run.runMillis(2_000);
     for (Cluster.Life life : run.cluster.lives()) {
 

@@ -20,7 +20,6 @@ import dev.memdi.command.registry.DataCommands;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.log.Payload;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.sim.ReshardingRun.Phase;
 import dev.memdi.sim.engine.WithheldMessages;
 import java.time.Duration;
@@ -152,7 +151,9 @@ class RetiredShardsTest {
 
   private CompletableFuture<Outcome> submitToFirstShard(SetRun sets) {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    NodeRouter.of(run.anyNode().routers().byDefault())
+    run.anyNode()
+        .routers()
+        .byDefault()
         .pinnedAt(0)
         .orElseThrow()
         .submit(0, TransactionClients.request(sets).patiently(), outcome::complete);

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.KeyValues;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.routing.Administration;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
@@ -82,12 +84,12 @@ class MemdiTestKitTest {
   void nodesHaveTheCatalogWhenStartReturns() {
     try (MemdiTestKit cluster =
         MemdiTestKit.start(2, ConfigFactory.parseString("memdi.cluster.shards = 1"))) {
-      Administration administration = cluster.node(0).administration();
+      ClusterAdministration administration = cluster.node(0).clusterAdministration();
 
       assertThat(join(administration.catalogState()).copies())
           .hasSize(2)
           .allMatch(copy -> copy.revision() > 0);
-      assertThat(join(administration.drainNode("node-1")))
+      assertThat(join(administration.execute(new AdminCommand.DrainNode("node-1"))))
           .isInstanceOf(Administration.Verdict.Accepted.class);
     }
   }

@@ -1,4 +1,4 @@
-/** Operators' commands as values. {@code Administration.execute} runs them. */
+/** Operators' commands as values. {@code NodeAdministration.execute} runs them. */
 @NullMarked
 package dev.memdi.api.admin;
 

@@ -4,7 +4,11 @@ import static dev.memdi.catalog.command.CatalogClient.answer;
 import static dev.memdi.catalog.command.CatalogClient.impossible;
 
 import dev.memdi.access.ChangedCategories;
-import dev.memdi.admin.CommandExecutor;
+import dev.memdi.admin.ClusterAdministration;
+import dev.memdi.admin.ClusterHealth;
+import dev.memdi.admin.NodeAdministration;
+import dev.memdi.admin.Probe;
+import dev.memdi.admin.StoredData;
 import dev.memdi.api.CatalogState;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterOperation;
@@ -35,15 +39,11 @@ import dev.memdi.catalog.rebuild.Generations;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.SettingTable;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
-import dev.memdi.routing.ClusterHealth;
 import dev.memdi.routing.Primary;
-import dev.memdi.routing.Probe;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.ShardNumbers;
-import dev.memdi.routing.StoredData;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -63,7 +63,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * Executes the commands that change the catalog, and answers the queries that read it. Everything
  * else goes to the node's {@code Administrator}.
  */
-public final class CatalogAdministration implements CommandExecutor {
+public final class CatalogAdministration implements ClusterAdministration {
   /** The default timeout of the command line. */
   private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(15);
 
@@ -90,7 +90,7 @@ public final class CatalogAdministration implements CommandExecutor {
       ReshardingPlanner planner,
       Clock clock) {}
 
-  private final Administration administration;
+  private final NodeAdministration administration;
   private final Parts parts;
 
   private final Clock clock;
@@ -98,12 +98,12 @@ public final class CatalogAdministration implements CommandExecutor {
   private final AtomicLong userGrowth;
   private final Duration timeout;
 
-  public CatalogAdministration(Administration administration, Parts parts) {
+  public CatalogAdministration(NodeAdministration administration, Parts parts) {
     this(administration, parts, new RepeatedCommands(), new AtomicLong(), USUAL_TIMEOUT);
   }
 
   private CatalogAdministration(
-      Administration administration,
+      NodeAdministration administration,
       Parts parts,
       RepeatedCommands repeats,
       AtomicLong userGrowth,
@@ -118,7 +118,7 @@ public final class CatalogAdministration implements CommandExecutor {
   }
 
   @Override
-  public Administration within(Duration other) {
+  public ClusterAdministration within(Duration other) {
     return new CatalogAdministration(administration, parts, repeats, userGrowth, other);
   }
 
@@ -403,6 +403,11 @@ public final class CatalogAdministration implements CommandExecutor {
   @Override
   public CompletionStage<Map<String, StoredData>> storedData() {
     return administration.storedData();
+  }
+
+  @Override
+  public CompletionStage<Map<String, StoredData>> dropUnusedData(String keyspace) {
+    return administration.dropUnusedData(keyspace);
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.memdi.catalog.command;
 import static dev.memdi.catalog.command.CatalogClient.answer;
 import static dev.memdi.catalog.command.CatalogClient.impossible;
 
+import dev.memdi.admin.NodeAdministration;
 import dev.memdi.api.CatalogState;
 import dev.memdi.api.EngineNames;
 import dev.memdi.api.EvictionPolicy;
@@ -11,13 +12,11 @@ import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Status;
-import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.command.CatalogClient.Plan;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.config.ClusterSettings;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.ClusterLimits;
 import java.util.Objects;
@@ -37,7 +36,7 @@ import java.util.function.Supplier;
  * @param level the lowest feature level of all nodes
  */
 record KeyspaceChanges(
-    Administration administration,
+    NodeAdministration administration,
     Supplier<CompletionStage<CatalogState>> catalogState,
     CatalogClient client,
     ClusterSettings settings,
@@ -49,7 +48,7 @@ record KeyspaceChanges(
   /** The maximum number of attempts while other commands keep changing the keyspaces. */
   private static final int ATTEMPTS = 20;
 
-  /** See {@link Administration#createKeyspace}. */
+  /** See {@code AdminCommand.CreateKeyspace}. */
   CompletionStage<Verdict> create(
       Keyspace wanted, String engine, Optional<EvictionPolicy> policy, boolean grows) {
     return whyNot(wanted, engine)
@@ -85,7 +84,7 @@ record KeyspaceChanges(
             : feature.refusal().message());
   }
 
-  /** See {@link Administration#createKeyspace}. */
+  /** See {@code AdminCommand.CreateLeaderlessKeyspace}. */
   CompletionStage<Verdict> create(LeaderlessKeyspace wanted, String engine) {
     return Feature.CREATES_LEADERLESS.isIn(level.getAsInt())
         ? create(
@@ -112,7 +111,7 @@ record KeyspaceChanges(
         .thenCompose(verdict -> untilKnown(name, verdict, "not all nodes can use all of it yet"));
   }
 
-  /** See {@link AdminCommand.ChangeEngine}. */
+  /** See {@code AdminCommand.ChangeEngine}. */
   CompletionStage<Verdict> changeEngine(String name, String engine) {
     if (Keyspace.isInternal(name)) {
       return impossible("keyspace %s belongs to memdi itself".formatted(name));
@@ -147,7 +146,7 @@ record KeyspaceChanges(
         .thenCompose(problem -> problem.map(CatalogClient::impossible).orElseGet(command));
   }
 
-  /** See {@link Administration#dropKeyspace}. */
+  /** See {@code AdminCommand.DropKeyspace}. */
   CompletionStage<Verdict> drop(String name) {
     if (Keyspace.isInternal(name)) {
       return impossible("keyspace %s belongs to memdi itself".formatted(name));
@@ -162,7 +161,7 @@ record KeyspaceChanges(
             : new UnusedDataDrop(administration, client, settings.expect(), name).run(verdict));
   }
 
-  /** See {@link Administration#limitKeyspace}. */
+  /** See {@code AdminCommand.LimitKeyspace}. */
   CompletionStage<Verdict> limit(String name, Quota quota) {
     if (Keyspace.isInternal(name)) {
       return impossible("keyspace %s belongs to memdi itself".formatted(name));

@@ -3,6 +3,7 @@ package dev.memdi.catalog.command;
 import static dev.memdi.catalog.command.CatalogClient.answer;
 import static dev.memdi.catalog.command.CatalogClient.impossible;
 
+import dev.memdi.admin.NodeAdministration;
 import dev.memdi.api.Clock;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Status;
@@ -11,7 +12,6 @@ import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.Departures;
 import dev.memdi.catalog.entry.NodeEntries;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +29,7 @@ import java.util.concurrent.CompletionStage;
  * @param configured the leaderless keyspaces in memdi.keyspaces
  */
 record NodeRemovals(
-    Administration administration,
+    NodeAdministration administration,
     CatalogClient client,
     Clock clock,
     RepeatedCommands repeats,

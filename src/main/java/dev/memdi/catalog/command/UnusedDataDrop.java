@@ -3,10 +3,10 @@ package dev.memdi.catalog.command;
 import static dev.memdi.catalog.command.CatalogClient.answer;
 import static dev.memdi.catalog.command.CatalogClient.impossible;
 
+import dev.memdi.admin.NodeAdministration;
+import dev.memdi.admin.StoredData;
 import dev.memdi.catalog.entry.ClusterCatalog;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
-import dev.memdi.routing.StoredData;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
  * @param expect the lowest number of nodes that the cluster has
  */
 record UnusedDataDrop(
-    Administration administration, CatalogClient client, int expect, String name) {
+    NodeAdministration administration, CatalogClient client, int expect, String name) {
   /**
    * @param otherwise the answer if no node has such data
    */

@@ -65,13 +65,13 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
   /** The node has deleted all earlier generations, and its replica of this one has started. */
   public record Started(int generation, Router router) implements Command {}
 
-  /** See {@code Administration.catalogState}; {@code whenDone} runs on an actor's thread. */
+  /** See {@code NodeAdministration.catalogState}; {@code whenDone} runs on an actor's thread. */
   public record GetState(Consumer<CatalogState> whenDone) implements Command {}
 
   /** Asks the other nodes for the users, for as long as the catalog has not given them. */
   public record FindUsers(UserFeed feed) implements Command {}
 
-  /** See {@code Administration.rebuildCatalog}. */
+  /** See {@code AdminCommand.RebuildCatalog}. */
   public record Rebuild(Consumer<Verdict> whenDone) implements Command {}
 
   private record Answered(GenerationMessage.Answer answer) implements Command {}

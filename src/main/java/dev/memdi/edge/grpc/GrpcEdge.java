@@ -1,6 +1,7 @@
 package dev.memdi.edge.grpc;
 
 import dev.memdi.access.Access;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.EdgeFindings;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.grpc.admin.MembershipService;
@@ -10,7 +11,6 @@ import dev.memdi.edge.grpc.data.KeyValueService;
 import dev.memdi.edge.grpc.data.StorageService;
 import dev.memdi.edge.grpc.server.GrpcBackend;
 import dev.memdi.edge.grpc.server.GrpcServer;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Routers;
 import dev.memdi.tls.Tls;
@@ -58,7 +58,7 @@ public final class GrpcEdge {
       EventLoopGroup threads,
       LiveSettings settings,
       Routers routers,
-      Administration administration,
+      ClusterAdministration administration,
       Access access,
       MeterRegistry meters) {
     GrpcBackend backend =

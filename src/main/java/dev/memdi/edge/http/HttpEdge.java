@@ -5,7 +5,11 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.Access;
 import dev.memdi.access.OpenPorts;
 import dev.memdi.access.Origin;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.EdgeFindings;
+import dev.memdi.api.Durability;
+import dev.memdi.api.Keyspaces;
+import dev.memdi.api.Refusal;
 import dev.memdi.cluster.discovery.ClusterNodes;
 import dev.memdi.cluster.discovery.NodeRegistry;
 import dev.memdi.config.Limits;
@@ -45,9 +49,10 @@ import dev.memdi.edge.http.server.ServerDrain;
 import dev.memdi.edge.http.server.Sockets;
 import dev.memdi.edge.http.server.UnguardedServices;
 import dev.memdi.edge.http.watch.WatchRoute;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClientMemory;
+import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
+import dev.memdi.routing.generation.RefusingRouter;
 import dev.memdi.routing.watch.WatchPositions;
 import dev.memdi.tls.Tls;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -90,10 +95,11 @@ public final class HttpEdge {
       EventLoopGroup threads,
       LiveSettings settings,
       Routers routers,
-      Administration administration,
+      ClusterAdministration administration,
       Access access,
       PrometheusMeterRegistry meters) {
-    UnguardedServices node = new UnguardedServices(routers, administration, access, settings);
+    UnguardedServices node =
+        new UnguardedServices(routers, Optional.of(administration), access, settings);
     return serve(system, threads, settings, node, routesOf(system, administration, meters), meters);
   }
 
@@ -102,10 +108,11 @@ public final class HttpEdge {
       ActorSystem<?> system,
       LiveSettings settings,
       Routers routers,
-      Administration administration,
+      ClusterAdministration administration,
       Access access,
       PrometheusMeterRegistry meters) {
-    UnguardedServices node = new UnguardedServices(routers, administration, access, settings);
+    UnguardedServices node =
+        new UnguardedServices(routers, Optional.of(administration), access, settings);
     HttpBackend backend = backend(system, settings, node, new ShutdownSignal());
     return new MountedRoutes(
         new HttpDispatcher(
@@ -117,7 +124,7 @@ public final class HttpEdge {
   }
 
   private static RouteTable routesOf(
-      ActorSystem<?> system, Administration administration, PrometheusMeterRegistry meters) {
+      ActorSystem<?> system, ClusterAdministration administration, PrometheusMeterRegistry meters) {
     LoadHistory history = new LoadHistory();
     history.start(system, administration);
     return routes(administration, meters, HEARTBEAT, history);
@@ -130,14 +137,17 @@ public final class HttpEdge {
       Settings settings,
       Access access,
       PrometheusMeterRegistry meters) {
-    AbsentNode absent = new AbsentNode();
+    Router absent =
+        new RefusingRouter(
+            Keyspaces.single(1, Durability.MEMORY).byDefault(),
+            new Refusal.Unavailable("this is a registry, not a node"));
     List<Route> routes = new ArrayList<>();
     routes.addAll(RegistryRoutes.routes());
     routes.addAll(RegistryRoutes.standaloneRoutes());
-    routes.addAll(new ProbeRoutes(absent, meters).routes());
+    routes.addAll(new ProbeRoutes(Optional.empty(), meters).routes());
     LiveSettings fixed = LiveSettings.fixed(settings);
     UnguardedServices node =
-        new UnguardedServices(new Routers(List.of(absent)), absent, access, fixed);
+        new UnguardedServices(new Routers(List.of(absent)), Optional.empty(), access, fixed);
     return serve(system, threads, fixed, node, new RouteTable(routes), meters);
   }
 
@@ -226,7 +236,7 @@ public final class HttpEdge {
 
   /** Creates the table of all routes. */
   public static RouteTable routes(
-      Administration administration,
+      ClusterAdministration administration,
       PrometheusMeterRegistry meters,
       Duration heartbeat,
       LoadHistory history) {
@@ -250,7 +260,7 @@ public final class HttpEdge {
     routes.addAll(ArchiveRoutes.routes());
     routes.add(ImportRoute.route());
     routes.add(ImportRoute.limits());
-    routes.addAll(new ProbeRoutes(administration, meters).routes());
+    routes.addAll(new ProbeRoutes(Optional.of(administration), meters).routes());
     routes.addAll(AccessRoute.routes());
     routes.addAll(ConsoleRoutes.routes());
     routes.addAll(PlainTextRoutes.routes());

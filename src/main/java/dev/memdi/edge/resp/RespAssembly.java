@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp;
 
 import dev.memdi.access.Access;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.EdgeFindings;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
@@ -36,7 +37,6 @@ import dev.memdi.edge.resp.pubsub.Subscriptions;
 import dev.memdi.memory.ChildAccount;
 import dev.memdi.memory.Use;
 import dev.memdi.pubsub.Channels;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
@@ -83,7 +83,7 @@ public final class RespAssembly {
       NodeId self,
       String version,
       Routers routers,
-      Administration administration,
+      ClusterAdministration administration,
       Access access,
       Channels channels,
       LeaderDirectory leaders,

@@ -1,5 +1,7 @@
 package dev.memdi.node.catalog;
 
+import dev.memdi.admin.ClusterAdministration;
+import dev.memdi.admin.NodeAdministration;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
@@ -35,7 +37,6 @@ import dev.memdi.placement.NodeDescription;
 import dev.memdi.placement.PrimaryMonitor;
 import dev.memdi.placement.core.PlacementSettings;
 import dev.memdi.resharding.ReshardingDriver;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.Primary;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
@@ -90,7 +91,7 @@ public record CatalogActors(
       NodeParts parts,
       ShardSpawner spawner,
       Function<ShardGeneration, Optional<ShardRouter>> shardRouters,
-      Administration administration,
+      NodeAdministration administration,
       ForPrimary forPrimary,
       Consumer<ClusterCatalog> restored) {
     ActorContext<?> context = events.actor();
@@ -324,7 +325,7 @@ public record CatalogActors(
   }
 
   /** Adds the catalog's operations to an administration. */
-  public Administration addTo(Administration administration, Routers keyspaces) {
+  public ClusterAdministration addTo(NodeAdministration administration, Routers keyspaces) {
     return new CatalogAdministration(
         administration,
         new CatalogAdministration.Parts(

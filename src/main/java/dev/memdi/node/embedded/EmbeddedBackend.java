@@ -1,5 +1,7 @@
 package dev.memdi.node.embedded;
 
+import dev.memdi.admin.ClusterAdministration;
+import dev.memdi.admin.QuorumRead;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Copies;
@@ -17,10 +19,8 @@ import dev.memdi.client.RedisConnections;
 import dev.memdi.client.protocol.ChangesQuestion;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.RequestDefaults;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.FeatureCheck;
-import dev.memdi.routing.QuorumRead;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.command.CommandSubmission;
 import java.time.Duration;
@@ -34,7 +34,7 @@ import java.util.function.Function;
 public record EmbeddedBackend(
     LiveSettings live,
     Router router,
-    Administration administration,
+    ClusterAdministration administration,
     PendingWatchPolls questions,
     RedisConnections redis)
     implements Backend {

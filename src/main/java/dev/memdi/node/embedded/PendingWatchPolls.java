@@ -6,7 +6,6 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.client.protocol.ChangesQuestion;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.watch.ChangePolls;
@@ -56,12 +55,8 @@ public final class PendingWatchPolls {
     Question question = new Question(whenRefused);
     open.add(question);
     String keyspace = router.keyspace().name();
-    ShardGeneration initial = NodeRouter.of(router).initial();
-    boolean exists =
-        routers
-            .named(keyspace)
-            .filter(it -> NodeRouter.of(it).initial().equals(initial))
-            .isPresent();
+    ShardGeneration initial = router.initial();
+    boolean exists = routers.named(keyspace).filter(it -> it.initial().equals(initial)).isPresent();
     if (over) {
       refuseAll();
     } else if (!exists || !asked.belongsTo(initial)) {

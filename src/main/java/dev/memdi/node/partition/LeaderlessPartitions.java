@@ -1,5 +1,6 @@
 package dev.memdi.node.partition;
 
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.feature.Feature;
@@ -11,7 +12,6 @@ import dev.memdi.leaderless.core.replication.CatalogMembers;
 import dev.memdi.leaderless.log.PartitionLogMessage;
 import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.node.parts.NodeParts;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.Router;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +94,7 @@ public final class LeaderlessPartitions {
    */
   public void agree(
       Router catalogRouter,
-      Administration administration,
+      ClusterAdministration administration,
       Supplier<Optional<Router>> sequencerRouter) {
     sequencer.createWith(administration, sequencerRouter);
     catalog = Optional.of(catalogRouter);

@@ -1,5 +1,6 @@
 package dev.memdi.node.partition;
 
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
@@ -10,9 +11,9 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.leaderless.conditional.Sequencer;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
@@ -38,7 +39,7 @@ final class SequencerKeyspace implements Sequencer {
   private final BooleanSupplier allowed;
   private final SecureRandom random = new SecureRandom();
   private final AtomicBoolean creating = new AtomicBoolean();
-  private volatile Optional<Administration> administration = Optional.empty();
+  private volatile Optional<ClusterAdministration> administration = Optional.empty();
   private volatile Supplier<Optional<Router>> router = Optional::empty;
 
   /**
@@ -55,7 +56,7 @@ final class SequencerKeyspace implements Sequencer {
    *
    * @param created empty while this node does not know the keyspace
    */
-  void createWith(Administration administrator, Supplier<Optional<Router>> created) {
+  void createWith(ClusterAdministration administrator, Supplier<Optional<Router>> created) {
     router = created;
     administration = Optional.of(administrator);
   }
@@ -65,7 +66,7 @@ final class SequencerKeyspace implements Sequencer {
     Optional<Router> present = router.get();
     if (present.isPresent()) {
       Request request = new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
-      new Submission(request, whenDone).with(Pacing.EXEMPT).sendTo(present.get());
+      present.get().submit(new Submission(request, whenDone).with(Pacing.EXEMPT));
     } else if (timeout.compareTo(PAUSE) < 0) {
       whenDone.accept(
           new Outcome.Refused(
@@ -124,7 +125,7 @@ final class SequencerKeyspace implements Sequencer {
         && creating.compareAndSet(false, true)) {
       administration
           .get()
-          .createKeyspace(configured.referee())
+          .execute(new AdminCommand.CreateKeyspace(configured.referee()))
           .whenComplete((verdict, failure) -> creating.set(false));
     }
   }

@@ -1,9 +1,9 @@
 package dev.memdi.node.readiness;
 
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.Findings;
 import dev.memdi.api.Status;
 import dev.memdi.cluster.StartupGrace;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.Routers;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -27,7 +27,7 @@ public final class ReadinessMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(ReadinessMonitor.class);
 
   private final ActorSystem<?> system;
-  private final Administration administration;
+  private final ClusterAdministration administration;
   private final Findings findings;
   private final StartupLog startupLog;
   private final ReadinessLog readinessLog = new ReadinessLog(ReadinessMonitor::log);
@@ -38,7 +38,7 @@ public final class ReadinessMonitor {
 
   public ReadinessMonitor(
       ActorSystem<?> system,
-      Administration administration,
+      ClusterAdministration administration,
       Findings findings,
       Routers routers,
       StartupLog startupLog) {

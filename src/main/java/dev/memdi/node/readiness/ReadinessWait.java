@@ -1,6 +1,6 @@
 package dev.memdi.node.readiness;
 
-import dev.memdi.routing.Administration;
+import dev.memdi.admin.ClusterAdministration;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -14,7 +14,8 @@ public final class ReadinessWait {
   private ReadinessWait() {}
 
   /** Completes when the node is ready. Fails if the actor system stops before. */
-  public static CompletionStage<Done> of(ActorSystem<?> system, Administration administration) {
+  public static CompletionStage<Done> of(
+      ActorSystem<?> system, ClusterAdministration administration) {
     CompletableFuture<Done> ready = new CompletableFuture<>();
     var stopped = new IllegalStateException("the node stopped before it was ready");
     var _ = system.getWhenTerminated().thenRun(() -> ready.completeExceptionally(stopped));
@@ -23,7 +24,7 @@ public final class ReadinessWait {
   }
 
   private static void poll(
-      ActorSystem<?> system, Administration administration, CompletableFuture<Done> ready) {
+      ActorSystem<?> system, ClusterAdministration administration, CompletableFuture<Done> ready) {
     var _ =
         administration
             .node()

@@ -1,8 +1,8 @@
 package dev.memdi.node.storage;
 
+import dev.memdi.admin.StoredData;
 import dev.memdi.api.Keyspace;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
-import dev.memdi.routing.StoredData;
 import java.io.IOException;
 
 /** Stores the created keyspaces and the generations of shards, and hears of their start and end. */

@@ -1,6 +1,7 @@
 package dev.memdi.node.storage;
 
 import com.typesafe.config.Config;
+import dev.memdi.admin.StoredData;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Findings;
 import dev.memdi.api.Keyspace;
@@ -18,7 +19,6 @@ import dev.memdi.durable.SnapshotNote;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.ReadOnlyDisk;
 import dev.memdi.raft.environment.ReplicaEnvironment;
-import dev.memdi.routing.StoredData;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

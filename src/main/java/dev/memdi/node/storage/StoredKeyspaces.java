@@ -1,10 +1,10 @@
 package dev.memdi.node.storage;
 
+import dev.memdi.admin.StoredData;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceLayout;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.durable.DataDirectory;
-import dev.memdi.routing.StoredData;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,9 +1,9 @@
 package dev.memdi.node.storage;
 
+import dev.memdi.admin.StoredData;
 import dev.memdi.api.Finding;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.durable.Note;
-import dev.memdi.routing.StoredData;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

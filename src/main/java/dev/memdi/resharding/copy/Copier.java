@@ -4,7 +4,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.resharding.ReshardingMessage;
 import dev.memdi.api.resharding.ReshardingRules.Rule;
 import dev.memdi.api.resharding.ShardStatus;
-import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.Router;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.load.LoadPage;
 import dev.memdi.store.load.TableCopy;
@@ -155,11 +155,11 @@ final class Copier {
     return shift;
   }
 
-  NodeRouter oldRouter() {
+  Router oldRouter() {
     return from.router();
   }
 
-  NodeRouter newRouter() {
+  Router newRouter() {
     return to.router();
   }
 

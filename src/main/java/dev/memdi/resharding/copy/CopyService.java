@@ -11,7 +11,7 @@ import dev.memdi.coordination.CoordinatorActor;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.environment.MovePace;
 import dev.memdi.resharding.copy.CopyAttempt.SwitchResult;
-import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -95,9 +95,7 @@ public final class CopyService implements CopyAttempt.Starter {
    * @param coordinator that of shard 0
    */
   public void started(
-      NodeRouter router,
-      List<DirectReads> replicas,
-      ActorRef<CoordinatorActor.Command> coordinator) {
+      Router router, List<DirectReads> replicas, ActorRef<CoordinatorActor.Command> coordinator) {
     started(
         new LocalGeneration(
             router,

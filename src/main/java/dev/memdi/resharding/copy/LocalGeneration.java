@@ -2,7 +2,7 @@ package dev.memdi.resharding.copy;
 
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.coordination.CoordinatorActor;
-import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.Router;
 import dev.memdi.store.PublishedTable;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  * @param coordinator that of shard 0
  */
 record LocalGeneration(
-    NodeRouter router,
+    Router router,
     IntFunction<Optional<PublishedTable>> tables,
     IntPredicate leads,
     Consumer<CoordinatorActor.Retire> coordinator) {

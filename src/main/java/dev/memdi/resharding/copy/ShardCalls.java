@@ -9,7 +9,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.resharding.ShardStatus;
-import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * Sends idempotent operations to the shards of one generation, and retries them during outages. If
  * that does not help, the scope fails.
  */
-record ShardCalls(NodeRouter router, TaskScope scope) {
+record ShardCalls(Router router, TaskScope scope) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration RETRY_DELAY = Duration.ofMillis(50);
   private static final Duration MAX_OUTAGE = Duration.ofMinutes(1);

@@ -314,11 +314,13 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
             ? Consistency.LINEARIZABLE
             : group.shard < 0 ? options.consistency() : options.consistencyOf(group.shard);
     Request request = new Request(operation, ack(), read, options.timeout()).patiently();
-    new Submission(request, outcome -> onOutcome(group, outcome))
-        .inShard(group.shard < 0 ? Submission.ANY_SHARD : group.shard)
-        .with(divisible ? Pacing.SPLIT : Pacing.WAIT)
-        .abandonedIf(options.givesUp())
-        .sendTo(batch.router());
+    batch
+        .router()
+        .submit(
+            new Submission(request, outcome -> onOutcome(group, outcome))
+                .inShard(group.shard < 0 ? Submission.ANY_SHARD : group.shard)
+                .with(divisible ? Pacing.SPLIT : Pacing.WAIT)
+                .abandonedIf(options.givesUp()));
   }
 
   /** The next round must not overtake a set that only the leader has. */

@@ -15,7 +15,6 @@ import dev.memdi.api.feature.Feature;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.control.ControlCodec;
 import dev.memdi.routing.ExecRouting;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
 import java.time.Duration;
@@ -86,7 +85,7 @@ public final class CommandBatch {
   }
 
   CommandBatch(Router router, Options options, @Nullable PipelineOrder order) {
-    this.router = NodeRouter.of(router).pinned();
+    this.router = router.pinned();
     this.shards = this.router.shards();
     this.options = options;
     this.order = order;

@@ -85,7 +85,7 @@ public final class CommandSubmission {
       router.block(call);
       return Optional.of(call);
     } else {
-      new Submission(request, answer).with(recipient.pacing()).sendTo(router);
+      router.submit(new Submission(request, answer).with(recipient.pacing()));
     }
     return Optional.empty();
   }

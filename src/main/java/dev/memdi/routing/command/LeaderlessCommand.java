@@ -100,7 +100,7 @@ record LeaderlessCommand(Router router, List<Key> keys, long epochMillis, long s
               whenDone.accept(reply(plan, outcomes));
             }
           };
-      new Submission(request, whenPartDone).with(pacing).sendTo(target);
+      target.submit(new Submission(request, whenPartDone).with(pacing));
     }
   }
 

@@ -8,7 +8,7 @@ import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.api.resharding.ShardStatus;
-import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardRouter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ final class Continuations {
     this.timer = timer;
   }
 
-  /** See {@link NodeRouter#continueAfter}. */
+  /** See {@link Router#continueAfter}. */
   void find(ShardGeneration generation, Consumer<Optional<Continuation>> whenDone) {
     byRetired.keySet().removeIf(retired -> shardsOf(retired).isEmpty());
     var known = byRetired.get(generation);

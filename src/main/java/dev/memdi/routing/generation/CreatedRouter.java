@@ -3,7 +3,6 @@ package dev.memdi.routing.generation;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
 import dev.memdi.routing.ForwardingRouter;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 
 /**
@@ -15,7 +14,7 @@ public final class CreatedRouter extends ForwardingRouter {
   public static final Refusal NO_CATALOG =
       new Refusal.Unavailable("this node has no replica of the rebuilt catalog yet");
 
-  private record Present(Keyspace keyspace, NodeRouter router) {}
+  private record Present(Keyspace keyspace, Router router) {}
 
   private volatile Present present;
 
@@ -27,7 +26,7 @@ public final class CreatedRouter extends ForwardingRouter {
     if (router instanceof KeyspaceRouter generations) {
       generations.refuseAll(null); // it was dropped under another name if the keyspace is renamed
     }
-    return new Present(router.keyspace(), NodeRouter.of(router));
+    return new Present(router.keyspace(), router);
   }
 
   /** The keyspace has another quota. */
@@ -79,7 +78,7 @@ public final class CreatedRouter extends ForwardingRouter {
   }
 
   @Override
-  protected NodeRouter around(NodeRouter view) {
+  protected Router around(Router view) {
     return keyspace().isLeaderless() ? this : view;
   }
 }

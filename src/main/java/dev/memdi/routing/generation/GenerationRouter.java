@@ -12,7 +12,6 @@ import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.Popped;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.Delivery;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
@@ -100,7 +99,7 @@ final class GenerationRouter extends PinnedRouter {
   }
 
   @Override
-  public Optional<NodeRouter> pinnedAt(int first) {
+  public Optional<Router> pinnedAt(int first) {
     return generations.at(first).filter(GenerationRouter::isRunning).map(view -> view);
   }
 

@@ -2,7 +2,6 @@ package dev.memdi.routing.generation;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import java.time.Duration;
@@ -21,7 +20,7 @@ public record GenerationSnapshots(Keyspace keyspace, List<ShardCopy> copies) {
       Duration timeout,
       Consumer<GenerationSnapshots> whenOpen,
       Consumer<Refusal> whenRefused) {
-    Router pinned = NodeRouter.of(router).pinned();
+    Router pinned = router.pinned();
     Keyspace keyspace = pinned.keyspace();
     pinned.copyAll(
         timeout,

@@ -7,7 +7,6 @@ import dev.memdi.api.resharding.ReshardingRules;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.routing.ForwardingRouter;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.ShardRouter;
@@ -82,12 +81,12 @@ public final class KeyspaceRouter extends ForwardingRouter {
   }
 
   @Override
-  public NodeRouter pinned() {
+  public Router pinned() {
     return generations.serving();
   }
 
   @Override
-  protected NodeRouter around(NodeRouter view) {
+  protected Router around(Router view) {
     return view;
   }
 

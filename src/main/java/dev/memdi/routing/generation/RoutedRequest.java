@@ -81,15 +81,15 @@ final class RoutedRequest implements GenerationSwitch.Routed, Consumer<Outcome> 
   }
 
   private static void submitToShard(Submission submission, GenerationRouter of) {
-    submission
-        .onOutcome(outcome -> {
-          if (outcome instanceof Outcome.Refused(Refusal refusal)) {
-            of.passOn(refusal, submission.request().timeout(), submission::refuse);
-          } else {
-            submission.complete(outcome);
-          }
-        })
-        .sendTo(of.delegate());
+    of.delegate()
+        .submit(
+            submission.onOutcome(outcome -> {
+              if (outcome instanceof Outcome.Refused(Refusal refusal)) {
+                of.passOn(refusal, submission.request().timeout(), submission::refuse);
+              } else {
+                submission.complete(outcome);
+              }
+            }));
   }
 
   /** Whether its sender may submit further writes without waiting for it, as in the Java API. */
@@ -161,7 +161,7 @@ final class RoutedRequest implements GenerationSwitch.Routed, Consumer<Outcome> 
     if (isForwarded || (target != pinned && sent.shard() != Submission.ANY_SHARD)) {
       sendByKeys(sent, target);
     } else {
-      sent.sendTo(target.delegate());
+      target.delegate().submit(sent);
     }
   }
 
@@ -172,13 +172,14 @@ final class RoutedRequest implements GenerationSwitch.Routed, Consumer<Outcome> 
     Submission anywhere = sent.inShard(Submission.ANY_SHARD);
     if (KeyUses.find(operation, new KeyUses.BeyondShard(target.shards())) == null) {
       List<Key> keys = wasInShard ? operation.keys() : List.of();
-      (keys.isEmpty() ? anywhere : sent.inShard(target.shardOf(keys.getFirst())))
-          .sendTo(target.delegate());
+      target
+          .delegate()
+          .submit((keys.isEmpty() ? anywhere : sent.inShard(target.shardOf(keys.getFirst()))));
     } else if (operation instanceof SetRun run && SetRun.indicesOf(run) > 1) {
       sent.complete(
           new Outcome.Done(SetRun.LOCKED, new Assurance.Acknowledged(sent.request().ack())));
     } else {
-      anywhere.with(overShards(sent, wasInShard)).sendTo(target.delegate());
+      target.delegate().submit(anywhere.with(overShards(sent, wasInShard)));
     }
   }
 

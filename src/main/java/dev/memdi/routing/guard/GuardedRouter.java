@@ -22,6 +22,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.Popped;
@@ -30,7 +31,6 @@ import dev.memdi.raft.LogPage;
 import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.Delivery;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.OutcomeCollector;
 import dev.memdi.routing.OutcomeCollector.Part;
 import dev.memdi.routing.Router;
@@ -56,8 +56,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It does not extend {@link dev.memdi.routing.ForwardingRouter}: a new method of {@link Router}
  * must not reach the node unchecked.
  */
-public final class GuardedRouter extends NodeRouter {
-  private final NodeRouter router;
+public final class GuardedRouter implements Router {
+  private final Router router;
   private final Caller caller;
   private final AuditLog audit;
   private final Supplier<Limits> limits;
@@ -68,11 +68,11 @@ public final class GuardedRouter extends NodeRouter {
 
   /** {@code limits} returns the limits in force; they can change while the node runs. */
   public GuardedRouter(Router router, Caller caller, AuditLog audit, Supplier<Limits> limits) {
-    this(NodeRouter.of(router), caller, audit, limits, false, true);
+    this(router, caller, audit, limits, false, true);
   }
 
   private GuardedRouter(
-      NodeRouter router,
+      Router router,
       Caller caller,
       AuditLog audit,
       Supplier<Limits> limits,
@@ -113,7 +113,7 @@ public final class GuardedRouter extends NodeRouter {
   @Override
   @SuppressWarnings("ReferenceEquality") // a generation has one view
   public GuardedRouter pinned() {
-    NodeRouter view = router.pinned();
+    Router view = router.pinned();
     GuardedRouter known = view == router ? this : lastPinned;
     if (known == null || known.router != view) {
       known = around(view);
@@ -123,11 +123,11 @@ public final class GuardedRouter extends NodeRouter {
   }
 
   @Override
-  public Optional<NodeRouter> pinnedAt(int first) {
+  public Optional<Router> pinnedAt(int first) {
     return router.pinnedAt(first).map(this::around);
   }
 
-  private GuardedRouter around(NodeRouter view) {
+  private GuardedRouter around(Router view) {
     return new GuardedRouter(view, caller, audit, limits, allDatabases, checksCommands);
   }
 
@@ -166,7 +166,7 @@ public final class GuardedRouter extends NodeRouter {
 
   @Override
   public void submit(Submission submission) {
-    checkAndSend(submission, checked -> checked.sendTo(router));
+    checkAndSend(submission, checked -> router.submit(checked));
   }
 
   /**
@@ -340,6 +340,21 @@ public final class GuardedRouter extends NodeRouter {
    * Returns no replicas for a key that the caller may not read; ask {@link
    * RequestChecks#refuseRead} first.
    */
+  @Override
+  public void changedKeys(int shard, long from, Consumer<Changes> whenDone) {
+    changes(shard, Bytes.EMPTY, from, whenDone);
+  }
+
+  @Override
+  public long lastChange(int shard) {
+    return router.lastChange(shard);
+  }
+
+  @Override
+  public void freeze(FreezeChange change, Duration timeout, Consumer<Outcome> whenDone) {
+    throw new UnsupportedOperationException("a client freezes a keyspace by an AdminCommand");
+  }
+
   @Override
   public void copies(
       Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {

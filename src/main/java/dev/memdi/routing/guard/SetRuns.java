@@ -168,10 +168,10 @@ public final class SetRuns {
 
     void submit(SetRun run) {
       Request request = new Request(run, group.ack, Consistency.LINEARIZABLE, group.timeout);
-      new Submission(request.patiently(), ofAll -> loop.execute(() -> end(run, ofAll)))
-          .inShard(shard)
-          .abandonedIf(this::hasLostClient)
-          .sendTo(group.router);
+      group.router.submit(
+          new Submission(request.patiently(), ofAll -> loop.execute(() -> end(run, ofAll)))
+              .inShard(shard)
+              .abandonedIf(this::hasLostClient));
     }
 
     boolean hasLostClient() {

@@ -78,7 +78,7 @@ public final class LeaderlessRouter extends PinnedRouter {
       boolean unreserved = submission.pacing() == Pacing.SPLIT;
       digestReads.tell(new DigestReads.Read(shard, request, submission.whenDone(), unreserved));
     } else {
-      submission.sendTo(router);
+      router.submit(submission);
     }
   }
 

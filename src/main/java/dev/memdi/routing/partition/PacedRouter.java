@@ -67,9 +67,9 @@ public final class PacedRouter extends PinnedRouter {
     } else if (submission.operation() instanceof Operation.Read
         ? submission.pacing() != Pacing.EXEMPT
         : submission.pacing().delaysWrites()) {
-      submission.with(Pacing.SPLIT).onOutcome(it -> answer(submission, it)).sendTo(router);
+      router.submit(submission.with(Pacing.SPLIT).onOutcome(it -> answer(submission, it)));
     } else {
-      submission.sendTo(router); // it has its memory, or later writes must not overtake it
+      router.submit(submission); // it has its memory, or later writes must not overtake it
     }
   }
 
@@ -122,7 +122,7 @@ public final class PacedRouter extends PinnedRouter {
     } else if (clock.nanos() - deadline >= 0 && retry.givesUp().getAsBoolean()) {
       retry.refuse(Freeze.PAUSED);
     } else {
-      retry.sendTo(router);
+      router.submit(retry);
     }
   }
 }

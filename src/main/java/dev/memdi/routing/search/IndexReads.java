@@ -8,7 +8,6 @@ import dev.memdi.api.jdk.Failures;
 import dev.memdi.command.CommandException;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.routing.ClientMemory;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.search.GatherRules.Rule;
 import dev.memdi.search.SearchException;
@@ -339,8 +338,7 @@ public final class IndexReads {
   /** Runs work on the serving shards, and again if they or the definition change meanwhile. */
   private <T> CompletableFuture<T> attempt(
       Bytes index, int number, Function<ShardRounds, CompletableFuture<T>> work) {
-    ShardRounds rounds =
-        new ShardRounds(NodeRouter.of(router).pinned(), index, prefixCheck, options, deadline);
+    ShardRounds rounds = new ShardRounds(router.pinned(), index, prefixCheck, options, deadline);
     CompletableFuture<?> checked =
         checksFirst ? checkPrefixes(rounds) : CompletableFuture.completedFuture(null);
     CompletableFuture<T> result = checked.thenCompose(_ -> work.apply(rounds));

@@ -247,11 +247,11 @@ final class ShardRounds {
       Duration timeout = timeLeft().plus(GRACE);
       Request request =
           new Request(operation, pinned.keyspace().ack(), Consistency.LINEARIZABLE, timeout);
-      new Submission(request.patiently(), outcome -> add(shard, outcome).run())
-          .inShard(shard)
-          .with(pacing)
-          .abandonedIf(() -> !complete.isDone() && options.givesUp().getAsBoolean())
-          .sendTo(pinned);
+      pinned.submit(
+          new Submission(request.patiently(), outcome -> add(shard, outcome).run())
+              .inShard(shard)
+              .with(pacing)
+              .abandonedIf(() -> !complete.isDone() && options.givesUp().getAsBoolean()));
     }
 
     /** Returns what the caller must run outside the lock. */

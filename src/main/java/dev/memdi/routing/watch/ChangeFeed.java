@@ -8,7 +8,6 @@ import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import java.util.ArrayDeque;
 import java.util.BitSet;
@@ -126,7 +125,7 @@ public final class ChangeFeed {
       String from,
       UnaryOperator<Changes> filter,
       ReshardingRules rules) {
-    ShardGeneration initial = NodeRouter.of(router).initial();
+    ShardGeneration initial = router.initial();
     ShardGeneration serving = ShardGeneration.of(router.keyspace());
     Optional<WatchPositions> positions =
         switch (from) {

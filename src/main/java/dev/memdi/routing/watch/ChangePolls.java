@@ -5,7 +5,6 @@ import dev.memdi.api.Changes;
 import dev.memdi.api.Key;
 import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.ShardGeneration;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import java.util.List;
 import java.util.Optional;
@@ -25,11 +24,11 @@ public final class ChangePolls {
     void read(Router view, int shard, long from, Consumer<Changes> whenDone);
   }
 
-  private final NodeRouter router;
+  private final Router router;
   private final PageReader reader;
 
   private ChangePolls(Router router, PageReader reader) {
-    this.router = NodeRouter.of(router);
+    this.router = router;
     this.reader = reader;
   }
 
@@ -57,7 +56,7 @@ public final class ChangePolls {
       Consumer<Continuation> whenContinued) {
     ShardGeneration serving = ShardGeneration.of(router.keyspace());
     Runnable retry = () -> whenDone.accept(nothing(shard, from));
-    Optional<NodeRouter> view =
+    Optional<Router> view =
         router.pinnedAt(generation.first()).filter(it -> it.shards() == generation.shards());
     boolean isBeingDropped = view.isEmpty() && generation.equals(serving);
     if (generation.isAfter(serving)) {
@@ -104,7 +103,7 @@ public final class ChangePolls {
    * Polls the serving shard of a key for a blocking command. The revisions of earlier generations
    * precede that shard's history, so the command gets a gap, and makes a new attempt.
    */
-  public static void pollKey(NodeRouter router, Key key, long from, Consumer<Changes> whenDone) {
+  public static void pollKey(Router router, Key key, long from, Consumer<Changes> whenDone) {
     Router view = router.pinned();
     int shard = view.shardOf(key);
     int number = view.keyspace().first() + shard;

@@ -6,7 +6,6 @@ import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.resharding.ShardGeneration;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 
@@ -25,7 +24,7 @@ public final class WatchPermit {
     this.caller = caller;
     this.routers = routers;
     this.keyspace = router.keyspace().name();
-    this.initial = NodeRouter.of(router).initial();
+    this.initial = router.initial();
     this.prefix = prefix;
     this.last = caller.user();
     this.first = readable(last);
@@ -55,9 +54,6 @@ public final class WatchPermit {
 
   /** Whether the keyspace was not dropped, even if there is another one of its name. */
   public boolean hasKeyspace() {
-    return routers
-        .named(keyspace)
-        .filter(it -> NodeRouter.of(it).initial().equals(initial))
-        .isPresent();
+    return routers.named(keyspace).filter(it -> it.initial().equals(initial)).isPresent();
   }
 }

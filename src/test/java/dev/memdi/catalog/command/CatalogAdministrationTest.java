@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.MachineClock;
+import dev.memdi.admin.ClusterAdministration;
+import dev.memdi.admin.ClusterHealth;
+import dev.memdi.admin.StandInAdministration;
+import dev.memdi.admin.StoredData;
 import dev.memdi.api.Ack;
 import dev.memdi.api.CatalogState;
 import dev.memdi.api.ClusterView;
@@ -12,11 +16,13 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Operation;
 import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Status;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.entry.CachedCatalog;
@@ -62,11 +68,11 @@ class CatalogAdministrationTest {
         outcome -> {});
   }
 
-  private Administration administration(ClusterCatalog copy) {
+  private ClusterAdministration administration(ClusterCatalog copy) {
     return administration(copy, ClusterView.Node.LATEST);
   }
 
-  private Administration administration(ClusterCatalog copy, int level) {
+  private ClusterAdministration administration(ClusterCatalog copy, int level) {
     return new CatalogAdministration(
         new OneReplica(),
         new CatalogAdministration.Parts(
@@ -86,15 +92,20 @@ class CatalogAdministrationTest {
 
   @Test
   void everyCommandWaitsForTheCatalogsLeaderUntilItsTimeout() {
-    Administration patient = administration(CatalogClients.AHEAD).within(Duration.ofSeconds(60));
+    ClusterAdministration patient =
+        administration(CatalogClients.AHEAD).within(Duration.ofSeconds(60));
     List<Supplier<CompletionStage<?>>> commands =
         List.of(
-            () -> answered(patient.changeSetting("memdi.requests.timeout", Optional.of("9s"))),
-            () -> patient.moveReplica(0, "a", "b"),
-            () -> patient.takeBackMove(0),
-            () -> patient.drainNode("b"),
-            () -> patient.takeBackDrain("b"),
-            () -> patient.dropKeyspace("none"),
+            () ->
+                answered(
+                    patient.execute(
+                        new AdminCommand.ChangeSetting(
+                            "memdi.requests.timeout", Optional.of("9s")))),
+            () -> patient.execute(new AdminCommand.MoveReplica(0, "a", "b")),
+            () -> patient.execute(new AdminCommand.CancelMove(0)),
+            () -> patient.execute(new AdminCommand.DrainNode("b")),
+            () -> patient.execute(new AdminCommand.CancelDrain("b")),
+            () -> patient.execute(new AdminCommand.DropKeyspace("none")),
             patient::moves);
 
     for (Supplier<CompletionStage<?>> command : commands) {
@@ -116,8 +127,8 @@ class CatalogAdministrationTest {
   @Test
   void aSettingIsRefusedWhileANodeLacksTheFeatureOfItsRow() {
     Feature times = Feature.CONNECTION_TIMES;
-    Administration mixed = administration(CatalogClients.AHEAD, times.level() - 1);
-    Administration upgraded = administration(CatalogClients.AHEAD, times.level());
+    ClusterAdministration mixed = administration(CatalogClients.AHEAD, times.level() - 1);
+    ClusterAdministration upgraded = administration(CatalogClients.AHEAD, times.level());
 
     for (String key : List.of("memdi.node.resp.idle-timeout", "memdi.node.resp.tcp-keepalive")) {
       assertThat(set(mixed, key, Optional.of("9s")))
@@ -131,8 +142,8 @@ class CatalogAdministrationTest {
         .isInstanceOf(Administration.Verdict.Accepted.class);
   }
 
-  private Administration.Verdict set(Administration at, String key, Optional<String> value) {
-    return answered(at.changeSetting(key, value)).join();
+  private Administration.Verdict set(ClusterAdministration at, String key, Optional<String> value) {
+    return answered(at.execute(new AdminCommand.ChangeSetting(key, value))).join();
   }
 
   /** Answers for the nodes: none of them lacks a change. */
@@ -155,7 +166,7 @@ class CatalogAdministrationTest {
   void aSettingIsAcceptedOnlyWhenAllReachableNodesHaveIt() {
     var verdict =
         administration(CatalogClients.AHEAD)
-            .changeSetting("memdi.requests.timeout", Optional.of("9s"))
+            .execute(new AdminCommand.ChangeSetting("memdi.requests.timeout", Optional.of("9s")))
             .toCompletableFuture();
 
     reportRevision(0);
@@ -172,7 +183,9 @@ class CatalogAdministrationTest {
     router.loseAnswers(1);
 
     CompletableFuture<Administration.Verdict> answer =
-        administration(CatalogClients.AHEAD).moveReplica(0, "a", "b").toCompletableFuture();
+        administration(CatalogClients.AHEAD)
+            .execute(new AdminCommand.MoveReplica(0, "a", "b"))
+            .toCompletableFuture();
 
     assertThat(answer).isCompletedExceptionally();
   }
@@ -180,24 +193,28 @@ class CatalogAdministrationTest {
   /** A client that waits for the end of a move has to see it begin. */
   @Test
   void aMoveIsListedAndCancelledAlsoWhereTheCacheLacksIt() {
-    Administration late = administration(CatalogClients.AHEAD);
+    ClusterAdministration late = administration(CatalogClients.AHEAD);
 
-    assertThat(late.moveReplica(0, "a", "b").toCompletableFuture().join())
+    assertThat(late.execute(new AdminCommand.MoveReplica(0, "a", "b")).toCompletableFuture().join())
         .isInstanceOf(Administration.Verdict.Accepted.class);
     assertThat(late.moves().toCompletableFuture().join())
         .extracting(ReplicaMove::from, ReplicaMove::to)
         .containsExactly(tuple(List.of("a"), List.of("b")));
-    assertThat(late.takeBackMove(0).toCompletableFuture().join())
+    assertThat(late.execute(new AdminCommand.CancelMove(0)).toCompletableFuture().join())
         .isInstanceOf(Administration.Verdict.Accepted.class);
     assertThat(late.moves().toCompletableFuture().join()).isEmpty();
   }
 
   @Test
   void aCommandIsRefusedWhileTheCatalogCanNotBeRead() {
-    Administration administration = administration(CatalogClients.AHEAD);
+    ClusterAdministration administration = administration(CatalogClients.AHEAD);
     router.refuseReads();
 
-    assertThat(administration.moveReplica(0, "a", "b").toCompletableFuture().join())
+    assertThat(
+            administration
+                .execute(new AdminCommand.MoveReplica(0, "a", "b"))
+                .toCompletableFuture()
+                .join())
         .isEqualTo(new Administration.Verdict.Impossible("the catalog can't be read: no leader"));
     assertThat(administration.moves().toCompletableFuture()).isCompletedExceptionally();
   }
@@ -207,7 +224,7 @@ class CatalogAdministrationTest {
     Key shard = ClusterCatalog.keyOfShard(0);
     CatalogEntry entry = CatalogEntry.EMPTY.with("seats", "b");
     var stored = new ClusterCatalog.Stored(entry, new Revision(1));
-    Administration administration =
+    ClusterAdministration administration =
         administration(new ClusterCatalog(1, new TreeMap<>(Map.of(shard, stored))));
     router.refuseReads();
 
@@ -218,11 +235,15 @@ class CatalogAdministrationTest {
 
   @Test
   void aNodeThatHasNoCacheYetReadsTheCatalogItself() {
-    Administration administration =
+    ClusterAdministration administration =
         administration(ClusterCatalog.NONE).within(Duration.ofMillis(1));
 
     assertThat(administration.operations(0).toCompletableFuture().join()).isEmpty();
-    assertThat(administration.moveReplica(0, "a", "b").toCompletableFuture().join())
+    assertThat(
+            administration
+                .execute(new AdminCommand.MoveReplica(0, "a", "b"))
+                .toCompletableFuture()
+                .join())
         .isInstanceOf(Administration.Verdict.Accepted.class);
     assertThat(administration.moves().toCompletableFuture().join()).hasSize(1);
   }
@@ -241,7 +262,22 @@ class CatalogAdministrationTest {
   }
 
   /** Two nodes, and one shard on the first. The second does not know its leader yet. */
-  private static final class OneReplica implements Administration {
+  private static final class OneReplica extends StandInAdministration {
+    @Override
+    public CompletionStage<ClusterHealth> health(int replicas) {
+      return cluster().thenApply(cluster -> ClusterHealth.of(cluster, replicas));
+    }
+
+    @Override
+    public CompletionStage<List<NodeUsage>> usage() {
+      return CompletableFuture.completedFuture(List.of());
+    }
+
+    @Override
+    public CompletionStage<Map<String, StoredData>> storedData() {
+      return CompletableFuture.completedFuture(Map.of());
+    }
+
     @Override
     public CompletionStage<Boolean> isServing(Keyspace keyspace) {
       return CompletableFuture.completedFuture(false);
@@ -262,26 +298,6 @@ class CatalogAdministrationTest {
                       1,
                       1,
                       List.of(new Status.Peer(a, true, Optional.of(0L)))))));
-    }
-
-    @Override
-    public CompletionStage<Status.Node> node() {
-      return new CompletableFuture<>();
-    }
-
-    @Override
-    public CompletionStage<Status.Losses> losses() {
-      return new CompletableFuture<>();
-    }
-
-    @Override
-    public CompletionStage<Verdict> transferLeadership(int shard, String node) {
-      return new CompletableFuture<>();
-    }
-
-    @Override
-    public CompletionStage<Verdict> removeNode(String node) {
-      return new CompletableFuture<>();
     }
   }
 }

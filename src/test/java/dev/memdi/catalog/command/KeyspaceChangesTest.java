@@ -5,6 +5,8 @@ import static dev.memdi.api.EngineNames.ROCKSDB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.admin.StandInAdministration;
+import dev.memdi.admin.StoredData;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CatalogState;
@@ -35,9 +37,7 @@ import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.catalog.entry.SettingEntries;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.Settings;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
-import dev.memdi.routing.StoredData;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -527,7 +527,7 @@ class KeyspaceChangesTest {
     assertThat(catalog().keyspaces().named("orders").orElseThrow().engine()).isEqualTo(ROCKSDB);
   }
 
-  private static final class FourNodes implements Administration {
+  private static final class FourNodes extends StandInAdministration {
     private int answering = 4;
     private Runnable beforeAnswer = () -> {};
     private int looksUntilServing;
@@ -579,26 +579,6 @@ class KeyspaceChangesTest {
     public CompletionStage<Boolean> isServing(Keyspace keyspace) {
       looksUntilServing = Math.max(0, looksUntilServing - 1);
       return CompletableFuture.completedFuture(looksUntilServing == 0);
-    }
-
-    @Override
-    public CompletionStage<Status.Node> node() {
-      return new CompletableFuture<>();
-    }
-
-    @Override
-    public CompletionStage<Status.Losses> losses() {
-      return new CompletableFuture<>();
-    }
-
-    @Override
-    public CompletionStage<Verdict> transferLeadership(int shard, String node) {
-      return new CompletableFuture<>();
-    }
-
-    @Override
-    public CompletionStage<Verdict> removeNode(String node) {
-      return new CompletableFuture<>();
     }
   }
 }

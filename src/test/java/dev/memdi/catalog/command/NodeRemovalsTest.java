@@ -3,6 +3,7 @@ package dev.memdi.catalog.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.MachineClock;
+import dev.memdi.admin.StandInAdministration;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
@@ -18,7 +19,6 @@ import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.catalog.entry.PartitionEntries;
 import dev.memdi.catalog.entry.TestCatalogs;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ class NodeRemovalsTest {
   private Duration timeout = Duration.ofMinutes(1);
 
   /** Removes nodes at once, as it did before there was a catalog. */
-  private final class Cluster implements Administration {
+  private final class Cluster extends StandInAdministration {
     @Override
     public CompletionStage<Status.Cluster> cluster() {
       return CompletableFuture.completedFuture(
@@ -71,21 +71,6 @@ class NodeRemovalsTest {
     public CompletionStage<Verdict> removeNode(String node) {
       removedAtOnce.add(node);
       return CompletableFuture.completedFuture(answer);
-    }
-
-    @Override
-    public CompletionStage<Status.Node> node() {
-      return new CompletableFuture<>();
-    }
-
-    @Override
-    public CompletionStage<Status.Losses> losses() {
-      return new CompletableFuture<>();
-    }
-
-    @Override
-    public CompletionStage<Verdict> transferLeadership(int shard, String node) {
-      return new CompletableFuture<>();
     }
   }
 

@@ -8,9 +8,10 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.routing.FakeRouter;
 import dev.memdi.routing.PlainRouter;
-import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.Submission;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A keyspace of one shard for several nodes. Like a real one, it answers who waits for changes. */
-public final class OneShardRouter implements Router {
+public final class OneShardRouter extends FakeRouter {
   private final PlainRouter plain = new PlainRouter();
   private final List<Runnable> waiting = new ArrayList<>();
   private volatile Duration lastTimeout = Duration.ZERO;
@@ -61,7 +62,8 @@ public final class OneShardRouter implements Router {
   }
 
   @Override
-  public void submit(Request request, Consumer<Outcome> whenDone) {
+  public void submit(Submission submission) {
+    Request request = submission.request();
     lastTimeout = request.timeout();
     if (request.operation() instanceof Operation.Write) {
       takeInBetween().run();
@@ -71,12 +73,13 @@ public final class OneShardRouter implements Router {
       boolean isWrite = request.operation() instanceof Operation.Write;
       if (!isWrite && beforeRefusal.isPresent()) {
         beforeRefusal.get().run();
-        whenDone.accept(new Outcome.Refused(new Refusal.Unavailable("no leader")));
+        submission.complete(new Outcome.Refused(new Refusal.Unavailable("no leader")));
         return;
       }
       boolean isLost = isWrite && lostAnswers > 0;
       plain.submit(
-          request, outcome -> whenDone.accept(isLost ? new Outcome.Unknown("no answer") : outcome));
+          request,
+          outcome -> submission.complete(isLost ? new Outcome.Unknown("no answer") : outcome));
       lostAnswers -= isLost ? 1 : 0;
       woken = isWrite ? List.copyOf(waiting) : List.of();
       waiting.removeAll(woken);

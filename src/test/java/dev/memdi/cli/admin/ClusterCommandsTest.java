@@ -83,7 +83,7 @@ class ClusterCommandsTest {
   private Set<String> members() {
     return cluster
         .node(0)
-        .administration()
+        .clusterAdministration()
         .cluster()
         .toCompletableFuture()
         .join()
@@ -238,7 +238,7 @@ class ClusterCommandsTest {
   private List<String> draining() {
     return cluster
         .node(0)
-        .administration()
+        .clusterAdministration()
         .placement()
         .toCompletableFuture()
         .join()
@@ -263,7 +263,7 @@ class ClusterCommandsTest {
           String shown = run(Ended.with(ALICE, new SettingCommands.Show()), last).out();
           return Await.unless(shown.equals(table), shown);
         });
-    assertThat(cluster.node(3).administration().settings().toCompletableFuture().join())
+    assertThat(cluster.node(3).clusterAdministration().settings().toCompletableFuture().join())
         .containsExactly(new ClusterSetting(timeout, "9s", new TreeMap<>()));
 
     assertThat(run(Ended.with(ALICE, new SettingCommands.Change()), first, timeout, "61s").err())

@@ -10,6 +10,7 @@ import dev.memdi.RefusedException;
 import dev.memdi.Texts;
 import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Key;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.node.storage.LogInspection;
 import dev.memdi.testing.Await;
@@ -71,7 +72,10 @@ class EngineSpaceTest {
     Await.that(
         "node-0 to lead",
         () -> {
-          var _ = leader.administration().transferLeadership(0, "node-0");
+          var _ =
+              leader
+                  .clusterAdministration()
+                  .execute(new AdminCommand.TransferLeadership(0, "node-0"));
           return cluster.leaderOf(Key.utf8("k")) == 0;
         });
     setReserve(Optional.of("1MiB"), url, "All is well");
@@ -136,8 +140,8 @@ class EngineSpaceTest {
     var _ =
         cluster
             .node(0)
-            .administration()
-            .changeSetting("memdi.engine.disk-reserve", reserve)
+            .clusterAdministration()
+            .execute(new AdminCommand.ChangeSetting("memdi.engine.disk-reserve", reserve))
             .toCompletableFuture()
             .join();
     return Await.value(
@@ -147,6 +151,12 @@ class EngineSpaceTest {
   }
 
   private EngineUsage ofFullNode() {
-    return cluster.node(2).administration().engine().toCompletableFuture().join().orElseThrow();
+    return cluster
+        .node(2)
+        .clusterAdministration()
+        .engine()
+        .toCompletableFuture()
+        .join()
+        .orElseThrow();
   }
 }

@@ -43,7 +43,7 @@ public final class HttpOf {
                                 .config()
                                 .withOnlyPath("memdi.cluster.shards"))),
                 node.routers(),
-                node.administration(),
+                node.clusterAdministration(),
                 access,
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT))
             .toCompletableFuture()

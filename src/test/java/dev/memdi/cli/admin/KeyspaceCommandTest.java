@@ -91,7 +91,7 @@ class KeyspaceCommandTest {
     Await.value(
         "the cluster has the setting",
         () ->
-            cluster.node(1).administration().settings().toCompletableFuture().join().stream()
+            cluster.node(1).clusterAdministration().settings().toCompletableFuture().join().stream()
                 .map(setting -> setting.key() + " " + setting.value())
                 .toList(),
         settings -> settings.contains("memdi.keyspaces.queues.redeliver on"));
@@ -104,7 +104,7 @@ class KeyspaceCommandTest {
     Await.value(
         "the cluster has the policy",
         () ->
-            cluster.node(1).administration().settings().toCompletableFuture().join().stream()
+            cluster.node(1).clusterAdministration().settings().toCompletableFuture().join().stream()
                 .map(setting -> setting.key() + " " + setting.value())
                 .toList(),
         settings -> settings.contains("memdi.keyspaces.pages.eviction volatile-lfu"));

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.KeyValues;
 import dev.memdi.access.FixedAccess;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Status;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.routing.Administration;
 import dev.memdi.testing.Await;
 import dev.memdi.testkit.MemdiTestKit;
@@ -45,7 +47,7 @@ class MovesCommandTest {
                 }
                 """))) {
       fill(cluster.keyValues(0));
-      Administration administration = cluster.node(0).administration();
+      ClusterAdministration administration = cluster.node(0).clusterAdministration();
       TreeSet<String> holders = new TreeSet<>();
       for (Status.Peer peer : now(administration.cluster()).shard(0).replicas()) {
         holders.add(peer.node().name());
@@ -53,7 +55,7 @@ class MovesCommandTest {
       String to = NODES.stream().filter(node -> !holders.contains(node)).findFirst().orElseThrow();
       String url = HttpOf.url(cluster.node(0), new FixedAccess().with("alice", "s3cret", "status"));
 
-      assertThat(now(administration.moveReplica(0, holders.first(), to)))
+      assertThat(now(administration.execute(new AdminCommand.MoveReplica(0, holders.first(), to))))
           .isInstanceOf(Administration.Verdict.Accepted.class);
       List<Integer> percents = new ArrayList<>();
       List<String> shown = new ArrayList<>();

@@ -164,7 +164,13 @@ class ReshardCommandTest {
   }
 
   private ReshardingStatus status(String keyspace) {
-    return cluster.node(0).administration().reshardings().toCompletableFuture().join().stream()
+    return cluster
+        .node(0)
+        .clusterAdministration()
+        .reshardings()
+        .toCompletableFuture()
+        .join()
+        .stream()
         .filter(each -> each.keyspace().equals(keyspace))
         .findFirst()
         .orElseThrow();

@@ -105,7 +105,7 @@ class JdbcJournalTest {
       node.restart(0);
 
       assertThat(join(node.keyValues(0).get(key(0)))).isPresent();
-      assertThat(join(node.node(0).administration().health(1)).toString())
+      assertThat(join(node.node(0).clusterAdministration().health(1)).toString())
           .doesNotContain("holds data");
     }
     Config elsewhere = postgres.create("elsewhere").config().withFallback(config);

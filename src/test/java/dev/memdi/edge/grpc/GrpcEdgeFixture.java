@@ -6,6 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.Access;
 import dev.memdi.access.FixedAccess;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.grpc.call.CallFailure;
 import dev.memdi.edge.grpc.call.Rpc;
@@ -14,7 +15,6 @@ import dev.memdi.edge.grpc.server.GrpcServer;
 import dev.memdi.edge.http.DataPath;
 import dev.memdi.edge.http.FakeAdministration;
 import dev.memdi.edge.http.InMemoryRouter;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Routers;
 import dev.memdi.tls.Tls;
@@ -131,7 +131,7 @@ public abstract class GrpcEdgeFixture {
     return new Routers(List.of(router));
   }
 
-  public Administration administration() {
+  public ClusterAdministration administration() {
     return administration;
   }
 

@@ -1,10 +1,17 @@
 package dev.memdi.edge.http;
 
+import dev.memdi.admin.ClusterAdministration;
+import dev.memdi.admin.ClusterHealth;
+import dev.memdi.admin.Probe;
+import dev.memdi.admin.StandInAdministration;
+import dev.memdi.admin.StoredData;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CatalogState;
 import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.ClusterPlacement;
 import dev.memdi.api.ClusterSetting;
+import dev.memdi.api.EngineNames;
+import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
@@ -16,8 +23,7 @@ import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
-import dev.memdi.routing.Administration;
-import dev.memdi.routing.StoredData;
+import dev.memdi.api.admin.ReshardingStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +34,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /** A cluster of two nodes, n1 (this one) and n2, and one shard that n1 leads. */
-public final class FakeAdministration implements Administration {
+public final class FakeAdministration extends StandInAdministration {
   static final NodeId N1 = new NodeId("n1", 0xfeedL);
   static final NodeId N2 = new NodeId("n2:25521", -1L);
 
@@ -159,7 +165,7 @@ public final class FakeAdministration implements Administration {
           done(new Verdict.Accepted(node + " is the primary"));
       case AdminCommand.DrainNode(String node) -> drainNode(node);
       case AdminCommand.CancelDrain(String node) -> takeBackDrain(node);
-      case AdminCommand.RemoveNode(String node) -> removeNode(node);
+      case AdminCommand.RemoveNode(String node) -> remove(node);
       case AdminCommand.RemoveGoneNode(String node) -> removeGoneNode(node);
       case AdminCommand.StopNode(String node) -> stopNode(node);
       case AdminCommand.MoveReplica(int shard, String from, String to) ->
@@ -206,8 +212,7 @@ public final class FakeAdministration implements Administration {
         new Verdict.Accepted("keyspace %s can go from 8 shards to %d".formatted(keyspace, shards)));
   }
 
-  @Override
-  public CompletionStage<Verdict> rebuildCatalog() {
+  private CompletionStage<Verdict> rebuildCatalog() {
     return done(
         new Verdict.Accepted(
             "the catalog was rebuilt from the cached catalog of n1 at revision 57; no answer came from"
@@ -222,8 +227,7 @@ public final class FakeAdministration implements Administration {
                 "memdi.requests.timeout", "9s", new TreeMap<>(Map.of("n2:25521", "7s")))));
   }
 
-  @Override
-  public CompletionStage<Verdict> changeSetting(String key, Optional<String> value) {
+  private CompletionStage<Verdict> changeSetting(String key, Optional<String> value) {
     Verdict verdict =
         value.isPresent() || key.equals("memdi.requests.timeout")
             ? new Verdict.Accepted(
@@ -288,51 +292,44 @@ public final class FakeAdministration implements Administration {
                 "the snapshot")));
   }
 
-  @Override
-  public CompletionStage<Verdict> moveReplica(int shard, String from, String to) {
+  private CompletionStage<Verdict> moveReplica(int shard, String from, String to) {
     return done(
         shard == 0
             ? new Verdict.Accepted("shard 0 moves from %s to %s".formatted(from, to))
             : new Verdict.NotFound("there is no shard " + shard));
   }
 
-  @Override
-  public CompletionStage<Verdict> takeBackMove(int shard) {
+  private CompletionStage<Verdict> takeBackMove(int shard) {
     return done(
         shard == 0
             ? new Verdict.Accepted("shard 0 stays on n1")
             : new Verdict.NotFound("shard %d is not moving".formatted(shard)));
   }
 
-  @Override
-  public CompletionStage<Verdict> createKeyspace(Keyspace wanted) {
+  private CompletionStage<Verdict> createKeyspace(Keyspace wanted) {
     return done(
         wanted.name().equals("default")
             ? new Verdict.Impossible("keyspace default is in memdi.keyspaces already")
             : new Verdict.Accepted("keyspace %s is created".formatted(wanted.name())));
   }
 
-  @Override
-  public CompletionStage<Verdict> createKeyspace(LeaderlessKeyspace wanted) {
+  private CompletionStage<Verdict> createKeyspace(LeaderlessKeyspace wanted) {
     return done(new Verdict.Accepted("keyspace %s is created".formatted(wanted.name())));
   }
 
-  @Override
-  public CompletionStage<Verdict> limitKeyspace(String name, Quota quota) {
+  private CompletionStage<Verdict> limitKeyspace(String name, Quota quota) {
     return done(
         new Verdict.Accepted("keyspace %s has a quota of %d bytes".formatted(name, quota.bytes())));
   }
 
-  @Override
-  public CompletionStage<Verdict> dropKeyspace(String name) {
+  private CompletionStage<Verdict> dropKeyspace(String name) {
     return done(
         name.equals("orders")
             ? new Verdict.Accepted("keyspace orders is dropped")
             : new Verdict.NotFound("there is no keyspace " + name));
   }
 
-  @Override
-  public CompletionStage<Verdict> transferLeadership(int shard, String node) {
+  private CompletionStage<Verdict> transferLeadership(int shard, String node) {
     if (silent) {
       return new CompletableFuture<>();
     }
@@ -346,13 +343,11 @@ public final class FakeAdministration implements Administration {
     };
   }
 
-  @Override
-  public CompletionStage<Verdict> stopNode(String node) {
+  private CompletionStage<Verdict> stopNode(String node) {
     return done(new Verdict.Accepted(node + " transfers its leaderships and stops", List.of()));
   }
 
-  @Override
-  public CompletionStage<Verdict> drainNode(String node) {
+  private CompletionStage<Verdict> drainNode(String node) {
     return done(
         new Verdict.Accepted(
             "1 of 1 shards still have " + node,
@@ -360,20 +355,63 @@ public final class FakeAdministration implements Administration {
                 "shard 0 keeps its replica on " + node + ": no other node has enough capacity")));
   }
 
-  @Override
-  public CompletionStage<Verdict> takeBackDrain(String node) {
+  private CompletionStage<Verdict> takeBackDrain(String node) {
     return done(new Verdict.Accepted(node + " keeps its replicas, and may get others"));
   }
 
-  @Override
-  public CompletionStage<Verdict> removeGoneNode(String node) {
+  private CompletionStage<Verdict> removeGoneNode(String node) {
     return done(new Verdict.Accepted(node + " is marked as down"));
   }
 
-  @Override
-  public CompletionStage<Verdict> removeNode(String node) {
+  private CompletionStage<Verdict> remove(String node) {
     return node.equals("n2:25521")
         ? done(new Verdict.Accepted("1 of 2 shards still have n2:25521"))
         : done(new Verdict.NotFound("there is no node " + node));
+  }
+
+  @Override
+  public ClusterAdministration within(Duration timeout) {
+    return this;
+  }
+
+  @Override
+  public Optional<String> primary() {
+    return Optional.empty();
+  }
+
+  @Override
+  public CompletionStage<List<Status.Node>> nodes() {
+    return node().thenApply(List::of);
+  }
+
+  @Override
+  public CompletionStage<ClusterHealth> health(int replicas) {
+    return cluster().thenApply(cluster -> ClusterHealth.of(cluster, replicas));
+  }
+
+  @Override
+  public CompletionStage<Optional<EngineUsage>> engine() {
+    return done(Optional.empty());
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> probe(Probe probe) {
+    return node()
+        .thenApply(node -> node.ready() ? Optional.empty() : Optional.of(node.readiness()));
+  }
+
+  @Override
+  public CompletionStage<List<ReshardingStatus>> reshardings() {
+    return done(List.of());
+  }
+
+  @Override
+  public String engineOf(Keyspace keyspace) {
+    return EngineNames.MEMORY;
+  }
+
+  @Override
+  public void record(String user, String action, String target) {
+    // The list of operations is fixed.
   }
 }

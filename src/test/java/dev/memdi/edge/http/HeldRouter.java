@@ -1,7 +1,7 @@
 package dev.memdi.edge.http;
 
 import dev.memdi.api.Outcome;
-import dev.memdi.api.Request;
+import dev.memdi.routing.Submission;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
@@ -11,8 +11,8 @@ public final class HeldRouter extends StandInRouter {
   public final BlockingQueue<Consumer<Outcome>> held = new LinkedBlockingQueue<>();
 
   @Override
-  public void submit(Request request, Consumer<Outcome> whenDone) {
-    held.add(whenDone);
+  public void submit(Submission submission) {
+    held.add(submission.whenDone());
   }
 
   public void answer() throws InterruptedException {

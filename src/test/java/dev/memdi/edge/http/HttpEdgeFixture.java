@@ -8,12 +8,12 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.Access;
 import dev.memdi.access.FixedAccess;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.http.admin.LoadHistory;
 import dev.memdi.edge.http.server.HttpServer;
 import dev.memdi.edge.http.server.ServerDrain;
 import dev.memdi.edge.http.server.UnguardedServices;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.Routers;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -29,6 +29,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -266,7 +267,7 @@ public abstract class HttpEdgeFixture {
       EventLoopGroup threads,
       LiveSettings settings,
       Routers routers,
-      Administration administration,
+      ClusterAdministration administration,
       Access access,
       PrometheusMeterRegistry meters,
       Duration heartbeat) {
@@ -274,7 +275,7 @@ public abstract class HttpEdgeFixture {
         system,
         threads,
         settings,
-        new UnguardedServices(routers, administration, access, settings),
+        new UnguardedServices(routers, Optional.of(administration), access, settings),
         HttpEdge.routes(administration, meters, heartbeat, new LoadHistory()),
         meters,
         ServerDrain.of(system));

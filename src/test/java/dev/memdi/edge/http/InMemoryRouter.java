@@ -24,8 +24,9 @@ import dev.memdi.api.Step;
 import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.raft.SnapshotExporter;
 import dev.memdi.raft.core.log.LogPosition;
-import dev.memdi.routing.Router;
+import dev.memdi.routing.FakeRouter;
 import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.Submission;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ import java.util.stream.Stream;
  * per shard, conditions, TTLs by a manual clock, and histories to watch. Outcomes that it would
  * never give by itself can be put in its mouth.
  */
-public final class InMemoryRouter implements Router {
+public final class InMemoryRouter extends FakeRouter {
   public static final int SHARDS = 3;
   static final Duration STALENESS = Duration.ofMillis(7);
 
@@ -131,9 +132,17 @@ public final class InMemoryRouter implements Router {
   }
 
   @Override
-  public synchronized void submit(Request request, Consumer<Outcome> whenDone) {
+  public synchronized void submit(Submission submission) {
+    Request request = submission.request();
     requests.add(request);
-    whenDone.accept(scripted.isEmpty() ? execute(request) : scripted.remove());
+    submission.complete(scripted.isEmpty() ? execute(request) : scripted.remove());
+  }
+
+  @Override
+  public synchronized void raise(
+      int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
+    shards[shard].raise(floor);
+    whenDone.accept(Optional.empty());
   }
 
   @Override

@@ -56,6 +56,10 @@ final class InMemoryShard {
     return held.deadline.map(at -> Duration.ofMillis(at - clock.epochMillis()));
   }
 
+  void raise(Revision floor) {
+    next = Math.max(next, floor.index() + 1);
+  }
+
   long revision() {
     return next - 1;
   }

@@ -8,12 +8,12 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.routing.Router;
+import dev.memdi.routing.FakeRouter;
 import dev.memdi.routing.ShardCopy;
 import java.util.function.Consumer;
 
 /** One empty shard. The test decides the outcome of each request. */
-public abstract class StandInRouter implements Router {
+public abstract class StandInRouter extends FakeRouter {
   public static final Outcome REFUSED = new Outcome.Refused(new Refusal.Unavailable("a stand-in"));
 
   @Override

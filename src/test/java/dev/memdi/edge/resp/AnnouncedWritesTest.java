@@ -42,7 +42,7 @@ class AnnouncedWritesTest {
 
     @Override
     public void submit(Submission submission) {
-      var _ = released.thenRun(() -> submission.sendTo(router));
+      var _ = released.thenRun(() -> router.submit(submission));
     }
 
     @Override
@@ -62,7 +62,7 @@ class AnnouncedWritesTest {
           node.routers().with(Holding::new),
           access,
           new LeaderDirectory(),
-          node.administration());
+          node.clusterAdministration());
   private final PendingWrites pending =
       ((RespBackend) RetainedHeap.field(edge, "backend")).clients().pendingWrites();
   private final RawRespClient shop =

@@ -49,7 +49,7 @@ class ClusterCommandsSettingTest {
     var _ =
         node.cluster()
             .node(0)
-            .administration()
+            .clusterAdministration()
             .execute(new AdminCommand.ChangeSetting(KEY, value))
             .toCompletableFuture()
             .join();

@@ -166,7 +166,7 @@ class ClusterUsersTest {
               nodes
                   .cluster()
                   .node(0)
-                  .administration()
+                  .clusterAdministration()
                   .health(2)
                   .toCompletableFuture()
                   .join()

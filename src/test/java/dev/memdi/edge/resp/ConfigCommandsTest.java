@@ -132,7 +132,7 @@ class ConfigCommandsTest {
       assertThat(asked.call("CONFIG", "SET", "notify-keyspace-events", "Ex")).isEqualTo("+OK");
 
       assertThat(asked.call("CONFIG", "GET", "notify-*")).endsWith("xE]");
-      assertThat(node.administration().settings().toCompletableFuture().join()).isEmpty();
+      assertThat(node.clusterAdministration().settings().toCompletableFuture().join()).isEmpty();
       assertThat(asked.call("CONFIG", "SET", "requirepass", "word")).contains("upgrade all nodes");
       assertThat(asked.call("CONFIG", "SET", "notify-keyspace-events", "")).isEqualTo("+OK");
     }

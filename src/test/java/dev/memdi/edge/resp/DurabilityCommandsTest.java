@@ -45,7 +45,13 @@ class DurabilityCommandsTest {
   }
 
   private static List<Status.Replica> replicas(RespNode node) {
-    return node.cluster().node(0).administration().node().toCompletableFuture().join().replicas();
+    return node.cluster()
+        .node(0)
+        .clusterAdministration()
+        .node()
+        .toCompletableFuture()
+        .join()
+        .replicas();
   }
 
   @Test

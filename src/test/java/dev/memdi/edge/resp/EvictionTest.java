@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.KeyValues;
 import dev.memdi.MemdiClient;
 import dev.memdi.Watch;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
-import dev.memdi.routing.Administration;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import java.util.ArrayList;
@@ -342,9 +343,12 @@ class EvictionTest {
   @Test
   void policyIsStoredEvenIfTheNodeHasItAlready() {
     String key = "memdi.keyspaces.default.eviction";
-    Administration administration = nodes.cluster().node(0).administration();
+    ClusterAdministration administration = nodes.cluster().node(0).clusterAdministration();
     configure("volatile-ttl", 0);
-    administration.changeSetting(key, Optional.empty()).toCompletableFuture().join();
+    administration
+        .execute(new AdminCommand.ChangeSetting(key, Optional.empty()))
+        .toCompletableFuture()
+        .join();
     Await.that(
         "it has the default", () -> client.call("CONFIG", "GET", "max*").contains("noeviction"));
 

@@ -50,7 +50,7 @@ class LocalConnectionsTest {
     @Override
     public void submit(Submission submission) {
       submitter.complete(ThreadExecutorMap.currentExecutor());
-      var _ = maySubmit.thenRun(() -> submission.sendTo(router));
+      var _ = maySubmit.thenRun(() -> router.submit(submission));
     }
 
     @Override

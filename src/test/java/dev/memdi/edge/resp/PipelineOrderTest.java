@@ -221,7 +221,7 @@ class PipelineOrderTest {
               submission.refuse(new Refusal.TooLarge("the batch", 2, 1));
             } else {
               singles.incrementAndGet();
-              var _ = gone.thenRun(() -> submission.sendTo(router));
+              var _ = gone.thenRun(() -> router.submit(submission));
             }
           }
         };
@@ -274,7 +274,7 @@ class PipelineOrderTest {
             if (submission.shard() == Submission.ANY_SHARD) {
               super.submit(submission);
             } else {
-              held.add(() -> submission.sendTo(router));
+              held.add(() -> router.submit(submission));
             }
           }
         };

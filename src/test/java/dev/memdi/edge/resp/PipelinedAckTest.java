@@ -6,20 +6,16 @@ import dev.memdi.Memdi;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
-import dev.memdi.api.Bytes;
-import dev.memdi.api.Changes;
-import dev.memdi.api.Key;
-import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
-import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.Submission;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -118,7 +114,7 @@ class PipelinedAckTest {
   }
 
   /** Writes down what it passes on. */
-  private static final class Recorded implements Router {
+  private static final class Recorded extends PinnedRouter {
     private final Router router;
 
     Recorded(Router router) {
@@ -126,35 +122,20 @@ class PipelinedAckTest {
     }
 
     @Override
-    public void submit(Request request, Consumer<Outcome> whenDone) {
+    public void submit(Submission submission) {
+      Request request = submission.request();
       router.submit(
-          request,
-          outcome -> {
+          submission.mapOutcome(outcome -> {
             if (request.operation() instanceof Operation.Write) {
               WRITTEN.add(new Written(request, outcome));
             }
-            whenDone.accept(outcome);
-          });
+            return outcome;
+          }));
     }
 
     @Override
-    public Keyspace keyspace() {
-      return router.keyspace();
-    }
-
-    @Override
-    public int shardOf(Key key) {
-      return router.shardOf(key);
-    }
-
-    @Override
-    public void changes(int shard, Bytes prefix, long from, Consumer<Changes> whenDone) {
-      router.changes(shard, prefix, from, whenDone);
-    }
-
-    @Override
-    public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
-      router.copy(shard, whenDone);
+    protected Router delegate() {
+      return router;
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.routing.Administration;
@@ -124,7 +125,7 @@ class ReshardedCommandsTest {
 
   private void reshard(int shards) {
     var command = new AdminCommand.ReshardKeyspace(Keyspace.DEFAULT, shards);
-    Administration administration = nodes.cluster().node(0).administration();
+    ClusterAdministration administration = nodes.cluster().node(0).clusterAdministration();
     assertThat(administration.execute(command).toCompletableFuture().join())
         .isInstanceOf(Administration.Verdict.Accepted.class);
     for (int i = 0; i < 3; i++) {

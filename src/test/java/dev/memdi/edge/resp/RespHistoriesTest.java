@@ -15,13 +15,13 @@ import dev.memdi.linearizability.CheckerRules;
 import dev.memdi.linearizability.ClientHistory;
 import dev.memdi.linearizability.Linearizability;
 import dev.memdi.linearizability.Verdict;
+import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
+import dev.memdi.routing.Submission;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import dev.memdi.testing.TestProfile;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -157,24 +157,17 @@ class RespHistoriesTest {
     void submit(Request request, Consumer<Outcome> whenDone);
   }
 
-  @SuppressWarnings("unchecked")
   private static Router instead(Router right, Submitting submitting) {
-    return (Router)
-        Proxy.newProxyInstance(
-            Router.class.getClassLoader(),
-            new Class<?>[] {Router.class},
-            (_, method, arguments) -> {
-              if (method.getName().equals("submit")) { // of whichever shard
-                int last = arguments.length - 1;
-                submitting.submit(
-                    (Request) arguments[last - 1], (Consumer<Outcome>) arguments[last]);
-                return null;
-              }
-              try {
-                return method.invoke(right, arguments);
-              } catch (InvocationTargetException e) {
-                throw e.getCause();
-              }
-            });
+    return new PinnedRouter() {
+      @Override
+      protected Router delegate() {
+        return right;
+      }
+
+      @Override
+      public void submit(Submission submission) {
+        submitting.submit(submission.request(), submission.whenDone());
+      }
+    };
   }
 }

@@ -6,14 +6,15 @@ import dev.memdi.Memdi;
 import dev.memdi.Ports;
 import dev.memdi.access.Access;
 import dev.memdi.access.FixedAccess;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.Key;
 import dev.memdi.api.Status;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.client.ClientCluster;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.link.LoopExecutor;
 import dev.memdi.pubsub.ClusterChannels;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Routers;
 import dev.memdi.testing.Await;
@@ -104,7 +105,7 @@ public final class RespNode implements AutoCloseable {
   static int serve(
       ActorSystem<?> system, Memdi node, String settings, Routers routers, Access access) {
     LeaderDirectory leaders = new LeaderDirectory();
-    return serve(system, node, settings, routers, access, leaders, node.administration());
+    return serve(system, node, settings, routers, access, leaders, node.clusterAdministration());
   }
 
   /** Serves a node's data, but with a view of the cluster that the test controls. */
@@ -115,7 +116,7 @@ public final class RespNode implements AutoCloseable {
       Routers routers,
       Access access,
       LeaderDirectory leaders,
-      Administration administration) {
+      ClusterAdministration administration) {
     return edge(system, node, settings, routers, access, leaders, administration)
         .listen(system)
         .toCompletableFuture()
@@ -131,7 +132,13 @@ public final class RespNode implements AutoCloseable {
   static RespEdge edgeOf(Memdi node, String settings, Routers routers) {
     LeaderDirectory leaders = new LeaderDirectory();
     return edge(
-        node.system(), node, settings, routers, FixedAccess.OPEN, leaders, node.administration());
+        node.system(),
+        node,
+        settings,
+        routers,
+        FixedAccess.OPEN,
+        leaders,
+        node.clusterAdministration());
   }
 
   static RespEdge edge(
@@ -141,7 +148,7 @@ public final class RespNode implements AutoCloseable {
       Routers routers,
       Access access,
       LeaderDirectory leaders,
-      Administration administration) {
+      ClusterAdministration administration) {
     return RespAssembly.start(
         system,
         LoopExecutor.ownThreads(system),
@@ -234,9 +241,14 @@ public final class RespNode implements AutoCloseable {
     Await.that(
         name + " leads shard " + shard,
         () -> {
-          Status.Node status = await(cluster.node(to).administration().node());
+          Status.Node status = await(cluster.node(to).clusterAdministration().node());
           if (!leads(name, shard, status)) { // a transfer may come to nothing
-            var _ = await(cluster.node(to).administration().transferLeadership(shard, name));
+            var _ =
+                await(
+                    cluster
+                        .node(to)
+                        .clusterAdministration()
+                        .execute(new AdminCommand.TransferLeadership(shard, name)));
           }
           return allKnow(name, shard);
         });
@@ -244,7 +256,8 @@ public final class RespNode implements AutoCloseable {
 
   private boolean allKnow(String leader, int shard) {
     return IntStream.range(0, cluster.size())
-        .allMatch(node -> leads(leader, shard, await(cluster.node(node).administration().node())));
+        .allMatch(
+            node -> leads(leader, shard, await(cluster.node(node).clusterAdministration().node())));
   }
 
   private static boolean leads(String name, int shard, Status.Node toldBy) {

@@ -417,7 +417,8 @@ class RespScriptsTest {
   private long lastIndex() {
     int shard = nodes.cluster().node(0).routers().byDefault().shardOf(Key.utf8("a"));
     return IntStream.range(0, nodes.cluster().size())
-        .mapToObj(n -> nodes.cluster().node(n).administration().node().toCompletableFuture().join())
+        .mapToObj(n ->
+            nodes.cluster().node(n).clusterAdministration().node().toCompletableFuture().join())
         .flatMap(node -> node.replicas().stream())
         .filter(replica -> replica.shard() == shard)
         .mapToLong(Status.Replica::lastIndex)

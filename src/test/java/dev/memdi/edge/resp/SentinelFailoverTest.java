@@ -125,7 +125,7 @@ class SentinelFailoverTest {
             LoopExecutor.ownThreads(node.system()),
             LiveSettings.of(ConfigFactory.parseString("memdi.node.http.port = 0")),
             node.routers(),
-            node.administration(),
+            node.clusterAdministration(),
             FixedAccess.OPEN,
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT))
         .toCompletableFuture()

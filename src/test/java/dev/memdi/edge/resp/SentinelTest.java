@@ -45,7 +45,7 @@ class SentinelTest {
             node.routers(),
             access,
             leaders,
-            node.administration());
+            node.clusterAdministration());
   }
 
   private void join() {

@@ -98,7 +98,7 @@ class TrackingFaultsTest {
       if (fault == Fault.CUT_OFF) {
         submission.refuse(new Refusal.Unavailable("cut off"));
       } else {
-        submission.sendTo(router);
+        router.submit(submission);
       }
     }
 

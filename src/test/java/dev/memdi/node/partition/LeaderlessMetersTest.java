@@ -3,13 +3,14 @@ package dev.memdi.node.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Siblings;
-import dev.memdi.routing.Administration;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.testkit.MemdiTestKit;
 import io.micrometer.core.instrument.Gauge;
@@ -50,20 +51,21 @@ class LeaderlessMetersTest {
                 memdi.cluster.shards = 1
                 memdi.keyspaces = [ { name = default }, { name = presence, mode = leaderless } ]
                 """))) {
-      Administration administration = cluster.node(0).administration();
+      ClusterAdministration administration = cluster.node(0).clusterAdministration();
       MeterRegistry registry = new SimpleMeterRegistry();
       LeaderlessMeters meters = new LeaderlessMeters(cluster.node(0).routers(), registry);
       meters.refresh();
       assertThat(values(registry, "memdi.leaderless.keys")).isEqualTo(Map.of("presence", 0.0));
 
-      assertThat(now(administration.createKeyspace(CARTS))).isInstanceOf(Verdict.Accepted.class);
+      assertThat(now(administration.execute(new AdminCommand.CreateLeaderlessKeyspace(CARTS))))
+          .isInstanceOf(Verdict.Accepted.class);
       meters.refresh();
       now(cluster.node(0).keyspace("carts").set(Key.utf8("k"), Bytes.utf8("12")));
       assertThat(values(registry, "memdi.leaderless.keys"))
           .isEqualTo(Map.of("presence", 0.0, "carts", 1.0));
       assertThat(values(registry, "memdi.leaderless.bytes")).containsEntry("carts", 3.0);
 
-      now(administration.dropKeyspace("carts"));
+      now(administration.execute(new AdminCommand.DropKeyspace("carts")));
 
       meters.refresh();
       assertThat(values(registry, "memdi.leaderless.keys")).containsOnlyKeys("presence");

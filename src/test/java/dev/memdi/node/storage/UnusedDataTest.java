@@ -3,6 +3,7 @@ package dev.memdi.node.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.admin.StoredData;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
@@ -10,7 +11,6 @@ import dev.memdi.api.Finding;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Siblings;
 import dev.memdi.durable.Note;
-import dev.memdi.routing.StoredData;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -30,7 +30,7 @@ import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.cluster.peer.SimulatedPeers;
 import dev.memdi.coordination.CoordinatorActor;
 import dev.memdi.raft.environment.MovePace;
-import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.FakeRouter;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.Submission;
 import dev.memdi.store.PublishedTable;
@@ -488,7 +488,7 @@ class CopyServiceTest {
     }
   }
 
-  private final class Shards extends NodeRouter {
+  private final class Shards extends FakeRouter {
     final ShardGeneration generation;
     final List<Shard> all = new ArrayList<>();
 

@@ -17,6 +17,7 @@ import dev.memdi.api.feature.Feature;
 import dev.memdi.command.control.ControlCodec;
 import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.routing.PlainRouter;
+import dev.memdi.routing.Submission;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -61,7 +62,12 @@ class PipelineRoundsTest {
     }
 
     @Override
-    public void submit(Request request, Consumer<Outcome> whenDone) {
+    public void submit(Submission submission) {
+      Request request = submission.request();
+      if (submission.shard() != Submission.ANY_SHARD) {
+        answer("", submission.shard() == failing, request, submission.whenDone());
+        return;
+      }
       boolean blind =
           request.operation() instanceof Operation.Exec exec && ControlCodec.isBlind(exec);
       boolean reads = request.operation() instanceof Operation.Read;
@@ -71,12 +77,7 @@ class PipelineRoundsTest {
           (!reads && failing == 0)
               || keys.stream().anyMatch(key -> !key.bytes().isEmpty() && shardOf(key) == failing),
           request,
-          whenDone);
-    }
-
-    @Override
-    public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
-      answer("", shard == failing, request, whenDone);
+          submission.whenDone());
     }
 
     private void answer(String kind, boolean fails, Request request, Consumer<Outcome> whenDone) {

@@ -47,6 +47,7 @@ import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.PlainRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.Submission;
 import dev.memdi.routing.search.GatherRules;
 import dev.memdi.routing.search.IndexReads;
 import dev.memdi.routing.search.SearchClaim;
@@ -96,16 +97,17 @@ class GuardedRouterTest {
             }
 
             @Override
-            public void submit(Request request, Consumer<Outcome> whenDone) {
+            public void submit(Submission submission) {
+              Request request = submission.request();
               if (request.operation() instanceof Operation.Exec exec) {
                 ofScript = ((Step.Script) exec.steps().steps().getFirst()).allowed();
-                whenDone.accept(new Outcome.Unknown("no scripts run here"));
+                submission.complete(new Outcome.Unknown("no scripts run here"));
               } else if (request.operation() instanceof Operation.Fetch fetch) {
                 askedOfIndexes.add(IndexCodec.readRequest(fetch).body());
               } else if (request.operation() instanceof Operation.ReadEach) {
-                whenDone.accept(new Outcome.Unknown("the guard has passed it"));
+                submission.complete(new Outcome.Unknown("the guard has passed it"));
               } else {
-                super.submit(request, whenDone);
+                super.submit(submission);
               }
             }
           },

@@ -25,8 +25,9 @@ import dev.memdi.memory.Accounts;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Use;
 import dev.memdi.routing.ClientMemory;
-import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.FakeRouter;
 import dev.memdi.routing.Pacing;
+import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.Submission;
 import dev.memdi.search.shard.Hit;
@@ -365,11 +366,11 @@ class IndexReadsTest {
   }
 
   /** One generation, which retires when the number of shards changes. */
-  private final class NumberShards extends NodeRouter implements Clock {
+  private final class NumberShards extends FakeRouter implements Clock {
     private final int count = shardCount;
 
     @Override
-    public NodeRouter pinned() {
+    public Router pinned() {
       return new NumberShards();
     }
 

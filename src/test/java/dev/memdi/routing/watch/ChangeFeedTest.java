@@ -17,7 +17,8 @@ import dev.memdi.memory.ChildAccount;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.MemoryRules;
 import dev.memdi.memory.Use;
-import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.FakeRouter;
+import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.Submission;
 import java.util.ArrayDeque;
@@ -50,7 +51,7 @@ class ChangeFeedTest {
   private final ChildAccount replies = account.child(Use.REPLIES);
   private ChangeFeed feed = feedFrom("5.7");
 
-  private final class View extends NodeRouter {
+  private final class View extends FakeRouter {
     private final Supplier<ShardGeneration> generation;
 
     View(Supplier<ShardGeneration> generation) {
@@ -78,7 +79,7 @@ class ChangeFeedTest {
     }
 
     @Override
-    public Optional<NodeRouter> pinnedAt(int first) {
+    public Optional<Router> pinnedAt(int first) {
       return running.stream()
           .filter(it -> it.first() == first)
           .findAny()

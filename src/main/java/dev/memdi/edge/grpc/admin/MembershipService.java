@@ -1,6 +1,7 @@
 package dev.memdi.edge.grpc.admin;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.edge.grpc.call.CallFailure;
 import dev.memdi.edge.grpc.call.GrpcCall;
@@ -10,7 +11,6 @@ import dev.memdi.grpc.v1.DrainRequest;
 import dev.memdi.grpc.v1.MembershipGrpc;
 import dev.memdi.grpc.v1.NodesResponse;
 import dev.memdi.grpc.v1.RemoveRequest;
-import dev.memdi.routing.Administration;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -47,7 +47,7 @@ public final class MembershipService {
   }
 
   private static CompletionStage<NodesResponse> nodes(GrpcCall call) {
-    Administration admin = call.administration();
+    ClusterAdministration admin = call.administration();
     return call.query(admin.cluster().thenCombine(admin.placement(), ClusterMessages::nodes));
   }
 

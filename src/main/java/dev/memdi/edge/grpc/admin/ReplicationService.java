@@ -4,6 +4,7 @@ import static dev.memdi.edge.grpc.admin.MembershipService.command;
 import static dev.memdi.edge.grpc.admin.MembershipService.node;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.QuorumRead;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
 import dev.memdi.api.admin.AdminCommand;
@@ -19,7 +20,6 @@ import dev.memdi.grpc.v1.ReplicationGrpc;
 import dev.memdi.grpc.v1.ShardsResponse;
 import dev.memdi.grpc.v1.SnapshotRequest;
 import dev.memdi.grpc.v1.TransferRequest;
-import dev.memdi.routing.QuorumRead;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.time.Duration;

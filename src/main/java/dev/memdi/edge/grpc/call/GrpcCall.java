@@ -1,6 +1,7 @@
 package dev.memdi.edge.grpc.call;
 
 import dev.memdi.access.Caller;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.GuardedAdministration;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.admin.AdminCommand;
@@ -8,7 +9,6 @@ import dev.memdi.config.Limits;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.memory.MemoryAccount;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.guard.GuardedRouter;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public record GrpcCall(
     Caller caller,
     Routers routers,
-    Administration administration,
+    ClusterAdministration administration,
     LiveSettings settings,
     MemoryAccount account,
     ScheduledExecutorService loop,

@@ -10,7 +10,6 @@ import dev.memdi.grpc.v1.ScanResponse;
 import dev.memdi.grpc.v1.StorageGetRequest;
 import dev.memdi.grpc.v1.StorageGrpc;
 import dev.memdi.grpc.v1.StorageScanRequest;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardNumbers;
 import io.grpc.Status;
@@ -54,7 +53,7 @@ public final class StorageService {
   public static Router router(GrpcCall call, int shard) {
     return call.routers()
         .of(shard)
-        .map(it -> NodeRouter.of(it).pinned())
+        .map(Router::pinned)
         .filter(router -> router.keyspace().holds(shard))
         .orElseThrow(() ->
             CallFailure.refused(

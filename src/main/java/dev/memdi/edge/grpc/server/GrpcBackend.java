@@ -2,9 +2,9 @@ package dev.memdi.edge.grpc.server;
 
 import dev.memdi.access.Access;
 import dev.memdi.access.Caller;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.GuardedAdministration;
 import dev.memdi.config.LiveSettings;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.guard.GuardedRouter;
@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
 public record GrpcBackend(
     LiveSettings settings,
     Routers routers,
-    Administration administration,
+    ClusterAdministration administration,
     Access access,
     MeterRegistry meters,
     ClientMemory memory,
@@ -26,7 +26,7 @@ public record GrpcBackend(
   private static final int BESIDE_VALUES = 128 * 1024;
 
   /** The node as one caller may use it. */
-  record Guarded(Caller caller, Routers routers, Administration administration) {}
+  record Guarded(Caller caller, Routers routers, ClusterAdministration administration) {}
 
   Guarded guardedFor(Caller caller) {
     return new Guarded(

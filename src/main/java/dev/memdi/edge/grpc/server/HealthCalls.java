@@ -1,12 +1,12 @@
 package dev.memdi.edge.grpc.server;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.ClusterAdministration;
+import dev.memdi.admin.Probe;
 import dev.memdi.edge.grpc.call.CallFailure;
 import dev.memdi.edge.grpc.call.GrpcCall;
 import dev.memdi.edge.grpc.call.ResponseSource;
 import dev.memdi.edge.grpc.call.Rpc;
-import dev.memdi.routing.Administration;
-import dev.memdi.routing.Probe;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param node checks no permissions, since probes need no user
  */
-record HealthCalls(Administration node, List<Rpc<?, ?>> served) {
+record HealthCalls(ClusterAdministration node, List<Rpc<?, ?>> served) {
 
   List<Rpc<?, ?>> calls() {
     return List.of(

@@ -4,6 +4,8 @@ import static dev.memdi.edge.http.admin.AdminRoute.command;
 import static dev.memdi.edge.http.admin.AdminRoute.query;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.ClusterAdministration;
+import dev.memdi.admin.ClusterHealth;
 import dev.memdi.admin.json.CatalogJson;
 import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.HealthJson;
@@ -22,9 +24,6 @@ import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Route;
-import dev.memdi.routing.Administration;
-import dev.memdi.routing.ClusterHealth;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import java.util.List;
 import java.util.Optional;
@@ -113,7 +112,7 @@ public final class ClusterRoutes {
         command(Endpoint.REBUILD_CATALOG, _ -> new AdminCommand.RebuildCatalog()));
   }
 
-  private static Administration admin(RequestContext context) {
+  private static ClusterAdministration admin(RequestContext context) {
     return context.node().administration();
   }
 
@@ -131,7 +130,7 @@ public final class ClusterRoutes {
 
   /** The second query comes only after the first, so that a denial is audited once. */
   private static CompletionStage<StatusJson.Node> status(RequestContext context) {
-    Administration admin = admin(context);
+    ClusterAdministration admin = admin(context);
     return admin
         .node()
         .thenCompose(node ->
@@ -179,7 +178,7 @@ public final class ClusterRoutes {
   private static CompletionStage<Status.Shard> shardOfKey(RequestContext context) {
     String missing = "parameter 'key' is missing: name the key whose shard you look for";
     Key key = context.key(context.bytes("key").orElseThrow(() -> Rejection.invalid(missing)));
-    Router router = NodeRouter.of(context.router()).pinned();
+    Router router = context.router().pinned();
     var refusal = router.keyspace().refuseLeadersWork("a shard");
     if (refusal.isPresent()) {
       throw new Rejection(Problem.of(refusal.get()));

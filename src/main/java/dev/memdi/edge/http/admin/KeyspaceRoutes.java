@@ -6,6 +6,7 @@ import static dev.memdi.edge.http.admin.AdminRoute.query;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.Need;
+import dev.memdi.admin.StoredData;
 import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.KeyspacesJson;
 import dev.memdi.admin.json.ReshardingsJson;
@@ -26,9 +27,7 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Route;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
-import dev.memdi.routing.StoredData;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -281,7 +280,7 @@ public final class KeyspaceRoutes {
         context.backend().settings().keyspace(context.node().routers().byDefault().keyspace());
     int ofAuto = engine(context).equals(EngineNames.MEMORY) ? 1 : AUTO_SHARDS_IN_ENGINE;
     // the initial number, so that a repeated command means the same after a resharding
-    int inherited = NodeRouter.of(context.node().routers().byDefault()).initial().shards();
+    int inherited = context.node().routers().byDefault().initial().shards();
     int shards = isAuto(context) ? ofAuto : shards(context).orElse(inherited);
     Durability durability =
         context.choice("durability", durabilityOr(standard.durability(), context));

@@ -1,12 +1,12 @@
 package dev.memdi.edge.http.admin;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.HistoryJson;
 import dev.memdi.admin.json.LoadJson;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.edge.http.route.Route;
-import dev.memdi.routing.Administration;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -30,7 +30,7 @@ public final class LoadHistory {
    * Takes samples until the system stops. All nodes ask at the same times of the wall clock, since
    * a node measures its load from one question to the next.
    */
-  public void start(ActorSystem<?> system, Administration administration) {
+  public void start(ActorSystem<?> system, ClusterAdministration administration) {
     var _ =
         system
             .scheduler()

@@ -2,6 +2,8 @@ package dev.memdi.edge.http.admin;
 
 import com.sun.management.ThreadMXBean;
 import dev.memdi.access.Need;
+import dev.memdi.admin.ClusterAdministration;
+import dev.memdi.admin.Probe;
 import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.StatusJson;
 import dev.memdi.edge.http.route.HttpBackend;
@@ -11,8 +13,6 @@ import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
-import dev.memdi.routing.Administration;
-import dev.memdi.routing.Probe;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.http.javadsl.model.ContentType;
@@ -47,11 +48,14 @@ public final class ProbeRoutes {
 
   private static final Problem STOPPING = Problem.of(ProblemType.NOT_READY, "the node is stopping");
 
-  private final Administration node;
+  private final Optional<ClusterAdministration> node;
   private final PrometheusMeterRegistry meters;
 
-  /** {@code node} checks no permissions, since probes need no user. */
-  public ProbeRoutes(Administration node, PrometheusMeterRegistry meters) {
+  /**
+   * {@code node} checks no permissions, since probes need no user. It is empty in a standalone
+   * registry, which passes every probe.
+   */
+  public ProbeRoutes(Optional<ClusterAdministration> node, PrometheusMeterRegistry meters) {
     this.node = node;
     this.meters = meters;
   }
@@ -73,7 +77,7 @@ public final class ProbeRoutes {
             "/health/stoppable",
             Need.NOTHING,
             Set.of("timeout"),
-            context -> answer(context, "stoppable", node.stopObstacle())),
+            context -> answer(context, "stoppable", ClusterAdministration::stopObstacle)),
         new Route(HttpMethods.GET, "/metrics", Need.STATUS, none, this::metrics));
   }
 
@@ -91,13 +95,14 @@ public final class ProbeRoutes {
       return answer(
           context,
           "ready",
-          node.node()
-              .thenApply(own -> own.ready() ? Optional.empty() : Optional.of(own.readiness())));
+          it ->
+              it.node()
+                  .thenApply(own -> own.ready() ? Optional.empty() : Optional.of(own.readiness())));
     }
     if (!ignore.get().equals("majority-lost")) {
       throw Rejection.invalid("parameter 'ignore' can only be majority-lost");
     }
-    return answer(context, "ready", node.probe(new Probe.ReadyButForLostMajority()));
+    return answer(context, "ready", it -> it.probe(new Probe.ReadyButForLostMajority()));
   }
 
   private CompletionStage<HttpResponse> serving(RequestContext context) {
@@ -105,15 +110,19 @@ public final class ProbeRoutes {
       // With this status, HAProxy sends no new clients, but leaves the open connections alone.
       throw new Rejection(STOPPING.withStatus(404));
     }
-    return answer(context, "serving", node.probe(new Probe.Serving(context.text("keyspace"))));
+    return answer(context, "serving", it -> it.probe(new Probe.Serving(context.text("keyspace"))));
   }
 
   private static boolean isStopping(RequestContext context) {
     return CoordinatedShutdown.get(context.backend().system()).getShutdownReason().isPresent();
   }
 
-  private static CompletionStage<HttpResponse> answer(
-      RequestContext context, String status, CompletionStage<Optional<String>> obstacle) {
+  private CompletionStage<HttpResponse> answer(
+      RequestContext context,
+      String status,
+      Function<ClusterAdministration, CompletionStage<Optional<String>>> probe) {
+    CompletionStage<Optional<String>> obstacle =
+        node.map(probe).orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
     return context
         .sending()
         .await(obstacle, ProblemType.NOT_READY)

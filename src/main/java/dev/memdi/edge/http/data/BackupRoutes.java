@@ -14,7 +14,6 @@ import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.RequestContext.Sending;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.ShardNumbers;
@@ -63,7 +62,7 @@ public final class BackupRoutes {
             .node()
             .routers()
             .of(shard)
-            .map(it -> NodeRouter.of(it).pinned())
+            .map(Router::pinned)
             .filter(pinned -> pinned.keyspace().holds(shard))
             .orElseThrow(() -> new Rejection(ProblemType.NOT_FOUND, "there is no shard " + shard));
     int shards =
@@ -187,7 +186,7 @@ public final class BackupRoutes {
 
   /** Raises the revisions of a keyspace above those of a backup, before its keys are restored. */
   private static CompletionStage<HttpResponse> raise(RequestContext context) {
-    Router router = NodeRouter.of(context.router()).pinned();
+    Router router = context.router().pinned();
     if (router.keyspace().isLeaderless()) {
       throw Rejection.invalid(
           "the revisions of a leaderless keyspace follow the wall clock; they can't be raised");

@@ -123,9 +123,11 @@ public final class ImportRoute {
     List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
     for (Operation write : writes) {
       outcomes.add(new CompletableFuture<>());
-      new Submission(sending.request(write), outcomes.getLast()::complete)
-          .with(Submission.Purpose.RESTORE)
-          .sendTo(sending.router());
+      sending
+          .router()
+          .submit(
+              new Submission(sending.request(write), outcomes.getLast()::complete)
+                  .with(Submission.Purpose.RESTORE));
     }
     return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
         .thenApply(_ -> {

@@ -28,7 +28,6 @@ import dev.memdi.edge.http.route.RequestContext.Sending;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.routing.FeatureCheck;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.SizeCheck;
 import dev.memdi.search.StoredIndex;
@@ -253,8 +252,7 @@ final class RestoreRoutes {
   private static CompletionStage<Optional<Revision>> write(
       RequestContext context, Sending sending, List<Step> steps, Conditions conditions) {
     Map<Integer, List<Step>> shards = new TreeMap<>();
-    Router pinned =
-        NodeRouter.of(sending.router()).pinned(); // the steps of a key must stay together
+    Router pinned = sending.router().pinned(); // the steps of a key must stay together
     for (Step step : steps) {
       int shard = pinned.shardOf(step.keys().getFirst());
       shards.computeIfAbsent(shard, _ -> new ArrayList<>()).add(step);

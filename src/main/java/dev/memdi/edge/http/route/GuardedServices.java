@@ -4,13 +4,22 @@ import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
 import dev.memdi.access.Need;
 import dev.memdi.access.User;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.Refusal;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.Routers;
+import java.util.Optional;
 
-/** The node as one caller may use it. */
+/**
+ * The node as one caller may use it.
+ *
+ * @param cluster empty in a standalone registry, whose routes do not need it
+ */
 public record GuardedServices(
-    Caller caller, Routers routers, Administration administration, AuditLog audit) {
+    Caller caller, Routers routers, Optional<ClusterAdministration> cluster, AuditLog audit) {
+
+  public ClusterAdministration administration() {
+    return cluster.orElseThrow();
+  }
 
   /** Rejects the caller if it may do nothing of what the route does. */
   public void admitTo(Route route) {

@@ -1,6 +1,7 @@
 package dev.memdi.edge.http.route;
 
 import dev.memdi.access.AuditLog;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.GuardedAdministration.DeniedException;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
@@ -18,7 +19,6 @@ import dev.memdi.api.feature.Feature;
 import dev.memdi.config.Durations;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
@@ -296,7 +296,7 @@ public record RequestContext(
    * The administration for commands that need the catalog. They end a little before the request's
    * timeout, so that the client learns what they waited for.
    */
-  public Administration commands() {
+  public ClusterAdministration commands() {
     Duration patience = sending().patience;
     Duration margin = Collections.min(List.of(patience.dividedBy(5), MAX_MARGIN));
     return node.administration().within(patience.minus(margin));
@@ -355,9 +355,8 @@ public record RequestContext(
     /** Like {@link #submit}, for a write of a restore. */
     public CompletionStage<Outcome.Done> restore(Operation write) {
       CompletableFuture<Outcome.Done> done = new CompletableFuture<>();
-      new Submission(request(write), completing(done))
-          .with(Submission.Purpose.RESTORE)
-          .sendTo(router);
+      router.submit(
+          new Submission(request(write), completing(done)).with(Submission.Purpose.RESTORE));
       return done;
     }
 

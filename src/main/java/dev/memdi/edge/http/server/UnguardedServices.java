@@ -4,12 +4,12 @@ import dev.memdi.access.Access;
 import dev.memdi.access.Caller;
 import dev.memdi.access.HeaderAuthentication;
 import dev.memdi.access.Origin;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.GuardedAdministration;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.http.route.GuardedServices;
 import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.Rejection;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.tls.ClientTls;
@@ -17,9 +17,16 @@ import io.netty.channel.Channel;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/** The node's services without checks of permissions. Routes get only {@link GuardedServices}. */
+/**
+ * The node's services without checks of permissions. Routes get only {@link GuardedServices}.
+ *
+ * @param administration empty in a standalone registry, which is no node
+ */
 public record UnguardedServices(
-    Routers routers, Administration administration, Access access, LiveSettings settings) {
+    Routers routers,
+    Optional<ClusterAdministration> administration,
+    Access access,
+    LiveSettings settings) {
 
   /** Identifies the callers of one connection. A failed authentication is a {@link Rejection}. */
   public HeaderAuthentication<GuardedServices> callersOf(Channel channel, Executor executor) {
@@ -45,7 +52,8 @@ public record UnguardedServices(
     return new GuardedServices(
         caller,
         routers.with(router -> new GuardedRouter(router, caller, access.audit(), settings::limits)),
-        new GuardedAdministration(administration, routers::keyspaces, caller, access.audit()),
+        administration.map(
+            it -> new GuardedAdministration(it, routers::keyspaces, caller, access.audit())),
         access.audit());
   }
 }

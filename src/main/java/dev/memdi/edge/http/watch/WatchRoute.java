@@ -10,7 +10,6 @@ import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.edge.http.route.ShutdownSignal;
 import dev.memdi.routing.ForwardingRouter;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.routing.watch.WatchPermit;
@@ -111,7 +110,7 @@ public final class WatchRoute {
     }
 
     @Override
-    protected NodeRouter around(NodeRouter view) {
+    protected Router around(Router view) {
       return new OneDatabase(view, database);
     }
 

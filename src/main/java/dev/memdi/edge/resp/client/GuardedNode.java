@@ -10,6 +10,7 @@ import dev.memdi.access.Prefixes;
 import dev.memdi.access.SessionSeal;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.GuardedAdministration;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
@@ -31,8 +32,6 @@ import dev.memdi.command.ReservedChannels;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.pubsub.Channels;
-import dev.memdi.routing.Administration;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.time.Duration;
@@ -64,7 +63,7 @@ public final class GuardedNode {
   private final List<Consumer<AuditLog.Outcome>> audited = new ArrayList<>(); // in this batch
   private final Supplier<List<GuardedRouter>> routers;
   private final Supplier<List<GuardedRouter>> leaderless;
-  private final Administration administration;
+  private final ClusterAdministration administration;
   private volatile Permissions last;
   // a large message, since the channels last had buffer space
   private volatile boolean hasPublished;
@@ -243,8 +242,7 @@ public final class GuardedNode {
                 .<Operation.Read>mapToObj(n -> new Operation.Count(Database.prefix(n)))
                 .toList());
     CompletableFuture<long[]> sizes = CompletableFuture.completedFuture(new long[Database.COUNT]);
-    Router router =
-        node.routers().named(keyspace.name()).map(it -> NodeRouter.of(it).pinned()).orElse(null);
+    Router router = node.routers().named(keyspace.name()).map(Router::pinned).orElse(null);
     for (int shard = 0; router != null && shard < router.shards(); shard++) {
       int number = router.keyspace().first() + shard;
       CompletableFuture<Outcome> read = new CompletableFuture<>();
@@ -293,7 +291,7 @@ public final class GuardedNode {
     return sizes;
   }
 
-  public Administration administration() {
+  public ClusterAdministration administration() {
     return administration;
   }
 

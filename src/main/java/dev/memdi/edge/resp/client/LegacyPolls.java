@@ -7,7 +7,6 @@ import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.client.protocol.ChangesQuestion;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.watch.ChangeFeed;
 import dev.memdi.routing.watch.ChangePolls;
@@ -83,7 +82,7 @@ public final class LegacyPolls {
   /** Answers a poll of a shard of the keyspace's initial generation. */
   public void poll(Poll poll) {
     ChangesQuestion question = poll.question();
-    NodeRouter router = NodeRouter.of(poll.router());
+    Router router = poll.router();
     Router view = router.pinned();
     Keyspace keyspace = view.keyspace();
     boolean hasHandle =

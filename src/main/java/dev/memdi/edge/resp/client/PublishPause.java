@@ -9,7 +9,6 @@ import dev.memdi.api.Request;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.command.control.ControlRequest;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import java.time.Duration;
@@ -87,7 +86,7 @@ public final class PublishPause {
 
     void ask() {
       if (equals(latest.get())) {
-        Router pinned = NodeRouter.of(router).pinned();
+        Router pinned = router.pinned();
         pinned.submit(0, question, outcome -> answered(pinned, outcome));
       }
     }

@@ -2,7 +2,6 @@ package dev.memdi.edge.resp.client;
 
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.memory.MemoryAccount;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import java.util.Map;
@@ -36,7 +35,7 @@ public final class Tracking {
     Router router =
         routers
             .named(client.router().keyspace().name())
-            .filter(it -> NodeRouter.of(it).initial().equals(initial))
+            .filter(it -> it.initial().equals(initial))
             .orElse(client.router()); // if dropped, it refuses everything
     TrackingTable table =
         tables.computeIfAbsent(initial, _ -> new TrackingTable(this, router, thread));

@@ -7,7 +7,6 @@ import dev.memdi.api.Database;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -46,13 +45,13 @@ final class TrackingTable {
   private record Waiter(List<Long> revisions, long sinceTick, Runnable then) {}
 
   private final Tracking node;
-  private final NodeRouter router;
+  private final Router router;
   private final Queue<Waiter> waiters = new ArrayDeque<>();
   private final ScheduledExecutorService thread;
   private final List<TrackingFeed> feeds = new ArrayList<>();
   private final long[] changedAt = new long[1 << 16]; // by the hash of a name
   private final long[] revisions = new long[1 << 16]; // the highest ones, likewise
-  private NodeRouter view; // of the generation that the feeds follow
+  private Router view; // of the generation that the feeds follow
   private long[] reported; // by shard: its feed has reported all changes up to this revision
   private boolean switching; // the feeds of a new generation have not begun
   private long allChangedAt;
@@ -65,7 +64,7 @@ final class TrackingTable {
   TrackingTable(Tracking node, Router router, ScheduledExecutorService thread) {
     this.node = node;
     this.paid = node.account.reserve(Use.TRACKING);
-    this.router = NodeRouter.of(router);
+    this.router = router;
     this.view = this.router.pinned();
     this.reported = new long[view.shards()];
     this.thread = thread;

@@ -1,9 +1,9 @@
 package dev.memdi.edge.resp.client;
 
 import dev.memdi.access.Access;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.config.Limits;
 import dev.memdi.pubsub.Channels;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.Routers;
 import java.util.function.Supplier;
 
@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  */
 public record UnguardedNode(
     Routers routers,
-    Administration administration,
+    ClusterAdministration administration,
     Channels channels,
     Access access,
     Supplier<Limits> limits) {}

@@ -1,12 +1,12 @@
 package dev.memdi.edge.resp.cluster;
 
+import dev.memdi.admin.Probe;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.StartupGrace;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.routing.LeaderDirectory;
-import dev.memdi.routing.Probe;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,14 +1,14 @@
 package dev.memdi.edge.resp.cluster;
 
+import dev.memdi.admin.ClusterAdministration;
+import dev.memdi.admin.QuorumRead;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
 import dev.memdi.api.feature.Feature;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.LeaderDirectory;
-import dev.memdi.routing.QuorumRead;
 import dev.memdi.routing.Router;
 import java.util.List;
 import java.util.Map;
@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  * of Redis Cluster ask for them when they connect.
  */
 public final class Topology {
-  private final Administration administration;
+  private final ClusterAdministration administration;
   private final NodeId self;
   private final LeaderDirectory leaders;
   private @Nullable CompletableFuture<List<Status.Shard>> lastQuery; // guarded by this
 
-  public Topology(Administration administration, NodeId self, LeaderDirectory leaders) {
+  public Topology(ClusterAdministration administration, NodeId self, LeaderDirectory leaders) {
     this.administration = administration;
     this.self = self;
     this.leaders = leaders;

@@ -282,10 +282,12 @@ public final class TransactionRun {
     Request request = client.options().request(operation, Consistency.LINEARIZABLE);
     return Plan.<Outcome>after(
         whenDone ->
-            new Submission(request, whenDone)
-                .with(Pacing.WAIT)
-                .abandonedIf(client.options().givesUp())
-                .sendTo(client.router()),
+            client
+                .router()
+                .submit(
+                    new Submission(request, whenDone)
+                        .with(Pacing.WAIT)
+                        .abandonedIf(client.options().givesUp())),
         this::written);
   }
 

@@ -2,7 +2,6 @@ package dev.memdi.recovery.archive.feed;
 
 import dev.memdi.raft.LogPage;
 import dev.memdi.raft.core.log.LogPosition;
-import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,8 +45,8 @@ public final class LogFeed {
    * of a resharding before this node, and its new base must not be in vain.
    */
   private static Router generationFor(Router router, LogCursor after) {
-    NodeRouter keyspace = NodeRouter.of(router);
-    NodeRouter serving = keyspace.pinned();
+    Router keyspace = router;
+    Router serving = keyspace.pinned();
     return after.firstShard() > serving.keyspace().first()
         ? keyspace.pinnedAt(after.firstShard()).orElse(serving)
         : serving;

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.memdi.access.Access;
 import dev.memdi.access.AuditLog;
 import dev.memdi.access.FixedAccess;
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.ClusterPlacement;
@@ -36,7 +37,6 @@ import dev.memdi.grpc.v1.ReplicationGrpc;
 import dev.memdi.grpc.v1.SnapshotRequest;
 import dev.memdi.grpc.v1.SnapshotResponse;
 import dev.memdi.grpc.v1.TransferRequest;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.ShardCopy.Next;
 import dev.memdi.testing.Await;
@@ -81,12 +81,12 @@ class AdminServicesTest extends GrpcEdgeFixture {
 
   /** The usual fake, with the test's history. It notes each command. */
   @Override
-  public Administration administration() {
+  public ClusterAdministration administration() {
     FakeAdministration fake = new FakeAdministration();
-    return (Administration)
+    return (ClusterAdministration)
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
-            new Class<?>[] {Administration.class},
+            new Class<?>[] {ClusterAdministration.class},
             (proxy, method, arguments) ->
                 switch (method.getName()) {
                   case "within" -> proxy;

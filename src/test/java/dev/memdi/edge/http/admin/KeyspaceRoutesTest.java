@@ -3,6 +3,7 @@ package dev.memdi.edge.http.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.admin.StoredData;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Keyspace;
@@ -10,7 +11,6 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.http.HttpEdgeFixture;
 import dev.memdi.edge.http.InMemoryRouter;
 import dev.memdi.routing.Routers;
-import dev.memdi.routing.StoredData;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -2,13 +2,11 @@ package dev.memdi.edge.http.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.api.Outcome;
-import dev.memdi.api.Request;
 import dev.memdi.edge.http.RawHttpClient;
 import dev.memdi.edge.http.StandInRouter;
+import dev.memdi.routing.Submission;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,11 +47,11 @@ class BusyEndTest {
     }
 
     @Override
-    public void submit(Request request, Consumer<Outcome> whenDone) {
+    public void submit(Submission submission) {
       if (asked.incrementAndGet() == n) {
         end.run();
       }
-      whenDone.accept(REFUSED);
+      submission.complete(REFUSED);
     }
   }
 

@@ -13,7 +13,7 @@ import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.client.protocol.ChangesQuestion;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.edge.http.data.ManualClock;
-import dev.memdi.routing.NodeRouter;
+import dev.memdi.routing.FakeRouter;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.Submission;
 import dev.memdi.routing.watch.ChangePolls;
@@ -37,7 +37,7 @@ class LegacyPollsTest {
       new LegacyPolls(LegacyWatches.serve(Peers.none(), new ManualClock()), thread);
 
   /** A keyspace that was split in two. Each shard has one change. */
-  private static final class SplitKeyspace extends NodeRouter {
+  private static final class SplitKeyspace extends FakeRouter {
     final AtomicInteger reads = new AtomicInteger();
     final Bytes value;
 

@@ -2,6 +2,7 @@ package dev.memdi.edge.resp.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.admin.AdminCommand;
@@ -97,7 +98,7 @@ class RedirectionTest {
         RawRespClient third = three.raw(2)) {
       Map<Integer, RawRespClient> byPort =
           Map.of(three.port(0), first, three.port(1), second, three.port(2), third);
-      Administration administration = three.cluster().node(0).administration();
+      ClusterAdministration administration = three.cluster().node(0).clusterAdministration();
       for (int shards : List.of(5, 2, 4, 3, 6, 2)) {
         reshard(administration, shards);
         long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
@@ -129,7 +130,7 @@ class RedirectionTest {
         RawRespClient fourth = four.raw(3)) {
       List<RawRespClient> clients = List.of(first, second, third, fourth);
       Await.that("all but the leader redirect", () -> redirecting(clients) == 3);
-      reshard(four.cluster().node(0).administration(), 2);
+      reshard(four.cluster().node(0).clusterAdministration(), 2);
       Await.that("the switch", () -> allShow(2, clients));
       assertThat(Await.value("redirections", () -> redirecting(clients), it -> it >= expected))
           .isEqualTo(expected);
@@ -141,7 +142,7 @@ class RedirectionTest {
     return clients.stream().filter(it -> it.call("GET", "key").startsWith("-MOVED ")).count();
   }
 
-  private static void reshard(Administration administration, int shards) {
+  private static void reshard(ClusterAdministration administration, int shards) {
     var verdict = administration.execute(new AdminCommand.ReshardKeyspace("default", shards));
     assertThat(verdict.toCompletableFuture().join())
         .isInstanceOf(Administration.Verdict.Accepted.class);

@@ -2,12 +2,12 @@ package dev.memdi.edge.resp.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.admin.StandInAdministration;
 import dev.memdi.api.Durability;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
-import dev.memdi.routing.Administration;
 import dev.memdi.routing.LeaderDirectory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ class TopologyTest {
     assertThat(queries).hasSize(2);
   }
 
-  private final class WithoutReplicas implements Administration {
+  private final class WithoutReplicas extends StandInAdministration {
     @Override
     public CompletionStage<Status.Node> node() {
       return CompletableFuture.completedFuture(
@@ -48,21 +48,6 @@ class TopologyTest {
     public CompletionStage<Status.Cluster> cluster() {
       queries.add(new CompletableFuture<>());
       return queries.getLast();
-    }
-
-    @Override
-    public CompletionStage<Status.Losses> losses() {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletionStage<Verdict> transferLeadership(int shard, String node) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletionStage<Verdict> removeNode(String node) {
-      throw new UnsupportedOperationException();
     }
   }
 }

@@ -214,10 +214,11 @@ final class ConnectionPages implements KeyPages {
 
   private void submit(Operation operation, Consumer<Outcome> next) {
     CommandBatch.Options options = call.client().options();
-    new Submission(options.request(operation, consistency), next)
-        .with(space == null ? Pacing.ORDERED : Pacing.EXEMPT)
-        .abandonedIf(options.givesUp())
-        .sendTo(call.router());
+    call.router()
+        .submit(
+            new Submission(options.request(operation, consistency), next)
+                .with(space == null ? Pacing.ORDERED : Pacing.EXEMPT)
+                .abandonedIf(options.givesUp()));
   }
 
   private void ifDone(StepAnswers answers, Runnable next) {

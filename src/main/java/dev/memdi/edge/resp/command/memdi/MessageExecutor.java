@@ -1,5 +1,6 @@
 package dev.memdi.edge.resp.command.memdi;
 
+import dev.memdi.admin.QuorumRead;
 import dev.memdi.api.Changes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.HashSlot;
@@ -32,7 +33,6 @@ import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.routing.ClusterLimits;
 import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.Pacing;
-import dev.memdi.routing.QuorumRead;
 import dev.memdi.routing.Submission;
 import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.routing.watch.ChangePolls;
@@ -150,7 +150,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
             answers().end(reserved, mayBeLarge, answer);
           }
         };
-    new Submission(request, whenDone).with(mayWait ? Pacing.WAIT : Pacing.ORDERED).sendTo(router);
+    router.submit(new Submission(request, whenDone).with(mayWait ? Pacing.WAIT : Pacing.ORDERED));
   }
 
   /** Whether a short step may return or store much more than it brings. */

@@ -136,9 +136,10 @@ public final class SearchCommands {
     CommandBatch.Options options = call.client().options();
     BiConsumer<Operation, Consumer<Outcome>> submit =
         (operation, next) ->
-            new Submission(options.request(operation, Consistency.LINEARIZABLE), next)
-                .abandonedIf(options.givesUp())
-                .sendTo(call.router());
+            call.router()
+                .submit(
+                    new Submission(options.request(operation, Consistency.LINEARIZABLE), next)
+                        .abandonedIf(options.givesUp()));
     call.require(IndexCommand.featureOf(call.words()));
     boolean creates = call.command().name().equals(IndexCommand.CREATE.word());
     if (creates) {

@@ -1,4 +1,4 @@
-package dev.memdi.routing;
+package dev.memdi.admin;
 
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,12 @@
-package dev.memdi.routing;
+package dev.memdi.admin;
 
 import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
 import dev.memdi.api.Status;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.config.RequestDefaults;
+import dev.memdi.routing.ReplicaReads;
+import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,13 +35,13 @@ public record QuorumRead(Key key, boolean all, Duration timeout) {
   }
 
   /** Starts the read. At the timeout, {@code whenDone} gets the answers that have arrived. */
-  public void start(Administration administration, Router router, Consumer<Copies> whenDone) {
-    ask(administration, NodeRouter.of(router), timeout, FIRST_ROUND, whenDone);
+  public void start(NodeAdministration administration, Router router, Consumer<Copies> whenDone) {
+    ask(administration, router, timeout, FIRST_ROUND, whenDone);
   }
 
   private void ask(
-      Administration administration,
-      NodeRouter router,
+      NodeAdministration administration,
+      Router router,
       Duration left,
       Duration longest,
       Consumer<Copies> whenDone) {
@@ -87,7 +89,8 @@ public record QuorumRead(Key key, boolean all, Duration timeout) {
   }
 
   /** The voters as the local replica knows them, or else as the leader does. */
-  private static CompletionStage<List<String>> voters(Administration administration, int shard) {
+  private static CompletionStage<List<String>> voters(
+      NodeAdministration administration, int shard) {
     return administration
         .node()
         .thenCompose(node -> {

@@ -1,4 +1,4 @@
-package dev.memdi.routing;
+package dev.memdi.admin;
 
 import dev.memdi.api.Finding;
 import dev.memdi.api.Findings;

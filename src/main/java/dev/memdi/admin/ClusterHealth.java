@@ -1,4 +1,4 @@
-package dev.memdi.routing;
+package dev.memdi.admin;
 
 import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Status;

@@ -1,4 +1,4 @@
-package dev.memdi.routing;
+package dev.memdi.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,8 @@ import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
+import dev.memdi.routing.PlainRouter;
+import dev.memdi.routing.Router;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -58,12 +60,12 @@ class QuorumReadTest {
   }
 
   /** Has no replica on this node. */
-  private Administration administration() {
+  private ClusterAdministration administration() {
     Status.Node node = new Status.Node(NODE, "1", Duration.ZERO, true, "ready", List.of());
-    return (Administration)
+    return (ClusterAdministration)
         Proxy.newProxyInstance(
-            Administration.class.getClassLoader(),
-            new Class<?>[] {Administration.class},
+            ClusterAdministration.class.getClassLoader(),
+            new Class<?>[] {ClusterAdministration.class},
             (_, method, _) ->
                 method.getName().equals("node")
                     ? CompletableFuture.completedStage(node)

@@ -1,0 +1,123 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Changes;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Copies;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Revision;
+import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.codec.FreezeChange;
+import dev.memdi.command.Popped;
+import dev.memdi.raft.LogPage;
+import dev.memdi.raft.core.log.LogPosition;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** An open keyspace with room for data. It throws at each call that a test has not provided for. */
+public abstract class FakeRouter extends OneGenerationRouter {
+  @Override
+  public @Nullable Glance glance(int shard, Consistency consistency) {
+    return null;
+  }
+
+  @Override
+  public boolean isMemoryFull() {
+    return false;
+  }
+
+  @Override
+  public Room room(int shard) {
+    return Room.FREE;
+  }
+
+  @Override
+  public int level() {
+    return ClusterView.Node.LATEST;
+  }
+
+  @Override
+  public boolean knowsCluster() {
+    return true;
+  }
+
+  @Override
+  public long lastChange(int shard) {
+    return 0;
+  }
+
+  @Override
+  public void changedKeys(int shard, long from, Consumer<Changes> whenDone) {
+    changes(shard, Bytes.EMPTY, from, whenDone);
+  }
+
+  @Override
+  public CompletionStage<Optional<Freeze.State>> freezeState() {
+    return CompletableFuture.completedFuture(Optional.of(Freeze.State.OPEN));
+  }
+
+  @Override
+  public void block(BlockingCall call) {
+    submit(call.request(), call::complete);
+  }
+
+  @Override
+  public void report(List<Popped> pops, Delivery delivery) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void readOwnReplica(
+      int shard, Operation.Read read, Duration timeout, Consumer<Outcome> whenDone) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void readLog(
+      int shard, long reader, LogPosition after, int maxBytes, Consumer<LogPage> whenDone) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void changes(int shard, Bytes prefix, long from, Consumer<Changes> whenDone) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void copies(
+      Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void raise(
+      int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void copyAll(
+      Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void freeze(FreezeChange change, Duration timeout, Consumer<Outcome> whenDone) {
+    throw new UnsupportedOperationException();
+  }
+}
