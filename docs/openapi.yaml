@@ -1970,9 +1970,7 @@ paths:
       summary: Download all shards of a keyspace at one point in time
       description: >-
         The snapshots of the shards in order, each in the format of /cluster/shards/{n}/copy. The keyspace
-        pauses for a moment while they are opened. Returns 409 for a leaderless keyspace, and while the
-        cluster has a node of an earlier version. So may a request with Memdi-Databases and timeout=15s while
-        the keyspace has retired shards, because the tools of 0.3 send it and would miss keys.
+        pauses for a moment while they are opened. Returns 409 for a leaderless keyspace.
       parameters:
         - $ref: '#/components/parameters/keyspace'
         - $ref: '#/components/parameters/timeout'

@@ -13,7 +13,6 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.client.protocol.ChangesQuestion;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RemoteCall {
   private static final long PAUSE_MILLIS = 100;
+
+  /** A call needs a feature level that has commands. The node replaces it. */
+  private static final int COMMANDS_LEVEL = 5;
 
   private final Backend backend;
   private final List<Bytes> arguments;
@@ -106,7 +108,7 @@ final class RemoteCall {
 
   /** The node sets the time and the seed, and runs a command that does not write as a read. */
   private Request request(List<Bytes> sent) {
-    CommandCall call = new CommandCall(sent, keyPositions, 0, 0, 0, Feature.COMMANDS.level());
+    CommandCall call = new CommandCall(sent, keyPositions, 0, 0, 0, COMMANDS_LEVEL);
     return options.apply(
         reads
             ? new Operation.Call(call)

@@ -14,15 +14,12 @@ import java.util.stream.Collectors;
 /** Compiles the scripts and loads the libraries of a command as a node would, without a node. */
 public final class ScriptCheck {
   private final Map<String, Set<String>> functions = new HashMap<>(); // by library
-  private final boolean knowsServer;
   private final int maxLibraries;
 
   /**
-   * @param knowsServer whether all nodes know the global {@code server}
    * @param message the limit that bounds the number of libraries; 0 if it is unknown
    */
-  public ScriptCheck(boolean knowsServer, long message) {
-    this.knowsServer = knowsServer;
+  public ScriptCheck(long message) {
     this.maxLibraries = message == 0 ? Integer.MAX_VALUE : FunctionTexts.maxLibraries(message);
   }
 
@@ -51,9 +48,6 @@ public final class ScriptCheck {
 
   private void load(Bytes text) {
     FunctionLibrary library = library(text);
-    if (!knowsServer) {
-      library.requireLoadsWithoutServer();
-    }
     if (functions.remove(library.name()) == null && functions.size() >= maxLibraries) {
       throw FunctionTexts.tooMany(maxLibraries);
     }

@@ -24,7 +24,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class Sandbox implements AutoCloseable {
   private static final String DEFAULTS = "testkit-sandbox.conf";
-  private static final String EXTENSION = "dev.memdi.pekko.MemdiNode";
   private static final String DATA = "memdi.node.data";
   private static final List<String> PLUGIN_DIRECTORIES =
       List.of("memdi-journal.directory", "memdi-snapshot-store.directory");
@@ -54,9 +53,8 @@ final class Sandbox implements AutoCloseable {
    * @param given takes precedence over the sandbox and the application
    * @param fullyEquipped whether the node has the Redis protocol, HTTP and a data directory even if
    *     no setting asks for them
-   * @param isFirst whether it is node 0
    */
-  Config configure(Config given, boolean fullyEquipped, boolean isFirst) {
+  Config configure(Config given, boolean fullyEquipped) {
     Config application = ConfigFactory.load();
     boolean hasData =
         fullyEquipped
@@ -71,7 +69,6 @@ final class Sandbox implements AutoCloseable {
     defaults.put(key("http", "enabled"), fullyEquipped);
     Config config =
         given
-            .withFallback(isFirst && !fullyEquipped ? portsOf(application) : ConfigFactory.empty())
             .withFallback(ConfigFactory.parseMap(defaults, DEFAULTS))
             .withFallback(ConfigFactory.parseResources(Sandbox.class, DEFAULTS))
             .withFallback(application)
@@ -81,23 +78,6 @@ final class Sandbox implements AutoCloseable {
       config = config.withValue(key("http", "enabled"), fromAnyRef(enabled));
     }
     return withPorts(withPluginsInData(config));
-  }
-
-  /**
-   * Tests of release 0.3 call {@code node(0).serveResp()}, and connect to the application's port.
-   * An application whose extension opens that port by itself is newer.
-   */
-  private static Config portsOf(Config application) {
-    Config ports = ConfigFactory.empty();
-    if (!application.getStringList("pekko.actor.typed.extensions").contains(EXTENSION)) {
-      for (String listener : List.of("resp", "resp-replica", "sentinel", "grpc")) {
-        String key = key(listener, "port");
-        if (!"reference.conf".equals(application.getValue(key).origin().resource())) {
-          ports = ports.withFallback(application.withOnlyPath(key));
-        }
-      }
-    }
-    return ports;
   }
 
   private static Config withPluginsInData(Config config) {

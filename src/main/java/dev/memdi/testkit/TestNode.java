@@ -65,7 +65,7 @@ final class TestNode {
                 Map.entry("memdi.cluster.seeds", seeds.stream().map(seed -> seed.address).toList()),
                 Map.entry(LinkGate.TEST_MODE, true)));
     config =
-        sandbox.configure(identity.withFallback(settings), fullyEquipped, name.equals("node-0"));
+        sandbox.configure(identity.withFallback(settings), fullyEquipped);
     open.clear();
     isolated = false;
     ActorSystem<Void> system =

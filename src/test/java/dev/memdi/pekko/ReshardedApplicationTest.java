@@ -122,12 +122,6 @@ class ReshardedApplicationTest {
             "memdi_resharding_keyspaces{phase=\"idle\"} 1.0",
             "memdi_resharding_keyspaces{phase=\"copying\"} 0.0")
         .anyMatch(it -> it.matches("memdi_resharding_pause_seconds .*[1-9].*"));
-    assertThat(get("/cluster/copy?timeout=15s&keyspace=default").statusCode())
-        .as("an export of 0.3")
-        .isEqualTo(409);
-    assertThat(get("/cluster/copy?timeout=5s&keyspace=default").statusCode())
-        .as("a backup of 0.3")
-        .isEqualTo(200);
   }
 
   /** Persists an event, and expects it from two live queries. */
@@ -187,9 +181,7 @@ class ReshardedApplicationTest {
 
   private HttpResponse<String> get(String target) throws Exception {
     return http.send(
-        HttpRequest.newBuilder(nodes.cluster().httpUri(0).resolve(target))
-            .header("Memdi-Databases", "all")
-            .build(),
+        HttpRequest.newBuilder(nodes.cluster().httpUri(0).resolve(target)).build(),
         HttpResponse.BodyHandlers.ofString());
   }
 }

@@ -50,9 +50,7 @@ class ApplicationSettingsTest {
       assertThat(cluster.keyValues(0).texts().increment("visits", 1)).isEqualTo(1);
       assertThatThrownBy(() -> new Socket("127.0.0.1", productionPort).close())
           .isInstanceOf(ConnectException.class);
-      assertThat(cluster.node(0).serveResp().orElseThrow().getPort())
-          .as("as in release 0.3")
-          .isEqualTo(productionPort);
+      assertThat(cluster.node(0).serveResp().orElseThrow().getPort()).isNotEqualTo(productionPort);
       assertThat(get(cluster.redisUri(1))).isEqualTo("1");
       assertThatThrownBy(() -> cluster.httpUri(0)).hasMessageContaining("http.enabled = on");
 

@@ -240,13 +240,9 @@ public final class KeyspaceCommand extends CommandGroup {
     }
 
     private void printReshardings(NodeClient node) throws IOException {
-      try {
-        node.get(Endpoint.RESHARDINGS).keyspaces().stream()
-            .filter(each -> !each.isIdle())
-            .forEach(each -> out().println("Resharding: " + each.summary()));
-      } catch (NodeClient.RefusedException _) {
-        // nodes of earlier releases lack the route
-      }
+      node.get(Endpoint.RESHARDINGS).keyspaces().stream()
+          .filter(each -> !each.isIdle())
+          .forEach(each -> out().println("Resharding: " + each.summary()));
     }
 
     /** Only a leader reports the size of its shard, so this waits briefly for all leaders. */

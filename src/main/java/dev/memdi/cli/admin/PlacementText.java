@@ -25,7 +25,7 @@ final class PlacementText {
       case "full" -> "a node was full";
       case "space" -> "more capacity elsewhere";
       case "leaders" -> "spread the leaders";
-      case "requests" -> "leader follows requests"; // only by earlier releases
+      case "requests" -> "leader follows requests"; // stored by earlier releases
       case "stalled" -> "a move got stuck";
       default -> why;
     };

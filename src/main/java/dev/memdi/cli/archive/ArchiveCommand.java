@@ -53,10 +53,7 @@ import picocli.CommandLine.Parameters;
 public final class ArchiveCommand extends Subcommand {
   private static final Duration SHORTEST = Duration.ofMillis(100);
 
-  /**
-   * Some backup tools read {@code 6m} as months. From this number on, minutes are more likely, and
-   * release 0.3.0 has accepted them.
-   */
+  /** Some backup tools read {@code 6m} as months. From this number on, minutes are more likely. */
   private static final Duration SHORTEST_BARE_MINUTES = Duration.ofMinutes(30);
 
   private static final Duration USUAL_KEEP = Duration.ofDays(1);

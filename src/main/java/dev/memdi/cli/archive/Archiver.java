@@ -92,15 +92,7 @@ final class Archiver {
         context.log.succeeded(task);
         Thread.sleep(REVIEW_MILLIS);
       } catch (IOException | MalformedBytesException e) {
-        if (e instanceof NodeClient.RefusedException refused && refused.is("no-such-route")) {
-          context.failed(
-              task,
-              new IOException(
-                  node.reached()
-                      + " has an earlier version without continuous backups: upgrade all nodes first"));
-        } else {
-          context.failed(task, e);
-        }
+        context.failed(task, e);
         feed.failed();
         Thread.sleep(RETRY_MILLIS);
       }

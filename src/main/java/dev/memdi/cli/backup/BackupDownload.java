@@ -179,17 +179,12 @@ public final class BackupDownload {
       } catch (BackupWriter.WriteException | ShardsChangedException e) {
         throw e;
       } catch (IOException | MalformedBytesException e) {
-        String why = NodeUrl.reason(e);
-        if (e instanceof NodeClient.RefusedException refused) {
-          if (refused.is("denied")) {
-            throw e;
-          } else if (refused.is("no-such-route") || refused.is("impossible")) {
-            why = "the cluster has a node of an earlier version";
-          }
+        if (e instanceof NodeClient.RefusedException refused && refused.is("denied")) {
+          throw e;
         }
         // A single shard can be read without a commit, and so with a full disk.
         progress.print(
-            "memdi: copying the shards of keyspace %s in turn: %s".formatted(keyspace.name(), why));
+            "memdi: copying the shards of keyspace %s in turn: %s".formatted(keyspace.name(), NodeUrl.reason(e)));
         copiedInTurn.add(keyspace.name());
       }
     }
@@ -215,7 +210,7 @@ public final class BackupDownload {
         boolean isPermanent =
             e instanceof NodeClient.RefusedException refused
                 ? !refused.isTransient()
-                : written.isEmpty(); // no node there, or one without this feature
+                : written.isEmpty(); // no node there
         if (isPermanent || attempt == ATTEMPTS) {
           throw e;
         }

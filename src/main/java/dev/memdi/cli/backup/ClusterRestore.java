@@ -198,7 +198,7 @@ final class ClusterRestore {
 
   /**
    * Raises the cluster's revisions above those of the backup, so that fences keep growing. Only
-   * warns if the cluster refuses: earlier releases can't do it, and still take the keys.
+   * warns if the cluster refuses, since it may still take the keys.
    */
   private void raiseRevisions(SortedMap<Integer, Part.Keyspace> there)
       throws IOException, InterruptedException {

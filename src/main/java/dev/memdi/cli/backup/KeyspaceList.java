@@ -30,7 +30,7 @@ public final class KeyspaceList {
     SortedMap<Integer, Part.Keyspace> keyspaces = new TreeMap<>();
     for (KeyspacesJson.Entry entry :
         ClusterCommand.parse(answer, KeyspacesJson.class).keyspaces()) {
-      // Every cluster has the default keyspace, and earlier releases read no file with settings.
+      // Every cluster has the default keyspace, so a restore needs none of its settings.
       boolean isDefault = entry.keyspace().equals(Keyspace.DEFAULT);
       keyspaces.put(
           entry.firstShard(),
@@ -127,7 +127,7 @@ public final class KeyspaceList {
   /** Returns a keyspace with another engine, if it is on disk. */
   static Part.Keyspace withEngine(Part.Keyspace keyspace, String engine) {
     SortedMap<String, String> settings = new TreeMap<>(keyspace.settings());
-    settings.remove("engine"); // earlier releases reject the parameter, even with memory
+    settings.remove("engine");
     if (!engine.equals(EngineNames.MEMORY) && !"memory".equals(settings.get("durability"))) {
       settings.put("engine", engine);
     }
@@ -143,25 +143,12 @@ public final class KeyspaceList {
         return;
       }
       if (!requested[0]) {
-        requestCreation(node, keyspace);
+        var create = Endpoint.CREATE_KEYSPACE.at(ClusterCommand.escape(keyspace.name()));
+        node.send(create.with(ClusterCommand.query(keyspace.settings())));
         requested[0] = true;
       }
       throw new IOException(
           "keyspace %s is created, but not served yet".formatted(keyspace.name()));
     });
-  }
-
-  private static void requestCreation(NodeClient node, Part.Keyspace keyspace) throws IOException {
-    var create = Endpoint.CREATE_KEYSPACE.at(ClusterCommand.escape(keyspace.name()));
-    SortedMap<String, String> settings = new TreeMap<>(keyspace.settings());
-    try {
-      node.send(create.with(ClusterCommand.query(settings)));
-    } catch (NodeClient.RefusedException e) {
-      // earlier releases can't reshard, and reject the parameter
-      if (!e.is("invalid") || settings.remove("grow") == null) {
-        throw e;
-      }
-      node.send(create.with(ClusterCommand.query(settings)));
-    }
   }
 }

@@ -1,19 +1,15 @@
 package dev.memdi.cli.backup;
 
-import dev.memdi.admin.json.Endpoint;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.CopyStream;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeClient.RefusedException;
 import dev.memdi.cli.client.Retry;
-import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.recovery.backup.Part;
-import dev.memdi.search.StoredIndex;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -51,7 +47,6 @@ public final class RestoredKeys {
   private final RestoredTtls ttls;
   private final BiConsumer<Key, String> failures;
   private final String parameters;
-  private volatile boolean hasStringsRoute; // as far as the last request has shown
 
   /**
    * @param keyspace as the cluster has it
@@ -92,47 +87,9 @@ public final class RestoredKeys {
     writeStrings(entries.subList(entries.size() / 2, entries.size()));
   }
 
-  /** Asks for the route without a body first: a node may reset a connection with an unread body. */
   private void postStrings(List<Result.Entry> entries) throws IOException {
-    Optional<Feature> needed =
-        entries.stream()
-            .filter(it -> StoredIndex.isKey(it.key().bytes()))
-            .map(it ->
-                IndexCommand.featureOf(
-                    List.of(Bytes.utf8(IndexCommand.RESTORE.word()), it.value())))
-            .reduce(Feature::and);
-    if (needed.isPresent() && !has(needed.get())) {
-      throw new RefusedException(
-          409, false, needed.get().refusal().message(), "urn:memdi:impossible");
-    }
-
     String target = "/strings" + parameters + (hasLeaders ? "" : "&read=quorum");
-    boolean hadRoute = hasStringsRoute;
-    hasStringsRoute = false; // a retry may reach another node
-    try {
-      if (!hadRoute) {
-        node.send("POST", target);
-      }
-      var _ = node.post(target, CopyStream.pageBytes(entries).array());
-      hasStringsRoute = true;
-    } catch (RefusedException e) {
-      if (!e.isNotFound()) { // during an upgrade, each request may reach an earlier release
-        throw e;
-      }
-      new JsonStrings(node, keyspace, parameters).write(entries);
-    }
-  }
-
-  /** An earlier release would store a definition as a plain string, perhaps in the wrong shard. */
-  private boolean has(Feature ofSearch) throws IOException {
-    try {
-      return ofSearch.isIn(node.get(Endpoint.IMPORT_LIMITS).level());
-    } catch (RefusedException e) {
-      if (e.isNotFound() || e.is("method-not-allowed")) {
-        return false;
-      }
-      throw e;
-    }
+    var _ = node.post(target, CopyStream.pageBytes(entries).array());
   }
 
   /** Writes whole collections. A late duplicate replaces each with the same elements. */
@@ -321,7 +278,7 @@ public final class RestoredKeys {
     }
   }
 
-  static String path(Key key) {
+  private static String path(Key key) {
     return "/kv/" + escape(key.bytes());
   }
 

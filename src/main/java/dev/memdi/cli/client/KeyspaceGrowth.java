@@ -29,7 +29,7 @@ public final class KeyspaceGrowth {
       }
       follow(node, keyspace, progress);
     } catch (NodeClient.RefusedException _) {
-      // an earlier release, or a user without the permission: the keyspace grows afterwards
+      // the user may lack the permission: the keyspace grows afterwards
     }
   }
 

@@ -108,11 +108,6 @@ public final class NodeClient {
       return revision;
     }
 
-    /** Whether the key or the route does not exist. */
-    public boolean isNotFound() {
-      return status == 404;
-    }
-
     public boolean mayBeDone() {
       return unknown;
     }
@@ -203,21 +198,6 @@ public final class NodeClient {
         body(connection), isSeveral, Optional.ofNullable(connection.getHeaderField(CONTEXT)));
   }
 
-  /**
-   * Returns the causal context of a key in a leaderless keyspace. The key need not exist.
-   *
-   * @param target the key, with the parameters of a read
-   */
-  public String context(String target) throws IOException {
-    HttpURLConnection connection = open("HEAD", target);
-    String context = connection.getHeaderField(CONTEXT);
-    if (context == null) {
-      check(connection);
-      throw new IOException(nodes.get(current) + " returns no context of keys");
-    }
-    return context;
-  }
-
   /** Opens a response that is a stream, such as a watch or the snapshot of a shard. */
   public InputStream stream(String target) throws IOException {
     HttpURLConnection connection = open("GET", target);
@@ -292,7 +272,7 @@ public final class NodeClient {
       connection.setFixedLengthStreamingMode(length.getAsInt());
     }
     headers.forEach(connection::setRequestProperty);
-    if (allDatabases) { // a header, since earlier releases reject an unknown parameter
+    if (allDatabases) {
       connection.setRequestProperty("Memdi-Databases", "all");
     }
     user.addTo(connection);

@@ -72,7 +72,7 @@ abstract class KeyCommand extends ClusterCommand {
       description = "The database (default: MEMDI_DB in the environment, or 0).")
   private String database = "";
 
-  /** Empty for database 0, since nodes of earlier releases reject the parameter. */
+  /** Empty for database 0. */
   final String database() {
     String chosen =
         database.isEmpty()

@@ -16,7 +16,7 @@ final class Pages {
   private final String target;
   private final boolean isFiltered;
   private boolean isTrimmed;
-  private String show;
+  private final String show;
   private long left;
   private String after = "";
   private boolean isFirst = true;
@@ -69,15 +69,6 @@ final class Pages {
   private String ask() throws IOException {
     String limit = left < PAGE && !isFiltered ? "&limit=" + left : "";
     String from = after.isEmpty() ? "" : "&after=" + after; // is encoded
-    String whole = (target + limit + from + show).replace("?&", "?");
-    try {
-      return node.send("GET", whole);
-    } catch (NodeClient.RefusedException e) {
-      if (!show.equals("&show=all") || !String.valueOf(e.getMessage()).contains("[show]")) {
-        throw e;
-      }
-      show = ""; // a node of an earlier release lists values only
-      return ask();
-    }
+    return node.send("GET", (target + limit + from + show).replace("?&", "?"));
   }
 }

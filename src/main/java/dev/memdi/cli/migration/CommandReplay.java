@@ -288,7 +288,6 @@ final class CommandReplay implements RdbListener {
         }
       }
       case "FUNCTION" -> changeFunctions(in);
-      case "XGROUP" -> changeGroup(in);
       case "DEL", "UNLINK" -> in.stream().skip(1).forEach(it -> delete(selected, it));
       case "SET" -> set(selected, in.get(1), in.get(2), ttlOption(in.subList(3, in.size())));
       case "SETEX", "PSETEX" ->
@@ -338,15 +337,6 @@ final class CommandReplay implements RdbListener {
     } else if (scope.slots().map(it -> it.get(0)).orElse(true)) {
       add(0, in);
     }
-  }
-
-  /** While a node has memdi 0.2, {@code DELCONSUMER} removes only a part of very many entries. */
-  private void changeGroup(List<Bytes> in) {
-    do {
-      add(selected, in);
-    } while (upper(in.get(1)).equals("DELCONSUMER")
-        && target.finds(
-            step(selected, arguments("XPENDING", in.subList(2, 4), "-", "+", 1, in.get(4)))));
   }
 
   /** Redis 8 also takes options behind a counted list, whose items have {@code width} arguments. */

@@ -3,7 +3,6 @@ package dev.memdi.cli.migration;
 import static dev.memdi.rdb.PieceCommands.arguments;
 
 import dev.memdi.admin.json.Endpoint;
-import dev.memdi.admin.json.ImportLimitsJson;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.cli.client.ClusterCa;
@@ -366,12 +365,7 @@ public final class ImportCommand extends Subcommand {
       return new LimitCheck(node.get(Endpoint.IMPORT_LIMITS), rooms, unsupported).besides(kept);
     } catch (IOException e) {
       String why = "%s: %s".formatted(nodes, NodeUrl.reason(e));
-      if (!check && e instanceof NodeClient.RefusedException no && no.is("method-not-allowed")) {
-        progress.print(
-            "memdi: warning: sizes are not checked first, since the node has version 0.2");
-        return new LimitCheck(
-            new ImportLimitsJson(Long.MAX_VALUE, Long.MAX_VALUE, 0, 0), rooms, unsupported);
-      } else if (!check) {
+      if (!check) {
         throw new ImportException(why);
       }
       progress.print("memdi: warning: checking against the default limits; " + why);

@@ -11,13 +11,11 @@ import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.command.ArgumentTrial;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.registry.DataCommands;
-import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.config.Limits;
 import dev.memdi.document.DocumentException;
 import dev.memdi.document.JsonPath;
@@ -30,7 +28,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -63,7 +60,7 @@ final class LimitCheck implements ImportTarget {
     this.unsupported = unsupported;
     this.rooms = rooms;
     this.limits = limits;
-    this.scripts = new ScriptCheck(Feature.COMMAND_OPTIONS.isIn(limits.level()), limits.message());
+    this.scripts = new ScriptCheck(limits.message());
   }
 
   /** Adds the libraries that stay in the keyspace. */
@@ -84,11 +81,8 @@ final class LimitCheck implements ImportTarget {
     if (step instanceof Step.Script script) {
       lengths.clear();
       checkScript(script.words());
-    } else if (step instanceof Step.Call(CommandCall call, _)) {
-      requireFeature(Feature.ofCommand(call.level()));
-      if (checkJson(call)) {
-        checkArguments(call);
-      }
+    } else if (step instanceof Step.Call(CommandCall call, _) && checkJson(call)) {
+      checkArguments(call);
     }
     for (Key key : step.keys()) {
       long before = Objects.requireNonNullElse(lengths.remove(key), 0L);
@@ -139,11 +133,6 @@ final class LimitCheck implements ImportTarget {
     unsupported.addModule(module);
   }
 
-  @Override
-  public void changeIndex(List<Bytes> command) {
-    requireFeature(IndexCommand.featureOf(command));
-  }
-
   private boolean isLive(long expiresAt) {
     return expiresAt == RdbKey.NEVER || expiresAt > begun;
   }
@@ -165,13 +154,6 @@ final class LimitCheck implements ImportTarget {
     };
   }
 
-  /** Nodes of memdi 0.3 name no feature level, and have the commands of Redis 8. */
-  private void requireFeature(Feature needed) {
-    if (!needed.isIn(Math.max(limits.level(), Feature.REDIS_8.level()))) {
-      throw new ImportException(needed.refusal().message() + ". Nothing was changed");
-    }
-  }
-
   private void checkScript(List<Bytes> in) {
     try {
       scripts.run(in);
@@ -188,23 +170,14 @@ final class LimitCheck implements ImportTarget {
   }
 
   private void checkArguments(CommandCall call) {
-    errorOf(call, limits.level())
-        .ifPresent(error -> {
-          if (errorOf(call, ClusterView.Node.LATEST).isEmpty()) {
-            requireFeature(Feature.COMMAND_OPTIONS);
-          }
-          unfit.add(
-              "%s of %s: %s"
-                  .formatted(
-                      call.words().getFirst(), ImportProblems.key(call.keys().getFirst()), error));
-        });
-  }
-
-  private Optional<String> errorOf(CommandCall call, int level) {
     DataCommand command = DataCommands.of(call.words());
-    return ArgumentTrial.errorOf(
-        command,
-        command.step(call.words(), call.database(), begun, 0, it -> it.isIn(level)).call());
+    CommandCall latest = command.step(call.words(), call.database(), begun, 0, _ -> true).call();
+    ArgumentTrial.errorOf(command, latest)
+        .ifPresent(error ->
+            unfit.add(
+                "%s of %s: %s"
+                    .formatted(
+                        call.words().getFirst(), ImportProblems.key(call.keys().getFirst()), error)));
   }
 
   /** Redis accepts paths and texts that memdi does not. Returns false after a finding. */

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** The users of a cluster, as {@code memdi user} reaches them through a node. */
 public record ClusterUsers(NodeClient node) {
-  /** Whether a node answers that has such users. Another program or release may have the port. */
+  /** Whether a node answers that has such users. Another program may have the port. */
   static boolean areAt(NodesOption.Nodes nodes) {
     try {
       return ClusterCommand.parse(nodes.client().send(Endpoint.USERS)).has("open");

@@ -361,7 +361,7 @@ public final class UserCommand extends CommandGroup {
     });
   }
 
-  /** Scripts for 0.2.0 name no file, and expect that the one in this directory is created. */
+  /** If neither is named and no node answers, the file in this directory is created. */
   private boolean isOfCluster(NodesOption at) {
     if (at.given().isPresent()) {
       return true;

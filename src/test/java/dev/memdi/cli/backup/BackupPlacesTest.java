@@ -320,28 +320,11 @@ class BackupPlacesTest {
   }
 
   @Test
-  void clusterWithoutTheBinaryRouteGetsAllKeys() throws Exception {
-    List<String> paths = new CopyOnWriteArrayList<>();
+  void stringsOfSeveralBatchesKeepTheirTtls() throws Exception {
+    restoreThrough("batches", strings(5000), (_, _) -> 0);
 
-    restoreThrough(
-        "earlier",
-        strings(5000),
-        (path, _) -> paths.add(path) && path.equals("/strings") ? 404 : 0);
-    assertThat(paths).contains("/strings", "/mset");
-    restoreThrough("today", strings(5000), (path, _) -> path.equals("/mset") ? 404 : 0);
-
-    for (String name : List.of("earlier", "today")) {
-      assertThat(KeyspaceList.count(node, name, 0)).isEqualTo(5000);
-      assertThat(node.send("GET", "/kv/k4999/type?keyspace=" + name)).contains("ttlMillis");
-    }
-  }
-
-  /** As behind a load balancer during an upgrade: two requests in a row reach different nodes. */
-  @Test
-  void nodeWithoutTheBinaryRouteMayAnswerAfterOneWithIt() throws Exception {
-    restoreThrough("mixed", strings(10), (path, it) -> isPageOfStrings(path, it) ? 404 : 0);
-
-    assertThat(KeyspaceList.count(node, "mixed", 0)).isEqualTo(10);
+    assertThat(KeyspaceList.count(node, "batches", 0)).isEqualTo(5000);
+    assertThat(node.send("GET", "/kv/k4999/type?keyspace=batches")).contains("ttlMillis");
   }
 
   /** A node reads these keys in turn. With distant replicas, a full batch would time out. */
@@ -355,8 +338,8 @@ class BackupPlacesTest {
     restoreThrough(
         "distant",
         strings(200),
-        (path, request) -> {
-          if (isPageOfStrings(path, request)) {
+        (path, _) -> {
+          if (path.equals("/strings")) {
             pages.add(path);
           }
           return 0;
@@ -384,8 +367,8 @@ class BackupPlacesTest {
         tryRestoreThrough(
             "beside",
             strings(3000),
-            (path, it) ->
-                isPageOfStrings(path, it) && pages.add(path) && pages.size() > 1 ? 507 : 0),
+            (path, _) ->
+                path.equals("/strings") && pages.add(path) && pages.size() > 1 ? 507 : 0),
         "--into-existing --keyspace default --as beside");
   }
 
@@ -447,10 +430,6 @@ class BackupPlacesTest {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  private static boolean isPageOfStrings(String path, HttpRequest request) {
-    return path.equals("/strings") && request.bodyPublisher().orElseThrow().contentLength() > 0;
   }
 
   private static Part.Page strings(int count) {

@@ -3,7 +3,6 @@ package dev.memdi.cli.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.memdi.admin.json.ImportLimitsJson;
 import dev.memdi.api.Bytes;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import java.io.IOException;
@@ -23,9 +22,9 @@ class LimitCheckTest {
   private final StringWriter warnings = new StringWriter();
   @TempDir Path directory;
 
-  private void check(ImportLimitsJson limits, byte[] file) throws IOException {
+  private void check(byte[] file) throws IOException {
     var progress = new ProgressPrinter(new PrintWriter(warnings));
-    var check = new LimitCheck(limits, List.of(), new UnsupportedKeys(false, progress));
+    var check = new LimitCheck(LimitCheck.defaults(), List.of(), new UnsupportedKeys(false, progress));
     var _ =
         RedisFiles.at(Files.write(directory.resolve("source"), file))
             .read(new CommandReplay(check, KeyScope.ALL, false), "checking", progress);
@@ -42,18 +41,6 @@ class LimitCheckTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 8})
-  void documentsAreRefusedWhileANodeIsOlder(int level) throws IOException {
-    var limits = new ImportLimitsJson(100, 100, level, 0);
-    check(limits, aof("RPUSH list a; HSETEX hash FIELDS 1 a 1"));
-    for (byte[] file :
-        List.of(aof("JSON.SET k $ 1"), rdb("07 016b 8145e25238df912c03 05 0131 00"))) {
-      assertThatThrownBy(() -> check(limits, file))
-          .hasMessageContainingAll("JSON documents", "upgrade all nodes", "Nothing was changed");
-    }
-  }
-
-  @ParameterizedTest
   @ValueSource(
       strings = {
         "JSON.SET bad $[?(@=~'(')] 1",
@@ -66,16 +53,9 @@ class LimitCheckTest {
         "JSON.ARRINSERT bad $ 0 ["
       })
   void refusedPathOrTextNamesItsKey(String command) {
-    assertThatThrownBy(() -> check(LimitCheck.defaults(), aof(command)))
+    assertThatThrownBy(() -> check(aof(command)))
         .hasMessageContainingAll("key 'bad'", "at position")
         .hasMessageNotContaining("good");
-  }
-
-  @Test
-  void searchIndexIsRefusedWhileANodeIsOlder() {
-    assertThatThrownBy(
-            () -> check(new ImportLimitsJson(100, 100, 8, 0), aof("FT.CREATE i SCHEMA a TAG")))
-        .hasMessageContainingAll("search indexes", "upgrade all nodes");
   }
 
   @ParameterizedTest
@@ -98,7 +78,7 @@ class LimitCheckTest {
         "FUNCTION LOAD #!js"
       })
   void commandThatMemdiWouldRefuseFailsTheCheck(String command) {
-    assertThatThrownBy(() -> check(LimitCheck.defaults(), aof(command)))
+    assertThatThrownBy(() -> check(aof(command)))
         .hasMessageContainingAll(command.split(" ", 0)[0], "Nothing was changed");
   }
 
@@ -108,7 +88,7 @@ class LimitCheckTest {
     for (String line :
         Files.readAllLines(Path.of("src/test/resources/dev/memdi/store/calls.txt"))) {
       if (!line.matches(".*( 0x| BF\\.).*")) {
-        check(LimitCheck.defaults(), aof(line.substring(line.indexOf(' ') + 1)));
+        check(aof(line.substring(line.indexOf(' ') + 1)));
       }
     }
   }
@@ -120,41 +100,32 @@ class LimitCheckTest {
 
   @Test
   void libraryOfASnapshotIsLoaded() {
-    assertThatThrownBy(() -> check(LimitCheck.defaults(), library("other.register()")))
+    assertThatThrownBy(() -> check(library("other.register()")))
         .hasMessageContainingAll("name=l", "'other'", "Nothing was changed");
   }
 
   @Test
-  void newOptionsAndLibrariesOfValkeyNeedUpgradedNodes() throws IOException {
-    for (byte[] file :
-        List.of(
-            aof("ZUNIONSTORE u 1 z AGGREGATE COUNT"),
-            library("server.register_function('f', function() end)"))) {
-      check(LimitCheck.defaults(), file);
-      assertThatThrownBy(() -> check(new ImportLimitsJson(100, 100, 10, 0), file))
-          .hasMessageContainingAll("upgrade all nodes", "Nothing was changed");
-    }
-    check(new ImportLimitsJson(100, 100, 10, 0), aof("XADD s KEEPREF MAXLEN 1 1-1 ACKED v"));
+  void newOptionsAndLibrariesOfValkeyPass() throws IOException {
+    check(aof("ZUNIONSTORE u 1 z AGGREGATE COUNT"));
+    check(library("server.register_function('f', function() end)"));
   }
 
   @Test
   void optionsAndOmittedPathsPass() throws IOException {
-    check(
-        LimitCheck.defaults(),
-        aof("JSON.SET k . 1 NX; JSON.STRAPPEND k \"[\"; JSON.DEL k; JSON.ARRPOP k $ -1"));
+    check(aof("JSON.SET k . 1 NX; JSON.STRAPPEND k \"[\"; JSON.DEL k; JSON.ARRPOP k $ -1"));
     assertThat(warnings.toString()).doesNotContain("warning");
   }
 
   @Test
   void moduleWithDataOutsideOfKeysIsNamedOnce() throws IOException {
-    check(LimitCheck.defaults(), rdb("f7 817edfe29dd7b1d001 0202 00".repeat(2)));
+    check(rdb("f7 817edfe29dd7b1d001 0202 00".repeat(2)));
     assertThat(warnings.toString()).contains("search indexes").containsOnlyOnce("ft_index0");
   }
 
   @Test
   void onlyUnsupportedSearchIndexStopsTheImport() throws IOException {
-    check(LimitCheck.defaults(), aof("FT.CREATE books SCHEMA a TEXT"));
-    assertThatThrownBy(() -> check(LimitCheck.defaults(), aof("FT.CREATE books SCHEMA a GEOSHAPE")))
+    check(aof("FT.CREATE books SCHEMA a TEXT"));
+    assertThatThrownBy(() -> check(aof("FT.CREATE books SCHEMA a GEOSHAPE")))
         .hasMessageContainingAll("index 'books'", "GEOSHAPE", "--skip-unsupported")
         .hasMessageNotContaining("keys");
   }

@@ -2,7 +2,6 @@ package dev.memdi.edge.http.data;
 
 import dev.memdi.access.Need;
 import dev.memdi.admin.json.Endpoint;
-import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.CopyStream;
@@ -95,48 +94,18 @@ public final class BackupRoutes {
         why -> answered.complete(Optional.of(why)));
     return sending
         .await(answered, ProblemType.UNAVAILABLE)
-        .thenCompose(refusal -> {
+        .thenApply(refusal -> {
           if (refusal.orElse(null) instanceof Refusal.CrossShard) {
             throw new Rejection(
                 ProblemType.IMPOSSIBLE,
-                "the keyspace has no leaders, or a node of an earlier version is in the"
-                    + " cluster: copy each shard by itself");
+                "the keyspace has no leaders: copy each shard by itself");
           }
           context.rejectIf(refusal);
-          return rejectStaleReader(context, opened.join().keyspace())
-              .thenApply(_ -> inTurn(context, opened.join()));
+          return inTurn(context, opened.join());
         })
         .whenComplete((_, failure) -> {
           if (failure != null) {
             var _ = opened.thenAccept(GenerationSnapshots::close);
-          }
-        });
-  }
-
-  /**
-   * Exports and imports of release 0.3 read as many snapshots as they have listed shards, without
-   * checking their numbers. After a split they would silently miss keys. Of memdi's tools, only
-   * they send this timeout.
-   */
-  private static CompletionStage<Void> rejectStaleReader(RequestContext context, Keyspace copied) {
-    if (!context.seesAllDatabases()
-        || !context.text("timeout").equals(Optional.of("15s"))
-        || copied.shards() == 1) {
-      return CompletableFuture.allOf();
-    }
-    return context
-        .node()
-        .administration()
-        .reshardings()
-        .exceptionally(_ -> List.of()) // a caller without that permission has listed nothing
-        .thenAccept(all -> {
-          if (all.stream()
-              .filter(it -> it.keyspace().equals(copied.name()))
-              .anyMatch(it -> it.retiredShards() > 0 || it.shards() != copied.shards())) {
-            throw new Rejection(
-                ProblemType.IMPOSSIBLE,
-                "the keyspace was just resharded: use the memdi command of the nodes' release,"
-                    + " or start again when the old shards are dropped");
           }
         });
   }
