@@ -28,9 +28,6 @@ public final class Watch implements AutoCloseable {
 
   private static final long ASKS_AGAIN_MILLIS = 250;
 
-  /** A restored cluster may have more shards, whose changes would not wake the watch. */
-  private static final long CHECKS_SHARDS_MILLIS = 1000;
-
   private final Backend backend;
   private final LongSupplier nanos;
   private final Consumer<Changes.Event> change;
@@ -77,13 +74,7 @@ public final class Watch implements AutoCloseable {
         askAll();
       }
       while (!closed) {
-        Runnable next = arrived.poll(CHECKS_SHARDS_MILLIS, TimeUnit.MILLISECONDS);
-        int shards = backend.shards();
-        if (shards != progress.shards() && !backend.continuesWatches()) {
-          switchTo(progress.restarted(shards));
-        } else if (next != null) {
-          next.run();
-        }
+        arrived.take().run();
       }
       ended.complete(null); // unless it has failed
     } catch (InterruptedException e) {
@@ -164,7 +155,7 @@ public final class Watch implements AutoCloseable {
       }
     } else if (changes.gap() && progress.endedShards() > 0) {
       // the cluster may have lost its memory, and then the ended shards serve again
-      switchTo(progress.restarted(progress.shards()));
+      switchTo(progress.restarted());
     } else if (begun.isDone() || !progress.isKnown(shard)) {
       ask(shard);
     }
@@ -198,16 +189,14 @@ public final class Watch implements AutoCloseable {
 
   /** Closes the watch if it still reads shards that a resharding has replaced. Does not wait. */
   void closeIfOutdated() {
-    if (backend.continuesWatches()) {
-      arrived.add(() -> {
-        Executor inbox = inbox();
-        backend.ask(
-            progress.restarted(progress.shards()).question(0),
-            changes -> {},
-            next -> inbox.execute(this::close),
-            refusal -> {});
-      });
-    }
+    arrived.add(() -> {
+      Executor inbox = inbox();
+      backend.ask(
+          progress.restarted().question(0),
+          changes -> {},
+          next -> inbox.execute(this::close),
+          refusal -> {});
+    });
   }
 
   boolean hasEnded() {

@@ -57,13 +57,6 @@ class KeyWatchTest {
 
   private static final class Shards extends NoOtherReads {
     private final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
-    private volatile int count = 2;
-    private volatile boolean continuesWatches;
-
-    @Override
-    public boolean continuesWatches() {
-      return continuesWatches;
-    }
 
     @Override
     public Request withDefaults(Operation operation) {
@@ -77,7 +70,7 @@ class KeyWatchTest {
 
     @Override
     public int shards() {
-      return count;
+      return 2;
     }
 
     @Override
@@ -249,7 +242,7 @@ class KeyWatchTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void watchStartsAgainWithGapsWhenTheNumberOfShardsChanges(int count) throws Exception {
+  void watchStartsAgainWithGapsInAClusterWithOtherShards(int count) throws Exception {
     BlockingQueue<Changes.Gap> gaps = new LinkedBlockingQueue<>();
     var begun = new KeyValues(shards).watch(Bytes.EMPTY, this::report, gaps::add);
     shards.asked.take().answer(1);
@@ -258,14 +251,13 @@ class KeyWatchTest {
       Asked first = shards.asked.take();
       Asked second = shards.asked.take();
 
-      shards.count = count;
-      first.answer(2);
+      first.whenContinued().accept(Continuation.atPresent(new ShardGeneration(0, count)));
       second.whenRefused().accept(Refusal.Invalid.otherKeyspace("k", count));
 
       for (int shard = 0; shard < count; shard++) {
         Asked present = shards.asked.take();
         assertThat(present.question())
-            .isEqualTo(new ChangesQuestion(shard, shard, Bytes.EMPTY, 0).withShards(count));
+            .isEqualTo(new ChangesQuestion(shard, shard, Bytes.EMPTY, 0, count));
         assertThat(gaps).as("a reload before the position is known would miss writes").isEmpty();
         present.answer(50);
         assertThat(gaps.take()).isEqualTo(new Changes.Gap(shard, 0, 50));
@@ -287,19 +279,18 @@ class KeyWatchTest {
 
       Asked last = shards.asked.take();
       assertThat(last.question())
-          .isEqualTo(new ChangesQuestion(1, 1, Bytes.EMPTY, Continuation.END).withShards(2));
+          .isEqualTo(new ChangesQuestion(1, 1, Bytes.EMPTY, Continuation.END, 2));
       last.whenContinued()
           .accept(new Continuation(new ShardGeneration(1030, 2), List.of(70L, 80L)));
 
       assertThat(shards.asked.take().question())
-          .isEqualTo(new ChangesQuestion(0, 1030, Bytes.EMPTY, 70).withShards(2));
+          .isEqualTo(new ChangesQuestion(0, 1030, Bytes.EMPTY, 70, 2));
       assertThat(shards.asked.take().question().from()).isEqualTo(80);
     }
   }
 
   @Test
   void watchOfANearCacheClosesWhileItIsStuckInRetiredShards() throws Exception {
-    shards.continuesWatches = true;
     Watch watch = begin(this::report);
     shards.asked.take();
     shards.asked.take();

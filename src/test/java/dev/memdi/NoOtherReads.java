@@ -20,11 +20,6 @@ abstract class NoOtherReads implements Backend {
   }
 
   @Override
-  public boolean continuesWatches() {
-    return false;
-  }
-
-  @Override
   public int shards() {
     return 1;
   }

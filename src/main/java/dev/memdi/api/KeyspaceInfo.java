@@ -3,8 +3,8 @@ package dev.memdi.api;
 import java.util.Optional;
 
 /**
- * How a keyspace keeps its data at present. A client does not learn the optional parts from a node
- * of release 0.3 or earlier.
+ * How a keyspace keeps its data at present. An optional part is empty if a node of a later release
+ * names a value that this client does not know.
  *
  * @param ack what a write waits for, unless it chooses that itself
  */

@@ -55,11 +55,6 @@ public interface Backend {
 
   int shards();
 
-  /**
-   * Whether a watch gets a {@link Continuation} if the shards change. Earlier releases send none.
-   */
-  boolean continuesWatches();
-
   /** The name of the keyspace. */
   String keyspace();
 

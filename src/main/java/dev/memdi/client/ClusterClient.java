@@ -190,11 +190,6 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     @Override
-    public boolean continuesWatches() {
-      return maps.of(keyspace).level() >= ClusterMap.GENERATIONS;
-    }
-
-    @Override
     public int shards() {
       return maps.of(keyspace).leaders().size();
     }
@@ -208,7 +203,6 @@ public final class ClusterClient implements AutoCloseable {
       if (closed) {
         whenRefused.accept(new Refusal.Unavailable(CLOSED));
       } else {
-        maps.confirm(keyspace);
         execute(
             new PendingChanges(
                 keyspace, question, whenDone, whenContinued, whenRefused, System.nanoTime()));
@@ -254,7 +248,7 @@ public final class ClusterClient implements AutoCloseable {
     }
     String leader = maps.leader(call.keyspace(), call.shard());
     Optional<NodeConnection> there = connections.to(leader);
-    if (there.filter(node -> node.isResponsive() && node.level() >= call.level()).isPresent()) {
+    if (there.filter(NodeConnection::isResponsive).isPresent()) {
       return there;
     }
     if (call.shard() != ClientRequest.ANY) {
@@ -263,9 +257,7 @@ public final class ClusterClient implements AutoCloseable {
         maps.address(call.keyspace(), leader).ifPresent(dialer::dial);
       }
     }
-    return connections
-        .any(call.level())
-        .or(connections::any); // too old: it refuses, with the reason
+    return connections.any();
   }
 
   private void learn(ClusterMap map) {
@@ -274,7 +266,6 @@ public final class ClusterClient implements AutoCloseable {
   }
 
   private void opened(NodeSocket.Opened opened) {
-    maps.doubtAll();
     learn(opened.map());
     NodeConnection connection = NodeConnection.of(opened, new Events());
     if (!connections.add(connection)) {
@@ -299,7 +290,6 @@ public final class ClusterClient implements AutoCloseable {
     @Override
     public void closed(NodeConnection connection) {
       connections.remove(connection);
-      maps.doubtAll(); // the other connections may lead to a new cluster already
     }
   }
 

@@ -17,7 +17,6 @@ final class ClusterMaps {
   private final Map<String, ClusterMap> maps = new ConcurrentHashMap<>();
   private final Map<String, Backoff> backoffs = new ConcurrentHashMap<>();
   private final Set<String> stale = ConcurrentHashMap.newKeySet();
-  private final Set<String> unconfirmed = ConcurrentHashMap.newKeySet();
 
   ClusterMap of(String keyspace) {
     ClusterMap map = maps.get(keyspace);
@@ -29,7 +28,6 @@ final class ClusterMaps {
 
   /** Stores a map. If its leaders have changed, the next refresh may follow at once. */
   void learn(ClusterMap map, long now) {
-    unconfirmed.remove(map.keyspace());
     ClusterMap before = maps.put(map.keyspace(), map);
     if (before == null || !before.leaders().equals(map.leaders())) {
       backoffs.put(map.keyspace(), Backoff.none(now));
@@ -39,21 +37,6 @@ final class ClusterMaps {
   /** Notes that a leader is not where the map has it. */
   void markStale(String keyspace) {
     stale.add(keyspace);
-  }
-
-  /** Notes that the maps may be those of another cluster, with other numbers of shards. */
-  void doubtAll() {
-    unconfirmed.addAll(maps.keySet());
-  }
-
-  /**
-   * Starts a refresh if the map may be stale. A refresh may fail, so each poll for changes calls
-   * this.
-   */
-  void confirm(String keyspace) {
-    if (unconfirmed.contains(keyspace)) {
-      markStale(keyspace);
-    }
   }
 
   /** The keyspaces whose map should be refreshed now. */

@@ -1,7 +1,6 @@
 package dev.memdi.client;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Refusal;
 import dev.memdi.client.protocol.ClusterMap;
 import dev.memdi.client.protocol.NodeAnswer;
 import dev.memdi.client.protocol.UnknownSession;
@@ -59,11 +58,6 @@ final class NodeConnection {
     return handshake.self();
   }
 
-  /** See {@link ClusterMap#level}. */
-  int level() {
-    return handshake.level();
-  }
-
   /** Whether the node sends the answers that it owes. */
   boolean isResponsive() {
     return !silent;
@@ -71,11 +65,6 @@ final class NodeConnection {
 
   /** Sends a call as soon as possible; false if the connection is closed. */
   boolean execute(PendingCall call) {
-    if (handshake.level() < call.level()) {
-      call.refuse(new Refusal.Invalid("%s is too old for this: upgrade it".formatted(node())));
-      return true;
-    }
-    call.chosen(handshake.level());
     return outbox.add(call);
   }
 

@@ -2,6 +2,7 @@ package dev.memdi.client;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.client.protocol.ClusterMap;
 import java.io.BufferedOutputStream;
@@ -107,16 +108,36 @@ public final class NodeSocket {
       if (!url.user().isEmpty() && !url.secret().startsWith(GENERATED_SECRET)) {
         socket.setSoTimeout(PASSWORD_TIMEOUT_MILLIS);
       }
-      node.request(
-          url.user().isEmpty()
-              ? List.of("HELLO", "3")
-              : List.of("HELLO", "3", "AUTH", url.user(), url.secret()));
+      requireSupported(
+          node.request(
+              url.user().isEmpty()
+                  ? List.of("HELLO", "3")
+                  : List.of("HELLO", "3", "AUTH", url.user(), url.secret())));
       T opened = handshake.finish(node);
       socket.setSoTimeout(0);
       return opened;
     } catch (IOException | NotConnectedException | RuntimeException e) {
       socket.close();
       throw e;
+    }
+  }
+
+  /**
+   * Checks the reply to {@code HELLO}, which names no version before release 0.4.0. This is no
+   * denial: another node may have been upgraded already.
+   */
+  private static void requireSupported(RespMessage hello) throws IOException {
+    List<ReplyValue> fields =
+        hello.value() instanceof ReplyValue.Aggregate map ? map.items() : List.of();
+    int at = fields.indexOf(ReplyValue.bulk(Bytes.utf8("memdi_version")));
+    boolean isSupported =
+        at >= 0
+            && at + 1 < fields.size()
+            && fields.get(at + 1) instanceof ReplyValue.Bulk(Bytes version)
+            && !version.utf8().matches("0\\.[45]\\.0(-SNAPSHOT)?");
+    if (!isSupported) {
+      throw new IOException(
+          "this is no node of memdi 0.6.0 or later: upgrade the cluster, or use the client of its release");
     }
   }
 
@@ -151,7 +172,7 @@ public final class NodeSocket {
 
   /** The command that requests the map of a keyspace, or of the node's default keyspace. */
   static List<String> mapCommand(Optional<String> keyspace) {
-    String version = Integer.toString(ClusterMap.VERSION_WITH_GENERATIONS);
+    String version = Integer.toString(ClusterMap.VERSION);
     return keyspace
         .map(name -> List.of("MEMDI", "HELLO", version, name))
         .orElse(List.of("MEMDI", "HELLO", version));

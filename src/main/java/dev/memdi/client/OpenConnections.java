@@ -38,15 +38,8 @@ final class OpenConnections {
 
   /** A random responsive node. */
   Optional<NodeConnection> any() {
-    return any(0);
-  }
-
-  /** Any node that answers and has at least this {@linkplain NodeConnection#level level}. */
-  Optional<NodeConnection> any(int level) {
     List<NodeConnection> nodes =
-        open.values().stream()
-            .filter(node -> node.isResponsive() && node.level() >= level)
-            .toList();
+        open.values().stream().filter(NodeConnection::isResponsive).toList();
     return nodes.isEmpty()
         ? Optional.empty()
         : Optional.of(nodes.get(ThreadLocalRandom.current().nextInt(nodes.size())));

@@ -12,17 +12,8 @@ sealed interface PendingCall permits PendingRequest, PendingRead {
   /** The shard that decides which node gets it; {@link ClientRequest#ANY} if any will do. */
   int shard();
 
-  /**
-   * Notes the {@linkplain dev.memdi.client.protocol.ClusterMap#level level} of the node that will
-   * get the call.
-   */
-  void chosen(int level);
-
   /** The message to send now. */
   ClientMessage message(long sequence, long now);
-
-  /** The {@link dev.memdi.client.protocol.ClusterMap#level} that a node needs for it. */
-  int level();
 
   /** Whether a healthy node answers soon, so that silence indicates a failure. */
   boolean expectsPromptAnswer();

@@ -7,7 +7,6 @@ import dev.memdi.client.protocol.ChangesAnswer;
 import dev.memdi.client.protocol.ChangesQuestion;
 import dev.memdi.client.protocol.ChangesRequest;
 import dev.memdi.client.protocol.ClientMessage;
-import dev.memdi.client.protocol.ClusterMap;
 import dev.memdi.client.protocol.ContinuationAnswer;
 import dev.memdi.client.protocol.NodeAnswer;
 import java.time.Duration;
@@ -25,7 +24,6 @@ final class PendingChanges extends PendingRead<NodeAnswer> {
 
   private final String keyspace;
   private final ChangesQuestion question;
-  private volatile boolean nodeKnowsGenerations;
 
   PendingChanges(
       String keyspace,
@@ -60,18 +58,7 @@ final class PendingChanges extends PendingRead<NodeAnswer> {
 
   @Override
   public ClientMessage message(long sequence, long now) {
-    return new ChangesRequest(
-        sequence, keyspace, nodeKnowsGenerations ? question : question.withShards(0));
-  }
-
-  @Override
-  public void chosen(int level) {
-    nodeKnowsGenerations = level >= ClusterMap.GENERATIONS;
-  }
-
-  @Override
-  public int level() {
-    return question.isOfKey() ? ClusterMap.COMMANDS : ClusterMap.WATCHES;
+    return new ChangesRequest(sequence, keyspace, question);
   }
 
   @Override

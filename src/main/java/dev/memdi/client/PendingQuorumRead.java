@@ -3,7 +3,6 @@ package dev.memdi.client;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Refusal;
 import dev.memdi.client.protocol.ClientMessage;
-import dev.memdi.client.protocol.ClusterMap;
 import dev.memdi.client.protocol.NodeAnswer;
 import dev.memdi.client.protocol.QuorumReadAnswer;
 import dev.memdi.client.protocol.QuorumReadRequest;
@@ -39,11 +38,6 @@ final class PendingQuorumRead extends PendingRead<Copies> {
   public ClientMessage message(long sequence, long now) {
     Duration left = Duration.ofNanos(Math.max(1_000_000, deadline() - now));
     return new QuorumReadRequest(sequence, keyspace(), shard(), request.key(), request.all(), left);
-  }
-
-  @Override
-  public int level() {
-    return ClusterMap.QUORUM_READS;
   }
 
   @Override

@@ -50,9 +50,6 @@ abstract sealed class PendingRead<T> implements PendingCall
     return true;
   }
 
-  @Override
-  public void chosen(int level) {}
-
   /** A read has no session. */
   @Override
   public final boolean loseSession() {

@@ -4,12 +4,10 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
-import dev.memdi.api.Step;
 import dev.memdi.api.WriteNumber;
 import dev.memdi.client.protocol.ClientAnswer;
 import dev.memdi.client.protocol.ClientMessage;
 import dev.memdi.client.protocol.ClientRequest;
-import dev.memdi.client.protocol.ClusterMap;
 import dev.memdi.client.protocol.NodeAnswer;
 import dev.memdi.client.protocol.NumberedRequest;
 import java.time.Duration;
@@ -32,7 +30,6 @@ final class PendingRequest implements PendingCall {
   private final long number;
   private volatile boolean numbered;
   private volatile boolean maybeDone;
-  private volatile boolean waits; // its node decides when it has timed out
 
   /**
    * @param shard see {@link dev.memdi.client.protocol.ClientRequest}
@@ -69,7 +66,7 @@ final class PendingRequest implements PendingCall {
   @Override
   public ClientMessage message(long sequence, long now) {
     Duration left = Duration.ofNanos(Math.max(1_000_000, deadline - now));
-    Request rest = (waits ? request : request.with(Request.Patience.NONE)).within(left);
+    Request rest = request.within(left);
     if (!numbered) {
       return new ClientRequest(sequence, keyspace, shard, rest);
     }
@@ -79,33 +76,12 @@ final class PendingRequest implements PendingCall {
         new ClientRequest(sequence, keyspace, shard, rest.with(write)), used.ticket());
   }
 
-  /** A node without sessions gets the write without its number. It can't be retried then. */
-  @Override
-  public void chosen(int level) {
-    numbered &= level >= ClusterMap.SESSIONS;
-    waits = request.patience() != Request.Patience.NONE && level >= ClusterMap.LONG_COMMANDS;
-  }
-
   /** Once its node has waited beyond the timeout, another node would get a whole one. */
   @Override
   public void nodeResponds(long now) {
-    if (waits && isExpired(now)) {
+    if (request.patience() != Request.Patience.NONE && isExpired(now)) {
       deadline = now + request.timeout().toNanos();
     }
-  }
-
-  @Override
-  public int level() {
-    if (request.operation() instanceof Operation.Call
-        || (request.operation() instanceof Operation.Steps steps
-            && steps.steps().stream().anyMatch(Step.Call.class::isInstance))) {
-      return ClusterMap.COMMANDS;
-    }
-    if (request.operation() instanceof Operation.Steps
-        || request.operation() instanceof Operation.Elements) {
-      return ClusterMap.COLLECTIONS;
-    }
-    return numbered && maybeDone ? ClusterMap.SESSIONS : 0;
   }
 
   @Override

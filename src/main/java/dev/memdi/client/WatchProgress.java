@@ -20,13 +20,16 @@ public final class WatchProgress {
 
   /** Starts at the present. */
   public WatchProgress(int shards, Bytes prefix) {
-    this(shards, shard -> new ChangesQuestion(shard, ChangesQuestion.UNKNOWN, prefix, 0), false);
+    this(
+        shards,
+        shard -> new ChangesQuestion(shard, ChangesQuestion.UNKNOWN, prefix, 0, shards),
+        false);
   }
 
   private WatchProgress(int shards, IntFunction<ChangesQuestion> first, boolean isRestarted) {
     this.isRestarted = isRestarted;
     this.next = new ChangesQuestion[shards];
-    Arrays.setAll(next, shard -> first.apply(shard).withShards(shards));
+    Arrays.setAll(next, first);
   }
 
   /** Continues in other shards. At their present, a watch that has begun reports gaps. */
@@ -36,17 +39,21 @@ public final class WatchProgress {
         generation.shards(),
         shard ->
             new ChangesQuestion(
-                shard, generation.first() + shard, next[0].prefix(), start.position(shard)),
+                shard,
+                generation.first() + shard,
+                next[0].prefix(),
+                start.position(shard),
+                generation.shards()),
         hasBegun);
   }
 
   /**
-   * Starts a watch that has begun at the present of another number of shards. Each reports a gap
-   * once its position is known. The first shard keeps its number in the cluster, so that nodes
-   * still refuse the watch of a dropped keyspace.
+   * Starts a watch that has begun at the present of its shards. Each reports a gap once its
+   * position is known. The first shard keeps its number in the cluster, so that nodes still refuse
+   * the watch of a dropped keyspace.
    */
-  public WatchProgress restarted(int shards) {
-    return continued(Continuation.atPresent(new ShardGeneration(next[0].number(), shards)), true);
+  public WatchProgress restarted() {
+    return continued(Continuation.atPresent(new ShardGeneration(next[0].number(), shards())), true);
   }
 
   /** Whether the watch has read the last page of this retired shard. */
@@ -83,8 +90,7 @@ public final class WatchProgress {
     boolean gap = answer.gap() && asked.from() > 0;
     long end = Math.max(gap ? answer.from() : asked.from(), answer.next());
     if (end > 0) {
-      next[shard] =
-          new ChangesQuestion(shard, answer.shard(), asked.prefix(), end, false, next.length);
+      next[shard] = new ChangesQuestion(shard, answer.shard(), asked.prefix(), end, next.length);
     }
     if (isRestarted && asked.from() == 0 && end > 0) {
       return Optional.of(new Changes.Gap(answer.shard(), 0, end));

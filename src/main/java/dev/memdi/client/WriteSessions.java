@@ -42,7 +42,7 @@ final class WriteSessions {
     } else if (!map.leaderless() && map.leaders().stream().allMatch(String::isEmpty)) {
       notBefore = now + ASKS_EVERY; // the node may be starting
     } else {
-      notBefore = now + PAUSE; // the user can't have one, or the node is too old
+      notBefore = now + PAUSE; // the user can't have one
     }
   }
 

@@ -128,14 +128,8 @@ final class KeyspaceConnection implements StoreCommands {
   }
 
   private void warn(KeyspaceInfo info) {
-    if (!SharedClients.get(system).isFirstUseOf(url, keyspace)) {
-      return;
-    } else if (info.durability().isEmpty()) {
-      LOG.warn(
-          "this cluster runs memdi 0.3 or earlier, so check yourself that keyspace {} is on disk and"
-              + " evicts no keys",
-          keyspace);
-    } else if (info.durability().get() == Durability.MEMORY) {
+    if (SharedClients.get(system).isFirstUseOf(url, keyspace)
+        && info.durability().equals(Optional.of(Durability.MEMORY))) {
       LOG.warn(
           "keyspace {} is only in memory, so its events and states are lost if a majority of its"
               + " nodes stops. For production, set memdi.cluster.durability = sync and"

@@ -26,8 +26,7 @@ record OffsetStore(StoreCommands commands, Bytes key) {
    * length. The last command stores the next offset.
    *
    * <p>{@code unpack} has a limit, so {@code call} prepends the words of a long command in
-   * hundreds. A cluster of 0.5.0 lacks {@code redis.undo}, but undoes a script that calls an
-   * unsupported command. The name of that command tells whether the handler is to blame.
+   * hundreds.
    */
   static final String ADVANCE =
       """
@@ -46,8 +45,7 @@ record OffsetStore(StoreCommands commands, Bytes key) {
         local reply = call(cut, unpack(a, cut, last))
         if type(reply) == 'table' and reply.err then
           local isBad = last < #a and not reply.err:find('^OOM') and not reply.err:find('^NOREPLICAS')
-          if redis.undo then redis.undo((isBad and 'command ' .. count .. ': ' or '') .. reply.err) end
-          redis.call(isBad and 'lolwut' or 'pfselftest')
+          redis.undo((isBad and 'command ' .. count .. ': ' or '') .. reply.err)
         end
         at, count = last + 1, count + 1
       end
@@ -56,7 +54,7 @@ record OffsetStore(StoreCommands commands, Bytes key) {
 
   private static final Pattern FAILED = Pattern.compile("ERR command (\\d+): (.*)", Pattern.DOTALL);
   private static final Pattern REFUSED =
-      Pattern.compile("the script calls '(?!pfselftest)|too much work at once|, or raise memdi\\.");
+      Pattern.compile("the script calls '|too much work at once|, or raise memdi\\.");
 
   /**
    * The handler's commands were undone, and would fail again. Full memory, a lost connection or
@@ -126,7 +124,7 @@ record OffsetStore(StoreCommands commands, Bytes key) {
             .formatted(
                 writes.stream().limit(10).map(OffsetStore::shown).collect(joining(", ")),
                 writes.size() > 10 ? ", ..." : "",
-                why.contains("'lolwut'") ? "a cluster of 0.5.0 reports no reason" : why));
+                why));
   }
 
   /** Whether the commands' number or one of them may have caused the failure of a commit. */

@@ -194,11 +194,7 @@ final class DriverLoop {
     }
     Optional<String> excess =
         starts ? basis.cluster.excess(initial, basis.record.target()) : Optional.empty();
-    CompletionStage<Optional<String>> watch =
-        basis.auto ? parts.legacyWatch(initial.name()) : nothing();
-    return requests
-        .obstacle(basis.shards.serving())
-        .thenCombine(watch, (own, other) -> excess.or(() -> own).or(() -> other));
+    return requests.obstacle(basis.shards.serving()).thenApply(own -> excess.or(() -> own));
   }
 
   private static <T> CompletionStage<Optional<T>> nothing() {

@@ -25,7 +25,6 @@ import dev.memdi.resharding.core.Remedy;
 import dev.memdi.resharding.core.ShardSizes;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardRouter;
-import dev.memdi.routing.watch.LegacyWatches;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +34,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -89,18 +87,7 @@ public final class ReshardingDriver extends AbstractBehavior<ReshardingDriver.Co
       Function<ShardGeneration, Optional<ShardRouter>> routers,
       CopyAttempt.Starter copies,
       Function<ClusterCatalog, NodeSpace> space,
-      Predicate<Keyspace> needsRecord) {
-
-    CompletionStage<Optional<String>> legacyWatch(String keyspace) {
-      CompletableFuture<Boolean> isOpen = new CompletableFuture<>();
-      LegacyWatches.areOpen(peers, keyspace, isOpen::complete);
-      return isOpen.thenApply(open ->
-          open
-              ? Optional.of(
-                  "a Java client of an earlier release has a watch, which the switch would interrupt: upgrade the client")
-              : Optional.empty());
-    }
-  }
+      Predicate<Keyspace> needsRecord) {}
 
   private final Parts parts;
   private final Mailbox mailbox;
@@ -222,7 +209,6 @@ public final class ReshardingDriver extends AbstractBehavior<ReshardingDriver.Co
             : ". The shards from before the last resharding still take space, and are dropped within minutes";
     ReshardingRecord record = ReshardingEntries.read(check.catalog, check.initial.name());
     var obstacle = new ShardRequests(parts.routers()).obstacle(present.serving());
-    var watch = parts.legacyWatch(check.initial.name());
     return surveys
         .ask(view)
         .thenCompose(answers -> {
@@ -244,21 +230,13 @@ public final class ReshardingDriver extends AbstractBehavior<ReshardingDriver.Co
                   .or(() ->
                       plan.shortage()
                           .map(why -> why + ". " + Remedy.of(survey, sizes).text() + hint));
-          return obstacle.thenCombine(
-              watch,
-              (own, warning) ->
-                  new Preview(
-                      shards,
-                      shortage,
-                      plan.needs(),
-                      Stream.concat(
-                              survey
-                                  .obstacle()
-                                  .or(() -> own)
-                                  .map("it waits, because "::concat)
-                                  .stream(),
-                              warning.stream())
-                          .toList()));
+          return obstacle.thenApply(own ->
+              new Preview(
+                  shards,
+                  shortage,
+                  plan.needs(),
+                  survey.obstacle().or(() -> own).map("it waits, because "::concat).stream()
+                      .toList()));
         });
   }
 }

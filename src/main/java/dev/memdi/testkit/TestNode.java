@@ -64,8 +64,7 @@ final class TestNode {
                 Map.entry("memdi.cluster.port", port),
                 Map.entry("memdi.cluster.seeds", seeds.stream().map(seed -> seed.address).toList()),
                 Map.entry(LinkGate.TEST_MODE, true)));
-    config =
-        sandbox.configure(identity.withFallback(settings), fullyEquipped);
+    config = sandbox.configure(identity.withFallback(settings), fullyEquipped);
     open.clear();
     isolated = false;
     ActorSystem<Void> system =

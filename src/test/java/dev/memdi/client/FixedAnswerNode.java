@@ -3,6 +3,8 @@ package dev.memdi.client;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Durability;
+import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.client.protocol.ClientAnswer;
@@ -32,6 +34,7 @@ final class FixedAnswerNode implements AutoCloseable {
   private final Outcome answer;
   private final List<FixedAnswerNode> others;
   private final ServerSocket listener;
+  private volatile byte[] hello = helloOf("0.6.0");
 
   FixedAnswerNode(String name, Outcome answer, FixedAnswerNode... others) throws IOException {
     this.name = name;
@@ -39,6 +42,19 @@ final class FixedAnswerNode implements AutoCloseable {
     this.others = List.of(others);
     this.listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     Thread.ofVirtual().start(this::accept);
+  }
+
+  /** The reply to {@code HELLO}. Releases before 0.4.0 name no version, which is empty here. */
+  static byte[] helloOf(String version) {
+    String server = "$6\r\nserver\r\n$5\r\nredis\r\n";
+    String own = "$13\r\nmemdi_version\r\n$" + version.length() + "\r\n" + version + "\r\n";
+    return (version.isEmpty() ? "%1\r\n" + server : "%2\r\n" + server + own)
+        .getBytes(StandardCharsets.US_ASCII);
+  }
+
+  FixedAnswerNode ofRelease(String version) {
+    hello = helloOf(version);
+    return this;
   }
 
   int port() {
@@ -62,7 +78,9 @@ final class FixedAnswerNode implements AutoCloseable {
       OutputStream out = client.getOutputStream();
       while (true) {
         List<Bytes> arguments = command(in);
-        if (arguments.getFirst().utf8().equals("HELLO") || arguments.size() == 1) {
+        if (arguments.getFirst().utf8().equals("HELLO")) {
+          out.write(hello);
+        } else if (arguments.size() == 1) {
           out.write("+OK\r\n".getBytes(StandardCharsets.US_ASCII));
         } else if (arguments.get(1).utf8().equals("HELLO")) {
           write(out, map().toBytes());
@@ -119,10 +137,9 @@ final class FixedAnswerNode implements AutoCloseable {
         name,
         nodes,
         List.of(""),
-        ClusterMap.LEADERLESS,
         Optional.empty(),
         true,
-        Optional.empty());
+        Optional.of(new ClusterMap.Storage(Durability.MEMORY, EvictionPolicy.NOEVICTION)));
   }
 
   @Override

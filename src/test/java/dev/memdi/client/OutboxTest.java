@@ -8,7 +8,6 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Request;
 import dev.memdi.client.protocol.ClientRequest;
-import dev.memdi.client.protocol.ClusterMap;
 import dev.memdi.testing.TestProfile;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,25 +91,21 @@ class OutboxTest {
   }
 
   @Test
-  void callWithoutItsOwnTimeoutWaitsWhileANewNodeResponds() {
+  void callWithoutItsOwnTimeoutWaitsWhileItsNodeResponds() {
     Duration timeout = Duration.ofSeconds(5);
     Request request =
         new Request(new Operation.Get(Key.utf8("k")), Ack.QUORUM, Consistency.LOCAL, timeout);
     long late = timeout.multipliedBy(2).toNanos();
 
-    for (int level : List.of(ClusterMap.COMMANDS, ClusterMap.LONG_COMMANDS)) {
-      for (boolean own : List.of(true, false)) {
-        Request asked = request.with(Request.Patience.unless(own));
-        var call = new PendingRequest("default", 0, asked, Optional.empty(), _ -> {}, 0);
-        boolean waits = !own && level == ClusterMap.LONG_COMMANDS;
-        call.chosen(level);
-        call.nodeResponds(late);
+    for (boolean own : List.of(true, false)) {
+      Request asked = request.with(Request.Patience.unless(own));
+      var call = new PendingRequest("default", 0, asked, Optional.empty(), _ -> {}, 0);
+      call.nodeResponds(late);
 
-        assertThat(call.isExpired(late)).isEqualTo(!waits);
-        assertThat(call.isExpired(3 * late)).isTrue();
-        assertThat(((ClientRequest) call.message(1, late)).request().patience())
-            .isEqualTo(Request.Patience.unless(!waits));
-      }
+      assertThat(call.isExpired(late)).isEqualTo(own);
+      assertThat(call.isExpired(3 * late)).isTrue();
+      assertThat(((ClientRequest) call.message(1, late)).request().patience())
+          .isEqualTo(Request.Patience.unless(own));
     }
   }
 

@@ -10,11 +10,9 @@ import dev.memdi.NearCache;
 import dev.memdi.Texts;
 import dev.memdi.Watch;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Changes;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
 import dev.memdi.api.admin.AdminCommand;
-import dev.memdi.client.protocol.ChangesQuestion;
 import dev.memdi.edge.http.watch.EventStreamReader;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.routing.Administration.Verdict;
@@ -22,7 +20,6 @@ import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -203,52 +200,5 @@ class ReshardedWatchesTest {
         assertThat(next.fence()).isGreaterThan(lock.fence());
       }
     }
-  }
-
-  @Test
-  void releasedClientsGetOneGapAndThenAllChangesAtAnyNode() throws Exception {
-    try (LegacyConnection first = new LegacyConnection(cluster.ports().get(2))) {
-      WatchProgress open = begin(first);
-      reshard(5);
-      for (int shard = 0; shard < open.shards(); shard++) {
-        assertThat(open.advance(shard, first.poll(open.question(shard)))).isPresent();
-      }
-      WatchProgress late = begin(first);
-      incrementAll();
-      reshard(3);
-      incrementAll();
-      expectWritten(changes(first, open));
-
-      assertThat(first.poll(late.question(0)).events()).as("an answer that is lost").isNotEmpty();
-      cluster.kill(2);
-      try (LegacyConnection second = new LegacyConnection(cluster.ports().get(1))) {
-        assertThat(second.shards()).isEqualTo(first.shards());
-        expectWritten(changes(second, late));
-        var unknown = new ChangesQuestion(0, 0, Bytes.EMPTY, late.question(0).from() + 1);
-        assertThat(second.poll(unknown).gap()).isTrue();
-      }
-    }
-  }
-
-  private static WatchProgress begin(LegacyConnection node) throws IOException {
-    WatchProgress progress = new WatchProgress(node.shards(), Bytes.utf8("n:"));
-    for (int shard = 0; shard < node.shards(); shard++) {
-      assertThat(progress.advance(shard, node.poll(progress.question(shard)))).isEmpty();
-    }
-    assertThat(progress.isKnown()).isTrue();
-    return progress;
-  }
-
-  private static Callable<String> changes(LegacyConnection node, WatchProgress progress) {
-    Queue<Changes.Event> events = new ArrayDeque<>();
-    return () -> {
-      while (events.isEmpty()) {
-        Changes page = node.poll(progress.question(0));
-        assertThat(progress.advance(0, page)).isEmpty();
-        events.addAll(page.events());
-      }
-      Changes.Event event = events.remove();
-      return event.key() + "=" + event.value().orElseThrow().utf8();
-    };
   }
 }

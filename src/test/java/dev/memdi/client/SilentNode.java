@@ -3,6 +3,8 @@ package dev.memdi.client;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Durability;
+import dev.memdi.api.EvictionPolicy;
 import dev.memdi.client.protocol.ClusterMap;
 import dev.memdi.client.protocol.RequestOptions;
 import java.io.IOException;
@@ -69,7 +71,7 @@ final class SilentNode implements AutoCloseable {
     OutputStream out = client.getOutputStream();
     in.next();
     Thread.sleep(authentication);
-    out.write("+OK\r\n".getBytes(StandardCharsets.US_ASCII));
+    out.write(FixedAnswerNode.helloOf("0.6.0"));
     in.next();
     ClusterMap.Node self = new ClusterMap.Node("silent", "127.0.0.1", listener.getLocalPort());
     Bytes map =
@@ -81,10 +83,9 @@ final class SilentNode implements AutoCloseable {
                 "silent",
                 List.of(self),
                 List.of("silent"),
-                0,
                 Optional.empty(),
                 false,
-                Optional.empty())
+                Optional.of(new ClusterMap.Storage(Durability.MEMORY, EvictionPolicy.NOEVICTION)))
             .toBytes();
     out.write(("$" + map.length() + "\r\n").getBytes(StandardCharsets.US_ASCII));
     out.write(map.array(), 0, map.length());

@@ -23,7 +23,6 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -313,17 +312,6 @@ class TypedViewsTest {
       assertThat(own.keyValues().lists().takeFirst(key, Duration.ofMillis(20)).join()).isEmpty();
     }
     assertThatThrownBy(wait::join).hasMessageContaining("closed");
-  }
-
-  @Test
-  void earlierNodeIsNotSentACommand() throws IOException {
-    Outcome answer = new Outcome.Refused(new Refusal.Invalid("the node has answered"));
-    try (FixedAnswerNode node = new FixedAnswerNode("old", answer);
-        MemdiClient own = MemdiClient.connect("memdi://127.0.0.1:" + node.port())) {
-      isRefused(own.keyValues().lists().size(Key.utf8("k")), "old is too old for this");
-      isRefused(own.keyValues().call("LPUSH", "k", "v"), "old is too old for this");
-      isRefused(own.keyValues().get(Key.utf8("k")), "the node has answered");
-    }
   }
 
   @ParameterizedTest

@@ -20,9 +20,9 @@ class WatchProgressTest {
   @Test
   void watchStartsAtThePresentOfEachShard() {
     assertThat(progress.question(0))
-        .isEqualTo(new ChangesQuestion(0, ChangesQuestion.UNKNOWN, PREFIX, 0).withShards(2));
+        .isEqualTo(new ChangesQuestion(0, ChangesQuestion.UNKNOWN, PREFIX, 0, 2));
     assertThat(progress.advance(0, page(5, 5, false))).isEmpty();
-    assertThat(progress.question(0)).isEqualTo(new ChangesQuestion(0, 7, PREFIX, 5).withShards(2));
+    assertThat(progress.question(0)).isEqualTo(new ChangesQuestion(0, 7, PREFIX, 5, 2));
     assertThat(progress.isKnown()).isFalse();
     assertThat(progress.advance(1, page(0, 0, false))).as("nobody has answered").isEmpty();
     assertThat(progress.isKnown()).isFalse();

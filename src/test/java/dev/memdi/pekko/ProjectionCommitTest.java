@@ -393,17 +393,13 @@ class ProjectionCommitTest {
     assertThat(List.of(text("GET", sum), text("GET", fees))).containsExactly(added, "2");
   }
 
-  /**
-   * The script's text is changed to hide {@code redis.undo}, and to let the second command fail.
-   */
-  @ParameterizedTest(name = "with redis.undo: {0}, {1}")
-  @CsvSource({"true, OOM, false", "false, OOM, false", "true, ERR, true", "false, ERR, true"})
-  void anyClusterUndoesAnEnvelopeAndTellsFullMemoryFromABadCommand(
-      boolean hasUndo, String code, boolean isBad) {
+  /** The script's text is changed to let the second command fail. */
+  @ParameterizedTest
+  @CsvSource({"OOM, false", "ERR, true"})
+  void failedEnvelopeIsUndoneAndFullMemoryIsNoBadCommand(String code, boolean isBad) {
     String script =
-        OffsetStore.ADVANCE
-            .replace("redis.undo", hasUndo ? "redis.undo" : "redis.missing")
-            .replace("redis.pcall(", "count == 1 and {err = '" + code + " no'} or redis.pcall(");
+        OffsetStore.ADVANCE.replace(
+            "redis.pcall(", "count == 1 and {err = '" + code + " no'} or redis.pcall(");
     OffsetStore offsets =
         new OffsetStore(
             command -> store.call("EVAL", script, command.subList(2, command.size())), hash());

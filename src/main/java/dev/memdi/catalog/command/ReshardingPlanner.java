@@ -15,7 +15,7 @@ public interface ReshardingPlanner {
    * @param shards the number that was checked; 0 if automatic growth needs no more
    * @param shortage why the copy does not fit
    * @param needs the space that each node needs
-   * @param obstacles what delays the start, or may disturb clients
+   * @param obstacles what delays the start
    */
   record Preview(
       int shards, Optional<String> shortage, List<String> needs, List<String> obstacles) {}

@@ -184,7 +184,8 @@ public final class BackupDownload {
         }
         // A single shard can be read without a commit, and so with a full disk.
         progress.print(
-            "memdi: copying the shards of keyspace %s in turn: %s".formatted(keyspace.name(), NodeUrl.reason(e)));
+            "memdi: copying the shards of keyspace %s in turn: %s"
+                .formatted(keyspace.name(), NodeUrl.reason(e)));
         copiedInTurn.add(keyspace.name());
       }
     }

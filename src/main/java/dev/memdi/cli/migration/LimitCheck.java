@@ -177,7 +177,9 @@ final class LimitCheck implements ImportTarget {
             unfit.add(
                 "%s of %s: %s"
                     .formatted(
-                        call.words().getFirst(), ImportProblems.key(call.keys().getFirst()), error)));
+                        call.words().getFirst(),
+                        ImportProblems.key(call.keys().getFirst()),
+                        error)));
   }
 
   /** Redis accepts paths and texts that memdi does not. Returns false after a finding. */

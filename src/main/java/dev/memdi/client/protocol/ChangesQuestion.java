@@ -17,29 +17,20 @@ import java.util.Optional;
  *     created again has other numbers.
  * @param from 0 to get the current revision
  * @param isOfKey whether a blocking command asks, which waits for the key {@code prefix}
- * @param shards the number of shards that the watch reads. It is 0 for a blocking command, and if
- *     the client or the node knows no generations.
+ * @param shards the number of shards that the watch reads; 0 for a blocking command
  */
 public record ChangesQuestion(
     int shard, int number, Bytes prefix, long from, boolean isOfKey, int shards) {
   public static final int UNKNOWN = -1;
 
-  /** The poll of a watch that knows no generations. */
-  public ChangesQuestion(int shard, int number, Bytes prefix, long from) {
-    this(shard, number, prefix, from, false, 0);
+  /** The poll of a watch. */
+  public ChangesQuestion(int shard, int number, Bytes prefix, long from, int shards) {
+    this(shard, number, prefix, from, false, shards);
   }
 
   /** The poll of a blocking command. */
   public static ChangesQuestion ofKey(int shard, Key key, long from) {
     return new ChangesQuestion(shard, UNKNOWN, key.bytes(), from, true, 0);
-  }
-
-  public ChangesQuestion withShards(int count) {
-    return new ChangesQuestion(shard, number, prefix, from, isOfKey, count);
-  }
-
-  public boolean namesGeneration() {
-    return shards > 0;
   }
 
   /** The generation that the watch reads. A new watch assumes the keyspace's initial one. */
@@ -54,22 +45,19 @@ public record ChangesQuestion(
   /** Whether the shard may belong to the keyspace that began with this generation. */
   public boolean belongsTo(ShardGeneration initial) {
     int first = first(initial);
-    if (!namesGeneration()) {
-      return isOfKey || (first == initial.first() && shard < initial.shards());
-    }
     boolean mayBeSuccessor =
         first >= Math.max(initial.first(), Keyspaces.FIRST_CREATED)
             && first < Keyspaces.FIRST_LEADERLESS;
-    return shard < shards && (first == initial.first() || mayBeSuccessor);
+    return isOfKey || (shard < shards && (first == initial.first() || mayBeSuccessor));
   }
 
   /**
    * The part of the changes that the client gets. A blocking command gets only the revision of its
    * key's last change. The attempts of other consumers don't count, or they would wake each other.
    */
-  public Changes answer(Changes all, boolean knowsEvictions) {
+  public Changes answer(Changes all) {
     if (!isOfKey) {
-      return all.ofValues(knowsEvictions);
+      return all.ofValues(/* evictions= */ true);
     }
     List<Changes.Event> last =
         all.events().reversed().stream()

@@ -5,19 +5,14 @@ import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 
 /**
- * A {@link ChangesQuestion} of a client, for nodes of {@link ClusterMap#WATCHES} or later. A node
- * answers after some seconds if nothing changes. It may stop without an answer.
+ * A {@link ChangesQuestion} of a client. A node answers after some seconds if nothing changes. It
+ * may stop without an answer.
  */
 public record ChangesRequest(long sequence, String keyspace, ChangesQuestion question)
     implements ClientMessage {
-  static final int KIND = 2;
-
-  /** For nodes of {@link ClusterMap#COMMANDS} or later. */
   static final int KIND_OF_KEY = 5;
 
-  /**
-   * For nodes of {@link ClusterMap#GENERATIONS} or later. It may get a {@link ContinuationAnswer}.
-   */
+  /** It may get a {@link ContinuationAnswer}. */
   static final int KIND_OF_GENERATION = 6;
 
   @Override
@@ -27,15 +22,14 @@ public record ChangesRequest(long sequence, String keyspace, ChangesQuestion que
 
   @Override
   public void write(ByteWriter out) {
-    out.putByte(
-        question.isOfKey() ? KIND_OF_KEY : question.namesGeneration() ? KIND_OF_GENERATION : KIND);
+    out.putByte(question.isOfKey() ? KIND_OF_KEY : KIND_OF_GENERATION);
     out.putVarint(sequence);
     out.putText(keyspace);
     out.putVarint(question.shard());
     out.putVarint(question.number() + 1L);
     out.putBytes(question.prefix());
     out.putVarint(question.from());
-    if (question.namesGeneration()) {
+    if (!question.isOfKey()) {
       out.putVarint(question.shards());
     }
   }

@@ -36,9 +36,7 @@ public sealed interface ClientMessage
       messages.add(
           switch (kind) {
             case ClientRequest.KIND -> ClientRequest.read(in);
-            case ChangesRequest.KIND,
-                ChangesRequest.KIND_OF_KEY,
-                ChangesRequest.KIND_OF_GENERATION ->
+            case ChangesRequest.KIND_OF_KEY, ChangesRequest.KIND_OF_GENERATION ->
                 ChangesRequest.read(in, kind);
             case NumberedRequest.KIND -> NumberedRequest.read(in);
             case QuorumReadRequest.KIND -> QuorumReadRequest.read(in);

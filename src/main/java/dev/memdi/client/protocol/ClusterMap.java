@@ -19,11 +19,10 @@ import java.util.stream.Stream;
  * @param self the name of the node that has sent this map
  * @param nodes the nodes that clients can reach
  * @param leaders for each shard the name of the node that leads it, or empty if that is unknown
- * @param level the features of the node beyond its version, such as {@link #WATCHES}
  * @param ticket a session for the client, if it can have one
  * @param leaderless whether each node serves all keys of the keyspace, and does not know numbered
  *     writes
- * @param storage empty from a node of release 0.3 or earlier
+ * @param storage empty if a later release has sent a name that this one does not know
  */
 public record ClusterMap(
     String keyspace,
@@ -33,55 +32,23 @@ public record ClusterMap(
     String self,
     List<Node> nodes,
     List<String> leaders,
-    int level,
     Optional<SessionTicket> ticket,
     boolean leaderless,
     Optional<Storage> storage) {
-  /** The version of the protocol. Client and node need the same one. */
-  public static final int VERSION = 1;
+  /** The version of the protocol that a client names in {@code MEMDI HELLO}. */
+  public static final int VERSION = 4;
 
-  /** A client sends this instead of {@link #VERSION} if it supports leaderless keyspaces. */
-  public static final int VERSION_WITH_LEADERLESS = 2;
+  /** The first number of a map. A client refuses a map with another one. */
+  private static final int FORMAT = 1;
 
-  /** A client sends this if it also knows {@link dev.memdi.api.Cause#EVICTED}. */
-  public static final int VERSION_WITH_EVICTIONS = 3;
-
-  /**
-   * A client sends this if it follows reshardings. The maps of other clients keep the initial
-   * number of shards.
-   */
-  public static final int VERSION_WITH_GENERATIONS = 4;
-
-  /** The lowest protocol level of a node that answers a {@link ChangesRequest}. */
-  public static final int WATCHES = 1;
-
-  /** The lowest protocol level of a node that answers a {@link QuorumReadRequest}. */
-  public static final int QUORUM_READS = 2;
-
-  /** The lowest protocol level of a node that answers a {@link NumberedRequest}. */
-  public static final int SESSIONS = 3;
-
-  /** The lowest protocol level of a node that serves clients in keyspaces without leaders. */
-  public static final int LEADERLESS = 4;
-
-  /** The lowest protocol level of a node that changes hashes and sets for clients. */
-  public static final int COLLECTIONS = 5;
-
-  /** The lowest protocol level of a node that runs Redis commands for clients. */
-  public static final int COMMANDS = 6;
-
-  /** The lowest protocol level of a node that lets a client's request wait for a long command. */
-  public static final int LONG_COMMANDS = 7;
-
-  /** The lowest protocol level of a node that tells a watch which shards to read. */
-  public static final int GENERATIONS = 8;
+  /** Clients of release 0.6.0 send only the requests that a node of this level knows. */
+  private static final int PROTOCOL_LEVEL = 8;
 
   /** The address of a node for clients. */
   public record Node(String name, String host, int port) {}
 
   /** How the keyspace keeps its data. */
   public record Storage(Durability durability, EvictionPolicy eviction) {
-    /** Empty if a later version has sent a name that this one does not know. */
     private static Optional<Storage> read(ByteReader in) {
       String durability = in.takeText();
       Optional<EvictionPolicy> eviction = EvictionPolicy.of(in.takeText());
@@ -103,7 +70,7 @@ public record ClusterMap(
 
   public Bytes toBytes() {
     ByteWriter out = new ByteWriter();
-    out.putVarint(VERSION);
+    out.putVarint(FORMAT);
     out.putText(keyspace);
     defaults.write(out);
     out.putVarint(longestWord);
@@ -116,27 +83,20 @@ public record ClusterMap(
       out.putVarint(node.port());
     }
     out.putList(leaders, out::putText);
-    out.putVarint(level);
-    if (level >= SESSIONS) {
-      out.putOptional(ticket, session -> session.write(out));
-    }
-    if (level >= LEADERLESS) {
-      out.putBoolean(leaderless);
-    }
-    if (level >= LONG_COMMANDS && storage.isPresent()) {
-      out.putText(storage.get().durability.name());
-      out.putText(storage.get().eviction.text());
-    }
+    out.putVarint(PROTOCOL_LEVEL);
+    out.putOptional(ticket, session -> session.write(out));
+    out.putBoolean(leaderless);
+    out.putText(storage.orElseThrow().durability.name());
+    out.putText(storage.orElseThrow().eviction.text());
     return out.toBytes();
   }
 
   /** Throws {@link MalformedBytesException}. Ignores what later versions add at the end. */
   public static ClusterMap of(Bytes bytes) {
     ByteReader in = new ByteReader(bytes);
-    long version = in.takeVarint();
-    if (version != VERSION) {
-      throw new MalformedBytesException(
-          "the node speaks version %d, this client version %d".formatted(version, VERSION));
+    long format = in.takeVarint();
+    if (format != FORMAT) {
+      throw new MalformedBytesException("the node's map has the unknown format " + format);
     }
     String keyspace = in.takeText();
     RequestOptions defaults = RequestOptions.read(in);
@@ -148,12 +108,10 @@ public record ClusterMap(
             "nodes",
             () -> new Node(in.takeText(), in.takeText(), (int) in.takeUpTo(65_535, "a port")));
     List<String> leaders = in.takeList("shards", in::takeText);
-    int level = in.remaining() == 0 ? 0 : (int) in.takeUpTo(Integer.MAX_VALUE, "a level");
-    Optional<SessionTicket> ticket =
-        level >= SESSIONS ? in.takeOptional(() -> SessionTicket.read(in)) : Optional.empty();
-    boolean leaderless = level >= LEADERLESS && in.takeBoolean();
-    Optional<Storage> storage =
-        level >= LONG_COMMANDS && in.remaining() > 0 ? Storage.read(in) : Optional.empty();
+    in.takeVarint(); // the protocol level
+    Optional<SessionTicket> ticket = in.takeOptional(() -> SessionTicket.read(in));
+    boolean leaderless = in.takeBoolean();
+    Optional<Storage> storage = Storage.read(in);
     return new ClusterMap(
         keyspace,
         defaults,
@@ -162,7 +120,6 @@ public record ClusterMap(
         self,
         nodes,
         leaders,
-        level,
         ticket,
         leaderless,
         storage);

@@ -7,8 +7,7 @@ import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 
 /**
- * A write that its client may also send to other nodes, for nodes of {@link ClusterMap#SESSIONS} or
- * later. It is done once.
+ * A write that its client may also send to other nodes. It is done once.
  *
  * @param asked with the {@linkplain Request#number number} of the write
  * @param ticket the session of that number

@@ -6,8 +6,7 @@ import dev.memdi.api.codec.ByteWriter;
 import java.time.Duration;
 
 /**
- * Reads a key from several replicas of its shard, for nodes of {@link ClusterMap#QUORUM_READS} or
- * later.
+ * Reads a key from several replicas of its shard.
  *
  * @param all whether to wait for all replicas, and not just for a majority
  */

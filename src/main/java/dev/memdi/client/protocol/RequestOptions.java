@@ -14,7 +14,7 @@ import java.util.Optional;
 /**
  * The fields of a request other than its operation.
  *
- * @param waits for long commands; only for nodes of {@link ClusterMap#LONG_COMMANDS} or later
+ * @param waits for long commands
  */
 public record RequestOptions(Ack ack, Consistency consistency, Duration timeout, boolean waits) {
   /** The position is the number in the protocol, so append only. */

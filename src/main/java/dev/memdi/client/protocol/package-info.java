@@ -3,7 +3,7 @@
  * They are internal, and may change with {@link dev.memdi.client.protocol.ClusterMap#VERSION}.
  *
  * <pre>
- *   MEMDI HELLO version [keyspace]  → ClusterMap. Version 1 is refused for a leaderless keyspace.
+ *   MEMDI HELLO version [keyspace]  → ClusterMap. An older version is refused.
  *   MEMDI DO bytes [bytes …]        → no reply. The bytes are joined, and hold one ClientMessage
  *                                     after the other.
  *   push: memdi [NodeAnswer …]      ← in any order. A push without answers comes last before the

@@ -17,6 +17,7 @@ public record PeerNote(Topic topic, int kind, long number, Bytes name, Bytes bod
     /** Kills the long scripts of the keyspace with that name. No bytes answer that it has none. */
     SCRIPTS,
     RESHARDING_COPY,
+    /** Has no service. Nodes of release 0.6.0 send it, and take no bytes as "no such watch". */
     WATCHES,
     /** The resharding driver asks how full the nodes are. */
     SPACE,

@@ -14,7 +14,6 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.resp.client.Clients;
-import dev.memdi.edge.resp.client.LegacyPolls;
 import dev.memdi.edge.resp.client.SessionNumbers;
 import dev.memdi.edge.resp.client.Tracking;
 import dev.memdi.edge.resp.client.UnguardedNode;
@@ -43,7 +42,6 @@ import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.command.NodeCursors;
 import dev.memdi.routing.search.AggregateCursors;
-import dev.memdi.routing.watch.LegacyWatches;
 import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.tls.Tls;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -117,7 +115,6 @@ public final class RespAssembly {
             memory,
             new KeyspaceEvents(home, subscriptions),
             new Tracking(routers, threads.next(), memory.account()),
-            new LegacyPolls(LegacyWatches.serve(channels.peers(), clock), threads.next()),
             new NodeParameters(),
             NodeCursors.of(system),
             AggregateCursors.of(channels.peers(), clock, memory.account().reserve(Use.STATE)),

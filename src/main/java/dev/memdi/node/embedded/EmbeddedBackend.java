@@ -111,11 +111,6 @@ public record EmbeddedBackend(
   }
 
   @Override
-  public boolean continuesWatches() {
-    return true;
-  }
-
-  @Override
   public int shards() {
     return router.shards();
   }

@@ -15,7 +15,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +62,6 @@ public final class ChangeFeed {
 
   private final ChangePolls polls;
   private final ShardGeneration initial;
-  private final UnaryOperator<Changes> filter;
   private final ReshardingRules rules;
   private final BitSet ended = new BitSet(); // retired shards whose last page was taken
   private final Deque<Integer> idle = new ArrayDeque<>();
@@ -79,15 +77,10 @@ public final class ChangeFeed {
   private boolean hasMoved = true; // since the last token
 
   private ChangeFeed(
-      ChangePolls polls,
-      ShardGeneration initial,
-      WatchPositions positions,
-      UnaryOperator<Changes> filter,
-      ReshardingRules rules) {
+      ChangePolls polls, ShardGeneration initial, WatchPositions positions, ReshardingRules rules) {
     this.polls = polls;
     this.initial = initial;
     this.positions = positions;
-    this.filter = filter;
     this.rules = rules;
     makeAllIdle();
   }
@@ -111,20 +104,6 @@ public final class ChangeFeed {
   /** Creates a feed that may break rules, for tests. */
   public static Optional<ChangeFeed> of(
       Router router, Bytes prefix, String from, ReshardingRules rules) {
-    return create(router, prefix, from, Changes::ofValues, rules);
-  }
-
-  /** Creates a feed that does not apply {@link Changes#ofValues()}. */
-  public static Optional<ChangeFeed> unfiltered(Router router, Bytes prefix, String from) {
-    return create(router, prefix, from, page -> page, ReshardingRules.ALL);
-  }
-
-  private static Optional<ChangeFeed> create(
-      Router router,
-      Bytes prefix,
-      String from,
-      UnaryOperator<Changes> filter,
-      ReshardingRules rules) {
     ShardGeneration initial = router.initial();
     ShardGeneration serving = ShardGeneration.of(router.keyspace());
     Optional<WatchPositions> positions =
@@ -134,7 +113,7 @@ public final class ChangeFeed {
           default -> WatchPositions.parse(from, initial);
         };
     ChangePolls polls = ChangePolls.ofPrefix(router, prefix);
-    return positions.map(valid -> new ChangeFeed(polls, initial, valid, filter, rules));
+    return positions.map(valid -> new ChangeFeed(polls, initial, valid, rules));
   }
 
   /**
@@ -162,7 +141,7 @@ public final class ChangeFeed {
             shard,
             ended.get(shard) ? Continuation.END : asked.of(shard),
             page -> {
-              Changes shown = filter.apply(page);
+              Changes shown = page.ofValues();
               whenDone.accept(new Answer(asked, () -> add(shown)));
             },
             next -> whenDone.accept(new Answer(asked, () -> continueAt(next))));
@@ -239,7 +218,7 @@ public final class ChangeFeed {
   }
 
   /** An estimate of the memory that the waiting pages take. */
-  public long waitingBytes() {
+  long waitingBytes() {
     return pages.stream()
         .flatMap(page -> page.events().stream())
         .mapToLong(it ->
@@ -256,23 +235,6 @@ public final class ChangeFeed {
 
   public boolean hasNext() {
     return gapsDue > 0 ? positions.known() : !pages.isEmpty();
-  }
-
-  /**
-   * Takes a whole page, for an owner that never calls {@link #next}; there must be one. Only its
-   * gap and its events have a meaning.
-   */
-  public Changes nextPage() {
-    if (gapsDue > 0) {
-      gapsDue = 0;
-      return new Changes(0, positions.of(0), positions.of(0), true, List.of());
-    }
-    Changes page = pages.remove();
-    positions.move(
-        page.shard(),
-        page.events().isEmpty() ? page.from() : page.events().getLast().revision().index() + 1);
-    finish(page);
-    return page;
   }
 
   /** Takes the next item; there must be one. */
@@ -330,7 +292,7 @@ public final class ChangeFeed {
   }
 
   /** The token that resumes after all that was taken; empty while there is none. */
-  public Optional<String> token() {
+  private Optional<String> token() {
     return hasToken() ? Optional.of(positions.token(initial)) : Optional.empty();
   }
 

@@ -367,8 +367,7 @@ class BackupPlacesTest {
         tryRestoreThrough(
             "beside",
             strings(3000),
-            (path, _) ->
-                path.equals("/strings") && pages.add(path) && pages.size() > 1 ? 507 : 0),
+            (path, _) -> path.equals("/strings") && pages.add(path) && pages.size() > 1 ? 507 : 0),
         "--into-existing --keyspace default --as beside");
   }
 

@@ -24,7 +24,8 @@ class LimitCheckTest {
 
   private void check(byte[] file) throws IOException {
     var progress = new ProgressPrinter(new PrintWriter(warnings));
-    var check = new LimitCheck(LimitCheck.defaults(), List.of(), new UnsupportedKeys(false, progress));
+    var check =
+        new LimitCheck(LimitCheck.defaults(), List.of(), new UnsupportedKeys(false, progress));
     var _ =
         RedisFiles.at(Files.write(directory.resolve("source"), file))
             .read(new CommandReplay(check, KeyScope.ALL, false), "checking", progress);

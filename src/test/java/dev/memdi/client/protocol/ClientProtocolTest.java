@@ -24,7 +24,7 @@ import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.resharding.Continuation;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -50,10 +50,10 @@ class ClientProtocolTest {
             new ClientRequest(4, "default", 3, OPTIONS.with(set).with(new WriteNumber(-7, 12, 9))),
             new SessionTicket(-7, 8)),
         new QuorumReadRequest(9, "default", 3, Key.utf8("k"), true, Duration.ofMillis(250)),
-        new ChangesRequest(2, "default", new ChangesQuestion(3, 11, Bytes.utf8("k"), 7)),
+        new ChangesRequest(2, "default", ChangesQuestion.ofKey(3, Key.utf8("k"), 7)),
+        new ChangesRequest(2, "", new ChangesQuestion(3, 1030, Bytes.EMPTY, Continuation.END, 4)),
         new ChangesRequest(
-            2, "", new ChangesQuestion(3, 1030, Bytes.EMPTY, Continuation.END).withShards(4)),
-        new ChangesRequest(3, "", new ChangesQuestion(0, ChangesQuestion.UNKNOWN, Bytes.EMPTY, 0)));
+            3, "", new ChangesQuestion(0, ChangesQuestion.UNKNOWN, Bytes.EMPTY, 0, 1)));
   }
 
   private static byte[] encoded() {
@@ -67,83 +67,36 @@ class ClientProtocolTest {
     assertThat(ClientMessage.readAll(new ByteReader(Bytes.wrap(encoded())))).isEqualTo(requests());
   }
 
-  @Test
-  void mapIsReadAsItWasWritten() {
-    ClusterMap map =
-        new ClusterMap(
-            "orders",
-            OPTIONS,
-            100,
-            Long.MAX_VALUE,
-            "a",
-            List.of(new ClusterMap.Node("a", "::1", 1), new ClusterMap.Node("b", "host", 65_535)),
-            List.of("a", "", "b"),
-            ClusterMap.WATCHES,
-            Optional.empty(),
-            false,
-            Optional.empty());
-    assertThat(ClusterMap.of(map.toBytes())).isEqualTo(map);
-    Bytes later = map.toBytes().concat(Bytes.utf8("what a later version adds"));
-    assertThat(ClusterMap.of(later)).isEqualTo(map);
+  private static ClusterMap map(Optional<SessionTicket> ticket, boolean leaderless) {
+    return new ClusterMap(
+        "k",
+        new RequestOptions(Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMillis(100)),
+        2,
+        Long.MAX_VALUE,
+        "a",
+        List.of(new ClusterMap.Node("a", "::1", 1), new ClusterMap.Node("b", "h", 65_535)),
+        List.of("a", "", "b"),
+        ticket,
+        leaderless,
+        Optional.of(new ClusterMap.Storage(Durability.SYNC, EvictionPolicy.ALLKEYS_LRU)));
   }
 
   @Test
-  void mapTellsHowItsKeyspaceKeepsData() {
-    var storage = new ClusterMap.Storage(Durability.SYNC, EvictionPolicy.ALLKEYS_LRU);
-    for (Optional<ClusterMap.Storage> told :
-        List.of(Optional.of(storage), Optional.<ClusterMap.Storage>empty())) {
-      ClusterMap map =
-          new ClusterMap(
-              "",
-              OPTIONS,
-              1,
-              1,
-              "a",
-              List.of(),
-              List.of(),
-              ClusterMap.LONG_COMMANDS,
-              Optional.empty(),
-              false,
-              told);
+  void mapIsReadAsItWasWritten() {
+    for (ClusterMap map :
+        List.of(map(Optional.of(new SessionTicket(-7, 8)), false), map(Optional.empty(), true))) {
       assertThat(ClusterMap.of(map.toBytes())).isEqualTo(map);
+      Bytes later = map.toBytes().concat(Bytes.utf8("what a later version adds"));
+      assertThat(ClusterMap.of(later)).isEqualTo(map);
     }
   }
 
   @Test
-  void mapOffersASession() {
-    SessionTicket ticket = new SessionTicket(-7, 8);
-    ClusterMap map =
-        new ClusterMap(
-            "",
-            OPTIONS,
-            1,
-            1,
-            "a",
-            List.of(),
-            List.of(),
-            3,
-            Optional.of(ticket),
-            false,
-            Optional.empty());
-    assertThat(ClusterMap.of(map.toBytes())).isEqualTo(map);
-  }
-
-  @Test
-  void mapTellsWhetherThereAreLeaders() {
-    ClusterMap map =
-        new ClusterMap(
-            "",
-            OPTIONS,
-            1,
-            1,
-            "a",
-            List.of(),
-            List.of(""),
-            4,
-            Optional.empty(),
-            true,
-            Optional.empty());
-    assertThat(ClusterMap.of(map.toBytes())).isEqualTo(map);
+  void mapHasTheBytesOfTheLastRelease() {
+    assertThat(HexFormat.of().formatHex(map(Optional.empty(), true).toBytes().array()))
+        .isEqualTo(
+            "01016b01006402ffffffffffffffff7f0161020161033a3a310101620168ffff03030161000162"
+                + "0800010453594e430b616c6c6b6579732d6c7275");
   }
 
   /** A newer node may have outcomes that this client does not know. */
@@ -181,27 +134,6 @@ class ClientProtocolTest {
             new ChangesAnswer(3, true, new Changes(5, 8, 12, false, events)),
             new ChangesAnswer(4, false, new Changes(5, 8, 12, true, List.of())));
     assertThat(answers).allSatisfy(one -> assertThat(NodeAnswer.of(one.toBytes())).isEqualTo(one));
-  }
-
-  /** A node of an earlier version says nothing of its protocol level. */
-  @Test
-  void earlierNodeHasNoLevel() {
-    ClusterMap map =
-        new ClusterMap(
-            "",
-            OPTIONS,
-            1,
-            1,
-            "a",
-            List.of(),
-            List.of("a"),
-            1,
-            Optional.empty(),
-            false,
-            Optional.empty());
-    byte[] bytes = map.toBytes().array();
-    Bytes earlier = Bytes.wrap(Arrays.copyOf(bytes, map.toBytes().length() - 1));
-    assertThat(ClusterMap.of(earlier).level()).isZero();
   }
 
   @Test

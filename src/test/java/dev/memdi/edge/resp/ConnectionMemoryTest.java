@@ -150,7 +150,7 @@ class ConnectionMemoryTest {
   @Test
   void skippedRequestEndsTheConnectionOfAJavaClient() {
     try (RawRespClient client = node.raw(0)) {
-      client.call("MEMDI", "HELLO", "" + ClusterMap.VERSION_WITH_EVICTIONS);
+      client.call("MEMDI", "HELLO", "" + ClusterMap.VERSION);
 
       assertThat(client.call("MEMDI", "DO", "x".repeat(2 << 20))).contains("over the limit");
       assertThat(client.read()).isEqualTo("closed");

@@ -309,15 +309,6 @@ class LeaderlessCommandsTest {
   }
 
   @Test
-  void earlierJavaClientIsToldToUpgrade() {
-    assertThat(client.call("MEMDI", "HELLO", "1", "carts"))
-        .isEqualTo(
-            "-ERR keyspace carts has no leaders, and this client is too old for that: upgrade it");
-    assertThat(client.call("MEMDI", "HELLO", "1", "default")).doesNotStartWith("-");
-    assertThat(client.call("MEMDI", "HELLO", "2", "carts")).doesNotStartWith("-");
-  }
-
-  @Test
   void connectionChoosesWhatItsWritesWaitFor() {
     assertThat(client.call("CLIENT", "ACK")).isEqualTo("quorum");
     assertThat(client.call("CLIENT", "ACK", "one")).isEqualTo("+OK");

@@ -57,6 +57,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("cluster")
 @SharesClusters
@@ -81,7 +83,7 @@ class MemdiCommandsTest {
 
   @Test
   void helloNamesNodesAndLeaders() {
-    ClusterMap map = ClusterMap.of(latin(client.call("MEMDI", "HELLO", "1", "default")));
+    ClusterMap map = ClusterMap.of(latin(client.call("MEMDI", "HELLO", "4", "default")));
     assertThat(map.keyspace()).isEqualTo("default");
     assertThat(map.self()).isEqualTo("node-0");
     assertThat(map.node("node-0").orElseThrow().port()).isEqualTo(node.port());
@@ -90,10 +92,18 @@ class MemdiCommandsTest {
 
   @Test
   void helloRefusesUnknownKeyspacesAndVersions() {
-    assertThat(client.call("MEMDI", "HELLO", "1", "none"))
+    assertThat(client.call("MEMDI", "HELLO", "4", "none"))
         .isEqualTo("-ERR there is no keyspace 'none'");
-    assertThat(client.call("MEMDI", "HELLO", "0")).startsWith("-ERR this node speaks version 1");
     assertThat(client.call("MEMDI", "HELLO", "x")).startsWith("-ERR");
+  }
+
+  /** These clients show the text of an error, unless its code is that of a denial. */
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "2", "3"})
+  void olderClientIsToldWhatToUse(String version) {
+    String error = "-ERR this client is too old for this node: use the Java client 0.6.0 or later";
+    assertThat(client.call("MEMDI", "HELLO", version)).isEqualTo(error);
+    assertThat(client.call("MEMDI", "HELLO", version, "default")).isEqualTo(error);
   }
 
   @Test
@@ -190,7 +200,7 @@ class MemdiCommandsTest {
   }
 
   private static SessionTicket ticket(RawRespClient of) {
-    return ClusterMap.of(latin(of.call("MEMDI", "HELLO", "1"))).ticket().orElseThrow();
+    return ClusterMap.of(latin(of.call("MEMDI", "HELLO", "4"))).ticket().orElseThrow();
   }
 
   @Test
@@ -239,13 +249,13 @@ class MemdiCommandsTest {
         Memdi::get,
         (early, _) -> {
           long begun = System.nanoTime();
-          assertThat(ClusterMap.of(latin(early.call("MEMDI", "HELLO", "1"))).ticket()).isEmpty();
+          assertThat(ClusterMap.of(latin(early.call("MEMDI", "HELLO", "4"))).ticket()).isEmpty();
           assertThat(Duration.ofNanos(System.nanoTime() - begun))
               .isGreaterThan(Duration.ofMillis(900));
 
           for (int i = 0; i < 1000; i++) { // they would never end in time if each of them waited
 
-            ClusterMap.of(latin(early.call("MEMDI", "HELLO", "1", "default")));
+            ClusterMap.of(latin(early.call("MEMDI", "HELLO", "4", "default")));
           }
         });
   }
@@ -258,7 +268,7 @@ class MemdiCommandsTest {
         _ -> SharedClusters.oneNode().node(0), // it knows its leaders
         (early, join) -> {
           Supplier<ClusterMap> map =
-              () -> ClusterMap.of(latin(early.call("MEMDI", "HELLO", "1", "default")));
+              () -> ClusterMap.of(latin(early.call("MEMDI", "HELLO", "4", "default")));
           assertThat(map.get().ticket()).isEmpty();
           assertThat(map.get().leaders()).containsOnly("");
 
@@ -320,7 +330,8 @@ class MemdiCommandsTest {
   @Test
   void userWatchesOnlyWhatItMayRead() {
     int shard = HashSlot.shardOf(HashSlot.of(KEY), 4);
-    ChangesQuestion present = new ChangesQuestion(shard, ChangesQuestion.UNKNOWN, Bytes.EMPTY, 0);
+    ChangesQuestion present =
+        new ChangesQuestion(shard, ChangesQuestion.UNKNOWN, Bytes.EMPTY, 0, 4);
     Changes begin = ((ChangesAnswer) watch(present)).changes();
     assertThat(begin.events()).isEmpty();
     try (RawRespClient admin = node.admin()) {
@@ -328,12 +339,12 @@ class MemdiCommandsTest {
       assertThat(admin.call("SET", "orders:{orders:1}", "x")).isEqualTo("+OK");
     }
     ChangesQuestion all =
-        new ChangesQuestion(shard, ChangesQuestion.UNKNOWN, Bytes.EMPTY, begin.next());
+        new ChangesQuestion(shard, ChangesQuestion.UNKNOWN, Bytes.EMPTY, begin.next(), 4);
     assertThat(((ChangesAnswer) watch(all)).changes().events())
         .extracting(event -> event.key().toString())
         .contains("orders:{orders:1}")
         .allMatch(key -> key.startsWith("orders:"));
-    assertRefused(new ChangesQuestion(0, ChangesQuestion.UNKNOWN, Bytes.utf8("other"), 1));
+    assertRefused(new ChangesQuestion(0, ChangesQuestion.UNKNOWN, Bytes.utf8("other"), 1, 4));
   }
 
   @Test
@@ -354,10 +365,11 @@ class MemdiCommandsTest {
 
   @Test
   void pollOfARecreatedKeyspaceIsRefused() {
-    assertRefused(new ChangesQuestion(0, 17, Bytes.EMPTY, 1));
-    assertRefused(new ChangesQuestion(4, ChangesQuestion.UNKNOWN, Bytes.EMPTY, 1));
+    assertRefused(new ChangesQuestion(0, 17, Bytes.EMPTY, 1, 4));
+    assertRefused(new ChangesQuestion(4, ChangesQuestion.UNKNOWN, Bytes.EMPTY, 1, 4));
     assertRefused(
-        new ChangesQuestion(0, ChangesQuestion.UNKNOWN, Bytes.utf8("orders:".repeat(10_000)), 1));
+        new ChangesQuestion(
+            0, ChangesQuestion.UNKNOWN, Bytes.utf8("orders:".repeat(10_000)), 1, 4));
   }
 
   private void assertRefused(ChangesQuestion question) {

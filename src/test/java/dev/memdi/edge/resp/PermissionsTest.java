@@ -310,7 +310,7 @@ class PermissionsTest {
     }
     try (RawRespClient anonymous = real.raw(0)) {
       assertThat(anonymous.call("PING")).isEqualTo("+PONG");
-      assertThat(anonymous.call("MEMDI", "HELLO", "1")).startsWith("-NOAUTH");
+      assertThat(anonymous.call("MEMDI", "HELLO", "4")).startsWith("-NOAUTH");
     }
   }
 

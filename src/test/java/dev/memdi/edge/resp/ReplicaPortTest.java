@@ -119,7 +119,7 @@ class ReplicaPortTest {
     replica.write("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\n".repeat(50));
     assertThat(Stream.generate(replica::read).limit(50)).containsOnly(READONLY);
     replica.call("HELLO", "3");
-    assertThat(replica.call("MEMDI", "HELLO", "1")).isEqualTo(READONLY);
+    assertThat(replica.call("MEMDI", "HELLO", "4")).isEqualTo(READONLY);
     assertThat(replica.call("MEMDI", "DO", "x")).isEqualTo(READONLY);
   }
 

@@ -97,8 +97,7 @@ public final class BackupRoutes {
         .thenApply(refusal -> {
           if (refusal.orElse(null) instanceof Refusal.CrossShard) {
             throw new Rejection(
-                ProblemType.IMPOSSIBLE,
-                "the keyspace has no leaders: copy each shard by itself");
+                ProblemType.IMPOSSIBLE, "the keyspace has no leaders: copy each shard by itself");
           }
           context.rejectIf(refusal);
           return inTurn(context, opened.join());

@@ -3,7 +3,6 @@ package dev.memdi.edge.resp.client;
 import dev.memdi.access.Caller;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
-import dev.memdi.client.protocol.ClusterMap;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.edge.resp.client.ClientStats.ClientFlag;
@@ -40,7 +39,7 @@ public final class Client {
   private final ClientChannels channels = new ClientChannels();
   private volatile String name = "";
   private volatile int version = 2;
-  private volatile long javaProtocol; // the version of MEMDI HELLO
+  private volatile boolean isJavaClient;
   private volatile int database;
   private volatile GuardedNode node;
   private volatile GuardedRouter router;
@@ -154,23 +153,13 @@ public final class Client {
     version = chosen;
   }
 
-  /** Whether it is a Java client that can decode the cause of an eviction. */
-  public boolean knowsEvictions() {
-    return javaProtocol >= ClusterMap.VERSION_WITH_EVICTIONS;
-  }
-
-  /** Whether it is a Java client that follows reshardings. */
-  public boolean knowsGenerations() {
-    return javaProtocol >= ClusterMap.VERSION_WITH_GENERATIONS;
-  }
-
-  /** Whether it is memdi's Java client. One of memdi 0.1 shows that with its first request. */
+  /** Whether it is memdi's Java client, which has sent {@code MEMDI HELLO}. */
   public boolean isJavaClient() {
-    return knowsEvictions() || answers.areUsed();
+    return isJavaClient;
   }
 
-  public void setJavaProtocol(long chosen) {
-    javaProtocol = chosen;
+  public void markJavaClient() {
+    isJavaClient = true;
   }
 
   public CommandBatch.Options options() {

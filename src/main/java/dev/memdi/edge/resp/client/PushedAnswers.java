@@ -80,10 +80,6 @@ public final class PushedAnswers {
     }
   }
 
-  boolean areUsed() {
-    return used;
-  }
-
   /** Whether the client waits for an answer. */
   public boolean areOwed() {
     return owed.get() > 0;

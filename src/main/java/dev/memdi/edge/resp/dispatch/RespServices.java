@@ -5,7 +5,6 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
 import dev.memdi.command.scan.Cursors;
 import dev.memdi.config.LiveSettings;
-import dev.memdi.edge.resp.client.LegacyPolls;
 import dev.memdi.edge.resp.client.SessionNumbers;
 import dev.memdi.edge.resp.client.Tracking;
 import dev.memdi.edge.resp.cluster.MinReplicas;
@@ -40,7 +39,6 @@ public record RespServices(
     ClientMemory memory,
     KeyspaceEvents events,
     Tracking tracking,
-    LegacyPolls legacyPolls,
     NodeParameters parameters,
     Cursors cursors,
     AggregateCursors aggregateCursors,

@@ -144,7 +144,7 @@ class CommandNeedsTest {
       LATENCY LATEST
       LATENCY RESET
       MEMDI DO x
-      MEMDI HELLO 1
+      MEMDI HELLO 4
       MEMDI HELP
       MEMORY STATS
       MONITOR

@@ -21,7 +21,6 @@ import dev.memdi.cluster.admission.SealScope;
 import dev.memdi.command.CommandException;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
-import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.PacedRequests;
 import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.cluster.RedisNode;
@@ -37,7 +36,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /** {@code MEMDI}: the command of memdi's Java client. See {@code dev.memdi.client.protocol}. */
 public final class MemdiCommands {
@@ -61,9 +59,9 @@ public final class MemdiCommands {
     if (call.size() > 4) {
       throw CommandException.syntax();
     }
-    long version = call.integer(2);
-    if (version < ClusterMap.VERSION) {
-      throw new CommandException("ERR this node speaks version " + ClusterMap.VERSION);
+    if (call.integer(2) < ClusterMap.VERSION) {
+      throw new CommandException(
+          "ERR this client is too old for this node: use the Java client 0.6.0 or later");
     }
     GuardedRouter router =
         call.size() == 3
@@ -73,21 +71,15 @@ public final class MemdiCommands {
                 .router(call.text(3))
                 .orElseThrow(() -> new CommandException(Refusal.Invalid.noKeyspace(call.text(3))));
     Keyspace keyspace = router.keyspace();
-    call.client().setJavaProtocol(version);
-    int shards = shardsShownTo(call.client(), router, keyspace);
-    if (keyspace.isLeaderless() && version < ClusterMap.VERSION_WITH_LEADERLESS) {
-      throw new CommandException(
-          "ERR keyspace %s has no leaders, and this client is too old for that: upgrade it"
-              .formatted(keyspace.name()));
-    }
+    call.client().markJavaClient();
     Plan answer =
         new Plan.Later(whenDone ->
             call.backend()
                 .shared()
                 .topology()
                 .slotMap(keyspace, call.client().local())
-                .thenAccept(map ->
-                    whenDone.accept(Reply.bulk(map(call, keyspace, shards, map).toBytes()))));
+                .thenAccept(
+                    map -> whenDone.accept(Reply.bulk(map(call, keyspace, map).toBytes()))));
     // a client that names the keyspace is connected, and its requests would wait behind this
     boolean waits = call.size() == 3 && !keyspace.isLeaderless();
     return whenSealsAreKnown(call, waits ? HELLO_WAIT_MILLIS : 0, () -> answer);
@@ -105,10 +97,10 @@ public final class MemdiCommands {
   }
 
   /**
-   * Names no leaders until this node can offer sessions. Clients of all releases then ask again,
-   * and take the session of a later map. Otherwise they would go without one for a minute.
+   * Names no leaders until this node can offer sessions. Clients then ask again, and take the
+   * session of a later map. Otherwise they would go without one for a minute.
    */
-  private static ClusterMap map(Call call, Keyspace keyspace, int shards, SlotMap map) {
+  private static ClusterMap map(Call call, Keyspace keyspace, SlotMap map) {
     boolean hasStarted = call.backend().shared().sessions().seals().isKnown();
     RequestDefaults defaults = call.backend().live().requests(keyspace);
     Limits limits = call.backend().settings().limits();
@@ -119,32 +111,14 @@ public final class MemdiCommands {
         limits.message(),
         map.self().name(),
         map.nodes().stream().map(MemdiCommands::node).toList(),
-        IntStream.range(0, shards)
-            .mapToObj(shard -> hasStarted ? leader(map, shard, shards) : "")
+        map.ranges().stream()
+            .map(range -> hasStarted && range.known() ? range.leader().name() : "")
             .toList(),
-        ClusterMap.GENERATIONS,
         call.client().node().offerSession(call.backend().shared().sessions()),
         keyspace.isLeaderless(),
         Optional.of(
             new ClusterMap.Storage(
                 keyspace.durability(), call.backend().live().eviction(keyspace))));
-  }
-
-  /** Clients that know no generations restart their watches with a gap if this number changes. */
-  static int shardsShownTo(Client client, GuardedRouter router, Keyspace serving) {
-    return client.knowsGenerations() ? serving.shards() : router.initial().shards();
-  }
-
-  /**
-   * If the client's shards span several real ones, it stays at this node, which spreads the load.
-   */
-  private static String leader(SlotMap map, int shard, int shards) {
-    int real = map.ranges().size();
-    if (shards % real != 0) {
-      return map.self().name();
-    }
-    SlotMap.Range range = map.ranges().get(shard * real / shards);
-    return range.known() ? range.leader().name() : "";
   }
 
   private static ClusterMap.Node node(RedisNode node) {

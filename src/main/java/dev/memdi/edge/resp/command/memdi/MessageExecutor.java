@@ -27,7 +27,6 @@ import dev.memdi.client.protocol.QuorumReadRequest;
 import dev.memdi.client.protocol.UnknownSession;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
-import dev.memdi.edge.resp.client.LegacyPolls;
 import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.routing.ClusterLimits;
@@ -217,20 +216,19 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
   private void startPoll(
       ChangesRequest message, GuardedRouter router, Consumer<NodeAnswer> whenDone) {
     ChangesQuestion poll = message.question();
-    ShardGeneration initial = router.initial();
     Consumer<Changes> send =
         changes -> {
           // a client that is behind with reading gets an empty page, and polls again
           Changes sent =
               answers().hasCapacity()
-                  ? poll.answer(changes, client.knowsEvictions())
+                  ? poll.answer(changes)
                   : ChangePolls.nothing(changes.shard(), poll.from());
           whenDone.accept(new ChangesAnswer(message.sequence(), isMoved(message, router), sent));
         };
     if (poll.isOfKey()) {
       ChangePolls.pollKey(router, new Key(poll.prefix()), poll.from(), send);
-    } else if (poll.namesGeneration()) {
-      ShardGeneration generation = poll.generation(initial);
+    } else {
+      ShardGeneration generation = poll.generation(router.initial());
       ChangePolls.ofPrefix(router, poll.prefix())
           .poll(
               generation,
@@ -238,22 +236,6 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
               poll.from(),
               changes -> send.accept(changes.ofShard(generation.first() + poll.shard())),
               next -> whenDone.accept(new ContinuationAnswer(message.sequence(), next)));
-    } else {
-      backend
-          .shared()
-          .legacyPolls()
-          .poll(
-              new LegacyPolls.Poll(
-                  client.id(),
-                  router,
-                  poll,
-                  () ->
-                      client
-                          .node()
-                          .router(message.keyspace())
-                          .filter(now -> check(poll, now).isEmpty())
-                          .isPresent(),
-                  changes -> send.accept(changes.ofShard(initial.first() + poll.shard()))));
     }
   }
 
@@ -290,11 +272,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
     Keyspace keyspace = router.keyspace();
     int shard = message.shard();
     if (shard >= 0 && keyspace.first() != router.initial().first()) {
-      shard =
-          servingShard(
-              message,
-              MemdiCommands.shardsShownTo(client, router, keyspace),
-              ShardGeneration.of(keyspace));
+      shard = servingShard(message, keyspace.shards());
     }
     return shard >= 0
         && shard < keyspace.shards()
@@ -302,17 +280,12 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
   }
 
   /** After a resharding, the client may have chosen its shard by the map of any generation. */
-  private static int servingShard(ClientMessage message, int shown, ShardGeneration serving) {
-    if (shown % serving.shards() != 0) {
-      return ClientRequest.ANY; // no map can lead this client to the leaders
-    }
-    int shard =
-        switch (message) {
-          case ClientRequest asked -> ClientRequest.shardOf(asked.request().operation(), shown);
-          case QuorumReadRequest read -> HashSlot.shardOf(HashSlot.of(read.key()), shown);
-          default -> message.shard();
-        };
-    return Math.floorDiv(shard, shown / serving.shards());
+  private static int servingShard(ClientMessage message, int shards) {
+    return switch (message) {
+      case ClientRequest asked -> ClientRequest.shardOf(asked.request().operation(), shards);
+      case QuorumReadRequest read -> HashSlot.shardOf(HashSlot.of(read.key()), shards);
+      default -> message.shard();
+    };
   }
 
   private PushedAnswers answers() {

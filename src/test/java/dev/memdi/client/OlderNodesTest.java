@@ -1,0 +1,44 @@
+package dev.memdi.client;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.memdi.MemdiClient;
+import dev.memdi.RefusedException;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import java.io.IOException;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The client uses only nodes of release 0.6.0 or later. */
+@Timeout(30)
+class OlderNodesTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"", "0.4.0", "0.5.0", "0.5.0-SNAPSHOT"})
+  void errorSaysWhatToDo(String version) throws IOException {
+    try (FixedAnswerNode old = node("old", version)) {
+      assertThatThrownBy(() -> MemdiClient.connect("memdi://127.0.0.1:" + old.port()))
+          .isInstanceOf(RefusedException.class)
+          .hasMessageContainingAll(":" + old.port(), "0.6.0 or later", "upgrade the cluster");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0.6.0", "0.6.0-SNAPSHOT", "0.10.0", "0.40.0", "1.0.0", "development"})
+  void newerNodeServesBesideAnOlderOne(String version) throws IOException {
+    try (FixedAnswerNode old = node("old", "0.5.0");
+        FixedAnswerNode newer = node("newer", version);
+        MemdiClient client =
+            MemdiClient.connect(
+                "memdi://127.0.0.1:%d,127.0.0.1:%d".formatted(old.port(), newer.port()))) {
+      assertThatThrownBy(() -> client.keyValues().texts().get("k"))
+          .hasMessageContaining("newer has answered");
+    }
+  }
+
+  private static FixedAnswerNode node(String name, String version) throws IOException {
+    Outcome answer = new Outcome.Refused(new Refusal.Invalid(name + " has answered"));
+    return new FixedAnswerNode(name, answer).ofRelease(version);
+  }
+}
