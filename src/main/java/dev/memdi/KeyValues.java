@@ -16,6 +16,7 @@ import dev.memdi.api.KeyspaceInfo;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
@@ -207,7 +208,7 @@ public final class KeyValues {
   }
 
   private static CompletionStage<ReplyValue> reply(Outcome outcome) {
-    return outcome.equals(new Outcome.Refused(Backend.CANCELLED))
+    return outcome.isRefusedAs(RefusalKind.CANCELLED_BY_APPLICATION)
         ? CompletableFuture.completedStage(ReplyValue.NULL)
         : result(outcome).thenApply(result -> ((Result.Replied) result).value());
   }

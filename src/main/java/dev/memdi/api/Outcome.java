@@ -13,4 +13,9 @@ public sealed interface Outcome {
 
   /** The operation may have been executed, or may still be. */
   record Unknown(String why) implements Outcome {}
+
+  @Internal
+  default boolean isRefusedAs(RefusalKind kind) {
+    return this instanceof Refused(Refusal refusal) && refusal.kind() == kind;
+  }
 }

@@ -1,7 +1,6 @@
 package dev.memdi.api;
 
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The reason why an operation was certainly not executed. Each edge maps these to its own errors in
@@ -10,6 +9,12 @@ import java.util.stream.Stream;
 public sealed interface Refusal {
   /** Describes the problem for people. */
   String message();
+
+  /** Tells this from other refusals of its case. */
+  @Internal
+  default RefusalKind kind() {
+    return RefusalKind.OTHER;
+  }
 
   /**
    * Whether the stored data caused the refusal. Only the shard can refuse for that, and it
@@ -53,7 +58,8 @@ public sealed interface Refusal {
   }
 
   /** A key, a value or a request exceeds its limit. */
-  record TooLarge(String what, long size, long limit) implements Refusal {
+  record TooLarge(String what, long size, long limit, @Internal RefusalKind kind)
+      implements Refusal {
     /** The replicas of a leaderless keyspace exchange whole states, so its writes are smaller. */
     public static final String LEADERLESS = "the write to a leaderless keyspace";
 
@@ -63,24 +69,29 @@ public sealed interface Refusal {
     /** What a command would add to the data, while they are near their limit. */
     public static final String GROWTH = "memdi.limits.memory is nearly used up, and the growth";
 
+    public TooLarge(String what, long size, long limit) {
+      this(what, size, limit, RefusalDecoder.kind(RefusalDecoder.TOO_LARGE, what));
+    }
+
     @Override
     public String message() {
       return "%s of %d bytes is over the limit of %d (%s)"
-          .formatted(what, size, limit, setting(what));
+          .formatted(what, size, limit, setting(kind));
     }
 
-    /** The setting that limits {@code what}. Nodes of earlier releases don't send it. */
+    /** The setting that limits {@code what}. */
     public static String setting(String what) {
-      if (what.equals(LEADERLESS)) {
-        return "memdi.limits.session-pending-bytes";
-      }
-      if (what.equals("the key") || what.equals("the prefix")) {
-        return "memdi.limits.key";
-      }
-      if (Stream.of("the value", "the field", "the member").anyMatch(what::startsWith)) {
-        return "memdi.limits.value";
-      }
-      return what.equals(MEMORY) ? "memdi.limits.command-memory" : "memdi.limits.message";
+      return setting(RefusalDecoder.kind(RefusalDecoder.TOO_LARGE, what));
+    }
+
+    private static String setting(RefusalKind kind) {
+      return switch (kind) {
+        case LARGE_LEADERLESS_WRITE -> "memdi.limits.session-pending-bytes";
+        case LARGE_KEY, LARGE_PREFIX -> "memdi.limits.key";
+        case LARGE_VALUE, LARGE_FIELD, LARGE_MEMBER -> "memdi.limits.value";
+        case LARGE_MEMORY -> "memdi.limits.command-memory";
+        default -> "memdi.limits.message";
+      };
     }
   }
 
@@ -103,46 +114,62 @@ public sealed interface Refusal {
   }
 
   /** A queue or window is full; try again later. */
-  record Busy(String what) implements Refusal {
-    /**
-     * The memory for data is full: nothing can be added until something is deleted. It is not a
-     * type of its own, so that nodes and programs of earlier versions understand it.
-     */
-    public static final Busy FULL = new Busy("the memory for data (memdi.limits.memory)");
+  record Busy(String what, @Internal RefusalKind kind) implements Refusal {
+    /** The memory for data is full: nothing can be added until something is deleted. */
+    public static final Busy FULL = RefusalKind.FULL.busy();
 
     /** The disk of a replica in a storage engine has only its reserve left, like {@link #FULL}. */
-    public static final Busy DISK_FULL = new Busy("the disk of a node (memdi.engine.disk-reserve)");
+    public static final Busy DISK_FULL = RefusalKind.DISK_FULL.busy();
 
     /** The keyspace holds all that it may, like {@link #FULL}. */
-    public static final Busy QUOTA = new Busy("the quota of the keyspace");
+    public static final Busy QUOTA = RefusalKind.QUOTA.busy();
 
     /** The keyspace has taken as many writes as it may in this second. */
-    public static final Busy RATE = new Busy("the quota of the keyspace for writes per second");
+    public static final Busy RATE = RefusalKind.RATE.busy();
 
     /** A request has waited too long for its coordinator, as it may during a failover. */
-    public static final Busy TRANSACTIONS = new Busy("the queue of scripts and transactions");
+    public static final Busy TRANSACTIONS = RefusalKind.TRANSACTIONS.busy();
+
+    public Busy(String what) {
+      this(what, RefusalDecoder.kind(RefusalDecoder.BUSY, what));
+    }
 
     /** Whether nothing can be added until something is deleted. */
     public boolean isLackOfRoom() {
-      return equals(FULL) || equals(QUOTA) || equals(DISK_FULL);
+      return kind == RefusalKind.FULL || kind == RefusalKind.QUOTA || kind == RefusalKind.DISK_FULL;
     }
 
     @Override
     public String message() {
-      if (equals(DISK_FULL)) {
-        return what + " is full: delete keys, or add disk space; memdi status names the node";
-      }
-      return equals(QUOTA)
-          ? what + " is used up: delete keys, or raise the quota"
-          : what + " is full: try again later";
+      return switch (kind) {
+        case DISK_FULL ->
+            what + " is full: delete keys, or add disk space; memdi status names the node";
+        case QUOTA -> what + " is used up: delete keys, or raise the quota";
+        default -> what + " is full: try again later";
+      };
     }
   }
 
-  /** No leader could execute the operation in time, and it was never sent. */
-  record Unavailable(String why) implements Refusal {
+  /**
+   * No leader could execute the operation in time, and it was never sent.
+   *
+   * @param successor the name of the generation that replaces a retired shard, or empty
+   */
+  record Unavailable(String why, @Internal RefusalKind kind, @Internal String successor)
+      implements Refusal {
     /** For a read that only this node may answer. */
-    public static final Unavailable NO_REPLICA =
-        new Unavailable("this node has no replica of the shard, or is still receiving it");
+    public static final Unavailable NO_REPLICA = RefusalKind.NO_REPLICA.unavailable();
+
+    public Unavailable(String why) {
+      this(
+          why, RefusalDecoder.kind(RefusalDecoder.UNAVAILABLE, why), RefusalDecoder.successor(why));
+    }
+
+    /** The refusal of a retired shard. */
+    @Internal
+    public static Unavailable retired(String successor) {
+      return new Unavailable(RefusalKind.RETIRED.start + successor, RefusalKind.RETIRED, successor);
+    }
 
     @Override
     public String message() {
@@ -150,53 +177,59 @@ public sealed interface Refusal {
     }
   }
 
-  /** The request itself is invalid, or the client's user may not make it. */
-  record Invalid(String message) implements Refusal {
-    /**
-     * The user may not do this. It is not a type of its own, so that programs of earlier versions
-     * understand it.
-     */
+  /**
+   * The request itself is invalid, or the client's user may not make it.
+   *
+   * @param heldType the collection that the key holds, if this is about a wrong type. Empty for a
+   *     string.
+   */
+  record Invalid(String message, @Internal RefusalKind kind, Optional<CollectionType> heldType)
+      implements Refusal {
+    public Invalid(String message) {
+      this(
+          message,
+          RefusalDecoder.kind(RefusalDecoder.INVALID, message),
+          RefusalDecoder.heldType(message));
+    }
+
+    /** The user may not do this. */
     public static Invalid denied(String why) {
       return RefusalKind.DENIED.with(why);
     }
 
     /** The operation is for other collections than the key holds, or for values. */
     public static Invalid wrongType(Key key, CollectionType holds) {
-      return wrongType(key, holds.text(), holds.reader());
+      return wrongType(key, holds.text(), holds.reader(), Optional.of(holds));
     }
 
     /** The operation is for collections, but the key has a value. */
     public static Invalid notCollection(Key key) {
-      return wrongType(key, "string", "GET");
+      return wrongType(key, "string", "GET", Optional.empty());
     }
 
-    private static Invalid wrongType(Key key, String holds, String reader) {
-      return RefusalKind.WRONG_TYPE.with(
-          ": the key '%s' holds a %s%s".formatted(key, holds, readBy(reader)));
+    private static Invalid wrongType(
+        Key key, String holds, String reader, Optional<CollectionType> type) {
+      String words = ": the key '%s' holds a %s%s".formatted(key, holds, readBy(reader));
+      return new Invalid(RefusalKind.WRONG_TYPE.start + words, RefusalKind.WRONG_TYPE, type);
     }
 
     /** Like the start of the message, this end is fixed. */
-    private static String readBy(String reader) {
+    static String readBy(String reader) {
       return "; the Redis command %s reads it".formatted(reader);
-    }
-
-    /** The collection that the key holds, if this is about a wrong type. Empty for a string. */
-    public Optional<CollectionType> heldType() {
-      return Stream.of(CollectionType.values())
-          .filter(type -> isWrongType() && message.endsWith(readBy(type.reader())))
-          .findFirst();
     }
 
     /** A Redis command has failed with this error, which starts with a code such as {@code ERR}. */
     public static Invalid ofCommand(String line) {
-      return RefusalKind.COMMAND_ERROR.with(line);
+      return RefusalDecoder.kindOfError(line).with(line);
     }
 
     /** The error of a Redis command, if this is one. */
     public Optional<String> commandError() {
-      return RefusalKind.of(this) == RefusalKind.COMMAND_ERROR
-          ? Optional.of(RefusalKind.COMMAND_ERROR.wordsOf(this))
-          : Optional.empty();
+      return switch (kind) {
+        case COMMAND_ERROR, OWN_ERROR, SHARED_LIMIT_ERROR ->
+            Optional.of(message.substring(kind.start.length()));
+        default -> Optional.empty();
+      };
     }
 
     /** There is no keyspace with that name, or not any more. */
@@ -221,7 +254,7 @@ public sealed interface Refusal {
     }
 
     public boolean isAboutSiblings() {
-      return RefusalKind.of(this) == RefusalKind.SIBLINGS;
+      return kind == RefusalKind.SIBLINGS;
     }
 
     /** The keyspace refuses writes without a causal context. */
@@ -230,23 +263,23 @@ public sealed interface Refusal {
     }
 
     public boolean isLackOfContext() {
-      return RefusalKind.of(this) == RefusalKind.NEEDS_CONTEXT;
+      return kind == RefusalKind.NEEDS_CONTEXT;
     }
 
     public boolean isLackOfLeaders() {
-      return RefusalKind.of(this) == RefusalKind.NEEDS_LEADER;
+      return kind == RefusalKind.NEEDS_LEADER;
     }
 
     public boolean isWrongType() {
-      return RefusalKind.of(this) == RefusalKind.WRONG_TYPE;
+      return kind == RefusalKind.WRONG_TYPE;
     }
 
     public boolean isAboutKeyspace() {
-      return RefusalKind.of(this) == RefusalKind.NO_KEYSPACE;
+      return kind == RefusalKind.NO_KEYSPACE;
     }
 
     public boolean isDenied() {
-      return RefusalKind.of(this) == RefusalKind.DENIED;
+      return kind == RefusalKind.DENIED;
     }
   }
 }

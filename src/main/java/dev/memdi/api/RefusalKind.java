@@ -1,15 +1,23 @@
 package dev.memdi.api;
 
-import java.util.List;
+import java.util.Optional;
 
 /**
- * The kinds of refusals that have no type of their own. On the wire and in snapshots, such a
- * refusal is only a text. So each kind has a fixed start or end, which earlier releases recognise
- * too. All other words of a message may change.
+ * Tells apart the refusals of one case of {@link Refusal}. Their bytes have only a text. So a kind
+ * has a fixed text, or a fixed start and end, by which {@link RefusalDecoder} and nodes and clients
+ * of 0.6.0 recognise it. All other words of a message may change.
  */
+@Internal
 public enum RefusalKind {
-  // Those with a start come first, since a message may end with a user's text.
+  /** A refusal that only people tell from the others of its case. */
+  OTHER("", ""),
+
+  // Invalid
   COMMAND_ERROR("the command failed: ", ""),
+  /** The error of a command that Redis would have run. It has a part from {@link OwnRefusals}. */
+  OWN_ERROR(COMMAND_ERROR.start, ""),
+  /** An own error for a limit that the commands of a pipeline share. */
+  SHARED_LIMIT_ERROR(COMMAND_ERROR.start, ""),
   DENIED("access denied: ", ""),
   NO_KEYSPACE("there is no keyspace ", ""),
   FROZEN("the keyspace is frozen", ""),
@@ -18,39 +26,69 @@ public enum RefusalKind {
   SIBLINGS("", " versions: read them all, and write with their context"),
   NEEDS_CONTEXT("", " needs a context, which a read of the key returns"),
   NOT_A_DECIMAL("the value of key '", "' is not a decimal number"),
-  OTHER("", ""),
-  /** A {@link Refusal.TooLarge} for one value. All other kinds are {@link Refusal.Invalid}. */
-  LARGE_VALUE("the value", "");
+  TOO_MANY_COLLECTIONS(OwnRefusals.TOO_MANY_COLLECTIONS),
 
-  private static final List<RefusalKind> ALL = List.of(values());
+  // TooLarge
+  LARGE_KEY("the key"),
+  LARGE_PREFIX("the prefix"),
+  LARGE_VALUE("the value", ""),
+  LARGE_FIELD("the field"),
+  LARGE_MEMBER("the member"),
+  LARGE_LEADERLESS_WRITE(Refusal.TooLarge.LEADERLESS),
+  LARGE_MEMORY(Refusal.TooLarge.MEMORY),
+  LARGE_GROWTH(Refusal.TooLarge.GROWTH),
+  OVER_ALLOWANCE("an answer without a reservation"),
 
-  private final String start;
-  private final String end;
+  // Busy
+  FULL("the memory for data (memdi.limits.memory)"),
+  DISK_FULL("the disk of a node (memdi.engine.disk-reserve)"),
+  QUOTA("the quota of the keyspace"),
+  RATE("the quota of the keyspace for writes per second"),
+  TRANSACTIONS("the queue of scripts and transactions"),
+  LENT("the memory that a resharding leaves for large commands"),
+  REPLY_DROPPED("the memory for replies"),
+
+  // Unavailable
+  NO_REPLICA("this node has no replica of the shard, or is still receiving it"),
+  NO_CATALOG("this node has no replica of the rebuilt catalog yet"),
+  PAUSED("clients are paused: wait, or end the pause with CLIENT UNPAUSE"),
+  RETIRED("the keyspace was resharded: retry at generation ", ""),
+  WAIT_TIMED_OUT("the wait has timed out"),
+  WAIT_CANCELLED("the wait was cancelled"),
+  CANCELLED_BY_APPLICATION("the application has cancelled the wait");
+
+  final String start;
+  final String end;
+
+  /** Whether there may be words between the start and the end. */
+  final boolean hasWords;
+
+  RefusalKind(String text) {
+    this.start = text;
+    this.end = "";
+    this.hasWords = false;
+  }
 
   RefusalKind(String start, String end) {
     this.start = start;
     this.end = end;
-  }
-
-  public static RefusalKind of(Refusal refusal) {
-    if (refusal instanceof Refusal.Invalid(String message)) {
-      for (RefusalKind kind : ALL) {
-        if (message.startsWith(kind.start) && message.endsWith(kind.end)) {
-          return kind;
-        }
-      }
-    }
-    return refusal instanceof Refusal.TooLarge large && large.what().startsWith(LARGE_VALUE.start)
-        ? LARGE_VALUE
-        : OTHER;
+    this.hasWords = true;
   }
 
   /** A refusal of this kind, with these words between its start and its end. */
   public Refusal.Invalid with(String words) {
-    return new Refusal.Invalid(start + words + end);
+    return new Refusal.Invalid(start + words + end, this, Optional.empty());
   }
 
-  String wordsOf(Refusal.Invalid refusal) {
-    return refusal.message().substring(start.length(), refusal.message().length() - end.length());
+  public Refusal.TooLarge tooLarge(long size, long limit) {
+    return new Refusal.TooLarge(start, size, limit, this);
+  }
+
+  public Refusal.Busy busy() {
+    return new Refusal.Busy(start, this);
+  }
+
+  public Refusal.Unavailable unavailable() {
+    return new Refusal.Unavailable(start, this, "");
   }
 }

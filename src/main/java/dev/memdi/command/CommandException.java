@@ -1,6 +1,7 @@
 package dev.memdi.command;
 
 import dev.memdi.api.Outcome;
+import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.RefusalKind;
 import java.util.Optional;
@@ -9,13 +10,6 @@ import org.jspecify.annotations.Nullable;
 /** An error reply to a command. A command that throws it has changed nothing. */
 public final class CommandException extends RuntimeException {
   private static final long serialVersionUID = 1L;
-
-  /** The error of a command that goes over its bound on work. */
-  public static final String TOO_MUCH_WORK =
-      "ERR this command needs too much work at once, and changed nothing: use smaller ranges or counts, of at most 50000 elements";
-
-  /** A part of the error of a command that has a bug. */
-  public static final String INTERNAL = "failed with an internal error";
 
   /** The start of the error for a write that may have been done. */
   public static final String UNKNOWN = "UNKNOWN ";
@@ -42,7 +36,7 @@ public final class CommandException extends RuntimeException {
 
   /** An {@code ERR} where Redis may run the command: one of {@link OwnRefusals}. */
   public static CommandException own(String message) {
-    return new CommandException(new Refusal.Invalid(message));
+    return new CommandException(RefusalKind.OTHER.with(message));
   }
 
   public static void throwIf(Optional<? extends Refusal> refusal) {
@@ -117,7 +111,7 @@ public final class CommandException extends RuntimeException {
       case Refusal.NotAnInteger _ -> "ERR value is not an integer or out of range";
       case Refusal.Overflow _ -> "ERR increment or decrement would overflow";
       case Refusal.CrossShard _ -> "CROSSSLOT " + refusal.message();
-      case Refusal.Busy busy when busy.equals(Refusal.Busy.FULL) ->
+      case Refusal.Busy busy when busy.kind() == RefusalKind.FULL ->
           "OOM command not allowed when used memory > 'maxmemory'."; // clients search for this text
       case Refusal.Busy busy when busy.isLackOfRoom() -> "OOM " + busy.message();
       case Refusal.Busy busy -> "BUSY " + busy.message();
@@ -129,15 +123,14 @@ public final class CommandException extends RuntimeException {
   }
 
   private static String lineOfKind(Refusal.Invalid invalid) {
-    return switch (RefusalKind.of(invalid)) {
-      case COMMAND_ERROR -> invalid.commandError().orElseThrow();
+    return switch (invalid.kind()) {
       case WRONG_TYPE -> "WRONGTYPE Operation against a key holding the wrong kind of value";
       case DENIED -> "NOPERM " + invalid.message();
       case NEEDS_LEADER -> "NEEDLEADER " + invalid.message();
       case FROZEN -> "FROZEN " + invalid.message();
       case SIBLINGS -> "SIBLINGS " + invalid.message();
       case NEEDS_CONTEXT -> "NEEDCONTEXT " + invalid.message();
-      case NO_KEYSPACE, NOT_A_DECIMAL, LARGE_VALUE, OTHER -> "ERR " + invalid.message();
+      default -> invalid.commandError().orElseGet(() -> "ERR " + invalid.message());
     };
   }
 }

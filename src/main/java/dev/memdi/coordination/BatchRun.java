@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.MessageCopies;
@@ -235,7 +236,7 @@ final class BatchRun implements MergedTable.Shards {
     long heap = heapBytes() - heapAtStart;
     long memory = context.limits().memoryBytes(bounds);
     return heap > memory
-        ? Optional.of(new Refusal.TooLarge(Refusal.TooLarge.MEMORY, heap, memory))
+        ? Optional.of(RefusalKind.LARGE_MEMORY.tooLarge(heap, memory))
         : Optional.empty();
   }
 

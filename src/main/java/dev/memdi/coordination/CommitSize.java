@@ -1,6 +1,7 @@
 package dev.memdi.coordination;
 
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.MessageCopies;
 import java.util.Optional;
@@ -69,7 +70,7 @@ final class CommitSize {
     long copies =
         Math.clamp(bounds.memory() + bounds.memory() / 5, (COPIES - 1) * size, COPIES * size);
     if (copies > heap) { // not Busy: edges would retry it, and keep the memory that it lacks
-      throw new Exceeded(new Refusal.TooLarge(Refusal.TooLarge.MEMORY, copies, Math.max(0, heap)));
+      throw new Exceeded(RefusalKind.LARGE_MEMORY.tooLarge(copies, Math.max(0, heap)));
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.memdi.memory;
 
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.config.Settings;
 import dev.memdi.table.HeapUse;
 import java.time.Duration;
@@ -22,8 +23,7 @@ public final class MemoryAccount implements Extension {
   static final Duration CHECK = Duration.ofMillis(250);
 
   /** Refuses a command that would fit if no resharding had borrowed memory. */
-  public static final Refusal LENT =
-      new Refusal.Busy("the memory that a resharding leaves for large commands");
+  public static final Refusal LENT = RefusalKind.LENT.busy();
 
   /** A loan leaves this much to a request or an answer, which suffices for a page of a scan. */
   private static final long MIN_MESSAGE = 5 << 20;
@@ -164,7 +164,7 @@ public final class MemoryAccount implements Extension {
   public Refusal lackOfMemory(long needed, long limit) {
     return needed - limit <= borrowed.getAsLong()
         ? LENT
-        : new Refusal.TooLarge(Refusal.TooLarge.MEMORY, needed, limit);
+        : RefusalKind.LARGE_MEMORY.tooLarge(needed, limit);
   }
 
   /**

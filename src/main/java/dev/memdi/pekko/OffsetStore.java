@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import dev.memdi.RefusedException;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.jdk.Failures;
 import java.util.ArrayList;
@@ -115,7 +116,7 @@ record OffsetStore(StoreCommands commands, Bytes key) {
       List<Bytes> command = writes.get(Integer.parseInt(failed.group(1)));
       return new BadCommandException("%s failed: %s".formatted(shown(command), failed.group(2)));
     } else if (refused.refusal() instanceof Refusal.TooLarge large
-        ? large.what().equals(Refusal.TooLarge.GROWTH)
+        ? large.kind() == RefusalKind.LARGE_GROWTH
         : !REFUSED.matcher(why).find()) {
       return cause;
     }

@@ -3,6 +3,7 @@ package dev.memdi.routing;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Request;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.memory.MemoryAccount;
@@ -68,8 +69,8 @@ final class Backlog {
       long timeout = request.timeout().toNanos();
       return refusal instanceof Refusal.Busy busy
           && !busy.isLackOfRoom()
-          && !busy.equals(Refusal.Busy.RATE)
-          && !busy.equals(MemoryAccount.LENT) // it would delay all others until the loan is back
+          && busy.kind() != RefusalKind.RATE
+          && busy.kind() != RefusalKind.LENT // it would delay all others until the loan is back
           && (now - arrivedAt < timeout || core.progress().anyWithin(timeout, now));
     }
 
@@ -87,7 +88,7 @@ final class Backlog {
         submission.complete(outcome);
         return;
       }
-      if (waitsAfter(refusal) && !refusal.equals(Refusal.Busy.TRANSACTIONS)) { // already delayed
+      if (waitsAfter(refusal) && refusal.kind() != RefusalKind.TRANSACTIONS) { // already delayed
         pausedUntil = clock.nanos() + PAUSE_NANOS;
       }
       refused(refusal);

@@ -10,6 +10,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
@@ -40,9 +41,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BlockingCall {
   /** The refusal of a call that was cancelled, and has taken nothing. */
-  public static final Refusal CANCELLED = new Refusal.Unavailable("the wait was cancelled");
+  public static final Refusal CANCELLED = RefusalKind.WAIT_CANCELLED.unavailable();
 
-  static final Refusal TIMED_OUT = new Refusal.Unavailable("the wait has timed out");
+  static final Refusal TIMED_OUT = RefusalKind.WAIT_TIMED_OUT.unavailable();
 
   /** This node's access to the shards of a keyspace, for a call that waits in several of them. */
   record KeyShards(List<ActorRef<ShardSession.Command>> sessions, List<DirectReads> reads) {
@@ -185,7 +186,7 @@ public final class BlockingCall {
   /** The outcome of a call that has ended without an element. */
   Outcome outcomeAtEnd(@Nullable Wait wait) {
     Refusal why = Objects.requireNonNullElse(ending, CANCELLED);
-    return why.equals(TIMED_OUT) && wait != null
+    return why.kind() == RefusalKind.WAIT_TIMED_OUT && wait != null
         ? new Outcome.Done(new Result.Replied(wait.blocked().otherwise()), wait.assurance())
         : new Outcome.Refused(why);
   }

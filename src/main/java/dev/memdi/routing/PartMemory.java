@@ -4,6 +4,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.Allowance;
@@ -24,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param executor repeats a read
  */
 public record PartMemory(ClientMemory memory, Executor executor, Clock clock) {
-  private static final Outcome DROPPED =
-      new Outcome.Refused(new Refusal.Busy("the memory for replies"));
+  private static final Outcome DROPPED = new Outcome.Refused(RefusalKind.REPLY_DROPPED.busy());
 
   /** Less than the time for which the sessions of a dropped keyspace still answer. */
   private static final Duration MAX_WAIT = Duration.ofSeconds(45);
@@ -44,7 +44,7 @@ public record PartMemory(ClientMemory memory, Executor executor, Clock clock) {
         whole.onOutcome(outcome -> {
           long bytes = parts.release();
           Outcome failure = parts.failure();
-          if (!outcome.equals(DROPPED)) {
+          if (!outcome.isRefusedAs(RefusalKind.REPLY_DROPPED)) {
             whole.complete(outcome);
           } else if (failure != null) {
             whole.complete(failure);

@@ -4,9 +4,9 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.Popped;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -109,7 +109,7 @@ final class PopReturns {
               : outcome;
       if (own instanceof Outcome.Refused(Refusal.Busy _)
           || own instanceof Outcome.Refused(Refusal.Unavailable _)
-          || own.equals(new Outcome.Refused(Freeze.FROZEN))) {
+          || own.isRefusedAs(RefusalKind.FROZEN)) {
         again.add(sent.get(i));
         continue;
       }

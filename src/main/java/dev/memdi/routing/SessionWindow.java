@@ -5,6 +5,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.MessageCopies;
@@ -130,10 +131,10 @@ final class SessionWindow {
   }
 
   private Refusal blamingLoan(Refusal why) {
-    return why instanceof Refusal.TooLarge(String what, long size, long limit)
-            && what.equals(Refusal.TooLarge.MEMORY)
-            && limit < size
-            && size <= inForce.commandMemory()
+    return why instanceof Refusal.TooLarge large
+            && large.kind() == RefusalKind.LARGE_MEMORY
+            && large.limit() < large.size()
+            && large.size() <= inForce.commandMemory()
             && memory.account().isLending()
         ? MemoryAccount.LENT
         : why;

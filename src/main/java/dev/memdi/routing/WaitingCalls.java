@@ -7,6 +7,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
@@ -425,8 +426,8 @@ final class WaitingCalls {
   /** Whether a refusal suggests an unresponsive shard, which also delays a coordinator's queue. */
   private static boolean stalls(Waiter waiter, Refusal refusal) {
     return refusal instanceof Refusal.Unavailable
-        ? !refusal.equals(BlockingCall.CANCELLED) && Retirement.successorIn(refusal).isEmpty()
-        : waiter.blocked == null && refusal.equals(Refusal.Busy.TRANSACTIONS);
+        ? refusal.kind() != RefusalKind.WAIT_CANCELLED && Retirement.successorIn(refusal).isEmpty()
+        : waiter.blocked == null && refusal.kind() == RefusalKind.TRANSACTIONS;
   }
 
   private void foundNothing(Waiter waiter, ReplyValue.Blocked blocked) {
@@ -489,12 +490,12 @@ final class WaitingCalls {
   private boolean waitsOn(Waiter waiter, Refusal refusal) {
     if (refusal instanceof Refusal.Busy busy
         && !busy.isLackOfRoom()
-        && (waiter.blocked != null || !busy.equals(Refusal.Busy.RATE))) {
+        && (waiter.blocked != null || busy.kind() != RefusalKind.RATE)) {
       pause(waiter);
       return true;
     }
-    if (waiter.blocked == null || refusal.equals(BlockingCall.CANCELLED)) {
-      return refusal.equals(BlockingCall.CANCELLED);
+    if (waiter.blocked == null || refusal.kind() == RefusalKind.WAIT_CANCELLED) {
+      return refusal.kind() == RefusalKind.WAIT_CANCELLED;
     }
     // as in Redis, a key of another type wakes nobody, but it fails a call that another key wakes
     List<Queue> wrong =

@@ -1,9 +1,9 @@
 package dev.memdi.script;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.OwnRefusals;
 import dev.memdi.lua.LuaChunk;
 import dev.memdi.lua.LuaError;
 import dev.memdi.lua.LuaLimitException;

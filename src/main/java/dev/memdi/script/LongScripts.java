@@ -1,7 +1,7 @@
 package dev.memdi.script;
 
+import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
-import dev.memdi.command.OwnRefusals;
 import dev.memdi.lua.LuaState;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

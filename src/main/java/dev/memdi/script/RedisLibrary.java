@@ -1,11 +1,12 @@
 package dev.memdi.script;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Doubles;
-import dev.memdi.command.OwnRefusals;
 import dev.memdi.lua.LuaArgs;
 import dev.memdi.lua.LuaError;
 import dev.memdi.lua.LuaLibrary;
@@ -101,7 +102,7 @@ final class RedisLibrary {
     } catch (CommandException e) {
       // The quota is Redis' maxmemory, and scripts compare the text.
       String line =
-          e.refusal().equals(Refusal.Busy.QUOTA)
+          e.refusal().kind() == RefusalKind.QUOTA
               ? CommandException.line(Refusal.Busy.FULL)
               : e.line();
       run.tally.error(line);

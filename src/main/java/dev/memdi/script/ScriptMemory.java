@@ -1,8 +1,8 @@
 package dev.memdi.script;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
-import dev.memdi.command.OwnRefusals;
 import dev.memdi.memory.Intake;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Reservation;

@@ -9,9 +9,10 @@ import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
-import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.types.DataTypes;
 import dev.memdi.store.history.Causes;
 import dev.memdi.table.BPlusTree;
@@ -88,7 +89,7 @@ record CollectionExecutor(WriteTransaction transaction, LongUnaryOperator deadli
           new Refusal.Invalid("only its Redis commands change a " + type.text()));
     }
     if (stored == null && !transaction.elements().canCreate()) {
-      return new Outcome.Refused(new Refusal.Invalid(OwnRefusals.TOO_MANY_COLLECTIONS));
+      return new Outcome.Refused(RefusalKind.TOO_MANY_COLLECTIONS.with(""));
     }
     Target target = new Target(key, type, stored);
     return switch (edit) {
@@ -174,7 +175,7 @@ record CollectionExecutor(WriteTransaction transaction, LongUnaryOperator deadli
       return new Outcome.Refused(tooLarge);
     }
     if (!transaction.elements().canCreate()) {
-      return new Outcome.Refused(new Refusal.Invalid(OwnRefusals.TOO_MANY_COLLECTIONS));
+      return new Outcome.Refused(RefusalKind.TOO_MANY_COLLECTIONS.with(""));
     }
     transaction.budget().spendOn(new ElementQuery.All(true), cells, from);
     Target target = new Target(to, from.type(), null);

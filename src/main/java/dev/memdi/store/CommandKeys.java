@@ -6,7 +6,9 @@ import dev.memdi.api.CollectionType;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Key;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
@@ -15,7 +17,6 @@ import dev.memdi.api.Step;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
-import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.StringView;
 import dev.memdi.command.document.IncompleteDocumentException;
 import dev.memdi.command.registry.DataCommands;
@@ -158,7 +159,7 @@ final class CommandKeys implements Keys {
       String line =
           "ERR '%s' %s (%s), and changed nothing"
               .formatted(
-                  call.words().getFirst(), CommandException.INTERNAL, e.getClass().getSimpleName());
+                  call.words().getFirst(), OwnRefusals.INTERNAL, e.getClass().getSimpleName());
       return new Result.Failed(Refusal.Invalid.ofCommand(line));
     } finally {
       if (transaction != null) {
@@ -295,7 +296,8 @@ final class CommandKeys implements Keys {
     long limit = transaction().bounds().value();
     if (length > limit) {
       throw new CommandException(
-          new Refusal.TooLarge("the value of key '%s'".formatted(key), length, limit));
+          new Refusal.TooLarge(
+              "the value of key '%s'".formatted(key), length, limit, RefusalKind.LARGE_VALUE));
     }
   }
 
@@ -346,7 +348,7 @@ final class CommandKeys implements Keys {
   @Override
   public void spend(long units) {
     if (units < 0 || units > workLeft) {
-      throw new CommandException(CommandException.TOO_MUCH_WORK);
+      throw new CommandException(OwnRefusals.TOO_MUCH_WORK);
     }
     workLeft -= units;
     budget.spend(units);

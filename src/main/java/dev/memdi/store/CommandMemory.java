@@ -2,6 +2,7 @@ package dev.memdi.store;
 
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.table.ElementReader;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +67,7 @@ final class CommandMemory {
   /** Returns null once a command may use that much. Large commands take turns. */
   static Refusal.@Nullable TooLarge claim(long needed, long limit, LoopBudget budget) {
     if (needed > limit) {
-      return new Refusal.TooLarge(Refusal.TooLarge.MEMORY, needed, limit);
+      return RefusalKind.LARGE_MEMORY.tooLarge(needed, limit);
     }
     if (needed > LARGE && needed > limit / LARGE_PART) {
       budget.awaitTurn();

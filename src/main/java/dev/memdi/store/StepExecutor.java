@@ -9,13 +9,14 @@ import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.command.DataCommand;
-import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.Popped;
 import dev.memdi.command.StringView;
 import dev.memdi.command.registry.DataCommands;
@@ -89,14 +90,14 @@ final class StepExecutor {
             case Outcome.Refused refused -> new Result.Failed(refused.refusal());
             case Outcome.Unknown unknown -> throw new IllegalStateException(unknown.why());
           };
-      if (result instanceof Result.Failed(Refusal.TooLarge(String what, long needed, _))
-          && what.equals(Refusal.TooLarge.MEMORY)) {
-        if (needed <= transaction.memory().limit()) { // it has only lacked a reservation
+      if (result instanceof Result.Failed(Refusal.TooLarge excess)
+          && excess.kind() == RefusalKind.LARGE_MEMORY) {
+        long limit = transaction.memory().limit();
+        if (excess.size() <= limit) { // it has only lacked a reservation
           long turn = CommandMemory.reservation(transaction.bounds());
           return new Outcome.Refused(Allowance.refusal(turn, allowance));
         }
-        result =
-            new Result.Failed(new Refusal.TooLarge(what, needed, transaction.memory().limit()));
+        result = new Result.Failed(RefusalKind.LARGE_MEMORY.tooLarge(excess.size(), limit));
       }
       long size = SizeEstimate.of(result);
       long max = transaction.bounds().operation();

@@ -10,6 +10,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
@@ -522,8 +523,7 @@ final class WriteTransaction {
     long growth = bounds.nearlyFull() && memory.held() > bounds.operation() ? growth(0) : 0;
     return growth <= bounds.operation()
         ? null
-        : new Outcome.Refused(
-            new Refusal.TooLarge(Refusal.TooLarge.GROWTH, growth, bounds.operation()));
+        : new Outcome.Refused(RefusalKind.LARGE_GROWTH.tooLarge(growth, bounds.operation()));
   }
 
   private long growth(int since) {
@@ -541,7 +541,8 @@ final class WriteTransaction {
       return null;
     }
     String what = "the value of key '%s' with what is appended".formatted(key);
-    return new Outcome.Refused(new Refusal.TooLarge(what, size, bounds.value()));
+    return new Outcome.Refused(
+        new Refusal.TooLarge(what, size, bounds.value(), RefusalKind.LARGE_VALUE));
   }
 
   /** The first check that does not hold. */

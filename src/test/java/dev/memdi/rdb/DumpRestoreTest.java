@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
-import dev.memdi.command.CommandException;
+import dev.memdi.api.OwnRefusals;
 import dev.memdi.command.PlainShard;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.testing.TestProfile;
@@ -163,7 +163,7 @@ class DumpRestoreTest {
                 shard.run("XINFO", "STREAM", "k", "FULL")
                     + shard.run("XAUTOCLAIM", "k", "workers", "c", 0, 0))
             .as("seed %d", seed)
-            .doesNotContain(CommandException.INTERNAL);
+            .doesNotContain(OwnRefusals.INTERNAL);
       }
     }
     assertThat(accepted).isBetween(1, count - 1);

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Operation;
+import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
-import dev.memdi.command.CommandException;
 import dev.memdi.command.PlainShard;
 import java.io.IOException;
 import java.util.Arrays;
@@ -54,7 +54,7 @@ class ModuleValuesTest {
 
     assertThat(shard.run("RESTORE", "k", 0, RdbSamples.payload(JSON + value), "REPLACE"))
         .startsWith("ERR")
-        .doesNotContain(CommandException.INTERNAL);
+        .doesNotContain(OwnRefusals.INTERNAL);
     assertThat(shard.run("GET", "k")).isEqualTo("old");
   }
 
@@ -97,7 +97,7 @@ class ModuleValuesTest {
         refused += reply.equals("OK") ? 0 : 1;
         assertThat(reply + shard.run("BF.ADD", "k", "a") + shard.run("BF.INFO", "k"))
             .as("bit %d of byte %d", bit, at)
-            .doesNotContain(CommandException.INTERNAL);
+            .doesNotContain(OwnRefusals.INTERNAL);
       }
     }
     assertThat(refused).isGreaterThan(40);

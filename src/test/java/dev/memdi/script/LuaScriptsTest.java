@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.access.Prefixes;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
-import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.StandardCommands;
 import dev.memdi.edge.resp.dispatch.Command;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ class LuaScriptsTest {
         .startsWith("refused ERR");
     shard.check = _ -> Optional.of(Refusal.Busy.RATE);
     assertThat(shard.eval("pcall(redis.pcall, 'set', 'k', 1)")).startsWith("refused BUSY");
-    shard.check = _ -> Optional.of(Refusal.Invalid.ofCommand(CommandException.TOO_MUCH_WORK));
+    shard.check = _ -> Optional.of(Refusal.Invalid.ofCommand(OwnRefusals.TOO_MUCH_WORK));
     assertThat(shard.eval("pcall(redis.pcall, 'get', 'k')"))
         .startsWith("refused ERR this command needs too much");
   }

@@ -2,6 +2,7 @@ package dev.memdi.api.codec;
 
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import java.util.ArrayList;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 public final class Allowance {
   public static final long ANY = Long.MAX_VALUE;
 
-  private static final String ANSWER = "an answer without a reservation";
   private static final int SHIFT = 55;
   private static final long BITS = 63L << SHIFT;
 
@@ -50,12 +50,13 @@ public final class Allowance {
   }
 
   public static Refusal refusal(long size, long allowed) {
-    return new Refusal.TooLarge(ANSWER, size, allowed);
+    return RefusalKind.OVER_ALLOWANCE.tooLarge(size, allowed);
   }
 
   /** The refusal of a request whose answer is over its allowance; null for other outcomes. */
   public static Refusal.@Nullable TooLarge excess(Outcome outcome) {
-    return outcome instanceof Outcome.Refused(Refusal.TooLarge large) && large.what().equals(ANSWER)
+    return outcome instanceof Outcome.Refused(Refusal.TooLarge large)
+            && large.kind() == RefusalKind.OVER_ALLOWANCE
         ? large
         : null;
   }

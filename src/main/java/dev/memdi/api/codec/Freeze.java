@@ -26,8 +26,7 @@ public record Freeze(boolean frozen, long writesPausedUntil, long readsPausedUnt
           ": use the cluster that it has moved to, or open it again with memdi keyspace thaw");
 
   /** The node of the client retries the request. Only one with its own timeout gets this. */
-  public static final Refusal PAUSED =
-      new Refusal.Unavailable("clients are paused: wait, or end the pause with CLIENT UNPAUSE");
+  public static final Refusal PAUSED = RefusalKind.PAUSED.unavailable();
 
   /** Asks a shard for its {@link State}. The result is a {@link #answer}. */
   public static final Operation.Read QUESTION = new Operation.Fetch(Bytes.EMPTY);
@@ -73,7 +72,7 @@ public record Freeze(boolean frozen, long writesPausedUntil, long readsPausedUnt
   }
 
   public static boolean isPaused(Outcome outcome) {
-    return outcome instanceof Outcome.Refused refused && refused.refusal().equals(PAUSED);
+    return outcome.isRefusedAs(RefusalKind.PAUSED);
   }
 
   public State at(long shardTime) {

@@ -4,6 +4,7 @@ import dev.memdi.api.CommandCall;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import java.util.List;
@@ -86,7 +87,7 @@ public final class MessageCopies {
       WriteBounds bounds, long bytes, long freeBytes, int copies) {
     long heap = bounds.memory() + freeBytes;
     return bounds.allowsLargeData() && copies * bytes > heap
-        ? Optional.of(new Refusal.TooLarge(Refusal.TooLarge.MEMORY, copies * bytes, heap))
+        ? Optional.of(RefusalKind.LARGE_MEMORY.tooLarge(copies * bytes, heap))
         : Optional.empty();
   }
 }

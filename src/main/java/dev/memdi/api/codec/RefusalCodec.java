@@ -5,7 +5,9 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Revision;
 
-/** Encodes and decodes refusals as a tag and fields. */
+/**
+ * Encodes and decodes refusals as a tag and fields. The constructors read the kind from the text.
+ */
 final class RefusalCodec {
   private static final int CONDITION_FAILED = 1;
   private static final int NOT_AN_INTEGER = 2;
@@ -34,11 +36,11 @@ final class RefusalCodec {
         out.putByte(OVERFLOW);
         OperationCodec.putKey(key, out);
       }
-      case Refusal.TooLarge(String what, long size, long limit) -> {
+      case Refusal.TooLarge large -> {
         out.putByte(TOO_LARGE);
-        out.putText(what);
-        out.putSigned(size);
-        out.putSigned(limit);
+        out.putText(large.what());
+        out.putSigned(large.size());
+        out.putSigned(large.limit());
       }
       case Refusal.CrossShard() -> out.putByte(CROSS_SHARD);
       case Refusal.AckUnavailable(Ack ack, String why) -> {
@@ -46,17 +48,17 @@ final class RefusalCodec {
         out.putByte(OutcomeCodec.tagOf(ack));
         out.putText(why);
       }
-      case Refusal.Busy(String what) -> {
+      case Refusal.Busy busy -> {
         out.putByte(BUSY);
-        out.putText(what);
+        out.putText(busy.what());
       }
-      case Refusal.Unavailable(String why) -> {
+      case Refusal.Unavailable unavailable -> {
         out.putByte(UNAVAILABLE);
-        out.putText(why);
+        out.putText(unavailable.why());
       }
-      case Refusal.Invalid(String message) -> {
+      case Refusal.Invalid invalid -> {
         out.putByte(INVALID);
-        out.putText(message);
+        out.putText(invalid.message());
       }
     }
   }

@@ -3,10 +3,10 @@ package dev.memdi.catalog.command;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Key;
-import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
 import dev.memdi.catalog.entry.CachedCatalog;
 import dev.memdi.catalog.entry.CatalogEntry;
@@ -14,7 +14,6 @@ import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.Router;
-import dev.memdi.routing.generation.CreatedRouter;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -194,9 +193,8 @@ record CatalogClient(Router router, CachedCatalog cache, Deadline deadline) {
   }
 
   private static boolean isBetweenCatalogs(Outcome outcome) {
-    return outcome instanceof Outcome.Refused(Refusal refusal)
-        && (refusal.equals(CreatedRouter.NO_CATALOG)
-            || refusal.equals(Refusal.Invalid.noKeyspace(Keyspace.SYSTEM)));
+    return outcome.isRefusedAs(RefusalKind.NO_CATALOG)
+        || outcome.isRefusedAs(RefusalKind.NO_KEYSPACE);
   }
 
   /** A condition names a revision of the catalog that was read before. */

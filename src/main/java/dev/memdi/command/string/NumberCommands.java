@@ -83,7 +83,7 @@ public final class NumberCommands {
   /** The sum of decimal numbers, or the error of Redis if there is none. */
   public static Bytes decimalSum(StepAnswers answers, Supplier<CommandException> notAFloat) {
     Optional<Refusal> refusal = answers.refusal(0);
-    if (refusal.isPresent() && RefusalKind.of(refusal.get()) == RefusalKind.NOT_A_DECIMAL) {
+    if (refusal.isPresent() && refusal.get().kind() == RefusalKind.NOT_A_DECIMAL) {
       throw notAFloat.get();
     }
     if (refusal.filter(Refusal.Overflow.class::isInstance).isPresent()) {

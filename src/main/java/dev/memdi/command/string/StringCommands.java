@@ -216,7 +216,7 @@ public final class StringCommands {
 
   private static ReplyValue splicedLength(StepAnswers answers) {
     if (answers.refusal(0).orElse(null) instanceof Refusal.TooLarge large
-        && RefusalKind.of(large) == RefusalKind.LARGE_VALUE) {
+        && large.kind() == RefusalKind.LARGE_VALUE) {
       throw new CommandException(
           "ERR string exceeds maximum allowed size (proto-max-bulk-len): %d bytes are over the limit of %d"
               .formatted(large.size(), large.limit()));

@@ -4,6 +4,7 @@ import static dev.memdi.edge.resp.ChannelThread.onThread;
 
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
@@ -346,7 +347,7 @@ final class CommandPipeline {
   private void unblock(Plan.Keyed keyed, Outcome outcome, ReplyWriter out) {
     client.stats().blocking().ifPresent(call -> backend.clients().blockedKeys().add(call, -1));
     client.stats().setBlocking(Optional.empty());
-    if (outcome instanceof Outcome.Refused(Refusal why) && why.equals(BlockingCall.CANCELLED)) {
+    if (outcome.isRefusedAs(RefusalKind.WAIT_CANCELLED)) {
       inbox.close(); // a command without a reply was not executed
       replies.finishBatch(out, List.of(), 1);
     } else {

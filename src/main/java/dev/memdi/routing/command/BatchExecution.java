@@ -7,6 +7,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
@@ -14,7 +15,6 @@ import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.registry.KeyUses;
-import dev.memdi.memory.MemoryAccount;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.Pacing;
@@ -360,7 +360,7 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
   }
 
   private static boolean isTooLarge(Refusal why) {
-    return why instanceof Refusal.TooLarge || why.equals(MemoryAccount.LENT);
+    return why instanceof Refusal.TooLarge || why.kind() == RefusalKind.LENT;
   }
 
   private static boolean mayBeOfNeighbours(Outcome outcome) {

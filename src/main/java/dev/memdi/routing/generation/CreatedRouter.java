@@ -2,6 +2,7 @@ package dev.memdi.routing.generation;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Router;
 
@@ -11,8 +12,7 @@ import dev.memdi.routing.Router;
  */
 public final class CreatedRouter extends ForwardingRouter {
   /** The refusal of the catalog's router while the node changes over to a rebuilt catalog. */
-  public static final Refusal NO_CATALOG =
-      new Refusal.Unavailable("this node has no replica of the rebuilt catalog yet");
+  private static final Refusal NO_CATALOG = RefusalKind.NO_CATALOG.unavailable();
 
   private record Present(Keyspace keyspace, Router router) {}
 

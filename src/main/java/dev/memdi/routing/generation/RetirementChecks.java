@@ -7,9 +7,9 @@ import dev.memdi.api.Database;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
-import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardStatus;
@@ -100,7 +100,7 @@ record RetirementChecks(GenerationRouter view, GenerationSwitch generations) {
   }
 
   private static boolean isServing(Outcome read) {
-    return read instanceof Outcome.Done || read.equals(new Outcome.Refused(Freeze.FROZEN));
+    return read instanceof Outcome.Done || read.isRefusedAs(RefusalKind.FROZEN);
   }
 
   /** The caller raises all old shards, so each passes the floor on to its share of the new ones. */

@@ -10,6 +10,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.OperationSize;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.config.Limits;
@@ -77,7 +78,7 @@ public final class SizeCheck {
     int size = OperationSize.of(write);
     return size <= limits.sessionPendingBytes()
         ? null
-        : new Refusal.TooLarge(Refusal.TooLarge.LEADERLESS, size, limits.sessionPendingBytes());
+        : RefusalKind.LARGE_LEADERLESS_WRITE.tooLarge(size, limits.sessionPendingBytes());
   }
 
   static @Nullable Refusal steps(List<Step> steps, Limits limits) {
@@ -161,19 +162,22 @@ public final class SizeCheck {
   private static @Nullable Refusal key(Key key, Limits limits) {
     return key.bytes().length() <= limits.key()
         ? null
-        : over("the key", Database.name(key), limits.key());
+        : over(RefusalKind.LARGE_KEY, Database.name(key), limits.key());
   }
 
   private static @Nullable Refusal value(Bytes value, Limits limits) {
-    return over("the value", value, limits.value());
+    return over(RefusalKind.LARGE_VALUE, value, limits.value());
   }
 
   private static @Nullable Refusal name(CollectionType type, Bytes name, Limits limits) {
-    return over(type == CollectionType.HASH ? "the field" : "the member", name, limits.value());
+    return over(
+        type == CollectionType.HASH ? RefusalKind.LARGE_FIELD : RefusalKind.LARGE_MEMBER,
+        name,
+        limits.value());
   }
 
-  private static @Nullable Refusal over(String what, Bytes bytes, int limit) {
-    return bytes.length() > limit ? new Refusal.TooLarge(what, bytes.length(), limit) : null;
+  private static @Nullable Refusal over(RefusalKind kind, Bytes bytes, int limit) {
+    return bytes.length() > limit ? kind.tooLarge(bytes.length(), limit) : null;
   }
 
   private static @Nullable Refusal either(@Nullable Refusal first, @Nullable Refusal second) {

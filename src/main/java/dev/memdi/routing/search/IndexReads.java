@@ -4,9 +4,9 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.jdk.Failures;
 import dev.memdi.command.CommandException;
-import dev.memdi.memory.MemoryAccount;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.search.GatherRules.Rule;
@@ -192,7 +192,7 @@ public final class IndexReads {
   private static boolean isTooLarge(Throwable failure) {
     return Failures.causeOf(failure) instanceof CommandException error
         && (error.refusal() instanceof Refusal.TooLarge
-            || MemoryAccount.LENT.equals(error.refusal())
+            || error.refusal().kind() == RefusalKind.LENT
             || error.line().startsWith(IndexAnswer.Failure.TOO_LARGE));
   }
 

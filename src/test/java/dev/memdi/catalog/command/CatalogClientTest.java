@@ -8,6 +8,7 @@ import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Revision;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.routing.Administration.Verdict;
@@ -84,7 +85,7 @@ class CatalogClientTest {
         .as("its revision is of the lost catalog")
         .containsExactly(
             new Verdict.Impossible(
-                "the catalog can't be written: " + CreatedRouter.NO_CATALOG.message()));
+                "the catalog can't be written: " + RefusalKind.NO_CATALOG.unavailable().message()));
     assertThat(changing.serve(router)).isTrue();
     assertThat(read).succeedsWithin(30, TimeUnit.SECONDS);
     assertThat(written.get(30, TimeUnit.SECONDS)).isEqualTo(DONE);

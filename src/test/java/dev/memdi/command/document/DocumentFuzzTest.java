@@ -8,7 +8,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.sun.management.ThreadMXBean;
 import dev.memdi.api.Bytes;
-import dev.memdi.command.CommandException;
+import dev.memdi.api.OwnRefusals;
 import dev.memdi.command.PlainShard;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.testing.TestProfile;
@@ -195,7 +195,7 @@ class DocumentFuzzTest {
         .as(command)
         .isLessThan(MAX_ALLOCATION);
     assertThat(THREADS.getCurrentThreadCpuTime() - cpu).as(command).isLessThan(MAX_CPU.toNanos());
-    assertThat(reply).as("%s", arguments).doesNotContain(CommandException.INTERNAL);
+    assertThat(reply).as("%s", arguments).doesNotContain(OwnRefusals.INTERNAL);
     return reply;
   }
 

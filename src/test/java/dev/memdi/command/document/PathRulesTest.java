@@ -3,12 +3,12 @@ package dev.memdi.command.document;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.DataCommand;
-import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.PlainShard;
 import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.command.registry.KeyUses;

@@ -2,7 +2,6 @@ package dev.memdi.edge.grpc.call;
 
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.RefusalKind;
 import dev.memdi.routing.Administration.Verdict;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -77,12 +76,12 @@ public final class CallFailure extends RuntimeException {
   private static Code code(Refusal refusal) {
     return switch (refusal) {
       case Refusal.Invalid _ ->
-          switch (RefusalKind.of(refusal)) {
+          switch (refusal.kind()) {
             case DENIED -> Code.PERMISSION_DENIED;
             case NO_KEYSPACE -> Code.NOT_FOUND;
             case WRONG_TYPE, NEEDS_LEADER, SIBLINGS, NEEDS_CONTEXT, FROZEN ->
                 Code.FAILED_PRECONDITION;
-            case COMMAND_ERROR, NOT_A_DECIMAL, LARGE_VALUE, OTHER -> Code.INVALID_ARGUMENT;
+            default -> Code.INVALID_ARGUMENT;
           };
       case Refusal.CrossShard _, Refusal.TooLarge _ -> Code.INVALID_ARGUMENT;
       case Refusal.ConditionFailed _, Refusal.NotAnInteger _, Refusal.AckUnavailable _ ->

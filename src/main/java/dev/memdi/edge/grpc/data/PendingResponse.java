@@ -2,6 +2,7 @@ package dev.memdi.edge.grpc.data;
 
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.edge.grpc.call.CallFailure;
 import dev.memdi.edge.grpc.call.Rpc;
 import io.grpc.Status;
@@ -66,7 +67,7 @@ final class PendingResponse<R> extends CompletableFuture<R>
 
   /** A missing replica is not UNAVAILABLE, since retrying the call at this node does not help. */
   private static CallFailure failure(Refusal refusal) {
-    return refusal.equals(Refusal.Unavailable.NO_REPLICA)
+    return refusal.kind() == RefusalKind.NO_REPLICA
         ? CallFailure.refused(
             Status.Code.FAILED_PRECONDITION,
             refusal.message() + ": call a node that has one, or use the service KeyValue")

@@ -3,7 +3,6 @@ package dev.memdi.edge.http.route;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Revision;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +78,7 @@ public record Problem(
   public static Problem of(Refusal refusal) {
     return switch (refusal) {
       case Refusal.Invalid r ->
-          switch (RefusalKind.of(r)) {
+          switch (r.kind()) {
             case NO_KEYSPACE -> of(ProblemType.NO_SUCH_KEYSPACE, r.message());
             case WRONG_TYPE -> of(ProblemType.WRONG_TYPE, withRoute(r));
             case NEEDS_LEADER -> of(ProblemType.NEEDS_LEADER, r.message());
@@ -87,8 +86,7 @@ public record Problem(
             case NEEDS_CONTEXT -> of(ProblemType.CONTEXT_MISSING, r.message());
             case FROZEN -> of(ProblemType.FROZEN, r.message());
             case DENIED -> of(ProblemType.DENIED, r.message());
-            case COMMAND_ERROR, NOT_A_DECIMAL, LARGE_VALUE, OTHER ->
-                of(ProblemType.INVALID, r.message());
+            default -> of(ProblemType.INVALID, r.message());
           };
       case Refusal.CrossShard r -> of(ProblemType.CROSS_SHARD, r.message());
       case Refusal.ConditionFailed r ->
@@ -97,15 +95,13 @@ public record Problem(
       case Refusal.NotAnInteger r -> of(ProblemType.NOT_AN_INTEGER, r.message());
       case Refusal.Overflow r -> of(ProblemType.OVERFLOW, r.message());
       case Refusal.AckUnavailable r -> of(ProblemType.ACK_UNAVAILABLE, r.message());
-      case Refusal.Busy r when r.equals(Refusal.Busy.DISK_FULL) ->
-          of(ProblemType.DISK_FULL, r.message()).with(RETRY_SOON);
-      case Refusal.Busy r -> {
-        ProblemType type =
-            r.equals(Refusal.Busy.QUOTA)
-                ? ProblemType.QUOTA
-                : r.equals(Refusal.Busy.FULL) ? ProblemType.FULL : ProblemType.BUSY;
-        yield of(type, r.message()).with(RETRY_SOON);
-      }
+      case Refusal.Busy r ->
+          switch (r.kind()) {
+            case DISK_FULL -> of(ProblemType.DISK_FULL, r.message()).with(RETRY_SOON);
+            case QUOTA -> of(ProblemType.QUOTA, r.message()).with(RETRY_SOON);
+            case FULL -> of(ProblemType.FULL, r.message()).with(RETRY_SOON);
+            default -> busy(r.message());
+          };
       case Refusal.Unavailable r -> of(ProblemType.UNAVAILABLE, r.message()).with(RETRY_SOON);
     };
   }

@@ -1,9 +1,9 @@
 package dev.memdi.edge.resp.client;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.OwnRefusals;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.EnumSet;

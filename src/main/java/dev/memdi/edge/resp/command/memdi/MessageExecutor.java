@@ -9,6 +9,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Request;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
@@ -246,7 +247,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
     int longest = backend.settings().limits().key();
     int length = poll.prefix().length();
     return length > longest
-        ? Optional.of(new Refusal.TooLarge("the prefix", length, longest))
+        ? Optional.of(RefusalKind.LARGE_PREFIX.tooLarge(length, longest))
         : router.checks().refuseAll(poll.prefix());
   }
 

@@ -1,8 +1,4 @@
-package dev.memdi.command;
-
-import dev.memdi.api.Refusal;
-import dev.memdi.api.RefusalKind;
-import java.util.List;
+package dev.memdi.api;
 
 /**
  * Tells memdi's own refusals from the errors that Redis has too. A program expects only the latter
@@ -12,7 +8,15 @@ import java.util.List;
  * refusal that a shard can give. The constants are fixed parts of the errors, as in {@link
  * RefusalKind}.
  */
+@Internal
 public final class OwnRefusals {
+  /** The error of a command that goes over its bound on work. */
+  public static final String TOO_MUCH_WORK =
+      "ERR this command needs too much work at once, and changed nothing: use smaller ranges or counts, of at most 50000 elements";
+
+  /** A part of the error of a command that has a bug. */
+  public static final String INTERNAL = "failed with an internal error";
+
   public static final String TOO_MANY_COLLECTIONS = "one write creates too many collections";
 
   public static final String TOO_MANY_TO_COPY =
@@ -30,9 +34,6 @@ public final class OwnRefusals {
   /** The end of the error for one library too many. */
   public static final String TOO_MANY_LIBRARIES = " libraries: delete or merge some";
 
-  /** The end of the error of releases up to 0.5.0 for a cursor that the node does not know. */
-  private static final String UNKNOWN_CURSOR = ": start again with 0";
-
   /** The end of the error of a script that is over a limit. */
   public static final String SCRIPT_LIMIT = ". It changed nothing";
 
@@ -43,47 +44,22 @@ public final class OwnRefusals {
       "CROSSSLOT Keys of a pattern may be in different shards, and redirects are on or"
           + " a node has an earlier version: put the key's {hash tag} before the *";
 
-  private static final List<String> ENDINGS =
-      List.of(
-          CommandException.TOO_MUCH_WORK,
-          TOO_MANY_COLLECTIONS,
-          TOO_MANY_TO_COPY,
-          USE_IN_A_WRITE,
-          NO_POSITION_LEFT,
-          TOO_MANY_LIBRARIES,
-          UNKNOWN_CURSOR,
-          SCRIPT_LIMIT,
-          PATTERN_LEAVES_SHARD);
-
   private OwnRefusals() {}
 
   /**
    * Whether Redis would have run the command. Redis refuses for full memory and permissions too.
    */
   public static boolean contains(Refusal refusal) {
-    return switch (refusal) {
-      case Refusal.Busy busy -> !busy.isLackOfRoom();
-      case Refusal.Invalid invalid ->
-          switch (RefusalKind.of(invalid)) {
-            case COMMAND_ERROR -> isOwnError(invalid.commandError().orElseThrow());
-            case WRONG_TYPE, DENIED, NOT_A_DECIMAL -> false;
-            case NO_KEYSPACE, FROZEN, NEEDS_LEADER, SIBLINGS, NEEDS_CONTEXT, LARGE_VALUE, OTHER ->
-                true;
-          };
+    return switch (refusal.kind()) {
+      case COMMAND_ERROR, WRONG_TYPE, DENIED, NOT_A_DECIMAL, FULL, DISK_FULL, QUOTA -> false;
       default -> !refusal.isOfTheData();
     };
-  }
-
-  private static boolean isOwnError(String line) {
-    return line.contains(CommandException.INTERNAL)
-        || line.startsWith(UNREADABLE_DUMP)
-        || ENDINGS.stream().anyMatch(line::endsWith);
   }
 
   /** Whether the steps of a write may share the limit, so that this one may succeed alone. */
   public static boolean isOfSharedLimit(Refusal refusal) {
     return refusal instanceof Refusal.TooLarge
-        || (refusal instanceof Refusal.Invalid(String message)
-            && (message.endsWith(TOO_MANY_COLLECTIONS) || message.endsWith(NO_STEPS_LEFT)));
+        || refusal.kind() == RefusalKind.TOO_MANY_COLLECTIONS
+        || refusal.kind() == RefusalKind.SHARED_LIMIT_ERROR;
   }
 }
