@@ -1083,7 +1083,7 @@ paths:
         For memdi restore. All later revisions of the keyspace are higher than `above`, and than the
         node's time in microseconds. It needs the permission to write all keys of the keyspace, and
         `operate` if `above` is more than a day ahead of that time. It is refused
-        for a leaderless keyspace, and while the cluster has a node of release 0.1.0.
+        for a leaderless keyspace.
       parameters:
         - $ref: '#/components/parameters/keyspace'
         - name: above
@@ -1213,7 +1213,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: The account of each node that answered within a second. Nodes of 0.5.0 and earlier report none
+          description: The account of each node that answered within a second
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Accounts'}
@@ -1902,8 +1902,7 @@ paths:
       tags: [cluster]
       summary: Read the committed log entries of a keyspace's shards
       description: >-
-        For memdi archive. The body has a position in each shard. Returns 503 while the cluster has a node of
-        an earlier version.
+        For memdi archive. The body has a position in each shard.
       parameters:
         - $ref: '#/components/parameters/keyspace'
         - $ref: '#/components/parameters/timeout'
@@ -3078,7 +3077,7 @@ components:
               mode:
                 type: string
                 enum: [leader, leaderless]
-                description: How the nodes agree on the keys; earlier versions don't tell it
+                description: How the nodes agree on the keys
               copies: {type: integer, description: How many nodes have each key of a leaderless keyspace; missing if all have}
               merge:
                 type: string
@@ -3399,7 +3398,7 @@ components:
             required: [node, memory, disk, leads]
             properties:
               node: {type: string}
-              seconds: {type: number, description: How long ago the last question was. Earlier versions report neither this nor the rates}
+              seconds: {type: number, description: How long ago the last question was}
               requestsPerSecond: {type: number, description: Requests with any protocol}
               latencyMillis:
                 type: object

@@ -60,9 +60,5 @@ public interface Access {
    */
   UserRules check(String name, List<String> rules);
 
-  /**
-   * Sets or deletes a user at this node alone, as long as other nodes can't store users. Returns
-   * whether there was such a user.
-   */
-  boolean setOnNode(String name, Optional<UserRules> rules);
+  
 }

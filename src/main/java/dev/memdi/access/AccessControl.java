@@ -385,10 +385,6 @@ public final class AccessControl implements Access, AutoCloseable {
         .with(rules, target -> CommandRules.exists(target, cluster.commands().get()));
   }
 
-  @Override
-  public boolean setOnNode(String name, Optional<UserRules> rules) {
-    return users.setOnNode(name, rules);
-  }
 
   @Override
   public AuditLog audit() {

@@ -24,13 +24,9 @@ final class JoinedUsers {
   private final Supplier<UserList> file;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
-  /** Users of {@code ACL SETUSER} beside nodes of earlier releases, until this node restarts. */
-  private final Map<String, UserFeed.Stored> ofNode = new TreeMap<>();
-
   private final Supplier<Optional<SortedMap<String, UserFeed.Stored>>> cluster;
   private final Supplier<List<RuledCommand>> commands;
   private Map<String, Account> ruled = new TreeMap<>();
-  private long lastId;
   private volatile UserList current;
   private volatile boolean isWaiting;
   private volatile Default byDefault = new Default(User.NOBODY, false, 0);
@@ -84,35 +80,11 @@ final class JoinedUsers {
     return Optional.ofNullable(ruled.get(name)).flatMap(Account::ruled).map(Ruled::rules);
   }
 
-  /** Returns whether only this node had the user before. */
-  synchronized boolean setOnNode(String name, Optional<UserRules> rules) {
-    long others =
-        ofNode.entrySet().stream()
-            .filter(user -> !user.getKey().equals(name))
-            .mapToLong(user -> UserRules.heapBytes(user.getValue().rules()))
-            .sum();
-    if (others + rules.map(it -> UserRules.heapBytes(it.rules())).orElse(0L)
-        > UserRules.MAX_HEAP_BYTES) {
-      throw new IllegalArgumentException(UserRules.NO_ROOM);
-    }
-    UserFeed.Stored before = ofNode.remove(name);
-    if (rules.isPresent() && ofNode.size() < UserRules.MAX_USERS) {
-      String id = before == null ? "node " + ++lastId : before.id();
-      ofNode.put(name, new UserFeed.Stored(id, rules.get().rules()));
-    } else if (rules.isPresent()) {
-      throw new IllegalArgumentException(
-          "this node has " + UserRules.MAX_USERS + " users: delete one first");
-    }
-    join();
-    return before != null;
-  }
 
   /** Call it after each change of the file or the cluster's users. */
   synchronized void join() {
     Optional<SortedMap<String, UserFeed.Stored>> stored = cluster.get();
-    stored.ifPresent(all -> ofNode.keySet().removeAll(all.keySet()));
     Map<String, Account> now = new TreeMap<>();
-    ofNode.forEach((name, user) -> now.put(name, account(name, user)));
     stored.ifPresent(all -> all.forEach((name, user) -> now.put(name, account(name, user))));
     ruled = now;
 

@@ -22,7 +22,6 @@ public record ScriptTerms(
     boolean areRedisRules) {
   private static final String EVENTS = "@events ";
   private static final String WRITES = "@writes ";
-  private static final String NOTHING = "@silent ";
   private static final String RULES = "@rules ";
   private static final String END_OF_PREFIX = ": ";
 
@@ -67,11 +66,6 @@ public record ScriptTerms(
             .toList());
   }
 
-  /** The same permissions, for a script whose reply must come without a {@link ScriptAudit}. */
-  public static Step.Script.Allowed withoutReport(Step.Script.Allowed allowed) {
-    String text = allowed.commands().replace(EVENTS, NOTHING).replace(WRITES, NOTHING);
-    return new Step.Script.Allowed(allowed.read(), allowed.write(), allowed.publish(), text);
-  }
 
   /** The terms of a user's script. */
   public static String text(Grants grants, String keyspace, boolean auditsWrites) {

@@ -77,7 +77,7 @@ public final class UserFileEditor {
   /**
    * Adds a user, and creates the file if there is none.
    *
-   * @param grants become a role for this user alone, so that earlier releases can read the file
+   * @param grants become a role for this user alone
    * @param secret as from {@link Secrets#stored}
    */
   public void add(String name, List<String> roles, List<Grant> grants, String secret)

@@ -69,12 +69,8 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
     NodeId from();
   }
 
-  /**
-   * Asks for the state of the receiver's node.
-   *
-   * @param findings whether the answer may have findings; earlier versions know none
-   */
-  record Describe(long query, ActorRef<Command> replyTo, boolean findings) implements Query {}
+  /** Asks for the state of the receiver's node. */
+  record Describe(long query, ActorRef<Command> replyTo) implements Query {}
 
   record Report(long query, Status.Node node, List<Finding> findings, Optional<EngineUsage> engine)
       implements Answer {
@@ -131,7 +127,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
   /** An operator wants the receiver's node to stop. */
   record Leave(NodeId node) implements Remote {}
 
-  /** The sender's heap or disk is full, or no longer. Earlier versions don't know this message. */
+  /** The sender's heap or disk is full, or no longer. */
   record Full(NodeId node, SpaceReport shortage) implements Remote {}
 
   private record ShortageChanged() implements Command {}

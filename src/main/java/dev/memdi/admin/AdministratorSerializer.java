@@ -27,9 +27,8 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
   /** Every node knows this number: it must never change. */
   public static final int IDENTIFIER = 4102;
 
-  private static final String DESCRIBE = "d1";
+  private static final String DESCRIBE = "d2";
   private static final String REPORT = "r1";
-  private static final String DESCRIBE_WITH_FINDINGS = "d2";
   private static final String REPORT_WITH_FINDINGS = "r2";
   private static final String REPORT_WITH_ENGINE = "r3";
   private static final String DESCRIBE_LOSSES = "e1";
@@ -85,8 +84,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
   @Override
   protected String nameOf(Administrator.Remote message) {
     return switch (message) {
-      case Administrator.Describe describe ->
-          describe.findings() ? DESCRIBE_WITH_FINDINGS : DESCRIBE;
+      case Administrator.Describe _ -> DESCRIBE;
       case Administrator.Report report when report.engine().isPresent() -> REPORT_WITH_ENGINE;
       case Administrator.Report report ->
           report.findings().isEmpty() ? REPORT : REPORT_WITH_FINDINGS;
@@ -146,10 +144,8 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
   @Override
   protected Administrator.Remote read(String name, ByteReader in) throws NotSerializableException {
     return switch (name) {
-      case DESCRIBE -> new Administrator.Describe(in.takeVarint(), refs.read(in), false);
-      case DESCRIBE_WITH_FINDINGS ->
-          new Administrator.Describe(in.takeVarint(), refs.read(in), true);
-      case REPORT -> new Administrator.Report(in.takeVarint(), StatusCodec.readNode(in), List.of());
+      case DESCRIBE -> new Administrator.Describe(in.takeVarint(), refs.read(in));
+case REPORT -> new Administrator.Report(in.takeVarint(), StatusCodec.readNode(in), List.of());
       case REPORT_WITH_FINDINGS ->
           new Administrator.Report(
               in.takeVarint(), StatusCodec.readNode(in), FindingCodec.read(in));

@@ -4,7 +4,6 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
-import dev.memdi.api.feature.Feature;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -48,7 +47,7 @@ final class CatalogWait {
       boolean isAssigned = assigned.filter(nodes -> nodes.contains(self.name())).isPresent();
       isOver =
           assigned.filter(nodes -> board.votesInCatalog() || isSpare(self, view, nodes)).isPresent()
-              || hasNodeWithoutCatalog(view)
+              
               || now - since.getAsLong() >= (isAssigned ? MAX_WAIT_FOR_VOTE : MAX_WAIT).toNanos();
     }
     return !isOver;
@@ -62,8 +61,4 @@ final class CatalogWait {
             && !assigned.contains(self.name()));
   }
 
-  /** The release without collections has no catalog either. It starts after the upgrade. */
-  private static boolean hasNodeWithoutCatalog(ClusterView view) {
-    return !Feature.COLLECTIONS.isOnAll(view);
-  }
 }

@@ -2,7 +2,6 @@ package dev.memdi.admin;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.SpaceReport;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -69,7 +68,7 @@ final class FullNodes {
   private void report(SpaceReport own, ClusterView view) {
     lastReport = own;
     view.nodes().stream()
-        .filter(node -> !node.id().equals(self) && Feature.FULL_DISKS.isOn(node))
+        .filter(node -> !node.id().equals(self) )
         .forEach(
             node -> refs.administrator(node.address()).tell(new Administrator.Full(self, own)));
   }

@@ -1,5 +1,6 @@
 package dev.memdi.admin;
 
+import java.util.function.LongFunction;
 import dev.memdi.admin.Administrator.Answer;
 import dev.memdi.admin.Administrator.Command;
 import dev.memdi.admin.Administrator.Query;
@@ -7,13 +8,11 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.cluster.transport.MessageSender;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,11 +34,6 @@ final class StatusQueries {
       Set<NodeId> awaited,
       SortedMap<NodeId, Answer> answers,
       Consumer<Collection<Answer>> whenDone) {}
-
-  /** Builds the message for one node. */
-  private interface Question {
-    Query of(long query, boolean knowsFindings);
-  }
 
   private final Administrator.Parts parts;
   private final Supplier<Status.Node> ownState;
@@ -66,7 +60,7 @@ final class StatusQueries {
   void states(ClusterView view, Consumer<List<Administrator.Report>> whenDone) {
     ask(
         view,
-        (query, findings) -> new Administrator.Describe(query, administrator, findings),
+        query -> new Administrator.Describe(query, administrator),
         Administrator.Report.class,
         whenDone);
   }
@@ -75,7 +69,7 @@ final class StatusQueries {
   void losses(ClusterView view, Consumer<Status.Losses> whenDone) {
     ask(
         view,
-        (query, _) -> new Administrator.DescribeLosses(query, administrator),
+        query -> new Administrator.DescribeLosses(query, administrator),
         Administrator.LossReport.class,
         reports -> {
           List<NodeId> answered = reports.stream().map(Answer::from).toList();
@@ -89,27 +83,23 @@ final class StatusQueries {
         });
   }
 
-  /** Collects the memory and disk use of all nodes that answer. memdi 0.1 can't read the query. */
+  /** Collects the memory and disk use of all nodes that answer. */
   void usage(ClusterView view, Consumer<List<NodeUsage>> whenDone) {
     ask(
-        new ClusterView(view.nodes().stream().filter(Feature.USAGE_REPORTS::isOn).toList()),
-        (query, _) -> new Administrator.DescribeUsage(query, administrator),
+        view,
+        query -> new Administrator.DescribeUsage(query, administrator),
         Administrator.UsageReport.class,
         reports ->
             whenDone.accept(reports.stream().map(Administrator.UsageReport::usage).toList()));
   }
 
   /**
-   * Collects the keyspaces on each node's disk, by node name. Skips nodes of earlier releases.
+   * Collects the keyspaces on each node's disk, by node name.
    *
    * @param drop a keyspace whose unused data the nodes have to delete, or empty
    */
   void stored(ClusterView view, String drop, Consumer<Map<String, StoredData>> whenDone) {
-    List<ClusterView.Node> recent =
-        view.nodes().stream().filter(Feature.UNUSED_DATA::isOn).toList();
-    ask(
-        new ClusterView(recent),
-        (query, _) -> new Administrator.DescribeStored(query, administrator, drop),
+    ask(view, query -> new Administrator.DescribeStored(query, administrator, drop),
         Administrator.StoredReport.class,
         reports -> {
           Map<String, StoredData> byName = new TreeMap<>();
@@ -119,7 +109,7 @@ final class StatusQueries {
   }
 
   private <A extends Answer> void ask(
-      ClusterView view, Question question, Class<A> type, Consumer<List<A>> whenDone) {
+      ClusterView view, LongFunction<Query> question, Class<A> type, Consumer<List<A>> whenDone) {
     long query = ++last;
     Set<NodeId> awaited = new TreeSet<>();
     for (ClusterView.Node node : view.nodes()) {
@@ -127,7 +117,7 @@ final class StatusQueries {
         parts
             .refs()
             .administrator(node.address())
-            .tell(question.of(query, Feature.FINDINGS.isOn(node)));
+            .tell(question.apply(query));
         if (node.reachable()) {
           awaited.add(node.id());
         }
@@ -143,7 +133,7 @@ final class StatusQueries {
                     answers.stream().filter(type::isInstance).map(type::cast).toList())));
     Command timeout = new Administrator.QueryTimeout(query);
     timers.startSingleTimer(timeout, timeout, TIMEOUT);
-    answered(ownAnswer(question.of(query, true)));
+    answered(ownAnswer(question.apply(query)));
   }
 
   void answered(Answer answer) {
@@ -175,12 +165,12 @@ final class StatusQueries {
   private Answer ownAnswer(Query query) {
     long number = query.query();
     return switch (query) {
-      case Administrator.Describe describe ->
+      case Administrator.Describe _ ->
           new Administrator.Report(
               number,
               ownState.get(),
-              describe.findings() ? parts.board().findings().current() : List.of(),
-              describe.findings() ? parts.board().engine() : Optional.empty());
+              parts.board().findings().current(),
+              parts.board().engine());
       case Administrator.DescribeLosses _ ->
           new Administrator.LossReport(number, parts.losses().get());
       case Administrator.DescribeUsage _ ->

@@ -5,7 +5,6 @@ import com.typesafe.config.ConfigException;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.MessageCopies;
-import dev.memdi.api.feature.Feature;
 
 /**
  * The limits for client requests and for the memory of a node's data. {@code batchOperations} and
@@ -50,8 +49,8 @@ public record Limits(
   private static final long MIB = 1 << 20;
 
   // The defaults of memdi 0.2. No heap gets less, so the data of that release stay in reach.
-  private static final int EARLIER_VALUE = 16 << 20;
-  private static final long EARLIER_MESSAGE = 32 << 20;
+  private static final int MIN_AUTO_VALUE = 16 << 20;
+  private static final long MIN_AUTO_MESSAGE = 32 << 20;
 
   static Limits read(ConfigReader reader) {
     return read(reader, Runtime.getRuntime().maxMemory());
@@ -62,7 +61,7 @@ public record Limits(
     long memory = reader.bytesOrShare("memdi.limits.memory", "the heap").of(usable);
     long commandMemory =
         reader.isAuto(COMMAND_MEMORY)
-            ? Math.max(EARLIER_MESSAGE, Math.min(usable, 2 * (usable - memory)) / 3 / MIB * MIB)
+            ? Math.max(MIN_AUTO_MESSAGE, Math.min(usable, 2 * (usable - memory)) / 3 / MIB * MIB)
             : reader.bytesOrShare(COMMAND_MEMORY, "the heap").of(usable);
     boolean valueIsAuto = reader.isAuto(VALUE);
     boolean messageIsAuto = reader.isAuto(MESSAGE);
@@ -86,12 +85,11 @@ public record Limits(
 
   /** The limits in force in that cluster. Its smallest heap with data decides. */
   public Limits in(ClusterView view) {
-    return within(
+    return view.nodes().isEmpty() ? beforeJoining() : within(
             view.holders().nodes().stream()
                 .flatMap(node -> node.commandMemory().stream())
                 .min(Long::compare)
-                .orElse(commandMemory))
-        .at(view.nodes().stream().mapToInt(ClusterView.Node::level).min().orElse(0));
+                .orElse(commandMemory));
   }
 
   /** Those that are {@code auto} follow that memory for a command, and this node's own. */
@@ -101,7 +99,7 @@ public record Limits(
     if (messageIsAuto) {
       // memdi 0.2 had session-pending-bytes in this role, so a lowered one still has it.
       largest =
-          sessionPendingBytes < EARLIER_MESSAGE
+          sessionPendingBytes < MIN_AUTO_MESSAGE
               ? sessionPendingBytes
               : Math.max(sessionPendingBytes, Math.min(MAX_MESSAGE, min / 3 / MIB * MIB));
     }
@@ -109,7 +107,7 @@ public record Limits(
     long share = Math.min(largest / 2, min / MessageCopies.COUNT) / MIB * MIB;
     long longest =
         Math.min(
-            Math.clamp(share, EARLIER_VALUE, MAX_VALUE_BYTES), largest - Math.min(key, USUAL_KEY));
+            Math.clamp(share, MIN_AUTO_VALUE, MAX_VALUE_BYTES), largest - Math.min(key, USUAL_KEY));
     return new Limits(
         key,
         valueIsAuto ? Math.clamp(longest, 1, MAX_VALUE_BYTES) : value,
@@ -123,15 +121,12 @@ public record Limits(
         messageIsAuto);
   }
 
-  /** The limits in force if that is the lowest feature level of all nodes. */
-  private Limits at(int level) {
-    if (Feature.LARGE_DATA.isIn(level)) {
-      return this;
-    }
+  /** The limits that every heap allows, for a node that does not know the smallest one yet. */
+  private Limits beforeJoining() {
     long largest = Math.min(message, sessionPendingBytes);
     return new Limits(
         key,
-        (int) Math.min(largest, valueIsAuto ? Math.min(value, EARLIER_VALUE) : value),
+        (int) Math.min(largest, valueIsAuto ? Math.min(value, MIN_AUTO_VALUE) : value),
         batchOperations,
         scan,
         sessionPendingBytes,
@@ -142,14 +137,8 @@ public record Limits(
         false);
   }
 
-  /** The bounds of writes if that is the lowest feature level of all nodes. */
-  public WriteBounds bounds(int level) {
-    Limits limits = at(level);
-    return new WriteBounds(
-        Math.min(limits.value, limits.message),
-        limits.message,
-        Feature.LARGE_DATA.isIn(level) ? commandMemory : WriteBounds.BY_WORK,
-        WriteBounds.Room.FREE);
+  public WriteBounds bounds() {
+    return new WriteBounds(Math.min(value, message), message, commandMemory, WriteBounds.Room.FREE);
   }
 
   /**
@@ -194,13 +183,13 @@ public record Limits(
 
   /** The size of a large value with a key of usual length. Every queue must hold that. */
   long usualLargestWrite() {
-    return (long) Math.min(value, EARLIER_VALUE) + Math.min(key, USUAL_KEY);
+    return (long) Math.min(value, MIN_AUTO_VALUE) + Math.min(key, USUAL_KEY);
   }
 
   void check(Problems problems) {
     problems.expect(
         message >= (long) value + Math.min(key, USUAL_KEY),
-        messageIsAuto && message < EARLIER_MESSAGE ? "memdi.limits.session-pending-bytes" : MESSAGE,
+        messageIsAuto && message < MIN_AUTO_MESSAGE ? "memdi.limits.session-pending-bytes" : MESSAGE,
         message,
         TOO_SMALL_FOR_WRITE,
         "memdi.limits.key",

@@ -1,6 +1,5 @@
 package dev.memdi.config;
 
-import dev.memdi.api.feature.Feature;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -50,7 +49,6 @@ public final class SearchParameters {
 
   private static SettingRow row(
       SettingRow.Scope scope, String name, UnaryOperator<String> parser, Object initial) {
-    return SettingRow.ofCatalog(scope, "search-" + name, parser, initial)
-        .needs(Feature.SEARCH_PARAMETERS);
+    return SettingRow.ofCatalog(scope, "search-" + name, parser, initial);
   }
 }

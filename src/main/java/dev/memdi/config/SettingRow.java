@@ -1,7 +1,6 @@
 package dev.memdi.config;
 
 import dev.memdi.api.admin.AdminCommand;
-import dev.memdi.api.feature.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +15,6 @@ import java.util.function.UnaryOperator;
  * @param parser returns the value of {@code CONFIG SET} as {@code CONFIG GET} shows it, or throws
  *     an {@link IllegalArgumentException} with Redis' reason
  * @param reader the configured value; empty where it depends on a client's keyspace
- * @param feature what all nodes must have before the catalog stores a value
  * @param needsStatus whether {@code CONFIG GET} shows it only with the permission {@code status}
  */
 public record SettingRow(
@@ -26,7 +24,7 @@ public record SettingRow(
     List<String> names,
     UnaryOperator<String> parser,
     Function<Settings, ?> reader,
-    Feature feature,
+    
     boolean needsStatus) {
   /** Where a change is kept, and so what it applies to. */
   public enum Scope {
@@ -39,8 +37,7 @@ public record SettingRow(
     /** In the catalog, as part of a keyspace's quota. */
     QUOTA,
     /**
-     * In the catalog, for all nodes. As in Redis, it also overrides a node's command line. Beside
-     * nodes of earlier releases, only the node that received the request has it.
+     * In the catalog, for all nodes. As in Redis, it also overrides a node's command line.
      */
     PARAMETER,
     /** Like {@link #PARAMETER}, but nothing uses it. A program that tunes Redis can thus run. */
@@ -53,34 +50,30 @@ public record SettingRow(
 
   static SettingRow row(Scope scope, String key) {
     return new SettingRow(
-        scope, key, Optional.empty(), List.of(), text -> text, _ -> "", Feature.STRINGS, false);
+        scope, key, Optional.empty(), List.of(), text -> text, _ -> "",  false);
   }
 
   /** No configuration file has these keys. */
   static SettingRow ofCatalog(
       Scope scope, String names, UnaryOperator<String> parser, Object initial) {
     return row(scope, "memdi.redis." + names.split(" ", 2)[0])
-        .redis(names, parser, _ -> initial)
-        .needs(Feature.CATALOG_PARAMETERS);
+        .redis(names, parser, _ -> initial);
   }
 
   SettingRow atLeast(Minimum min) {
     return new SettingRow(
-        scope, key, Optional.of(min), names, parser, reader, feature, needsStatus);
+        scope, key, Optional.of(min), names, parser, reader,  needsStatus);
   }
 
   /** Spaces separate several names. */
   SettingRow redis(String all, UnaryOperator<String> parse, Function<Settings, ?> read) {
     return new SettingRow(
-        scope, key, minimum, List.of(all.split(" ")), parse, read, feature, needsStatus);
+        scope, key, minimum, List.of(all.split(" ")), parse, read,  needsStatus);
   }
 
-  SettingRow needs(Feature needed) {
-    return new SettingRow(scope, key, minimum, names, parser, reader, needed, needsStatus);
-  }
 
   SettingRow forStatus() {
-    return new SettingRow(scope, key, minimum, names, parser, reader, feature, true);
+    return new SettingRow(scope, key, minimum, names, parser, reader,  true);
   }
 
   /** Today's name in Redis, which the row must have. */

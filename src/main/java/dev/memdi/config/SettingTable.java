@@ -5,7 +5,6 @@ import static dev.memdi.config.SettingRow.row;
 
 import com.typesafe.config.Config;
 import dev.memdi.api.Database;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.config.SettingRow.Scope;
 import java.util.List;
 import java.util.Optional;
@@ -33,41 +32,35 @@ public final class SettingTable {
           row(Scope.CLUSTER, "memdi.engine.disk-reserve"),
           row(Scope.CLUSTER, "memdi.requests.timeout").atLeast(Minimum.duration("100ms", "5s")),
           row(Scope.CLUSTER, "memdi.cluster.rebalance-after").atLeast(Minimum.duration("1s", "2s")),
-          row(Scope.CLUSTER, "memdi.cluster.leaders").needs(Feature.PRIMARY),
+          row(Scope.CLUSTER, "memdi.cluster.leaders"),
           row(Scope.CLUSTER, "memdi.limits.value")
               .atLeast(new Minimum("1KiB", "16MiB", "bytes", Sizes::read))
               .redis("proto-max-bulk-len", BYTES, s -> s.limits().value()),
           row(Scope.CLUSTER, "memdi.limits.scan")
               .atLeast(new Minimum("10", "1000", "", Config::getLong)),
           row(Scope.CLUSTER, NodeSettings.Resp.IDLE_TIMEOUT)
-              .redis("timeout", INT, s -> s.node().resp().idleTimeout())
-              .needs(Feature.CONNECTION_TIMES),
+              .redis("timeout", INT, s -> s.node().resp().idleTimeout()),
           row(Scope.CLUSTER, NodeSettings.Resp.TCP_KEEPALIVE)
-              .redis("tcp-keepalive", INT, s -> s.node().resp().tcpKeepalive())
-              .needs(Feature.CONNECTION_TIMES),
-          row(Scope.CLUSTER, NodeSettings.Resp.CLUSTER_COMMANDS)
-              .needs(Feature.CLUSTER_COMMANDS_SETTING),
+              .redis("tcp-keepalive", INT, s -> s.node().resp().tcpKeepalive()),
+          row(Scope.CLUSTER, NodeSettings.Resp.CLUSTER_COMMANDS),
           row(Scope.KEYSPACE, "memdi.requests.ack"),
           row(Scope.KEYSPACE, "memdi.requests.read"),
           row(Scope.KEYSPACE, KeyspaceEntries.EVICTION)
               .redis("maxmemory-policy", RedisValues::policy, _ -> ""),
           row(Scope.KEYSPACE, "memdi.cluster.on-majority-loss"),
           row(Scope.KEYSPACE, KeyspaceEntries.REDELIVER)
-              .redis("redeliver", SWITCH, _ -> "")
-              .needs(Feature.REDELIVERY),
+              .redis("redeliver", SWITCH, _ -> ""),
           row(Scope.LOG, "memdi.log.level"),
           row(Scope.LOG, "memdi.log.pekko.level"),
           row(Scope.QUOTA, "").redis("maxmemory", BYTES, _ -> "").forStatus(),
           row(Scope.PARAMETER, "memdi.node.resp.max-clients")
               .redis("maxclients", integer(1, 4294967295L), s -> s.node().resp().maxClients())
-              .needs(Feature.CATALOG_PARAMETERS)
               .forStatus(),
           row(Scope.PARAMETER, "memdi.node.resp.notify-keyspace-events")
               .redis(
                   "notify-keyspace-events",
                   RedisValues::events,
-                  s -> s.node().resp().notifyKeyspaceEvents())
-              .needs(Feature.CATALOG_PARAMETERS),
+                  s -> s.node().resp().notifyKeyspaceEvents()),
           parameter("min-replicas-to-write", INT, 0),
           parameter("tracking-table-max-keys", COUNT, 1_000_000),
           parameter("slowlog-log-slower-than", integer(-1, Long.MAX_VALUE), 10_000),
@@ -86,8 +79,7 @@ public final class SettingTable {
               .redis("port", TEXT, s -> s.node().resp().port())
               .forStatus(),
           noEffect("busy-reply-threshold lua-time-limit", COUNT, 5000),
-          noEffect(BUFFER_LIMIT, RedisValues::bufferLimits, RedisValues.BUFFER_LIMITS)
-              .needs(Feature.OPERATOR_PARAMETERS),
+          noEffect(BUFFER_LIMIT, RedisValues::bufferLimits, RedisValues.BUFFER_LIMITS),
           noEffect("hash-max-listpack-entries hash-max-ziplist-entries", COUNT, 512),
           noEffect("hash-max-listpack-value hash-max-ziplist-value", BYTES, 64),
           noEffect("hll-sparse-max-bytes", BYTES, 3000),
@@ -101,7 +93,7 @@ public final class SettingTable {
           noEffect("set-max-intset-entries", COUNT, 512),
           noEffect("set-max-listpack-entries", COUNT, 128),
           noEffect("set-max-listpack-value", COUNT, 64),
-          noEffect("stop-writes-on-bgsave-error", SWITCH, "yes").needs(Feature.OPERATOR_PARAMETERS),
+          noEffect("stop-writes-on-bgsave-error", SWITCH, "yes"),
           noEffect("stream-node-max-bytes", BYTES, 4096),
           noEffect("stream-node-max-entries", COUNT, 100),
           noEffect("zset-max-listpack-entries zset-max-ziplist-entries", COUNT, 128),
@@ -125,13 +117,6 @@ public final class SettingTable {
     return ROWS.stream().filter(row -> row.names().contains(name)).findFirst();
   }
 
-  /** What all nodes must have before the catalog stores a value for a key. */
-  public static Feature featureOf(String key) {
-    return withKey(key)
-        .or(() -> in(Scope.KEYSPACE).filter(row -> key.endsWith("." + row.policy())).findFirst())
-        .map(SettingRow::feature)
-        .orElse(Feature.STRINGS);
-  }
 
   static Optional<String> belowMinimum(Config config, String key) {
     return withKey(key).flatMap(SettingRow::minimum).flatMap(min -> min.problem(config, key));

@@ -105,7 +105,7 @@ final class SessionWindow {
   }
 
   WriteBounds bounds() {
-    WriteBounds usual = inForce.bounds(level);
+    WriteBounds usual = inForce.bounds();
     long heap = Math.min(usual.memory(), presentCommandLimit());
     return new WriteBounds(usual.value(), usual.operation(), heap, usual.room());
   }

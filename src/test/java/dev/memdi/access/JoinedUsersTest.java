@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -225,36 +224,5 @@ class JoinedUsersTest {
         .hasMessageContaining("Unknown command");
   }
 
-  @Test
-  void userOfOneNodeLastsUntilItIsDeletedOrTheClusterHasItsName() {
-    Optional<UserRules> admin = Optional.of(rules("on >one role=admin"));
-    feed.follow(new TreeMap<>());
-    assertThat(access.setOnNode("shop", admin)).isFalse();
-    Caller caller = signIn("shop", "one").orElseThrow();
-    assertThat(access.setOnNode("shop", admin)).isTrue();
-    assertThat(reads(caller)).isTrue();
 
-    assertThat(access.setOnNode("shop", Optional.empty())).isTrue();
-    assertThat(signIn("shop", "one")).isEmpty();
-    access.setOnNode("shop", admin);
-    assertThat(caller.user().isRemoved()).isTrue();
-
-    store("shop", "on >two role=reader");
-    delete("shop");
-    assertThat(signIn("shop", "one")).isEmpty();
-  }
-
-  @Test
-  void usersOfOneNodeHaveALimitedHeap() {
-    List<String> patterns = IntStream.range(0, 1000).mapToObj(i -> "~%04d".formatted(i)).toList();
-    assertThat(UserRules.heapBytes(patterns)).isEqualTo(4096 + 1000 * 430);
-    Optional<UserRules> large = Optional.of(UserRules.of(patterns));
-    long fitting = UserRules.MAX_HEAP_BYTES / UserRules.heapBytes(patterns);
-    for (int i = 0; i < fitting; i++) {
-      access.setOnNode("user-" + i, large);
-    }
-
-    assertThatThrownBy(() -> access.setOnNode("more", large)).hasMessage(UserRules.NO_ROOM);
-    assertThat(access.setOnNode("user-0", large)).as("a replacement").isTrue();
-  }
 }

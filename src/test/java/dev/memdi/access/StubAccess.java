@@ -40,8 +40,4 @@ interface StubAccess extends Access {
     return UserRules.initial(name).with(rules, _ -> true);
   }
 
-  @Override
-  default boolean setOnNode(String name, Optional<UserRules> rules) {
-    return false;
-  }
 }

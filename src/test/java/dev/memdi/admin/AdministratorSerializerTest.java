@@ -77,16 +77,13 @@ class AdministratorSerializerTest {
     roundtrip(new Administrator.Report(queryStates, node, List.of(), Optional.of(engine)));
   }
 
-  /** Release 0.1.0 knows only these two manifests, and refuses further bytes. */
+  /** Release 0.6.0 sends and expects these manifests. */
   @Example
-  void messagesWithoutFindingsKeepTheirFormat() {
-    var describe =
-        new Administrator.Describe(
-            3, KIT.createTestProbe(Administrator.Command.class).getRef(), false);
+  void manifestsOfTheStatusQueryStay() {
+    var describe = new Administrator.Describe(3, KIT.createTestProbe(Administrator.Command.class).getRef());
     var report = new Administrator.Report(3, Reports.node("a"), List.of());
 
-    roundtrip(describe);
-    assertThat(serializer(describe).manifest(describe)).isEqualTo("d1");
+    assertThat(serializer(describe).manifest(describe)).isEqualTo("d2");
     assertThat(serializer(report).manifest(report)).isEqualTo("r1");
   }
 
@@ -112,7 +109,7 @@ class AdministratorSerializerTest {
     NodeId b = new NodeId("b:25521", Long.MIN_VALUE);
     roundtrip(
         new Administrator.Describe(
-            3, KIT.createTestProbe(Administrator.Command.class).getRef(), true));
+            3, KIT.createTestProbe(Administrator.Command.class).getRef()));
     roundtrip(
         new Administrator.DescribeLosses(
             4, KIT.createTestProbe(Administrator.Command.class).getRef()));
@@ -173,19 +170,6 @@ class AdministratorSerializerTest {
     roundtrip(message);
   }
 
-  /** Such a report ends after the shards. */
-  @Example
-  void usageFromANodeThatKnowsNoSnapshotsIsRead() {
-    NodeUsage usage = new NodeUsage(new NodeId("a", 1), Status.Memory.UNKNOWN, 1, List.of());
-    Administrator.UsageReport report = new Administrator.UsageReport(7, usage);
-    SerializerWithStringManifest serializer = serializer(report);
-    byte[] bytes = serializer.toBinary(report);
-
-    byte[] earlier = Arrays.copyOf(bytes, bytes.length - 1);
-
-    assertThat(SERIALIZATION.deserialize(earlier, AdministratorSerializer.IDENTIFIER, "t1").get())
-        .isEqualTo(report);
-  }
 
   @Example
   void whatIsCutShortOrTooLongOrUnknownIsRefused() {

@@ -211,29 +211,11 @@ class AdministratorTest {
         id(name), new Status.Memory(5, 9), 3, List.of(new NodeUsage.ShardSize(0, 1, 2)));
   }
 
-  /** Only b has the present version. */
-  private static ClusterView withLaterB(ClusterView view) {
-    List<ClusterView.Node> nodes = new ArrayList<>(view.nodes());
-    ClusterView.Node b = nodes.get(1);
-    nodes.set(
-        1,
-        new ClusterView.Node(
-            b.id(),
-            b.address(),
-            b.http(),
-            b.resp(),
-            true,
-            false,
-            b.memory(),
-            false,
-            ClusterView.Node.FINDINGS));
-    return new ClusterView(nodes);
-  }
 
   @Test
   void fullNodeReportsItsShardsToNodesThatKnowSuchReports() throws Exception {
     shares = new SpaceReport(Map.of(0, 100L), Set.of(), false);
-    see(withLaterB(view("a", "b", "c", "d")));
+    see(view("a", "b", "c", "d"));
     awaitAdministrator();
 
     time.timePasses(Administrator.TICK);
@@ -245,7 +227,7 @@ class AdministratorTest {
 
   @Test
   void fullDiskIsReportedAtOnceAndAtEachTickAndItsEndAtOnce() throws Exception {
-    see(withLaterB(THREE));
+    see(THREE);
     awaitAdministrator();
 
     shares = new SpaceReport(Map.of(), Set.of(0), true);
@@ -264,7 +246,7 @@ class AdministratorTest {
   @Test
   void endOfAFullHeapIsReportedAtOnce() throws Exception {
     shares = new SpaceReport(Map.of(0, 100L), Set.of(), false);
-    see(withLaterB(THREE));
+    see(THREE);
     awaitAdministrator();
     time.timePasses(Administrator.TICK);
     colleague("b").expectMessage(new Administrator.Full(id("a"), shares));
@@ -293,48 +275,39 @@ class AdministratorTest {
   }
 
   @Test
-  void healthHasTheFindingsOfAllNodesThatKnowSome() throws Exception {
+  void healthHasTheFindingsOfAllNodes() throws Exception {
     Finding unused = new Finding(Finding.Kind.UNUSED_DATA, "carts is unused");
     Finding failed = new Finding(Finding.Kind.REPLICA_FAILED, "a replica has failed");
     findings.raise("carts", unused);
-    see(withLaterB(THREE));
+    see(THREE);
 
     CompletionStage<ClusterHealth> health = client.health(3);
-    Administrator.Describe later = colleague("b").expectMessageClass(Administrator.Describe.class);
-    Administrator.Describe earlier =
+    Administrator.Describe toB = colleague("b").expectMessageClass(Administrator.Describe.class);
+    Administrator.Describe toC =
         colleague("c").expectMessageClass(Administrator.Describe.class);
     Status.Node ofB = node("b", follower(0, 1, "a", "a", "b", "c"), leader(1, 1, "a", "b", "c"));
     Status.Node ofC =
         node("c", follower(0, 1, "a", "a", "b", "c"), follower(1, 1, "b", "a", "b", "c"));
-    administrator.tell(new Administrator.Report(later.query(), ofB, List.of(unused, failed)));
-    administrator.tell(new Administrator.Report(earlier.query(), ofC, List.of()));
+    administrator.tell(new Administrator.Report(toB.query(), ofB, List.of(unused, failed)));
+    administrator.tell(new Administrator.Report(toC.query(), ofC, List.of()));
 
-    assertThat(later.findings()).isTrue();
-    assertThat(earlier.findings()).isFalse();
     assertThat(result(health).problems()).containsExactly("b: a replica has failed");
     assertThat(result(health).warnings()).containsExactly("a, b: carts is unused");
   }
 
   @Test
-  void nodeOfAnEarlierVersionGetsNoFindings() {
+  void reportHasTheFindingsOfItsNode() {
     findings.raise("carts", new Finding(Finding.Kind.UNUSED_DATA, "carts is unused"));
 
-    administrator.tell(new Administrator.Describe(1, colleague("c").getRef(), false));
-    administrator.tell(new Administrator.Describe(2, colleague("b").getRef(), true));
+    administrator.tell(new Administrator.Describe(2, colleague("b").getRef()));
 
-    assertThat(colleague("c").expectMessageClass(Administrator.Report.class).findings()).isEmpty();
     assertThat(colleague("b").expectMessageClass(Administrator.Report.class).findings()).hasSize(1);
   }
 
   @Test
   void itCollectsWhatTheDataOfAllNodesTakes() throws Exception {
-    ClusterView.Node b = there("b", true, false);
-    var recent =
-        new ClusterView.Node(
-            b.id(), b.address(), b.http(), b.resp(), true, false, b.memory(), false, 1);
-    // c is of memdi 0.1, and is not asked
-    see(new ClusterView(List.of(there("a", true, false), recent, there("c", true, false))));
-    CompletionStage<List<NodeUsage>> stage = client.usage();
+    see(Reports.view("a", "b"));
+CompletionStage<List<NodeUsage>> stage = client.usage();
     Administrator.DescribeUsage asked =
         colleague("b").expectMessageClass(Administrator.DescribeUsage.class);
     asked.replyTo().tell(new Administrator.UsageReport(asked.query(), usage("b")));
@@ -396,7 +369,7 @@ class AdministratorTest {
   @Test
   void tellsColleaguesOfItsNode() {
     TestProbe<Administrator.Command> asking = kit.createTestProbe(Administrator.Command.class);
-    administrator.tell(new Administrator.Describe(17, asking.getRef(), false));
+    administrator.tell(new Administrator.Describe(17, asking.getRef()));
 
     Administrator.Report report = asking.expectMessageClass(Administrator.Report.class);
     assertThat(report.query()).isEqualTo(17);

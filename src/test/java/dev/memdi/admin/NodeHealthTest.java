@@ -247,7 +247,7 @@ class NodeHealthTest {
   @Test
   void startingNodeIsReadyWhenItHasTheCatalogAndStaysReadyWithoutIt() {
     Starting node = new Starting();
-    ClusterView two = upgraded("a", "b");
+    ClusterView two = view("a", "b");
 
     assertThat(node.readiness(two)).isEqualTo("waiting for the catalog");
     node.cachesCatalogAssignedTo();
@@ -261,7 +261,7 @@ class NodeHealthTest {
   @Test
   void spareNodeNeedsOnlyTheCachedCatalog() {
     Starting node = new Starting();
-    ClusterView four = upgraded("a", "b", "c", "d");
+    ClusterView four = view("a", "b", "c", "d");
 
     assertThat(node.readiness(four)).isEqualTo("waiting for the catalog");
     node.cachesCatalogAssignedTo();
@@ -274,7 +274,7 @@ class NodeHealthTest {
   @Test
   void nodeThatIsAssignedTheCatalogWaitsForItsVoteBesideSpareNodes() {
     Starting node = new Starting();
-    ClusterView four = upgraded("a", "b", "c", "d");
+    ClusterView four = view("a", "b", "c", "d");
     node.cachesCatalogAssignedTo("a", "b", "c");
 
     assertThat(node.readiness(four)).isEqualTo("waiting for the catalog");
@@ -285,7 +285,7 @@ class NodeHealthTest {
   @Test
   void nodeWaitsLongerForItsVoteThanForALostCatalogButNotForEver() {
     Starting node = new Starting();
-    ClusterView three = upgraded("a", "b", "c");
+    ClusterView three = view("a", "b", "c");
     node.cachesCatalogAssignedTo("a", "b", "c");
     node.readiness(three);
 
@@ -298,7 +298,7 @@ class NodeHealthTest {
   @Test
   void startingNodeGetsReadyWithoutALostCatalog() {
     Starting node = new Starting();
-    ClusterView two = upgraded("a", "b");
+    ClusterView two = view("a", "b");
     node.readiness(two);
 
     node.nanos += CatalogWait.MAX_WAIT.toNanos() - 1;
@@ -307,28 +307,7 @@ class NodeHealthTest {
     assertThat(node.readiness(two)).isEqualTo("serving");
   }
 
-  @Test
-  void startingNodeDoesNotWaitForTheCatalogBesideAReleaseThatHasNone() {
-    assertThat(new Starting().readiness(view("a", "b"))).isEqualTo("serving");
-  }
 
-  /** Nodes of this release. */
-  private static ClusterView upgraded(String... names) {
-    return new ClusterView(
-        view(names).nodes().stream()
-            .map(node ->
-                new ClusterView.Node(
-                    node.id(),
-                    node.address(),
-                    node.http(),
-                    node.resp(),
-                    true,
-                    false,
-                    node.memory(),
-                    false,
-                    ClusterView.Node.LATEST))
-            .toList());
-  }
 
   private static ClusterReport report(ClusterView view, Status.Node node) {
     return new ClusterReport(2, view, Map.of(node.id(), node));

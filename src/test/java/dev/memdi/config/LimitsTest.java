@@ -83,14 +83,17 @@ class LimitsTest {
         new ClusterView(List.of(node("a", 6144, true), node("b", 256, true), node("c", 64, false)));
 
     assertThat(of(64, "").in(view).commandMemory()).isEqualTo(74 << 20);
-    assertThat(of(6144, "").in(view).bounds(ClusterView.Node.LATEST))
+    assertThat(of(6144, "").in(view).bounds())
         .isEqualTo(new WriteBounds(16 << 20, 32 << 20, 74 << 20, WriteBounds.Room.FREE));
   }
 
   @Test
-  void anEarlierNodeKeepsTheEarlierLimits() {
-    assertThat(of(6144, "").bounds(7)).isEqualTo(new WriteBounds(16 << 20, 32 << 20));
-    assertThat(of(6144, "value = 60MiB, session-pending-bytes = 64MiB").bounds(7))
-        .isEqualTo(new WriteBounds(60 << 20, 64 << 20));
+  void nodeThatHasNotJoinedKeepsTheLimitsOfTheSmallestHeap() {
+    assertThat(of(6144, "").in(ClusterView.EMPTY))
+        .extracting(Limits::value, Limits::message)
+        .containsExactly(16 << 20, 32L << 20);
+    assertThat(of(6144, "value = 60MiB, session-pending-bytes = 64MiB").in(ClusterView.EMPTY))
+        .extracting(Limits::value, Limits::message)
+        .containsExactly(60 << 20, 64L << 20);
   }
 }

@@ -15,7 +15,6 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Quota;
-import dev.memdi.api.feature.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -295,8 +294,4 @@ class LiveSettingsTest {
     assertEquals(keyspace.with(quota), settings.keyspace(keyspace));
   }
 
-  @Test
-  void redeliverOfAKeyspaceWaitsForAllNodesToKnowIt() {
-    assertEquals(Feature.REDELIVERY, SettingTable.featureOf(LiveSettings.redeliverKey("cache")));
-  }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import dev.memdi.api.feature.Feature;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -57,12 +56,4 @@ class SettingTableTest {
         .hasMessageStartingWith("Error in hard");
   }
 
-  /** A node of memdi 0.3 would report an unknown setting. */
-  @Test
-  void newParametersAreStoredOnlyAfterTheLastUpgrade() {
-    for (String name : List.of(BUFFERS, "stop-writes-on-bgsave-error")) {
-      Feature needed = SettingTable.featureOf("memdi.redis." + name);
-      assertThat(needed.level()).isGreaterThan(Feature.CATALOG_PARAMETERS.level());
-    }
-  }
 }

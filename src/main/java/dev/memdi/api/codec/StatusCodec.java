@@ -136,8 +136,7 @@ public final class StatusCodec {
     List<NodeUsage.ShardSize> leads =
         in.takeList(
             "shards", () -> new NodeUsage.ShardSize(takeShard(in), takeSize(in), takeSize(in)));
-    List<ReplicaCopy> copies = // the messages of earlier versions end here
-        in.remaining() == 0 ? List.of() : in.takeList("copies", () -> takeCopy(in));
+    List<ReplicaCopy> copies = in.takeList("copies", () -> takeCopy(in));
     return new NodeUsage(node, memory, disk, leads, copies, takeLoad(in));
   }
 
@@ -168,47 +167,9 @@ public final class StatusCodec {
     return new Status.Node(id, version, uptime, ready, readiness, replicas);
   }
 
-  /** No node sends this, but it is part of a released API. */
-  public static void writeCluster(Status.Cluster cluster, ByteWriter out) {
-    out.putVarint(cluster.nodes().size());
-    for (Status.Member member : cluster.nodes()) {
-      writeNodeId(member.id(), out);
-      out.putText(member.address());
-      out.putOptional(member.http(), out::putText);
-      out.putText(member.state());
-      out.putBoolean(member.reachable());
-    }
-    out.putVarint(cluster.shards().size());
-    for (Status.Shard shard : cluster.shards()) {
-      out.putVarint(shard.shard());
-      putNodeId(shard.leader(), out);
-      out.putVarint(shard.term());
-      out.putVarint(shard.commitIndex());
-      putPeers(shard.replicas(), out);
-    }
-  }
 
-  public static Status.Cluster readCluster(ByteReader in) {
-    return new Status.Cluster(
-        in.takeList("members", () -> takeMember(in)),
-        in.takeList("shards", () -> takeShardStatus(in)));
-  }
 
-  private static Status.Member takeMember(ByteReader in) {
-    NodeId id = readNodeId(in);
-    String address = in.takeText();
-    Optional<String> http = in.takeOptional(in::takeText);
-    return new Status.Member(id, address, http, in.takeText(), in.takeBoolean());
-  }
 
-  private static Status.Shard takeShardStatus(ByteReader in) {
-    return new Status.Shard(
-        takeShard(in),
-        takeNodeId(in),
-        in.takeVarint(),
-        in.takeVarint(),
-        in.takeList("peers", () -> takePeer(in)));
-  }
 
   public static void writeNodeId(NodeId node, ByteWriter out) {
     out.putText(node.name());

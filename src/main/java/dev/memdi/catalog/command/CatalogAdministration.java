@@ -3,6 +3,7 @@ package dev.memdi.catalog.command;
 import static dev.memdi.catalog.command.CatalogClient.answer;
 import static dev.memdi.catalog.command.CatalogClient.impossible;
 
+import dev.memdi.routing.ClusterLimits;
 import dev.memdi.access.ChangedCategories;
 import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.ClusterHealth;
@@ -27,7 +28,6 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.api.admin.ReshardingStatus;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.command.CatalogClient.Plan;
 import dev.memdi.catalog.entry.CachedCatalog;
@@ -38,7 +38,6 @@ import dev.memdi.catalog.entry.SettingEntries;
 import dev.memdi.catalog.rebuild.Generations;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.LiveSettings;
-import dev.memdi.config.SettingTable;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.Primary;
 import dev.memdi.routing.Router;
@@ -55,7 +54,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -74,7 +72,6 @@ public final class CatalogAdministration implements ClusterAdministration {
    * @param router of the catalog's keyspace
    * @param keyspaces the routers of all others
    * @param live checks the values of settings
-   * @param level the lowest feature level of all nodes
    */
   public record Parts(
       CachedCatalog cache,
@@ -84,7 +81,7 @@ public final class CatalogAdministration implements ClusterAdministration {
       Routers keyspaces,
       LiveSettings live,
       ClusterSettings cluster,
-      IntSupplier level,
+      
       EngineSupport engines,
       Primary primary,
       ReshardingPlanner planner,
@@ -124,6 +121,9 @@ public final class CatalogAdministration implements ClusterAdministration {
 
   @Override
   public CompletionStage<Verdict> execute(AdminCommand command) {
+    if (needsClusterView(command) && !parts.router().knowsCluster()) {
+      return impossible(ClusterLimits.NOT_JOINED.message());
+    }
     return switch (command) {
       case AdminCommand.ChangePrimary(String node) -> changePrimary(node);
       case AdminCommand.DrainNode(String node) -> drains().drain(node);
@@ -157,14 +157,22 @@ public final class CatalogAdministration implements ClusterAdministration {
       case AdminCommand.PauseClients(long millis, boolean reads) -> freezes().pause(millis, reads);
       case AdminCommand.UnpauseClients() -> freezes().unpause();
       case AdminCommand.ChangeUser change ->
-          Feature.CATALOG_USERS.isIn(parts.level().getAsInt())
-              ? users().change(change)
-              : KeyspaceChanges.needsUpgrade(parts.level(), Feature.CATALOG_USERS);
-      case AdminCommand.RemoveUser(String name) -> users().remove(name);
+          users().change(change);
+case AdminCommand.RemoveUser(String name) -> users().remove(name);
       case AdminCommand.RebuildCatalog() -> askGenerations(Generations.Rebuild::new);
       case AdminCommand.TransferLeadership(int shard, String node) ->
           administration.execute(new AdminCommand.TransferLeadership(resolve(shard), node));
       case AdminCommand.StopNode _ -> administration.execute(command);
+    };
+  }
+
+  /** The commands that a node refuses until it has joined. The others wait for the catalog. */
+  private static boolean needsClusterView(AdminCommand command) {
+    return switch (command) {
+      case AdminCommand.ChangePrimary _, AdminCommand.ChangeUser _, AdminCommand.CreateLeaderlessKeyspace _,
+      AdminCommand.ReshardKeyspace _, AdminCommand.GrowKeyspace _, AdminCommand.CancelResharding _,
+      AdminCommand.FreezeKeyspace _, AdminCommand.ThawKeyspace _, AdminCommand.PauseClients _, AdminCommand.UnpauseClients _ -> true;
+      default -> false;
     };
   }
 
@@ -178,9 +186,6 @@ public final class CatalogAdministration implements ClusterAdministration {
   }
 
   private CompletionStage<Verdict> changePrimary(String node) {
-    if (!Feature.PRIMARY.isIn(parts.level().getAsInt())) {
-      return KeyspaceChanges.needsUpgrade(parts.level(), Feature.PRIMARY);
-    }
     return known()
         .thenCompose(catalog ->
             catalog.nodes().containsKey(node)
@@ -227,9 +232,6 @@ public final class CatalogAdministration implements ClusterAdministration {
   /** It never changes the policy of a keyspace that exists. */
   private CompletionStage<Verdict> createEvicting(
       Keyspace wanted, String engine, EvictionPolicy policy, boolean grows) {
-    if (policy.evicts() && !Feature.EVICTION.isIn(parts.level().getAsInt())) {
-      return KeyspaceChanges.needsUpgrade(parts.level(), Feature.EVICTION);
-    }
     ClusterCatalog cached = parts.cache().get();
     String set = SettingEntries.values(cached).get(LiveSettings.evictionKey(wanted.name()));
     return cached
@@ -249,11 +251,6 @@ public final class CatalogAdministration implements ClusterAdministration {
     Optional<String> problem = value.flatMap(given -> parts.live().problem(key, given));
     if (problem.isPresent()) {
       return impossible(problem.get());
-    }
-    boolean evicts = value.flatMap(EvictionPolicy::of).filter(EvictionPolicy::evicts).isPresent();
-    Feature needed = evicts ? Feature.EVICTION : SettingTable.featureOf(key);
-    if (value.isPresent() && needed != Feature.STRINGS && !needed.isIn(parts.level().getAsInt())) {
-      return KeyspaceChanges.needsUpgrade(parts.level(), needed);
     }
     Key entry = SettingEntries.keyOf(key);
     String done =
@@ -291,7 +288,7 @@ public final class CatalogAdministration implements ClusterAdministration {
         this::catalogState,
         begin(),
         parts.cluster(),
-        parts.level(),
+        
         parts.engines());
   }
 
@@ -301,12 +298,12 @@ public final class CatalogAdministration implements ClusterAdministration {
         client,
         new CatalogSpread(this::catalogState, client),
         parts.cluster(),
-        parts.level(),
+        
         parts.planner());
   }
 
   private KeyspaceFreezes freezes() {
-    return new KeyspaceFreezes(parts.keyspaces(), parts.level(), timeout);
+    return new KeyspaceFreezes(parts.keyspaces(),  timeout);
   }
 
   private UserChanges users() {
@@ -387,7 +384,7 @@ public final class CatalogAdministration implements ClusterAdministration {
 
   @Override
   public CompletionStage<Verdict> planResharding(String keyspace, int shards) {
-    return resharding().dryRun(keyspace, shards);
+    return parts.router().knowsCluster() ? resharding().dryRun(keyspace, shards) : impossible(ClusterLimits.NOT_JOINED.message());
   }
 
   @Override

@@ -12,20 +12,18 @@ import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Status;
-import dev.memdi.api.feature.Feature;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.catalog.command.CatalogClient.Plan;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.routing.Administration.Verdict;
-import dev.memdi.routing.ClusterLimits;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -33,14 +31,13 @@ import java.util.function.Supplier;
  * and decides again if another command has changed the keyspaces in between.
  *
  * @param catalogState asks the reachable nodes for the revisions of their cached catalogs
- * @param level the lowest feature level of all nodes
  */
 record KeyspaceChanges(
     NodeAdministration administration,
     Supplier<CompletionStage<CatalogState>> catalogState,
     CatalogClient client,
     ClusterSettings settings,
-    IntSupplier level,
+    
     EngineSupport engines) {
   /** The start of the keys of all entries about keyspaces. */
   private static final String ENTRIES = "keyspace";
@@ -76,20 +73,12 @@ record KeyspaceChanges(
         : wanted.refuseMode(wanted.read()).map(Refusal::message);
   }
 
-  /** Refuses a command because the cluster's feature level is too low, or not known yet. */
-  static CompletionStage<Verdict> needsUpgrade(IntSupplier level, Feature feature) {
-    return impossible(
-        level.getAsInt() == ClusterLimits.UNKNOWN
-            ? ClusterLimits.NOT_JOINED.message()
-            : feature.refusal().message());
-  }
 
   /** See {@code AdminCommand.CreateLeaderlessKeyspace}. */
   CompletionStage<Verdict> create(LeaderlessKeyspace wanted, String engine) {
-    return Feature.CREATES_LEADERLESS.isIn(level.getAsInt())
-        ? create(
+    return  create(
             wanted.from(0).view(), engine, (plan, cluster) -> plan.create(wanted, engine, cluster))
-        : needsUpgrade(level, Feature.CREATES_LEADERLESS);
+        ;
   }
 
   private CompletionStage<Verdict> create(
@@ -133,9 +122,6 @@ record KeyspaceChanges(
     }
     if (!EngineNames.isName(engine)) {
       return impossible("the engine '%s' %s".formatted(engine, EngineNames.RULE));
-    }
-    if (!Feature.ENGINES.isIn(level.getAsInt())) {
-      return needsUpgrade(level, Feature.ENGINES);
     }
     if (!settings.keyspaces().areOnDisk()) {
       return impossible(

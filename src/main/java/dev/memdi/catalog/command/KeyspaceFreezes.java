@@ -8,7 +8,6 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.codec.FreezeChange.Kind;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
@@ -17,14 +16,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /**
  * Freezes keyspaces and pauses their clients. The shards keep that state, and not the catalog,
  * since a new leader may have an old catalog.
  */
-record KeyspaceFreezes(Routers routers, IntSupplier level, Duration timeout) {
+record KeyspaceFreezes(Routers routers,  Duration timeout) {
 
   CompletionStage<Verdict> freeze(String name) {
     return change(name, Kind.FREEZE, "is frozen: a backup now has all acknowledged writes");
@@ -90,9 +88,6 @@ record KeyspaceFreezes(Routers routers, IntSupplier level, Duration timeout) {
   }
 
   private CompletionStage<Verdict> change(List<Router> all, FreezeChange change, String done) {
-    if (!Feature.FREEZES.isIn(level.getAsInt())) {
-      return KeyspaceChanges.needsUpgrade(level, Feature.FREEZES);
-    }
     CompletionStage<Verdict> verdict = answer(new Verdict.Accepted(done));
     for (Router router : all) {
       CompletableFuture<Outcome> outcome = new CompletableFuture<>();

@@ -7,7 +7,6 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
 import dev.memdi.api.admin.ReshardingStatus;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.ReshardingRecord;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.catalog.entry.ClusterCatalog;
@@ -19,7 +18,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -30,7 +28,7 @@ record KeyspaceReshardings(
     CatalogClient client,
     CatalogSpread spread,
     ClusterSettings settings,
-    IntSupplier level,
+    
     ReshardingPlanner planner) {
   private static final String ENTRIES = "keyspace";
 
@@ -216,9 +214,7 @@ record KeyspaceReshardings(
   private CompletionStage<Verdict> withKeyspace(String name, Command command) {
     if (Keyspace.isInternal(name)) {
       return impossible("keyspace %s belongs to memdi itself".formatted(name));
-    } else if (!Feature.RESHARDING.isIn(level.getAsInt())) {
-      return KeyspaceChanges.needsUpgrade(level, Feature.RESHARDING);
-    }
+    } 
     return client
         .read(ENTRIES)
         .handle((catalog, failure) ->

@@ -35,13 +35,7 @@ record NodeRemovals(
     RepeatedCommands repeats,
     List<LeaderlessKeyspace> configured) {
 
-  /**
-   * The wait for the catalog. In a cluster of a release without one, each command waits this long.
-   */
   private static final Duration CATALOG_ANSWERS_IN = Duration.ofSeconds(3);
-
-  /** A balancer of an earlier release never marks a node as drained. */
-  private static final long BALANCER_SAYS_SO_MILLIS = 60_000;
 
   CompletionStage<Verdict> remove(String node) {
     return client
@@ -95,11 +89,8 @@ record NodeRemovals(
           ? drain(node, catalog, before, holdings)
           : removeNow(node, catalog, before, holdings);
     }
-    boolean isForgotten =
-        holdings.isEmpty()
-            && clock.epochMillis() - before.number("since") > BALANCER_SAYS_SO_MILLIS;
     boolean isOver =
-        (NodeEntries.isDrained(before) || isForgotten) && !holdings.partitions().canMove();
+        NodeEntries.isDrained(before) && !holdings.partitions().canMove();
     return isOver || !holdings.isReachable()
         ? administration.removeNode(node).thenCompose(verdict -> forget(node, catalog, verdict))
         : answer(holdings.accepted(holdings.progress(), obstacles(node)));
@@ -154,7 +145,7 @@ record NodeRemovals(
         () -> remove(node));
   }
 
-  /** The balancer's obstacles on that node. Every release writes " on NAME:" in them. */
+  /** The balancer's obstacles on that node. Each contains " on NAME:". */
   private List<String> obstacles(String node) {
     return PlacementView.obstacles(client.cache().get()).stream()
         .filter(obstacle -> obstacle.contains(" on " + node + ":"))

@@ -67,7 +67,7 @@ record UnusedDataDrop(
     List<String> silent = nodes.stream().filter(node -> !stored.containsKey(node)).toList();
     if (!silent.isEmpty()) {
       return Optional.of(
-          "no answer from %s, whose data would come back. Start, upgrade or remove each such node"
+          "no answer from %s, whose data would come back. Start or remove each such node"
               .formatted(String.join(", ", silent)));
     }
     return stored.size() < expect

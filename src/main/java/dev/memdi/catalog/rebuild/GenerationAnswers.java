@@ -20,7 +20,7 @@ record GenerationAnswers(NodeId self, ClusterView view, SortedMap<NodeId, Intege
   /** A majority follows a rebuilt catalog. So if it has answered, the others get a moment only. */
   static final Duration WITH_MAJORITY = Duration.ofSeconds(1);
 
-  /** Nodes of earlier releases never answer. */
+  /** Nodes that are reachable but do not answer must not keep the catalog from starting. */
   static final Duration WITHOUT_MAJORITY = Duration.ofSeconds(5);
 
   GenerationAnswers {

@@ -336,7 +336,6 @@ public record CatalogActors(
             keyspaces,
             parts.live(),
             parts.settings().cluster(),
-            parts.limits()::level,
             parts.engines(),
             primary,
             ReshardingDriver.planner(driver),

@@ -211,7 +211,7 @@ public final class GuardedRouter implements Router {
     boolean hasScript = ScriptGuard.hasScript(asked.operation());
     Submission checked =
         hasScript
-            ? asked.with(ScriptGuard.withPermissions(asked.request(), permissions, level()))
+            ? asked.with(ScriptGuard.withPermissions(asked.operation(), permissions.allowed()))
             : asked;
     Operation operation = checked.operation();
     Refusal refusal =

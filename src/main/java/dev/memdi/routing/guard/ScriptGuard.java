@@ -1,10 +1,7 @@
 package dev.memdi.routing.guard;
 
-import dev.memdi.access.ScriptTerms;
 import dev.memdi.api.Operation;
-import dev.memdi.api.Request;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.ScriptReport;
 import java.util.List;
 import java.util.Objects;
@@ -18,20 +15,12 @@ final class ScriptGuard {
         || (operation instanceof Operation.Exec exec && hasScript(exec.steps().steps()));
   }
 
-  /**
-   * Applies the permissions. While older nodes remain, a numbered write gets no audit report: its
-   * client may retry at such a node, which would return the stored outcome with the report in it.
-   */
-  static Operation withPermissions(Request request, PermittedKeys permissions, int level) {
-    Step.Script.Allowed allowed =
-        request.number().isPresent() && !Feature.SCRIPT_REPORTS.isIn(level)
-            ? ScriptTerms.withoutReport(permissions.allowed())
-            : permissions.allowed();
-    return switch (request.operation()) {
-      case Operation.Steps steps -> withPermissions(steps, allowed);
+  static Operation withPermissions(Operation operation, Step.Script.Allowed allowed) {
+return switch (operation) {
+      case Operation.Steps steps -> eachWith(steps, allowed);
       case Operation.Exec(var steps, boolean needsRevisions) when !allHave(steps, allowed) ->
-          new Operation.Exec(withPermissions(steps, allowed), needsRevisions);
-      default -> request.operation();
+          new Operation.Exec(eachWith(steps, allowed), needsRevisions);
+      default -> operation;
     };
   }
 
@@ -53,7 +42,7 @@ final class ScriptGuard {
     return true;
   }
 
-  private static Operation.Steps withPermissions(
+  private static Operation.Steps eachWith(
       Operation.Steps steps, Step.Script.Allowed allowed) {
     return new Operation.Steps(
         steps.checks(),

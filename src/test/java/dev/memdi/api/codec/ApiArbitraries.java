@@ -123,19 +123,6 @@ public final class ApiArbitraries extends DomainContextBase {
         .as(Status.Node::new);
   }
 
-  @Provide
-  public static Arbitrary<Status.Cluster> clusters() {
-    Arbitrary<Status.Member> member =
-        Combinators.combine(
-                nodeIds(), texts(), texts().optional(), texts(), Arbitraries.of(true, false))
-            .as(Status.Member::new);
-    Arbitrary<Status.Shard> shard =
-        Combinators.combine(
-                shards(), nodeIds().optional(), numbers(), numbers(), peers().list().ofMaxSize(3))
-            .as(Status.Shard::new);
-    return Combinators.combine(member.list().ofMaxSize(3), shard.list().ofMaxSize(3))
-        .as(Status.Cluster::new);
-  }
 
   public static Arbitrary<Bytes> bytes() {
     return Arbitraries.bytes().array(byte[].class).ofMaxSize(20).map(Bytes::copyOf);

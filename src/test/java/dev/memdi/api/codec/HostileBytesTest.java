@@ -43,7 +43,7 @@ class HostileBytesTest {
           in -> ChangesCodec.read(in, false),
           in -> ChangesCodec.read(in, true),
           StatusCodec::readNode,
-          StatusCodec::readCluster,
+          
           StatusCodec::readReplica);
 
   @Property
@@ -74,9 +74,9 @@ class HostileBytesTest {
   }
 
   @Property(tries = 200)
-  void truncatedStatus(@ForAll Status.Node node, @ForAll Status.Cluster cluster) {
+  void truncatedStatus(@ForAll Status.Node node) {
     truncated(out -> StatusCodec.writeNode(node, out), StatusCodec::readNode);
-    truncated(out -> StatusCodec.writeCluster(cluster, out), StatusCodec::readCluster);
+    
   }
 
   @Property

@@ -52,10 +52,6 @@ class RoundtripTest {
     roundtrip(node, StatusCodec::writeNode, StatusCodec::readNode);
   }
 
-  @Property
-  void clusters(@ForAll Status.Cluster cluster) {
-    roundtrip(cluster, StatusCodec::writeCluster, StatusCodec::readCluster);
-  }
 
   @Property
   void numbers(@ForAll long number, @ForAll int small) {

@@ -11,7 +11,6 @@ import dev.memdi.admin.StandInAdministration;
 import dev.memdi.admin.StoredData;
 import dev.memdi.api.Ack;
 import dev.memdi.api.CatalogState;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
@@ -23,7 +22,6 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.entry.CachedCatalog;
 import dev.memdi.catalog.entry.CatalogEntry;
@@ -69,10 +67,6 @@ class CatalogAdministrationTest {
   }
 
   private ClusterAdministration administration(ClusterCatalog copy) {
-    return administration(copy, ClusterView.Node.LATEST);
-  }
-
-  private ClusterAdministration administration(ClusterCatalog copy, int level) {
     return new CatalogAdministration(
         new OneReplica(),
         new CatalogAdministration.Parts(
@@ -83,7 +77,7 @@ class CatalogAdministrationTest {
             new Routers(List.of()),
             live,
             Settings.from(ConfigFactory.empty()).cluster(),
-            () -> level,
+            
             new EngineSupport() {},
             new Primary(),
             (_, _, _) -> new CompletableFuture<>(),
@@ -124,27 +118,7 @@ class CatalogAdministrationTest {
         .anyMatch(it -> it.contains("memdi user set reader -- -ft.aliasadd -ft.aliasdel"));
   }
 
-  @Test
-  void aSettingIsRefusedWhileANodeLacksTheFeatureOfItsRow() {
-    Feature times = Feature.CONNECTION_TIMES;
-    ClusterAdministration mixed = administration(CatalogClients.AHEAD, times.level() - 1);
-    ClusterAdministration upgraded = administration(CatalogClients.AHEAD, times.level());
 
-    for (String key : List.of("memdi.node.resp.idle-timeout", "memdi.node.resp.tcp-keepalive")) {
-      assertThat(set(mixed, key, Optional.of("9s")))
-          .isEqualTo(new Administration.Verdict.Impossible(times.refusal().message()));
-      assertThat(set(upgraded, key, Optional.of("9s")))
-          .isInstanceOf(Administration.Verdict.Accepted.class);
-      assertThat(set(mixed, key, Optional.empty()))
-          .isInstanceOf(Administration.Verdict.Accepted.class);
-    }
-    assertThat(set(mixed, "memdi.requests.timeout", Optional.of("9s")))
-        .isInstanceOf(Administration.Verdict.Accepted.class);
-  }
-
-  private Administration.Verdict set(ClusterAdministration at, String key, Optional<String> value) {
-    return answered(at.execute(new AdminCommand.ChangeSetting(key, value))).join();
-  }
 
   /** Answers for the nodes: none of them lacks a change. */
   private <T> CompletableFuture<T> answered(CompletionStage<T> command) {

@@ -11,7 +11,6 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CatalogState;
 import dev.memdi.api.Changes;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
@@ -61,7 +60,7 @@ class KeyspaceChangesTest {
   private volatile Supplier<CompletionStage<CatalogState>> catalogState =
       () -> cacheOfB(Long.MAX_VALUE);
   private Duration timeout = Duration.ofMinutes(1);
-  private int level = ClusterView.Node.LATEST;
+  
   private final EngineSupport engines =
       new EngineSupport() {
         @Override
@@ -93,7 +92,7 @@ class KeyspaceChangesTest {
         () -> catalogState.get(),
         CatalogClients.of(router, CatalogClients.ahead(catalog().entries()), timeout),
         settings,
-        () -> level,
+        
         engines);
   }
 
@@ -465,12 +464,6 @@ class KeyspaceChangesTest {
         .isEqualTo(numbered.number() + 1);
   }
 
-  @Test
-  void aKeyspaceWithoutLeadersNeedsThisReleaseOnAllNodes() {
-    level = ClusterView.Node.CREATES_LEADERLESS - 1;
-    isImpossible("upgrade all nodes first", create(CARTS));
-    assertThat(catalog().keyspaces()).isEqualTo(CreatedKeyspaces.NONE);
-  }
 
   private Verdict create(Keyspace wanted, String engine) {
     return changes().create(wanted, engine, Optional.empty(), false).toCompletableFuture().join();
@@ -506,8 +499,6 @@ class KeyspaceChangesTest {
             .create(wanted("a", 1), ROCKSDB, Optional.empty(), false)
             .toCompletableFuture()
             .join());
-    level = ClusterView.Node.ENGINES - 1;
-    isImpossible("upgrade all nodes first", create(wanted("a", 1), ROCKSDB));
     assertThat(catalog().keyspaces()).isEqualTo(CreatedKeyspaces.NONE);
   }
 

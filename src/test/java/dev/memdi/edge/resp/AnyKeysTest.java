@@ -9,7 +9,6 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
@@ -83,13 +82,6 @@ class AnyKeysTest {
     return IntStream.range(0, commands.length).mapToObj(_ -> client.read()).toList();
   }
 
-  @Test
-  void killByAgeWaitsForTheLastNodeToBeUpgraded() {
-    try (RawRespClient client = connect(Feature.REDIS_8.level(), Integer.MAX_VALUE)) {
-      assertThat(client.call("CLIENT", "KILL", "MAXAGE", "100000")).contains("upgrade all nodes");
-      assertThat(client.call("CLIENT", "KILL", "ID", "1")).isEqualTo(":0");
-    }
-  }
 
   @Test
   void pipelineKeepsItsOrderAroundACoordinator() {

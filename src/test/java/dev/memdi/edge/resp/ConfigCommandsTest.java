@@ -6,13 +6,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.memdi.Memdi;
-import dev.memdi.access.FixedAccess;
-import dev.memdi.api.feature.Feature;
-import dev.memdi.routing.PinnedRouter;
-import dev.memdi.routing.Router;
-import dev.memdi.routing.Routers;
-import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -110,33 +103,6 @@ class ConfigCommandsTest {
     }
   }
 
-  @Test
-  void besideAnEarlierReleaseOnlyTheRequestingNodeKeepsAParameter() {
-    Memdi node = SharedClusters.oneNode().node(0);
-    Routers mixed =
-        node.routers()
-            .with(router ->
-                new PinnedRouter() {
-                  @Override
-                  protected Router delegate() {
-                    return router;
-                  }
-
-                  @Override
-                  public int level() {
-                    return Feature.CATALOG_PARAMETERS.level() - 1;
-                  }
-                });
-    try (RawRespClient asked =
-        new RawRespClient(RespNode.serve(node, "", mixed, FixedAccess.OPEN))) {
-      assertThat(asked.call("CONFIG", "SET", "notify-keyspace-events", "Ex")).isEqualTo("+OK");
-
-      assertThat(asked.call("CONFIG", "GET", "notify-*")).endsWith("xE]");
-      assertThat(node.clusterAdministration().settings().toCompletableFuture().join()).isEmpty();
-      assertThat(asked.call("CONFIG", "SET", "requirepass", "word")).contains("upgrade all nodes");
-      assertThat(asked.call("CONFIG", "SET", "notify-keyspace-events", "")).isEqualTo("+OK");
-    }
-  }
 
   @Test
   @Tag("long")

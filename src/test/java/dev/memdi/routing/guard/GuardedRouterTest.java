@@ -16,7 +16,6 @@ import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
@@ -67,7 +66,7 @@ class GuardedRouterTest {
   private final List<IndexRequest.Body> askedOfIndexes = new ArrayList<>();
   private boolean includesWrites;
   private boolean hasLeader = true;
-  private int level = ClusterView.Node.LATEST;
+  
   private Step.Script.Allowed ofScript;
   private Limits limits = limits(1024, 1024);
   private User user = user("read,write default/orders:");
@@ -75,10 +74,6 @@ class GuardedRouterTest {
   private final GuardedRouter router =
       new GuardedRouter(
           new PlainRouter() {
-            @Override
-            public int level() {
-              return level;
-            }
 
             @Override
             public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
@@ -223,9 +218,8 @@ class GuardedRouterTest {
             "write default/" + key + " DENIED", "write default/orders:" + key + " DONE");
   }
 
-  /** A node of 0.2.0 would pass the stored outcome of a retry to the client, with the report. */
   @Test
-  void scriptThatMayBeRetriedAtAnOlderNodeAsksForNoReport() {
+  void scriptGetsThePermissionsOfItsCallerAndAsksForAnAuditReport() {
     user = user("read,write default/orders:", "subscribe news");
     List<Bytes> arguments = Stream.of("EVAL", "return 1", "0").map(Bytes::utf8).toList();
     Request eval =
@@ -234,22 +228,13 @@ class GuardedRouterTest {
             Ack.QUORUM,
             Consistency.LINEARIZABLE,
             Duration.ofSeconds(1));
-    Request numbered = eval.with(new WriteNumber(-1, 1, 1));
-    ScriptTerms usual = termsOf(numbered);
-    assertThat(usual.audit()).isEqualTo(ScriptAudit.Scope.EVENTS);
+    
+    router.submit(eval.with(new WriteNumber(-1, 1, 1)), _ -> {});
 
-    level = ClusterView.Node.SET_RUNS;
-    assertThat(termsOf(eval)).isEqualTo(usual);
-    assertThat(termsOf(numbered))
-        .isEqualTo(
-            new ScriptTerms(usual.commands(), usual.subscribe(), ScriptAudit.Scope.NOTHING, false));
+    assertThat(ScriptTerms.of(ofScript).audit()).isEqualTo(ScriptAudit.Scope.EVENTS);
     assertThat(ofScript.write()).containsExactly(Bytes.utf8("orders:"));
   }
 
-  private ScriptTerms termsOf(Request script) {
-    router.submit(script, _ -> {});
-    return ScriptTerms.of(ofScript);
-  }
 
   @Test
   void aChangedUserCountsFromTheNextRequestOn() {

@@ -58,7 +58,7 @@ public final class ImportRoute {
                   context.limits().key(),
                   context.limits().value(),
                   level,
-                  context.limits().bounds(level).operation());
+                  context.limits().message());
           return CompletableFuture.completedFuture(Responses.json(200, limits));
         });
   }

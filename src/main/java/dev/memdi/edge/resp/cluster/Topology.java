@@ -7,7 +7,6 @@ import dev.memdi.api.Copies;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
 import java.util.List;
@@ -35,10 +34,6 @@ public final class Topology {
     this.leaders = leaders;
   }
 
-  /** Whether all known nodes have this feature. */
-  public boolean allHave(Feature feature) {
-    return feature.isOnAll(leaders.view());
-  }
 
   /** The slots of a keyspace, for a client that has connected to this node at {@code local}. */
   public CompletionStage<SlotMap> slotMap(Keyspace keyspace, String local) {

@@ -4,7 +4,6 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.config.SettingRow;
 import dev.memdi.config.SettingTable;
 import dev.memdi.edge.resp.pubsub.EventClasses;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,41 +15,23 @@ import org.slf4j.LoggerFactory;
 public final class NodeParameters {
   private static final Logger LOG = LoggerFactory.getLogger(NodeParameters.class);
 
-  /** A value that only this node has. It holds while the cluster's value is {@code ofCluster}. */
-  private record Own(String value, Optional<String> ofCluster) {}
-
-  private final Map<SettingRow, Own> own = new ConcurrentHashMap<>();
   private final Set<SettingRow> logged = ConcurrentHashMap.newKeySet();
 
-  public String value(SettingRow row, LiveSettings live) {
+  public static String value(SettingRow row, LiveSettings live) {
     Optional<String> ofCluster = row.isParameter() ? live.ofCluster(row.key()) : Optional.empty();
-    Own here = own.get(row);
-    return here != null && here.ofCluster().equals(ofCluster)
-        ? here.value()
-        : ofCluster.map(row.parser()).orElseGet(() -> row.value(live.get()));
+    return ofCluster.map(row.parser()).orElseGet(() -> row.value(live.get()));
   }
 
-  /**
-   * Notes a parsed value that a client has set.
-   *
-   * @param isStored false beside nodes of earlier releases: this node then keeps it in memory
-   */
-  public void set(SettingRow row, String value, LiveSettings live, boolean isStored) {
+  /** Logs once that a client has set a parameter that nothing uses. */
+  public void logIfWithoutEffect(SettingRow row) {
     if (row.scope() == SettingRow.Scope.NO_EFFECT && logged.add(row)) {
       LOG.info("CONFIG SET {} is accepted, but has no effect in memdi", row.name());
-    }
-    if (isStored) {
-      own.remove(row);
-    } else {
-      own.put(row, new Own(value, live.ofCluster(row.key())));
     }
   }
 
   /** Puts all values in force. */
   public synchronized void apply(RespBackend backend, Runnable whenWatching) {
     LiveSettings live = backend.live();
-    own.entrySet()
-        .removeIf(it -> !it.getValue().ofCluster().equals(live.ofCluster(it.getKey().key())));
     UnaryOperator<String> of = name -> value(SettingTable.named(name).orElseThrow(), live);
     backend.clients().setLimit(Long.parseLong(of.apply("maxclients")));
     backend.tracking().setMaxKeys(Long.parseLong(of.apply("tracking-table-max-keys")));

@@ -1,5 +1,6 @@
 package dev.memdi.edge.resp.command.search;
 
+import dev.memdi.edge.resp.dispatch.NodeParameters;
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.command.CommandException;
@@ -23,7 +24,7 @@ final class SearchConfig {
   }
 
   private static String value(Call call, SettingRow row) {
-    return call.backend().shared().parameters().value(row, call.backend().live());
+    return NodeParameters.value(row, call.backend().live());
   }
 
   static Plan get(Call call) {

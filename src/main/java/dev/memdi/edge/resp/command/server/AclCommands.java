@@ -14,7 +14,6 @@ import dev.memdi.access.UserRules;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.api.admin.AdminCommand.ChangeUser;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
@@ -89,13 +88,13 @@ public final class AclCommands {
   private static Plan setUser(Call call) {
     String name = call.text(2);
     List<String> rules = call.words().stream().skip(3).map(UserRules::withoutPassword).toList();
-    var _ = checked(call, name, rules); // before EXEC writes
+    check(call, name, rules); // before EXEC writes
     return new Plan.Later(whenDone -> change(call, name, rules, whenDone));
   }
 
-  static UserRules checked(Call call, String name, List<String> rules) {
+  static void check(Call call, String name, List<String> rules) {
     try {
-      return call.backend().access().check(name, rules);
+      var _ = call.backend().access().check(name, rules);
     } catch (IllegalArgumentException e) {
       throw wrongRules(e.getMessage());
     }
@@ -107,9 +106,9 @@ public final class AclCommands {
 
   static void change(Call call, String name, List<String> rules, Consumer<Reply> whenDone) {
     new ClusterChange(
-            call, Feature.CATALOG_USERS, new ChangeUser(name, rules, ChangeUser.Expected.ANY))
+            call, new ChangeUser(name, rules, ChangeUser.Expected.ANY))
         .run(
-            () -> whenDone.accept(changeOnNode(call, name, rules)),
+            
             verdict ->
                 whenDone.accept(
                     verdict instanceof Verdict.Impossible(String why)
@@ -117,19 +116,6 @@ public final class AclCommands {
                         : Reply.OK));
   }
 
-  /** As in 0.2.0. A password for {@code default} would leave the other nodes open. */
-  private static Reply changeOnNode(Call call, String name, List<String> rules) {
-    Access access = call.backend().access();
-    try {
-      if (access.expectsAuthentication() || name.equals(UserRules.DEFAULT)) {
-        return Reply.error(wrongRules(Feature.CATALOG_USERS.refusal().message()).line());
-      }
-      var _ = access.setOnNode(name, Optional.of(access.check(name, rules)));
-      return Reply.OK;
-    } catch (IllegalArgumentException e) {
-      return Reply.error(wrongRules(e.getMessage()).line());
-    }
-  }
 
   private static Plan deleteUsers(Call call) {
     Access access = call.backend().access();
@@ -155,14 +141,13 @@ public final class AclCommands {
     AtomicInteger deleted = new AtomicInteger();
     for (String name : names) {
       CompletableFuture<Verdict> verdict = new CompletableFuture<>();
-      boolean wasOnNode = call.backend().access().setOnNode(name, Optional.empty());
-      new ClusterChange(call, Feature.CATALOG_USERS, new AdminCommand.RemoveUser(name))
-          .run(() -> verdict.complete(new Verdict.NotFound(name)), verdict::complete);
+      new ClusterChange(call, new AdminCommand.RemoveUser(name))
+          .run( verdict::complete);
       sum =
           sum.thenCombine(
               verdict,
               (before, now) -> {
-                deleted.addAndGet(wasOnNode || now instanceof Verdict.Accepted ? 1 : 0);
+                deleted.addAndGet( now instanceof Verdict.Accepted ? 1 : 0);
                 return now instanceof Verdict.Impossible(String why)
                     ? Reply.error(CommandException.own("Error in ACL DELUSER: " + why).line())
                     : before;

@@ -11,7 +11,6 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.admin.AdminCommand;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
@@ -95,9 +94,9 @@ public final class ClientCommands {
 
   private static Plan change(Call call, AdminCommand command) {
     return new Plan.Later(whenDone ->
-        new ClusterChange(call, Feature.FREEZES, command)
+        new ClusterChange(call, command)
             .run(
-                () -> whenDone.accept(Reply.error("ERR " + Feature.FREEZES.refusal().message())),
+                
                 verdict -> {
                   if (verdict instanceof Verdict.Impossible(String why)) {
                     whenDone.accept(Reply.error("ERR " + why));

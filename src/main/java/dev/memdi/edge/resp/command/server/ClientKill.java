@@ -2,8 +2,6 @@ package dev.memdi.edge.resp.command.server;
 
 import dev.memdi.access.UserRules;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Refusal;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
@@ -28,16 +26,8 @@ final class ClientKill {
   static Plan plan(Call call) {
     Set<String> users = new HashSet<>(Set.of(UserRules.DEFAULT));
     call.backend().users().forEach(user -> users.add(user.name()));
-    Map<String, Bytes> filters = filters(call.words(), users::contains);
-    if (filters.containsKey("maxage") && !call.router().has(Feature.KILL_BY_AGE)) {
-      throw new CommandException(new Refusal.Invalid(Feature.KILL_BY_AGE.refusal().message()));
-    }
-    // Each filter is sent once: thousands of them overflow the stack of a node of memdi 0.3.
-    List<Bytes> sent = new ArrayList<>(call.words().subList(0, 2));
-    filters.forEach((name, value) -> sent.addAll(List.of(Bytes.utf8(name), value)));
-    return ClusterClients.plan(
-        new Call(call.command(), sent, call.client(), call.backend()),
-        ClusterClients.Question.KILL,
+    var _ = filters(call.words(), users::contains);
+    return ClusterClients.plan(call, ClusterClients.Question.KILL,
         answers -> {
           long killed = ClusterClients.sum(answers);
           return call.size() > 3

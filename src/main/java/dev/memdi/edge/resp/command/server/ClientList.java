@@ -1,7 +1,6 @@
 package dev.memdi.edge.resp.command.server;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
@@ -29,9 +28,6 @@ import java.util.stream.Stream;
 
 /** {@code CLIENT LIST} and {@code CLIENT INFO}. */
 final class ClientList {
-  /** What fits a message to a node that can't join fragments. Such a node ends its lines here. */
-  private static final int MAX_BYTES_IN_ONE_PIECE = 28 << 20;
-
   /** A line, and its copies while the lines of all nodes are sorted. */
   private static final int BYTES_PER_CLIENT = 1000;
 
@@ -72,11 +68,8 @@ final class ClientList {
 
   /** The size from which the list is refused. */
   static long limit(Call call) {
-    long message = call.backend().live().limits().message();
-    return call.client().router().has(Feature.LARGE_DATA)
-        ? message
-        : Math.min(message, MAX_BYTES_IN_ONE_PIECE);
-  }
+    return call.backend().live().limits().message();
+}
 
   private static Reply joined(List<Bytes> answers, long limit) {
     if (answers.stream().mapToLong(Bytes::length).sum() >= limit) {
@@ -101,9 +94,8 @@ final class ClientList {
    * The lines of this node's clients for a valid command. If they reach the {@link #limit}, they
    * end, and the requesting node refuses the command.
    */
-  static Bytes lines(List<Bytes> arguments, long asked, RespBackend backend) {
+  static Bytes lines(List<Bytes> arguments, long limit, RespBackend backend) {
     Predicate<Client> shown = filter(arguments);
-    long limit = asked == 0 ? MAX_BYTES_IN_ONE_PIECE : asked; // memdi 0.2 names none
     StringBuilder lines = new StringBuilder();
     for (Client client : backend.clients().open()) {
       if (lines.length() < limit && shown.test(client)) {

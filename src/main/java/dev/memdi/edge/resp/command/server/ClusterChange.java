@@ -1,7 +1,6 @@
 package dev.memdi.edge.resp.command.server;
 
 import dev.memdi.api.admin.AdminCommand;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.edge.resp.dispatch.AuditedCommand;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.routing.Administration.Verdict;
@@ -11,12 +10,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/**
- * A change of the cluster that a Redis command asks for.
- *
- * @param feature what all nodes need for it
- */
-record ClusterChange(Call call, Feature feature, AdminCommand command) {
+/** A change of the cluster that a Redis command asks for. */
+record ClusterChange(Call call,  AdminCommand command) {
   private static final int PAUSE_MILLIS = 10;
   private static final Executor LATER =
       CompletableFuture.delayedExecutor(
@@ -24,23 +19,21 @@ record ClusterChange(Call call, Feature feature, AdminCommand command) {
 
   /**
    * Executes the command. The verdict comes when all reachable nodes have the change.
-   *
-   * @param inMixedCluster runs instead if a node lacks the feature
    */
-  void run(Runnable inMixedCluster, Consumer<Verdict> whenDone) {
+  void run( Consumer<Verdict> whenDone) {
     long polls = call.backend().settings().requests().timeout().toMillis() / PAUSE_MILLIS;
-    run(polls, inMixedCluster, whenDone);
+    run(polls,  whenDone);
   }
 
-  /** A node that has just started does not know the other nodes' releases yet. */
-  private void run(long polls, Runnable inMixedCluster, Consumer<Verdict> whenDone) {
+  /** A node that has just started first has to join its cluster. */
+  private void run(long polls,  Consumer<Verdict> whenDone) {
     if (!call.router().knowsCluster()) {
       if (polls == 0) {
         whenDone.accept(new Verdict.Impossible(ClusterLimits.NOT_JOINED.message()));
       } else {
-        LATER.execute(() -> run(polls - 1, inMixedCluster, whenDone));
+        LATER.execute(() -> run(polls - 1,  whenDone));
       }
-    } else if (feature.isIn(call.router().level())) {
+    } else {
       Verdict unknown =
           new Verdict.Impossible(AuditedCommand.NOT_CONFIRMED + ": check it, or retry it");
       AuditedCommand.startsChange(call);
@@ -50,8 +43,6 @@ record ClusterChange(Call call, Feature feature, AdminCommand command) {
               .administration()
               .execute(command)
               .whenComplete((verdict, _) -> whenDone.accept(verdict == null ? unknown : verdict));
-    } else {
-      inMixedCluster.run();
-    }
+    } 
   }
 }

@@ -4,6 +4,7 @@ import static dev.memdi.edge.resp.command.CommandRow.help;
 import static dev.memdi.edge.resp.command.CommandRow.parent;
 import static dev.memdi.edge.resp.command.CommandRow.server;
 
+import dev.memdi.edge.resp.dispatch.NodeParameters;
 import dev.memdi.access.Need;
 import dev.memdi.access.UserRules;
 import dev.memdi.api.Bytes;
@@ -12,7 +13,6 @@ import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.config.LiveSettings;
-import dev.memdi.config.SearchParameters;
 import dev.memdi.config.SettingRow;
 import dev.memdi.config.SettingRow.Scope;
 import dev.memdi.config.SettingTable;
@@ -70,7 +70,7 @@ public final class ConfigCommands {
       case MemoryParameters.LIMIT -> Long.toString(MemoryParameters.limit(call));
       case MemoryParameters.POLICY -> MemoryParameters.policy(call).text();
       case EVENTS -> backend.shared().events().classes().text();
-      default -> backend.shared().parameters().value(row, backend.live());
+      default -> NodeParameters.value(row, backend.live());
     };
   }
 
@@ -175,7 +175,7 @@ public final class ConfigCommands {
             ? List.of("nopass")
             : List.of(
                 "resetpass", UserRules.withoutPassword(Bytes.utf8(">").concat(call.argument(3))));
-    var _ = AclCommands.checked(call, UserRules.DEFAULT, rules);
+    AclCommands.check(call, UserRules.DEFAULT, rules);
     return new Plan.Later(whenDone -> AclCommands.change(call, UserRules.DEFAULT, rules, whenDone));
   }
 
@@ -186,24 +186,23 @@ public final class ConfigCommands {
   private static void setParameter(
       Call call, SettingRow row, String value, Consumer<Reply> whenFailed, Runnable next) {
     LiveSettings live = call.backend().live();
-    Consumer<Boolean> done =
-        isStored -> {
-          call.backend().shared().parameters().set(row, value, live, isStored);
+    Runnable done = () -> {
+          call.backend().shared().parameters().logIfWithoutEffect(row);
           next.run();
         };
     if (live.isCurrent()
         && live.ofCluster(row.key()).map(row.parser()).equals(Optional.of(value))) {
-      done.accept(true);
+      done.run();
       return;
     }
-    new ClusterChange(call, row.feature(), row.change("", value, live.get()))
+    new ClusterChange(call, row.change("", value, live.get()))
         .run(
-            () -> done.accept(false),
+            
             verdict -> {
               if (verdict instanceof Verdict.Impossible(String why)) {
                 whenFailed.accept(Reply.error(refused(row.name(), why).line()));
               } else {
-                done.accept(live.isCurrent());
+                done.run();
               }
             });
   }
@@ -220,26 +219,19 @@ public final class ConfigCommands {
       if (name.equals(MIN_REPLICAS) && isLeaderless && !value.equals("0")) {
         throw refused(name, "it needs a keyspace with leaders; choose an ack instead");
       }
-      if (row.equals(SearchParameters.DIALECT)
-          && !call.backend().shared().topology().allHave(row.feature())) {
-        throw refused(name, row.feature().refusal().message()); // the nodes must parse alike
-      }
       return value;
     } catch (IllegalArgumentException e) {
       throw failed(name, String.valueOf(e.getMessage()));
     }
   }
 
-  /** An unchanged value of the cluster needs no catalog, so it also works beside older nodes. */
+  /** An unchanged value of the cluster needs no leader of the catalog. */
   private static Optional<Change> changeSetting(Call call, SettingRow row, String value) {
     boolean ofKeyspace = row.scope() == Scope.KEYSPACE;
     BooleanSupplier isInForce =
         () -> value.equals(ofKeyspace ? value(call, row) : row.value(call.backend().settings()));
     if (!ofKeyspace && isInForce.getAsBoolean()) {
       return Optional.empty();
-    }
-    if (!call.backend().shared().topology().allHave(row.feature())) {
-      throw refused(row.name(), row.feature().refusal().message());
     }
     String keyspace = call.client().router().keyspace().name();
     AdminCommand command = row.change(keyspace, value, call.backend().settings());
