@@ -1,33 +1,36 @@
 package dev.memdi.access;
 
 import java.util.Collection;
+import java.util.List;
 
-/**
- * The commands of Redis that a user with {@link UserRules} may run. It is one short text, because
- * it travels with each script.
- *
- * @param text {@code "+ get set "} for only these, and {@code "- config|set "} for all others
- */
-public record CommandPermissions(String text) {
+/** The commands of Redis that a user with {@link UserRules} may run. */
+public record CommandPermissions(Kind kind, List<String> names) {
+  public enum Kind {
+    UNSTATED,
+    ONLY,
+    ALL_BUT
+  }
+
   /** For all other users: their grants alone decide. */
-  public static final CommandPermissions UNSTATED = new CommandPermissions("");
+  public static final CommandPermissions UNSTATED =
+      new CommandPermissions(Kind.UNSTATED, List.of());
 
+  /** Keeps the shorter list, because it travels with each script. */
   public static CommandPermissions of(Collection<String> allowed, Collection<String> denied) {
-    boolean allows = allowed.size() < denied.size();
-    StringBuilder text = new StringBuilder(allows ? "+ " : "- ");
-    (allows ? allowed : denied).forEach(name -> text.append(name).append(' '));
-    return new CommandPermissions(text.toString());
+    return allowed.size() < denied.size()
+        ? new CommandPermissions(Kind.ONLY, List.copyOf(allowed))
+        : new CommandPermissions(Kind.ALL_BUT, List.copyOf(denied));
   }
 
   public boolean areStated() {
-    return !text.isEmpty();
+    return kind != Kind.UNSTATED;
   }
 
   public boolean allowAll() {
-    return !areStated() || text.equals("- ");
+    return kind != Kind.ONLY && names.isEmpty();
   }
 
   public boolean allow(String command) {
-    return !areStated() || text.contains(" " + command + " ") == text.startsWith("+");
+    return names.contains(command) == (kind == Kind.ONLY);
   }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class KeyPermissions {
   private final Grants grants;
-  private final String keyspace;
+  
   private final Prefixes read;
   private final Prefixes write;
   private final PrefixMatcher readable;
@@ -19,7 +19,6 @@ public final class KeyPermissions {
 
   KeyPermissions(Grants grants, String keyspace) {
     this.grants = grants;
-    this.keyspace = keyspace;
     this.read = grants.keys(Verb.READ, keyspace);
     this.write = grants.keys(Verb.WRITE, keyspace);
     this.readable = new PrefixMatcher(read);
@@ -50,10 +49,8 @@ public final class KeyPermissions {
   }
 
   private Step.Script.Allowed allowed(boolean auditsWrites) {
-    return new Step.Script.Allowed(
-        read.inOrder(),
-        write.inOrder(),
-        grants.channels(Verb.PUBLISH).inOrder(),
-        ScriptTerms.text(grants, keyspace, auditsWrites));
+    return ScriptTermsCodec.encode(new ScriptTerms(read, write, grants.channels(Verb.PUBLISH), grants.channels(Verb.SUBSCRIBE),
+        grants.commands(), grants.areRedisRules() && !grants.isUnlimited(),
+        auditsWrites ? ScriptAudit.Scope.WRITES : ScriptAudit.Scope.EVENTS));
   }
 }

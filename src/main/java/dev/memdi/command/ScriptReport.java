@@ -5,8 +5,6 @@ import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
-import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,42 +36,8 @@ public record ScriptReport(
   /** The script has added that many causes to the key's event of that revision. */
   public record Change(Key key, Revision revision, int causes) {}
 
-  /**
-   * Each includes the ones before it. The later two need {@link Feature#SCRIPT_TRACES}, and are the
-   * last word of {@link Step.Script.Allowed#commands}, since a released record can't grow.
-   */
-  public enum Detail {
-    READS(""),
-    CHANGES("@changes "),
-    COMMANDS("@commands ");
-
-    private final String word;
-
-    Detail(String word) {
-      this.word = word;
-    }
-
-    public static Detail of(Step.Script script) {
-      String terms = script.reportsReads() ? script.allowed().commands() : "";
-      return terms.endsWith(COMMANDS.word)
-          ? COMMANDS
-          : terms.endsWith(CHANGES.word) ? CHANGES : READS;
-    }
-
-    /** The script with a request for at least this detail. */
-    public Step.Script request(Step.Script script) {
-      return compareTo(of(script)) > 0
-          ? script.reportingReads().with(addTo(script.allowed()))
-          : script.reportingReads();
-    }
-
-    public Step.Script.Allowed addTo(Step.Script.Allowed allowed) {
-      return this == READS
-          ? allowed
-          : new Step.Script.Allowed(
-              allowed.read(), allowed.write(), allowed.publish(), allowed.commands() + word);
-    }
-  }
+  /** What a report contains. Each includes the ones before it. */
+  public enum Detail { READS, CHANGES, COMMANDS }
 
   public boolean mayLackChanges() {
     return changes.stream().mapToLong(it -> ITEM_BYTES + it.key.bytes().length()).sum()

@@ -1,5 +1,6 @@
 package dev.memdi.routing;
 
+import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.CommandCall;
@@ -163,7 +164,7 @@ public final class FeatureCheck {
 
   private static boolean isTraced(Step step) {
     return step instanceof Step.Script script
-        && ScriptReport.Detail.of(script) != ScriptReport.Detail.READS;
+        && ReportDetailCodec.decode(script) != ScriptReport.Detail.READS;
   }
 
   private static Feature needed(Step step) {

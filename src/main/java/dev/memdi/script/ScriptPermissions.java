@@ -1,5 +1,6 @@
 package dev.memdi.script;
 
+import dev.memdi.access.ScriptTermsCodec;
 import dev.memdi.access.CommandPermissions;
 import dev.memdi.access.Prefixes;
 import dev.memdi.access.ScriptTerms;
@@ -20,32 +21,32 @@ import org.jspecify.annotations.Nullable;
  * @param lacksReplicas whether {@code min-replicas-to-write} forbids all writes
  */
 public record ScriptPermissions(
-    Prefixes read, Prefixes write, Prefixes publish, ScriptTerms terms, boolean lacksReplicas) {
+    ScriptTerms terms, boolean lacksReplicas) {
   public static final ScriptPermissions ALL =
       new ScriptPermissions(
-          Prefixes.ALL, Prefixes.ALL, Prefixes.ALL, ScriptTerms.of(Step.Script.Allowed.ALL), false);
+          ScriptTermsCodec.decode(Step.Script.Allowed.ALL), false);
 
   static ScriptPermissions of(Step.Script script) {
     Step.Script.Allowed allowed = script.allowed();
     return allowed.isAll() && !script.lacksReplicas()
         ? ALL
         : new ScriptPermissions(
-            ScriptTerms.names(allowed, Verb.READ, allowed.read()),
-            ScriptTerms.names(allowed, Verb.WRITE, allowed.write()),
-            ScriptTerms.names(allowed, Verb.PUBLISH, allowed.publish()),
-            ScriptTerms.of(allowed),
-            script.lacksReplicas());
+            ScriptTermsCodec.decode(allowed), script.lacksReplicas());
   }
 
   /** A key or a channel that the script may not use in this way. */
   record Denial(Verb verb, Bytes name) {}
 
-  CommandPermissions commands() {
+  Prefixes read() { return terms.read(); }
+
+ Prefixes write() { return terms.write(); }
+
+ CommandPermissions commands() {
     return terms.commands();
   }
 
   Optional<Denial> refuse(CommandCall call) {
-    return read.isAll() && write.isAll()
+    return read().isAll() && write().isAll()
         ? Optional.empty()
         : Optional.ofNullable(KeyUses.find(call, this::denial));
   }
@@ -53,25 +54,17 @@ public record ScriptPermissions(
   private @Nullable Denial denial(Key key, KeyUses.Use use) {
     Verb verb = use == KeyUses.Use.WRITE ? Verb.WRITE : Verb.READ;
     Bytes name = Database.name(key);
-    return use.isPrefix() && !read.covers(name)
+    return use.isPrefix() && !read().covers(name)
         ? new Denial(verb, name)
         : refuse(verb, name).orElse(null);
   }
 
   Optional<Denial> refuse(Verb verb, Bytes name) {
-    Prefixes allowed =
-        switch (verb) {
-          case READ -> read;
-          case WRITE -> write;
-          case PUBLISH -> publish;
-          case SUBSCRIBE -> terms.subscribe();
-          default -> Prefixes.NONE;
-        };
-    return allowed.contains(name) ? Optional.empty() : Optional.of(new Denial(verb, name));
+    return terms.names(verb).contains(name) ? Optional.empty() : Optional.of(new Denial(verb, name));
   }
 
   /** The keys that {@code FLUSHDB} deletes. */
   List<Bytes> changeable() {
-    return read.flushable(write).inOrder();
+    return read().flushable(write()).inOrder();
   }
 }

@@ -3,6 +3,7 @@ package dev.memdi.store;
 import static dev.memdi.command.ScriptReport.ITEM_BYTES;
 import static dev.memdi.command.ScriptReport.MAX_BYTES;
 
+import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
@@ -33,7 +34,7 @@ final class ScriptRecorder {
   private long omittedCommands;
 
   ScriptRecorder(Step.Script script) {
-    this.detail = Detail.of(script);
+    this.detail = ReportDetailCodec.decode(script);
   }
 
   void step(Step step) {

@@ -28,27 +28,37 @@ class ScriptTermsTest {
   void scriptHasThePermissionsOfItsUser(String rules) {
     Grants grants = UserRules.of(List.of(rules.split(" "))).toUser("u", () -> COMMANDS).grants();
     Step.Script.Allowed allowed = grants.keyPermissions("default").ofScripts(false);
-    ScriptTerms terms = ScriptTerms.of(allowed);
+    ScriptTerms terms = ScriptTermsCodec.decode(allowed);
 
     for (RuledCommand command : COMMANDS) {
       assertThat(terms.commands().allow(command.name()))
           .isEqualTo(grants.commands().allow(command.name()));
     }
-    assertThat(ScriptTerms.names(allowed, Verb.READ, allowed.read()))
+    assertThat(terms.read())
         .isEqualTo(grants.keys(Verb.READ, "default"));
-    assertThat(ScriptTerms.names(allowed, Verb.WRITE, allowed.write()))
+    assertThat(terms.write())
         .isEqualTo(grants.keys(Verb.WRITE, "default"));
-    assertThat(ScriptTerms.names(allowed, Verb.PUBLISH, allowed.publish()))
+    assertThat(terms.publish())
         .isEqualTo(grants.channels(Verb.PUBLISH));
     assertThat(terms.subscribe()).isEqualTo(grants.channels(Verb.SUBSCRIBE));
     assertThat(terms.areRedisRules()).isEqualTo(grants.areRedisRules());
+  }
+
+  /** Earlier releases have written both forms. */
+  @ParameterizedTest
+  @ValueSource(strings = {"- set del ", "- set del @silent "})
+  void storedTermsMayAskForNoAudit(String text) {
+    ScriptTerms terms = ScriptTermsCodec.decode(new Step.Script.Allowed(List.of(), List.of(), List.of(), text));
+
+    assertThat(terms.audit()).isEqualTo(ScriptAudit.Scope.NOTHING);
+    assertThat(terms.commands()).isEqualTo(new CommandPermissions(CommandPermissions.Kind.ALL_BUT, List.of("set", "del")));
   }
 
   @Test
   void scriptWithoutTermsSeesChannelsOnlyIfItIsUnlimited() {
     var limited = new Step.Script.Allowed(List.of(Bytes.utf8("a")), List.of(), List.of(), "");
 
-    assertThat(ScriptTerms.of(limited).subscribe()).isEqualTo(Prefixes.NONE);
-    assertThat(ScriptTerms.of(Step.Script.Allowed.ALL).subscribe()).isEqualTo(Prefixes.ALL);
+    assertThat(ScriptTermsCodec.decode(limited).subscribe()).isEqualTo(Prefixes.NONE);
+    assertThat(ScriptTermsCodec.decode(Step.Script.Allowed.ALL).subscribe()).isEqualTo(Prefixes.ALL);
   }
 }

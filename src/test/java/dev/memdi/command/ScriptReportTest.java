@@ -2,7 +2,7 @@ package dev.memdi.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.access.ScriptTerms;
+import dev.memdi.access.ScriptTermsCodec;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
@@ -44,9 +44,9 @@ class ScriptReportTest {
     var allowed =
         new Step.Script.Allowed(List.of(), List.of(), List.of(), "+ get @events 61: read~613f ");
     for (Detail second : Detail.values()) {
-      Step.Script script = second.request(first.request(SCRIPT.with(allowed)));
-      assertThat(Detail.of(script)).isEqualTo(first.compareTo(second) > 0 ? first : second);
-      assertThat(ScriptTerms.of(script.allowed())).isEqualTo(ScriptTerms.of(allowed));
+      Step.Script script = ReportDetailCodec.request(second, ReportDetailCodec.request(first, SCRIPT.with(allowed)));
+      assertThat(ReportDetailCodec.decode(script)).isEqualTo(first.compareTo(second) > 0 ? first : second);
+      assertThat(ScriptTermsCodec.decode(script.allowed())).isEqualTo(ScriptTermsCodec.decode(allowed));
     }
   }
 
@@ -54,7 +54,7 @@ class ScriptReportTest {
   @EnumSource
   void onlyAReportOfReadsGoesToAnEarlierRelease(Detail detail) {
     var exec =
-        new Operation.Exec(new Operation.Steps(List.of(), List.of(detail.request(SCRIPT))), true);
+        new Operation.Exec(new Operation.Steps(List.of(), List.of(ReportDetailCodec.request(detail, SCRIPT))), true);
     Router earlier =
         new PinnedRouter() {
           @Override

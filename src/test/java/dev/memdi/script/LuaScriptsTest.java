@@ -3,6 +3,9 @@ package dev.memdi.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.access.ScriptAudit;
+import dev.memdi.access.CommandPermissions;
+import dev.memdi.access.ScriptTerms;
 import dev.memdi.access.Prefixes;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.OwnRefusals;
@@ -103,11 +106,10 @@ class LuaScriptsTest {
     shard.eval(
         "redis.call('mset', 'r:1', 1, 'w:1', 1, 'both:1', 1, 'secret', 1) redis.call('rpush', 'r:l', 1)");
     shard.permissions =
-        new ScriptPermissions(
-            prefixes("r:", "both:"),
+        new ScriptPermissions(new ScriptTerms(prefixes("r:", "both:"),
             prefixes("w:", "both:"),
             prefixes("news"),
-            ScriptPermissions.ALL.terms(),
+            Prefixes.ALL, CommandPermissions.UNSTATED, false, ScriptAudit.Scope.NOTHING),
             false);
     for (String denied :
         List.of(

@@ -1,8 +1,8 @@
 package dev.memdi.routing.guard;
 
+import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
-import dev.memdi.command.ScriptReport;
 import java.util.List;
 import java.util.Objects;
 
@@ -49,7 +49,7 @@ return switch (operation) {
         steps.steps().stream()
             .map(step ->
                 step instanceof Step.Script script
-                    ? script.with(ScriptReport.Detail.of(script).addTo(allowed))
+                    ? ReportDetailCodec.withPermissions(script, allowed)
                     : step)
             .toList());
   }

@@ -3,6 +3,7 @@ package dev.memdi.routing.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.access.ScriptTermsCodec;
 import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
 import dev.memdi.access.CommandPermissions;
@@ -11,7 +12,6 @@ import dev.memdi.access.Grant;
 import dev.memdi.access.Grants;
 import dev.memdi.access.Origin;
 import dev.memdi.access.ScriptAudit;
-import dev.memdi.access.ScriptTerms;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Ack;
@@ -131,7 +131,7 @@ class GuardedRouterTest {
 
   /** A user with all keys, and with all commands but one. */
   private static User without(String command) {
-    var commands = new CommandPermissions("- " + command + " ");
+    var commands = new CommandPermissions(CommandPermissions.Kind.ALL_BUT, List.of(command));
     return new User("shop", List.of(), new Grants(List.of(Grant.parse("read,write")), commands));
   }
 
@@ -231,7 +231,7 @@ class GuardedRouterTest {
     
     router.submit(eval.with(new WriteNumber(-1, 1, 1)), _ -> {});
 
-    assertThat(ScriptTerms.of(ofScript).audit()).isEqualTo(ScriptAudit.Scope.EVENTS);
+    assertThat(ScriptTermsCodec.decode(ofScript).audit()).isEqualTo(ScriptAudit.Scope.EVENTS);
     assertThat(ofScript.write()).containsExactly(Bytes.utf8("orders:"));
   }
 

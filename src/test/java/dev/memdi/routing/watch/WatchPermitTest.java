@@ -25,9 +25,9 @@ class WatchPermitTest {
     Caller caller = new Caller(new Origin("http", "127.0.0.1"), () -> user);
     WatchPermit permit = new WatchPermit(caller, null, new PlainRouter(), Bytes.EMPTY);
 
-    user = reader(new CommandPermissions("- set "));
+    user = reader(new CommandPermissions(CommandPermissions.Kind.ALL_BUT, List.of("set")));
     assertThat(permit.hasSamePermissions()).isTrue();
-    user = reader(new CommandPermissions("- get "));
+    user = reader(new CommandPermissions(CommandPermissions.Kind.ALL_BUT, List.of("get")));
     assertThat(permit.hasSamePermissions()).isFalse();
   }
 }

@@ -1,5 +1,6 @@
 package dev.memdi.edge.resp.client;
 
+import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.access.Grants;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
@@ -207,7 +208,7 @@ public final class Tracker {
   private Plan trackScript(Plan.Keyed plan, Step.Script script, boolean wanted, long since) {
     Detail detail = client.router().has(Feature.SCRIPT_TRACES) ? Detail.CHANGES : Detail.READS;
     return Plan.one(
-        detail.request(script),
+        ReportDetailCodec.request(detail, script),
         answers -> {
           ScriptReport report = ScriptReport.of(answers.result(0));
           for (ScriptReport.Change change : report.changes()) {

@@ -1,5 +1,6 @@
 package dev.memdi.edge.resp.dispatch;
 
+import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Outcome;
@@ -134,7 +135,7 @@ public final class BatchRecord {
       if (CommandBatch.isRead(step instanceof Step.AsOf timed ? timed.step() : step)) {
         read(step, answers.outcome(i));
       } else if (step instanceof Step.Script script
-          && ScriptReport.Detail.of(script) == ScriptReport.Detail.COMMANDS) {
+          && ReportDetailCodec.decode(script) == ScriptReport.Detail.COMMANDS) {
         addTrace(script, answers.outcome(i));
       }
     }

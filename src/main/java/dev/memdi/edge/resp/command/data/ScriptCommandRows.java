@@ -1,5 +1,6 @@
 package dev.memdi.edge.resp.command.data;
 
+import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.access.Need;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
@@ -66,7 +67,7 @@ public final class ScriptCommandRows {
     if (!call.backend().monitors().isEmpty()
         && ScriptCommand.runs(script)
         && call.has(Feature.SCRIPT_TRACES)) {
-      script = ScriptReport.Detail.COMMANDS.request(script);
+      script = ReportDetailCodec.request(ScriptReport.Detail.COMMANDS, script);
     }
     if (call.backend().isReplicaPort()) {
       return Plan.one(script.lackingReplicas(), ScriptCommandRows::replyOfReplica);
