@@ -3,6 +3,7 @@ package dev.memdi.catalog.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.memdi.routing.ClusterLimits;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.MachineClock;
 import dev.memdi.admin.ClusterAdministration;
@@ -119,6 +120,17 @@ class CatalogAdministrationTest {
   }
 
 
+
+  @Test
+  void nodeThatHasNotJoinedRefusesCommandsThatNeedItsView() {
+    router.leaveCluster();
+    ClusterAdministration starting = administration(CatalogClients.AHEAD);
+    var refusal = new Administration.Verdict.Impossible(ClusterLimits.NOT_JOINED.message());
+
+    assertThat(starting.execute(new AdminCommand.ChangePrimary("b"))).isCompletedWithValue(refusal);
+    assertThat(starting.execute(new AdminCommand.UnpauseClients())).isCompletedWithValue(refusal);
+    assertThat(starting.planResharding("default", 2)).isCompletedWithValue(refusal);
+  }
 
   /** Answers for the nodes: none of them lacks a change. */
   private <T> CompletableFuture<T> answered(CompletionStage<T> command) {

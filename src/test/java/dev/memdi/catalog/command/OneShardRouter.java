@@ -24,6 +24,7 @@ public final class OneShardRouter extends FakeRouter {
   private final List<Runnable> waiting = new ArrayList<>();
   private volatile Duration lastTimeout = Duration.ZERO;
   private int lostAnswers;
+  private volatile boolean hasJoined = true;
   private Runnable inBetween = () -> {};
   private Optional<Runnable> beforeRefusal = Optional.empty();
 
@@ -41,6 +42,15 @@ public final class OneShardRouter extends FakeRouter {
     Runnable work = inBetween;
     inBetween = () -> {};
     return work;
+  }
+
+  void leaveCluster() {
+    hasJoined = false;
+  }
+
+  @Override
+  public boolean knowsCluster() {
+    return hasJoined;
   }
 
   /** How long the last request would have waited for a leader. */

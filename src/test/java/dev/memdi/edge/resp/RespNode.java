@@ -149,17 +149,15 @@ public final class RespNode implements AutoCloseable {
       Access access,
       LeaderDirectory leaders,
       ClusterAdministration administration) {
-    return RespAssembly.start(
-        system,
-        LoopExecutor.ownThreads(system),
-        LiveSettings.of(
+    LiveSettings live = LiveSettings.of(
             ConfigFactory.parseString(settings)
                 .withFallback(
-                    ConfigFactory.parseString("memdi.node.resp { enabled = on, port = 0 }"))),
+                    ConfigFactory.parseString("memdi.node.resp { enabled = on, port = 0 }")));
+return RespAssembly.start(system, LoopExecutor.ownThreads(system), live,
         node.id(),
         "test",
         routers,
-        administration,
+        ParameterFollower.around(administration, live),
         access,
         new ClusterChannels(Peers.none(), (_, _, _) -> {}, false),
         leaders,
