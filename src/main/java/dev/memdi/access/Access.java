@@ -59,6 +59,4 @@ public interface Access {
    * @throws IllegalArgumentException if a rule is wrong, or the file has that name
    */
   UserRules check(String name, List<String> rules);
-
-  
 }

@@ -385,7 +385,6 @@ public final class AccessControl implements Access, AutoCloseable {
         .with(rules, target -> CommandRules.exists(target, cluster.commands().get()));
   }
 
-
   @Override
   public AuditLog audit() {
     return audit;

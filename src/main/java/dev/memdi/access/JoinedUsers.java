@@ -80,7 +80,6 @@ final class JoinedUsers {
     return Optional.ofNullable(ruled.get(name)).flatMap(Account::ruled).map(Ruled::rules);
   }
 
-
   /** Call it after each change of the file or the cluster's users. */
   synchronized void join() {
     Optional<SortedMap<String, UserFeed.Stored>> stored = cluster.get();

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class KeyPermissions {
   private final Grants grants;
-  
+
   private final Prefixes read;
   private final Prefixes write;
   private final PrefixMatcher readable;
@@ -49,8 +49,14 @@ public final class KeyPermissions {
   }
 
   private Step.Script.Allowed allowed(boolean auditsWrites) {
-    return ScriptTermsCodec.encode(new ScriptTerms(read, write, grants.channels(Verb.PUBLISH), grants.channels(Verb.SUBSCRIBE),
-        grants.commands(), grants.areRedisRules() && !grants.isUnlimited(),
-        auditsWrites ? ScriptAudit.Scope.WRITES : ScriptAudit.Scope.EVENTS));
+    return ScriptTermsCodec.encode(
+        new ScriptTerms(
+            read,
+            write,
+            grants.channels(Verb.PUBLISH),
+            grants.channels(Verb.SUBSCRIBE),
+            grants.commands(),
+            grants.areRedisRules() && !grants.isUnlimited(),
+            auditsWrites ? ScriptAudit.Scope.WRITES : ScriptAudit.Scope.EVENTS));
   }
 }

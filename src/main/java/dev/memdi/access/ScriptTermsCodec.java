@@ -39,7 +39,10 @@ public final class ScriptTermsCodec {
     }
     text.append(terms.areRedisRules() ? RULES + " " : "");
     return new Step.Script.Allowed(
-        terms.read().inOrder(), terms.write().inOrder(), terms.publish().inOrder(), text.toString());
+        terms.read().inOrder(),
+        terms.write().inOrder(),
+        terms.publish().inOrder(),
+        text.toString());
   }
 
   public static ScriptTerms decode(Step.Script.Allowed allowed) {

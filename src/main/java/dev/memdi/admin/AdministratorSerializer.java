@@ -145,7 +145,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
   protected Administrator.Remote read(String name, ByteReader in) throws NotSerializableException {
     return switch (name) {
       case DESCRIBE -> new Administrator.Describe(in.takeVarint(), refs.read(in));
-case REPORT -> new Administrator.Report(in.takeVarint(), StatusCodec.readNode(in), List.of());
+      case REPORT -> new Administrator.Report(in.takeVarint(), StatusCodec.readNode(in), List.of());
       case REPORT_WITH_FINDINGS ->
           new Administrator.Report(
               in.takeVarint(), StatusCodec.readNode(in), FindingCodec.read(in));

@@ -47,7 +47,6 @@ final class CatalogWait {
       boolean isAssigned = assigned.filter(nodes -> nodes.contains(self.name())).isPresent();
       isOver =
           assigned.filter(nodes -> board.votesInCatalog() || isSpare(self, view, nodes)).isPresent()
-              
               || now - since.getAsLong() >= (isAssigned ? MAX_WAIT_FOR_VOTE : MAX_WAIT).toNanos();
     }
     return !isOver;
@@ -60,5 +59,4 @@ final class CatalogWait {
             && !assigned.isEmpty()
             && !assigned.contains(self.name()));
   }
-
 }

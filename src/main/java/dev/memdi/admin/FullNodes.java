@@ -68,7 +68,7 @@ final class FullNodes {
   private void report(SpaceReport own, ClusterView view) {
     lastReport = own;
     view.nodes().stream()
-        .filter(node -> !node.id().equals(self) )
+        .filter(node -> !node.id().equals(self))
         .forEach(
             node -> refs.administrator(node.address()).tell(new Administrator.Full(self, own)));
   }

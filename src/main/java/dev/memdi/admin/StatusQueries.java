@@ -1,6 +1,5 @@
 package dev.memdi.admin;
 
-import java.util.function.LongFunction;
 import dev.memdi.admin.Administrator.Answer;
 import dev.memdi.admin.Administrator.Command;
 import dev.memdi.admin.Administrator.Query;
@@ -18,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -99,7 +99,9 @@ final class StatusQueries {
    * @param drop a keyspace whose unused data the nodes have to delete, or empty
    */
   void stored(ClusterView view, String drop, Consumer<Map<String, StoredData>> whenDone) {
-    ask(view, query -> new Administrator.DescribeStored(query, administrator, drop),
+    ask(
+        view,
+        query -> new Administrator.DescribeStored(query, administrator, drop),
         Administrator.StoredReport.class,
         reports -> {
           Map<String, StoredData> byName = new TreeMap<>();
@@ -114,10 +116,7 @@ final class StatusQueries {
     Set<NodeId> awaited = new TreeSet<>();
     for (ClusterView.Node node : view.nodes()) {
       if (!node.id().equals(parts.self().id())) {
-        parts
-            .refs()
-            .administrator(node.address())
-            .tell(question.apply(query));
+        parts.refs().administrator(node.address()).tell(question.apply(query));
         if (node.reachable()) {
           awaited.add(node.id());
         }
@@ -167,10 +166,7 @@ final class StatusQueries {
     return switch (query) {
       case Administrator.Describe _ ->
           new Administrator.Report(
-              number,
-              ownState.get(),
-              parts.board().findings().current(),
-              parts.board().engine());
+              number, ownState.get(), parts.board().findings().current(), parts.board().engine());
       case Administrator.DescribeLosses _ ->
           new Administrator.LossReport(number, parts.losses().get());
       case Administrator.DescribeUsage _ ->

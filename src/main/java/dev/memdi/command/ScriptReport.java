@@ -37,7 +37,11 @@ public record ScriptReport(
   public record Change(Key key, Revision revision, int causes) {}
 
   /** What a report contains. Each includes the ones before it. */
-  public enum Detail { READS, CHANGES, COMMANDS }
+  public enum Detail {
+    READS,
+    CHANGES,
+    COMMANDS
+  }
 
   public boolean mayLackChanges() {
     return changes.stream().mapToLong(it -> ITEM_BYTES + it.key.bytes().length()).sum()

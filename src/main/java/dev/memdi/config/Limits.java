@@ -85,7 +85,9 @@ public record Limits(
 
   /** The limits in force in that cluster. Its smallest heap with data decides. */
   public Limits in(ClusterView view) {
-    return view.nodes().isEmpty() ? beforeJoining() : within(
+    return view.nodes().isEmpty()
+        ? beforeJoining()
+        : within(
             view.holders().nodes().stream()
                 .flatMap(node -> node.commandMemory().stream())
                 .min(Long::compare)
@@ -189,7 +191,9 @@ public record Limits(
   void check(Problems problems) {
     problems.expect(
         message >= (long) value + Math.min(key, USUAL_KEY),
-        messageIsAuto && message < MIN_AUTO_MESSAGE ? "memdi.limits.session-pending-bytes" : MESSAGE,
+        messageIsAuto && message < MIN_AUTO_MESSAGE
+            ? "memdi.limits.session-pending-bytes"
+            : MESSAGE,
         message,
         TOO_SMALL_FOR_WRITE,
         "memdi.limits.key",

@@ -24,7 +24,6 @@ public record SettingRow(
     List<String> names,
     UnaryOperator<String> parser,
     Function<Settings, ?> reader,
-    
     boolean needsStatus) {
   /** Where a change is kept, and so what it applies to. */
   public enum Scope {
@@ -36,9 +35,7 @@ public record SettingRow(
     LOG,
     /** In the catalog, as part of a keyspace's quota. */
     QUOTA,
-    /**
-     * In the catalog, for all nodes. As in Redis, it also overrides a node's command line.
-     */
+    /** In the catalog, for all nodes. As in Redis, it also overrides a node's command line. */
     PARAMETER,
     /** Like {@link #PARAMETER}, but nothing uses it. A program that tunes Redis can thus run. */
     NO_EFFECT,
@@ -49,31 +46,26 @@ public record SettingRow(
   }
 
   static SettingRow row(Scope scope, String key) {
-    return new SettingRow(
-        scope, key, Optional.empty(), List.of(), text -> text, _ -> "",  false);
+    return new SettingRow(scope, key, Optional.empty(), List.of(), text -> text, _ -> "", false);
   }
 
   /** No configuration file has these keys. */
   static SettingRow ofCatalog(
       Scope scope, String names, UnaryOperator<String> parser, Object initial) {
-    return row(scope, "memdi.redis." + names.split(" ", 2)[0])
-        .redis(names, parser, _ -> initial);
+    return row(scope, "memdi.redis." + names.split(" ", 2)[0]).redis(names, parser, _ -> initial);
   }
 
   SettingRow atLeast(Minimum min) {
-    return new SettingRow(
-        scope, key, Optional.of(min), names, parser, reader,  needsStatus);
+    return new SettingRow(scope, key, Optional.of(min), names, parser, reader, needsStatus);
   }
 
   /** Spaces separate several names. */
   SettingRow redis(String all, UnaryOperator<String> parse, Function<Settings, ?> read) {
-    return new SettingRow(
-        scope, key, minimum, List.of(all.split(" ")), parse, read,  needsStatus);
+    return new SettingRow(scope, key, minimum, List.of(all.split(" ")), parse, read, needsStatus);
   }
 
-
   SettingRow forStatus() {
-    return new SettingRow(scope, key, minimum, names, parser, reader,  true);
+    return new SettingRow(scope, key, minimum, names, parser, reader, true);
   }
 
   /** Today's name in Redis, which the row must have. */

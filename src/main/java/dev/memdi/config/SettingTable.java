@@ -48,8 +48,7 @@ public final class SettingTable {
           row(Scope.KEYSPACE, KeyspaceEntries.EVICTION)
               .redis("maxmemory-policy", RedisValues::policy, _ -> ""),
           row(Scope.KEYSPACE, "memdi.cluster.on-majority-loss"),
-          row(Scope.KEYSPACE, KeyspaceEntries.REDELIVER)
-              .redis("redeliver", SWITCH, _ -> ""),
+          row(Scope.KEYSPACE, KeyspaceEntries.REDELIVER).redis("redeliver", SWITCH, _ -> ""),
           row(Scope.LOG, "memdi.log.level"),
           row(Scope.LOG, "memdi.log.pekko.level"),
           row(Scope.QUOTA, "").redis("maxmemory", BYTES, _ -> "").forStatus(),
@@ -116,7 +115,6 @@ public final class SettingTable {
   public static Optional<SettingRow> named(String name) {
     return ROWS.stream().filter(row -> row.names().contains(name)).findFirst();
   }
-
 
   static Optional<String> belowMinimum(Config config, String key) {
     return withKey(key).flatMap(SettingRow::minimum).flatMap(min -> min.problem(config, key));

@@ -1,6 +1,5 @@
 package dev.memdi.routing;
 
-import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.CommandCall;
@@ -14,6 +13,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.command.ScriptReport;
 import dev.memdi.command.control.ControlCodec;
 import dev.memdi.command.registry.DataCommands;

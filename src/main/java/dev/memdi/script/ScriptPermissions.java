@@ -1,9 +1,9 @@
 package dev.memdi.script;
 
-import dev.memdi.access.ScriptTermsCodec;
 import dev.memdi.access.CommandPermissions;
 import dev.memdi.access.Prefixes;
 import dev.memdi.access.ScriptTerms;
+import dev.memdi.access.ScriptTermsCodec;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
@@ -20,28 +20,29 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lacksReplicas whether {@code min-replicas-to-write} forbids all writes
  */
-public record ScriptPermissions(
-    ScriptTerms terms, boolean lacksReplicas) {
+public record ScriptPermissions(ScriptTerms terms, boolean lacksReplicas) {
   public static final ScriptPermissions ALL =
-      new ScriptPermissions(
-          ScriptTermsCodec.decode(Step.Script.Allowed.ALL), false);
+      new ScriptPermissions(ScriptTermsCodec.decode(Step.Script.Allowed.ALL), false);
 
   static ScriptPermissions of(Step.Script script) {
     Step.Script.Allowed allowed = script.allowed();
     return allowed.isAll() && !script.lacksReplicas()
         ? ALL
-        : new ScriptPermissions(
-            ScriptTermsCodec.decode(allowed), script.lacksReplicas());
+        : new ScriptPermissions(ScriptTermsCodec.decode(allowed), script.lacksReplicas());
   }
 
   /** A key or a channel that the script may not use in this way. */
   record Denial(Verb verb, Bytes name) {}
 
-  Prefixes read() { return terms.read(); }
+  Prefixes read() {
+    return terms.read();
+  }
 
- Prefixes write() { return terms.write(); }
+  Prefixes write() {
+    return terms.write();
+  }
 
- CommandPermissions commands() {
+  CommandPermissions commands() {
     return terms.commands();
   }
 
@@ -60,7 +61,9 @@ public record ScriptPermissions(
   }
 
   Optional<Denial> refuse(Verb verb, Bytes name) {
-    return terms.names(verb).contains(name) ? Optional.empty() : Optional.of(new Denial(verb, name));
+    return terms.names(verb).contains(name)
+        ? Optional.empty()
+        : Optional.of(new Denial(verb, name));
   }
 
   /** The keys that {@code FLUSHDB} deletes. */

@@ -3,13 +3,13 @@ package dev.memdi.store;
 import static dev.memdi.command.ScriptReport.ITEM_BYTES;
 import static dev.memdi.command.ScriptReport.MAX_BYTES;
 
-import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
+import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.command.ScriptReport;
 import dev.memdi.command.ScriptReport.Detail;
 import dev.memdi.store.transaction.PendingRevisions;

@@ -223,6 +223,4 @@ class JoinedUsersTest {
     assertThatThrownBy(() -> access.check("default", List.of("-gte")))
         .hasMessageContaining("Unknown command");
   }
-
-
 }

@@ -2,12 +2,12 @@ package dev.memdi.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.OperationCodec;
+import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.command.ScriptReport.Detail;
 import java.util.HexFormat;
 import java.util.List;
@@ -20,7 +20,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ScriptTermsBytesTest {
   private static final String UP_TO_TERMS = "0700010e01044556414c000000000000000000000000";
   private static final List<RuledCommand> COMMANDS =
-      Stream.of("get", "set", "del", "keys", "config|set").map(it -> new RuledCommand(it, Set.of(), Need.READ)).toList();
+      Stream.of("get", "set", "del", "keys", "config|set")
+          .map(it -> new RuledCommand(it, Set.of(), Need.READ))
+          .toList();
 
   @ParameterizedTest
   @CsvSource(
@@ -48,14 +50,15 @@ class ScriptTermsBytesTest {
           grant=subscribe ; false ; READS ; \
           0000000c2d20406576656e7473203a200100
           """)
-  void scriptKeepsItsBytes(String rules, boolean auditsWrites, Detail detail, String bytes)  {
+  void scriptKeepsItsBytes(String rules, boolean auditsWrites, Detail detail, String bytes) {
     Grants grants = UserRules.of(List.of(rules.split(" "))).toUser("u", () -> COMMANDS).grants();
     Step.Script script =
         new Step.Script(List.of(Bytes.utf8("EVAL")), List.of(), 0, 0, 0)
             .with(grants.keyPermissions("default").ofScripts(auditsWrites));
     ByteWriter out = new ByteWriter();
 
-    OperationCodec.write(new Operation.Steps(List.of(), List.of(ReportDetailCodec.request(detail, script))), out);
+    OperationCodec.write(
+        new Operation.Steps(List.of(), List.of(ReportDetailCodec.request(detail, script))), out);
 
     assertThat(HexFormat.of().formatHex(out.toBytes().array())).isEqualTo(UP_TO_TERMS + bytes);
   }

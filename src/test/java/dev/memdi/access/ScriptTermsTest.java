@@ -34,12 +34,9 @@ class ScriptTermsTest {
       assertThat(terms.commands().allow(command.name()))
           .isEqualTo(grants.commands().allow(command.name()));
     }
-    assertThat(terms.read())
-        .isEqualTo(grants.keys(Verb.READ, "default"));
-    assertThat(terms.write())
-        .isEqualTo(grants.keys(Verb.WRITE, "default"));
-    assertThat(terms.publish())
-        .isEqualTo(grants.channels(Verb.PUBLISH));
+    assertThat(terms.read()).isEqualTo(grants.keys(Verb.READ, "default"));
+    assertThat(terms.write()).isEqualTo(grants.keys(Verb.WRITE, "default"));
+    assertThat(terms.publish()).isEqualTo(grants.channels(Verb.PUBLISH));
     assertThat(terms.subscribe()).isEqualTo(grants.channels(Verb.SUBSCRIBE));
     assertThat(terms.areRedisRules()).isEqualTo(grants.areRedisRules());
   }
@@ -48,10 +45,12 @@ class ScriptTermsTest {
   @ParameterizedTest
   @ValueSource(strings = {"- set del ", "- set del @silent "})
   void storedTermsMayAskForNoAudit(String text) {
-    ScriptTerms terms = ScriptTermsCodec.decode(new Step.Script.Allowed(List.of(), List.of(), List.of(), text));
+    ScriptTerms terms =
+        ScriptTermsCodec.decode(new Step.Script.Allowed(List.of(), List.of(), List.of(), text));
 
     assertThat(terms.audit()).isEqualTo(ScriptAudit.Scope.NOTHING);
-    assertThat(terms.commands()).isEqualTo(new CommandPermissions(CommandPermissions.Kind.ALL_BUT, List.of("set", "del")));
+    assertThat(terms.commands())
+        .isEqualTo(new CommandPermissions(CommandPermissions.Kind.ALL_BUT, List.of("set", "del")));
   }
 
   @Test
@@ -59,6 +58,7 @@ class ScriptTermsTest {
     var limited = new Step.Script.Allowed(List.of(Bytes.utf8("a")), List.of(), List.of(), "");
 
     assertThat(ScriptTermsCodec.decode(limited).subscribe()).isEqualTo(Prefixes.NONE);
-    assertThat(ScriptTermsCodec.decode(Step.Script.Allowed.ALL).subscribe()).isEqualTo(Prefixes.ALL);
+    assertThat(ScriptTermsCodec.decode(Step.Script.Allowed.ALL).subscribe())
+        .isEqualTo(Prefixes.ALL);
   }
 }

@@ -39,5 +39,4 @@ interface StubAccess extends Access {
   default UserRules check(String name, List<String> rules) {
     return UserRules.initial(name).with(rules, _ -> true);
   }
-
 }

@@ -80,7 +80,8 @@ class AdministratorSerializerTest {
   /** Release 0.6.0 sends and expects these manifests. */
   @Example
   void manifestsOfTheStatusQueryStay() {
-    var describe = new Administrator.Describe(3, KIT.createTestProbe(Administrator.Command.class).getRef());
+    var describe =
+        new Administrator.Describe(3, KIT.createTestProbe(Administrator.Command.class).getRef());
     var report = new Administrator.Report(3, Reports.node("a"), List.of());
 
     assertThat(serializer(describe).manifest(describe)).isEqualTo("d2");
@@ -108,8 +109,7 @@ class AdministratorSerializerTest {
     NodeId a = new NodeId("a", -1);
     NodeId b = new NodeId("b:25521", Long.MIN_VALUE);
     roundtrip(
-        new Administrator.Describe(
-            3, KIT.createTestProbe(Administrator.Command.class).getRef()));
+        new Administrator.Describe(3, KIT.createTestProbe(Administrator.Command.class).getRef()));
     roundtrip(
         new Administrator.DescribeLosses(
             4, KIT.createTestProbe(Administrator.Command.class).getRef()));
@@ -169,7 +169,6 @@ class AdministratorSerializerTest {
     assertThat(HexFormat.of().formatHex(serializer(message).toBinary(message))).isEqualTo(hex);
     roundtrip(message);
   }
-
 
   @Example
   void whatIsCutShortOrTooLongOrUnknownIsRefused() {

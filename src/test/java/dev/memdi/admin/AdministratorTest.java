@@ -211,9 +211,8 @@ class AdministratorTest {
         id(name), new Status.Memory(5, 9), 3, List.of(new NodeUsage.ShardSize(0, 1, 2)));
   }
 
-
   @Test
-  void fullNodeReportsItsShardsToNodesThatKnowSuchReports() throws Exception {
+  void fullNodeReportsItsShardsToTheOtherNodes() throws Exception {
     shares = new SpaceReport(Map.of(0, 100L), Set.of(), false);
     see(view("a", "b", "c", "d"));
     awaitAdministrator();
@@ -221,8 +220,7 @@ class AdministratorTest {
     time.timePasses(Administrator.TICK);
 
     colleague("b").expectMessage(new Administrator.Full(id("a"), shares));
-    awaitAdministrator();
-    colleague("c").expectNoMessage(Duration.ZERO);
+    colleague("c").expectMessage(new Administrator.Full(id("a"), shares));
   }
 
   @Test
@@ -240,7 +238,6 @@ class AdministratorTest {
     shares = SpaceReport.NONE;
     shortageChanged.run();
     colleague("b").expectMessage(new Administrator.Full(id("a"), shares));
-    colleague("c").expectNoMessage(Duration.ZERO);
   }
 
   @Test
@@ -283,8 +280,7 @@ class AdministratorTest {
 
     CompletionStage<ClusterHealth> health = client.health(3);
     Administrator.Describe toB = colleague("b").expectMessageClass(Administrator.Describe.class);
-    Administrator.Describe toC =
-        colleague("c").expectMessageClass(Administrator.Describe.class);
+    Administrator.Describe toC = colleague("c").expectMessageClass(Administrator.Describe.class);
     Status.Node ofB = node("b", follower(0, 1, "a", "a", "b", "c"), leader(1, 1, "a", "b", "c"));
     Status.Node ofC =
         node("c", follower(0, 1, "a", "a", "b", "c"), follower(1, 1, "b", "a", "b", "c"));
@@ -307,7 +303,7 @@ class AdministratorTest {
   @Test
   void itCollectsWhatTheDataOfAllNodesTakes() throws Exception {
     see(Reports.view("a", "b"));
-CompletionStage<List<NodeUsage>> stage = client.usage();
+    CompletionStage<List<NodeUsage>> stage = client.usage();
     Administrator.DescribeUsage asked =
         colleague("b").expectMessageClass(Administrator.DescribeUsage.class);
     asked.replyTo().tell(new Administrator.UsageReport(asked.query(), usage("b")));

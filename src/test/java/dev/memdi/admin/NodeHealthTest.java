@@ -307,8 +307,6 @@ class NodeHealthTest {
     assertThat(node.readiness(two)).isEqualTo("serving");
   }
 
-
-
   private static ClusterReport report(ClusterView view, Status.Node node) {
     return new ClusterReport(2, view, Map.of(node.id(), node));
   }

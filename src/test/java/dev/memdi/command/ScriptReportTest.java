@@ -44,9 +44,12 @@ class ScriptReportTest {
     var allowed =
         new Step.Script.Allowed(List.of(), List.of(), List.of(), "+ get @events 61: read~613f ");
     for (Detail second : Detail.values()) {
-      Step.Script script = ReportDetailCodec.request(second, ReportDetailCodec.request(first, SCRIPT.with(allowed)));
-      assertThat(ReportDetailCodec.decode(script)).isEqualTo(first.compareTo(second) > 0 ? first : second);
-      assertThat(ScriptTermsCodec.decode(script.allowed())).isEqualTo(ScriptTermsCodec.decode(allowed));
+      Step.Script script =
+          ReportDetailCodec.request(second, ReportDetailCodec.request(first, SCRIPT.with(allowed)));
+      assertThat(ReportDetailCodec.decode(script))
+          .isEqualTo(first.compareTo(second) > 0 ? first : second);
+      assertThat(ScriptTermsCodec.decode(script.allowed()))
+          .isEqualTo(ScriptTermsCodec.decode(allowed));
     }
   }
 
@@ -54,7 +57,9 @@ class ScriptReportTest {
   @EnumSource
   void onlyAReportOfReadsGoesToAnEarlierRelease(Detail detail) {
     var exec =
-        new Operation.Exec(new Operation.Steps(List.of(), List.of(ReportDetailCodec.request(detail, SCRIPT))), true);
+        new Operation.Exec(
+            new Operation.Steps(List.of(), List.of(ReportDetailCodec.request(detail, SCRIPT))),
+            true);
     Router earlier =
         new PinnedRouter() {
           @Override

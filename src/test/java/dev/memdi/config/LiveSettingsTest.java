@@ -293,5 +293,4 @@ class LiveSettingsTest {
 
     assertEquals(keyspace.with(quota), settings.keyspace(keyspace));
   }
-
 }

@@ -55,5 +55,4 @@ class SettingTableTest {
     assertThatThrownBy(() -> parse(BUFFERS, "normal 1x 2 3"))
         .hasMessageStartingWith("Error in hard");
   }
-
 }

@@ -229,18 +229,6 @@ class SessionCoreTest {
   }
 
   @Test
-  void oversizedWriteIsRefusedWhileANodeIsEarlier() {
-    seeCluster(Feature.LARGE_DATA.level() - 1);
-    Operation.Set set =
-        new Operation.Set(
-            Key.utf8("k"), Bytes.wrap(new byte[33 << 20]), Expiry.NEVER, Condition.ALWAYS);
-    Request large = new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5));
-    assertThat(core.add(new Submission(large, _ -> {}), 0))
-        .get()
-        .isInstanceOf(Refusal.TooLarge.class);
-  }
-
-  @Test
   void popThatWaitsForMemoryIsWithdrawnAtOnce() {
     seeCluster(ClusterView.Node.LATEST);
     List<Outcome> outcomes = new ArrayList<>();

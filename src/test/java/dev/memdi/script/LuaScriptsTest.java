@@ -3,10 +3,10 @@ package dev.memdi.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.memdi.access.ScriptAudit;
 import dev.memdi.access.CommandPermissions;
-import dev.memdi.access.ScriptTerms;
 import dev.memdi.access.Prefixes;
+import dev.memdi.access.ScriptAudit;
+import dev.memdi.access.ScriptTerms;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
@@ -106,10 +106,15 @@ class LuaScriptsTest {
     shard.eval(
         "redis.call('mset', 'r:1', 1, 'w:1', 1, 'both:1', 1, 'secret', 1) redis.call('rpush', 'r:l', 1)");
     shard.permissions =
-        new ScriptPermissions(new ScriptTerms(prefixes("r:", "both:"),
-            prefixes("w:", "both:"),
-            prefixes("news"),
-            Prefixes.ALL, CommandPermissions.UNSTATED, false, ScriptAudit.Scope.NOTHING),
+        new ScriptPermissions(
+            new ScriptTerms(
+                prefixes("r:", "both:"),
+                prefixes("w:", "both:"),
+                prefixes("news"),
+                Prefixes.ALL,
+                CommandPermissions.UNSTATED,
+                false,
+                ScriptAudit.Scope.NOTHING),
             false);
     for (String denied :
         List.of(

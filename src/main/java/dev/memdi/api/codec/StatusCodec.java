@@ -167,10 +167,6 @@ public final class StatusCodec {
     return new Status.Node(id, version, uptime, ready, readiness, replicas);
   }
 
-
-
-
-
   public static void writeNodeId(NodeId node, ByteWriter out) {
     out.putText(node.name());
     out.putLong(node.incarnation());

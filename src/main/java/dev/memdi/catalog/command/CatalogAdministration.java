@@ -3,7 +3,6 @@ package dev.memdi.catalog.command;
 import static dev.memdi.catalog.command.CatalogClient.answer;
 import static dev.memdi.catalog.command.CatalogClient.impossible;
 
-import dev.memdi.routing.ClusterLimits;
 import dev.memdi.access.ChangedCategories;
 import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.ClusterHealth;
@@ -39,6 +38,7 @@ import dev.memdi.catalog.rebuild.Generations;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.routing.Administration.Verdict;
+import dev.memdi.routing.ClusterLimits;
 import dev.memdi.routing.Primary;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
@@ -81,7 +81,6 @@ public final class CatalogAdministration implements ClusterAdministration {
       Routers keyspaces,
       LiveSettings live,
       ClusterSettings cluster,
-      
       EngineSupport engines,
       Primary primary,
       ReshardingPlanner planner,
@@ -156,9 +155,8 @@ public final class CatalogAdministration implements ClusterAdministration {
       case AdminCommand.ThawKeyspace(String name) -> freezes().thaw(name);
       case AdminCommand.PauseClients(long millis, boolean reads) -> freezes().pause(millis, reads);
       case AdminCommand.UnpauseClients() -> freezes().unpause();
-      case AdminCommand.ChangeUser change ->
-          users().change(change);
-case AdminCommand.RemoveUser(String name) -> users().remove(name);
+      case AdminCommand.ChangeUser change -> users().change(change);
+      case AdminCommand.RemoveUser(String name) -> users().remove(name);
       case AdminCommand.RebuildCatalog() -> askGenerations(Generations.Rebuild::new);
       case AdminCommand.TransferLeadership(int shard, String node) ->
           administration.execute(new AdminCommand.TransferLeadership(resolve(shard), node));
@@ -169,9 +167,17 @@ case AdminCommand.RemoveUser(String name) -> users().remove(name);
   /** The commands that a node refuses until it has joined. The others wait for the catalog. */
   private static boolean needsClusterView(AdminCommand command) {
     return switch (command) {
-      case AdminCommand.ChangePrimary _, AdminCommand.ChangeUser _, AdminCommand.CreateLeaderlessKeyspace _,
-      AdminCommand.ReshardKeyspace _, AdminCommand.GrowKeyspace _, AdminCommand.CancelResharding _,
-      AdminCommand.FreezeKeyspace _, AdminCommand.ThawKeyspace _, AdminCommand.PauseClients _, AdminCommand.UnpauseClients _ -> true;
+      case AdminCommand.ChangePrimary _,
+          AdminCommand.ChangeUser _,
+          AdminCommand.CreateLeaderlessKeyspace _,
+          AdminCommand.ReshardKeyspace _,
+          AdminCommand.GrowKeyspace _,
+          AdminCommand.CancelResharding _,
+          AdminCommand.FreezeKeyspace _,
+          AdminCommand.ThawKeyspace _,
+          AdminCommand.PauseClients _,
+          AdminCommand.UnpauseClients _ ->
+          true;
       default -> false;
     };
   }
@@ -284,26 +290,17 @@ case AdminCommand.RemoveUser(String name) -> users().remove(name);
 
   private KeyspaceChanges keyspaces() {
     return new KeyspaceChanges(
-        administration,
-        this::catalogState,
-        begin(),
-        parts.cluster(),
-        
-        parts.engines());
+        administration, this::catalogState, begin(), parts.cluster(), parts.engines());
   }
 
   private KeyspaceReshardings resharding() {
     CatalogClient client = begin();
     return new KeyspaceReshardings(
-        client,
-        new CatalogSpread(this::catalogState, client),
-        parts.cluster(),
-        
-        parts.planner());
+        client, new CatalogSpread(this::catalogState, client), parts.cluster(), parts.planner());
   }
 
   private KeyspaceFreezes freezes() {
-    return new KeyspaceFreezes(parts.keyspaces(),  timeout);
+    return new KeyspaceFreezes(parts.keyspaces(), timeout);
   }
 
   private UserChanges users() {
@@ -384,7 +381,9 @@ case AdminCommand.RemoveUser(String name) -> users().remove(name);
 
   @Override
   public CompletionStage<Verdict> planResharding(String keyspace, int shards) {
-    return parts.router().knowsCluster() ? resharding().dryRun(keyspace, shards) : impossible(ClusterLimits.NOT_JOINED.message());
+    return parts.router().knowsCluster()
+        ? resharding().dryRun(keyspace, shards)
+        : impossible(ClusterLimits.NOT_JOINED.message());
   }
 
   @Override

@@ -12,7 +12,6 @@ import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Status;
-import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.catalog.command.CatalogClient.Plan;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
@@ -37,7 +36,6 @@ record KeyspaceChanges(
     Supplier<CompletionStage<CatalogState>> catalogState,
     CatalogClient client,
     ClusterSettings settings,
-    
     EngineSupport engines) {
   /** The start of the keys of all entries about keyspaces. */
   private static final String ENTRIES = "keyspace";
@@ -73,12 +71,10 @@ record KeyspaceChanges(
         : wanted.refuseMode(wanted.read()).map(Refusal::message);
   }
 
-
   /** See {@code AdminCommand.CreateLeaderlessKeyspace}. */
   CompletionStage<Verdict> create(LeaderlessKeyspace wanted, String engine) {
-    return  create(
-            wanted.from(0).view(), engine, (plan, cluster) -> plan.create(wanted, engine, cluster))
-        ;
+    return create(
+        wanted.from(0).view(), engine, (plan, cluster) -> plan.create(wanted, engine, cluster));
   }
 
   private CompletionStage<Verdict> create(

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * Freezes keyspaces and pauses their clients. The shards keep that state, and not the catalog,
  * since a new leader may have an old catalog.
  */
-record KeyspaceFreezes(Routers routers,  Duration timeout) {
+record KeyspaceFreezes(Routers routers, Duration timeout) {
 
   CompletionStage<Verdict> freeze(String name) {
     return change(name, Kind.FREEZE, "is frozen: a backup now has all acknowledged writes");

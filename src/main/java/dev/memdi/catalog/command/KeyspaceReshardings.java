@@ -28,7 +28,6 @@ record KeyspaceReshardings(
     CatalogClient client,
     CatalogSpread spread,
     ClusterSettings settings,
-    
     ReshardingPlanner planner) {
   private static final String ENTRIES = "keyspace";
 
@@ -214,7 +213,7 @@ record KeyspaceReshardings(
   private CompletionStage<Verdict> withKeyspace(String name, Command command) {
     if (Keyspace.isInternal(name)) {
       return impossible("keyspace %s belongs to memdi itself".formatted(name));
-    } 
+    }
     return client
         .read(ENTRIES)
         .handle((catalog, failure) ->

@@ -89,8 +89,7 @@ record NodeRemovals(
           ? drain(node, catalog, before, holdings)
           : removeNow(node, catalog, before, holdings);
     }
-    boolean isOver =
-        NodeEntries.isDrained(before) && !holdings.partitions().canMove();
+    boolean isOver = NodeEntries.isDrained(before) && !holdings.partitions().canMove();
     return isOver || !holdings.isReachable()
         ? administration.removeNode(node).thenCompose(verdict -> forget(node, catalog, verdict))
         : answer(holdings.accepted(holdings.progress(), obstacles(node)));

@@ -1,8 +1,8 @@
 package dev.memdi.routing.guard;
 
-import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
+import dev.memdi.command.ReportDetailCodec;
 import java.util.List;
 import java.util.Objects;
 
@@ -16,7 +16,7 @@ final class ScriptGuard {
   }
 
   static Operation withPermissions(Operation operation, Step.Script.Allowed allowed) {
-return switch (operation) {
+    return switch (operation) {
       case Operation.Steps steps -> eachWith(steps, allowed);
       case Operation.Exec(var steps, boolean needsRevisions) when !allHave(steps, allowed) ->
           new Operation.Exec(eachWith(steps, allowed), needsRevisions);
@@ -42,8 +42,7 @@ return switch (operation) {
     return true;
   }
 
-  private static Operation.Steps eachWith(
-      Operation.Steps steps, Step.Script.Allowed allowed) {
+  private static Operation.Steps eachWith(Operation.Steps steps, Step.Script.Allowed allowed) {
     return new Operation.Steps(
         steps.checks(),
         steps.steps().stream()

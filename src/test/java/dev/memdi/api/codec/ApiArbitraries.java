@@ -123,7 +123,6 @@ public final class ApiArbitraries extends DomainContextBase {
         .as(Status.Node::new);
   }
 
-
   public static Arbitrary<Bytes> bytes() {
     return Arbitraries.bytes().array(byte[].class).ofMaxSize(20).map(Bytes::copyOf);
   }

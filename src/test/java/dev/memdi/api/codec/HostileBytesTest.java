@@ -43,7 +43,6 @@ class HostileBytesTest {
           in -> ChangesCodec.read(in, false),
           in -> ChangesCodec.read(in, true),
           StatusCodec::readNode,
-          
           StatusCodec::readReplica);
 
   @Property
@@ -76,7 +75,6 @@ class HostileBytesTest {
   @Property(tries = 200)
   void truncatedStatus(@ForAll Status.Node node) {
     truncated(out -> StatusCodec.writeNode(node, out), StatusCodec::readNode);
-    
   }
 
   @Property

@@ -52,7 +52,6 @@ class RoundtripTest {
     roundtrip(node, StatusCodec::writeNode, StatusCodec::readNode);
   }
 
-
   @Property
   void numbers(@ForAll long number, @ForAll int small) {
     roundtrip(number, (value, out) -> out.putVarint(value), ByteReader::takeVarint);

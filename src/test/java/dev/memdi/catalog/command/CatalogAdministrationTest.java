@@ -3,7 +3,6 @@ package dev.memdi.catalog.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.memdi.routing.ClusterLimits;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.MachineClock;
 import dev.memdi.admin.ClusterAdministration;
@@ -33,6 +32,7 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.config.UserFeed;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.ClusterLimits;
 import dev.memdi.routing.Primary;
 import dev.memdi.routing.Routers;
 import dev.memdi.testing.Await;
@@ -78,7 +78,6 @@ class CatalogAdministrationTest {
             new Routers(List.of()),
             live,
             Settings.from(ConfigFactory.empty()).cluster(),
-            
             new EngineSupport() {},
             new Primary(),
             (_, _, _) -> new CompletableFuture<>(),
@@ -118,8 +117,6 @@ class CatalogAdministrationTest {
             administration(CatalogClients.AHEAD).health(1).toCompletableFuture().join().warnings())
         .anyMatch(it -> it.contains("memdi user set reader -- -ft.aliasadd -ft.aliasdel"));
   }
-
-
 
   @Test
   void nodeThatHasNotJoinedRefusesCommandsThatNeedItsView() {

@@ -60,7 +60,7 @@ class KeyspaceChangesTest {
   private volatile Supplier<CompletionStage<CatalogState>> catalogState =
       () -> cacheOfB(Long.MAX_VALUE);
   private Duration timeout = Duration.ofMinutes(1);
-  
+
   private final EngineSupport engines =
       new EngineSupport() {
         @Override
@@ -92,7 +92,6 @@ class KeyspaceChangesTest {
         () -> catalogState.get(),
         CatalogClients.of(router, CatalogClients.ahead(catalog().entries()), timeout),
         settings,
-        
         engines);
   }
 
@@ -463,7 +462,6 @@ class KeyspaceChangesTest {
     assertThat(catalog().keyspaces().named("carts").orElseThrow().number())
         .isEqualTo(numbered.number() + 1);
   }
-
 
   private Verdict create(Keyspace wanted, String engine) {
     return changes().create(wanted, engine, Optional.empty(), false).toCompletableFuture().join();

@@ -350,7 +350,12 @@ class KeyCommandsTest {
   @Test
   void transactionOfAUserWithoutMultiRunsNothing() throws Exception {
     var access = new FixedAccess();
-    access.withCommands("shop", "mdi_1", new CommandPermissions(CommandPermissions.Kind.ALL_BUT, List.of("multi")), "read", "write");
+    access.withCommands(
+        "shop",
+        "mdi_1",
+        new CommandPermissions(CommandPermissions.Kind.ALL_BUT, List.of("multi")),
+        "read",
+        "write");
     var shop = Map.of("MEMDI_URL", HttpOf.url(cluster.node(0), access), "MEMDI_SECRET", "mdi_1");
 
     Ended denied = script(shop, "multi\nset denied 1\nexec".getBytes(UTF_8));

@@ -118,14 +118,16 @@ class CallNeedsTest extends GrpcEdgeFixture {
 
   @Test
   void callNeedsThePermissionToItsEqualCommand() {
-    access.withCommands("user", "secret", new CommandPermissions(CommandPermissions.Kind.ALL_BUT, List.of("get")));
+    access.withCommands(
+        "user", "secret", new CommandPermissions(CommandPermissions.Kind.ALL_BUT, List.of("get")));
     Channel channel = channelAs("user", "secret");
     new RawCall(channel, GET, KEY).isRefused(Code.PERMISSION_DENIED, "'get' command");
     new RawCall(channel, "memdi.v1.KeyValue/Watch", EMPTY)
         .isRefused(Code.PERMISSION_DENIED, "'get' command");
     assertThat(router.requests).isEmpty();
 
-    access.withCommands("user", "secret", new CommandPermissions(CommandPermissions.Kind.ONLY, List.of("get")));
+    access.withCommands(
+        "user", "secret", new CommandPermissions(CommandPermissions.Kind.ONLY, List.of("get")));
     assertThat(new RawCall(channel, GET, KEY).status().isOk()).isTrue();
   }
 

@@ -82,7 +82,6 @@ class AnyKeysTest {
     return IntStream.range(0, commands.length).mapToObj(_ -> client.read()).toList();
   }
 
-
   @Test
   void pipelineKeepsItsOrderAroundACoordinator() {
     try (RawRespClient client = connect()) {

@@ -103,7 +103,6 @@ class ConfigCommandsTest {
     }
   }
 
-
   @Test
   @Tag("long")
   void parameterWithoutEffectIsLoggedOnce() {

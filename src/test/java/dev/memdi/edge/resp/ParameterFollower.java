@@ -48,7 +48,8 @@ final class ParameterFollower {
   }
 
   private synchronized void follow(AdminCommand.ChangeSetting change) {
-    if (SettingTable.ROWS.stream().anyMatch(it -> it.isParameter() && it.key().equals(change.key()))) {
+    if (SettingTable.ROWS.stream()
+        .anyMatch(it -> it.isParameter() && it.key().equals(change.key()))) {
       stored.put(change.key(), change.value().orElseThrow());
       var _ = live.follow(stored, List.of(), Map.of());
     }

@@ -149,11 +149,15 @@ public final class RespNode implements AutoCloseable {
       Access access,
       LeaderDirectory leaders,
       ClusterAdministration administration) {
-    LiveSettings live = LiveSettings.of(
+    LiveSettings live =
+        LiveSettings.of(
             ConfigFactory.parseString(settings)
                 .withFallback(
                     ConfigFactory.parseString("memdi.node.resp { enabled = on, port = 0 }")));
-return RespAssembly.start(system, LoopExecutor.ownThreads(system), live,
+    return RespAssembly.start(
+        system,
+        LoopExecutor.ownThreads(system),
+        live,
         node.id(),
         "test",
         routers,

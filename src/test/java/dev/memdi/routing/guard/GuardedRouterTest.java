@@ -3,7 +3,6 @@ package dev.memdi.routing.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.memdi.access.ScriptTermsCodec;
 import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
 import dev.memdi.access.CommandPermissions;
@@ -12,6 +11,7 @@ import dev.memdi.access.Grant;
 import dev.memdi.access.Grants;
 import dev.memdi.access.Origin;
 import dev.memdi.access.ScriptAudit;
+import dev.memdi.access.ScriptTermsCodec;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Ack;
@@ -66,7 +66,7 @@ class GuardedRouterTest {
   private final List<IndexRequest.Body> askedOfIndexes = new ArrayList<>();
   private boolean includesWrites;
   private boolean hasLeader = true;
-  
+
   private Step.Script.Allowed ofScript;
   private Limits limits = limits(1024, 1024);
   private User user = user("read,write default/orders:");
@@ -228,13 +228,12 @@ class GuardedRouterTest {
             Ack.QUORUM,
             Consistency.LINEARIZABLE,
             Duration.ofSeconds(1));
-    
+
     router.submit(eval.with(new WriteNumber(-1, 1, 1)), _ -> {});
 
     assertThat(ScriptTermsCodec.decode(ofScript).audit()).isEqualTo(ScriptAudit.Scope.EVENTS);
     assertThat(ofScript.write()).containsExactly(Bytes.utf8("orders:"));
   }
-
 
   @Test
   void aChangedUserCountsFromTheNextRequestOn() {

@@ -1,6 +1,5 @@
 package dev.memdi.edge.resp.client;
 
-import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.access.Grants;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
@@ -10,6 +9,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.command.ScriptReport;
 import dev.memdi.command.ScriptReport.Detail;
 import dev.memdi.command.registry.KeyUses;

@@ -34,7 +34,6 @@ public final class Topology {
     this.leaders = leaders;
   }
 
-
   /** The slots of a keyspace, for a client that has connected to this node at {@code local}. */
   public CompletionStage<SlotMap> slotMap(Keyspace keyspace, String local) {
     return shards(keyspace)

@@ -1,6 +1,5 @@
 package dev.memdi.edge.resp.dispatch;
 
-import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Outcome;
@@ -8,6 +7,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.command.PartReader;
+import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.command.ScriptReport;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.registry.DataCommands;

@@ -265,7 +265,11 @@ class RouteNeedsTest extends HttpEdgeFixture {
 
   @Test
   void otherDatabasesNeedSelectAndSizesNeedTheirCommands() throws Exception {
-    access.withCommands("user", "secret", new CommandPermissions(CommandPermissions.Kind.ALL_BUT, List.of("select", "memory|usage", "hlen")));
+    access.withCommands(
+        "user",
+        "secret",
+        new CommandPermissions(
+            CommandPermissions.Kind.ALL_BUT, List.of("select", "memory|usage", "hlen")));
     List<String> user = basic("user", "secret");
     List<Route> reads =
         routes()

@@ -1,11 +1,11 @@
 package dev.memdi.edge.resp.command.data;
 
-import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.access.Need;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.command.ScriptReport;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.registry.ScriptCommand;

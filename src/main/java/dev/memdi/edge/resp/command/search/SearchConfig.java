@@ -1,6 +1,5 @@
 package dev.memdi.edge.resp.command.search;
 
-import dev.memdi.edge.resp.dispatch.NodeParameters;
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.command.CommandException;
@@ -8,6 +7,7 @@ import dev.memdi.command.scan.Glob;
 import dev.memdi.config.SearchParameters;
 import dev.memdi.config.SettingRow;
 import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.NodeParameters;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.search.SearchException;

@@ -105,17 +105,13 @@ public final class AclCommands {
   }
 
   static void change(Call call, String name, List<String> rules, Consumer<Reply> whenDone) {
-    new ClusterChange(
-            call, new ChangeUser(name, rules, ChangeUser.Expected.ANY))
-        .run(
-            
-            verdict ->
-                whenDone.accept(
-                    verdict instanceof Verdict.Impossible(String why)
-                        ? Reply.error(wrongRules(why).line())
-                        : Reply.OK));
+    new ClusterChange(call, new ChangeUser(name, rules, ChangeUser.Expected.ANY))
+        .run(verdict ->
+            whenDone.accept(
+                verdict instanceof Verdict.Impossible(String why)
+                    ? Reply.error(wrongRules(why).line())
+                    : Reply.OK));
   }
-
 
   private static Plan deleteUsers(Call call) {
     Access access = call.backend().access();
@@ -141,13 +137,12 @@ public final class AclCommands {
     AtomicInteger deleted = new AtomicInteger();
     for (String name : names) {
       CompletableFuture<Verdict> verdict = new CompletableFuture<>();
-      new ClusterChange(call, new AdminCommand.RemoveUser(name))
-          .run( verdict::complete);
+      new ClusterChange(call, new AdminCommand.RemoveUser(name)).run(verdict::complete);
       sum =
           sum.thenCombine(
               verdict,
               (before, now) -> {
-                deleted.addAndGet( now instanceof Verdict.Accepted ? 1 : 0);
+                deleted.addAndGet(now instanceof Verdict.Accepted ? 1 : 0);
                 return now instanceof Verdict.Impossible(String why)
                     ? Reply.error(CommandException.own("Error in ACL DELUSER: " + why).line())
                     : before;

@@ -95,17 +95,15 @@ public final class ClientCommands {
   private static Plan change(Call call, AdminCommand command) {
     return new Plan.Later(whenDone ->
         new ClusterChange(call, command)
-            .run(
-                
-                verdict -> {
-                  if (verdict instanceof Verdict.Impossible(String why)) {
-                    whenDone.accept(Reply.error("ERR " + why));
-                  } else if (command instanceof AdminCommand.PauseClients) {
-                    ClusterClients.announcePause(call, () -> whenDone.accept(Reply.OK));
-                  } else {
-                    whenDone.accept(Reply.OK);
-                  }
-                }));
+            .run(verdict -> {
+              if (verdict instanceof Verdict.Impossible(String why)) {
+                whenDone.accept(Reply.error("ERR " + why));
+              } else if (command instanceof AdminCommand.PauseClients) {
+                ClusterClients.announcePause(call, () -> whenDone.accept(Reply.OK));
+              } else {
+                whenDone.accept(Reply.OK);
+              }
+            }));
   }
 
   private static Plan unblock(Call call) {

@@ -27,7 +27,9 @@ final class ClientKill {
     Set<String> users = new HashSet<>(Set.of(UserRules.DEFAULT));
     call.backend().users().forEach(user -> users.add(user.name()));
     var _ = filters(call.words(), users::contains);
-    return ClusterClients.plan(call, ClusterClients.Question.KILL,
+    return ClusterClients.plan(
+        call,
+        ClusterClients.Question.KILL,
         answers -> {
           long killed = ClusterClients.sum(answers);
           return call.size() > 3

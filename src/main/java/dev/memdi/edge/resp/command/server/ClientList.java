@@ -69,7 +69,7 @@ final class ClientList {
   /** The size from which the list is refused. */
   static long limit(Call call) {
     return call.backend().live().limits().message();
-}
+  }
 
   private static Reply joined(List<Bytes> answers, long limit) {
     if (answers.stream().mapToLong(Bytes::length).sum() >= limit) {

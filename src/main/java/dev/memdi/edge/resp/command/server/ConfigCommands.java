@@ -4,7 +4,6 @@ import static dev.memdi.edge.resp.command.CommandRow.help;
 import static dev.memdi.edge.resp.command.CommandRow.parent;
 import static dev.memdi.edge.resp.command.CommandRow.server;
 
-import dev.memdi.edge.resp.dispatch.NodeParameters;
 import dev.memdi.access.Need;
 import dev.memdi.access.UserRules;
 import dev.memdi.api.Bytes;
@@ -20,6 +19,7 @@ import dev.memdi.edge.resp.client.GuardedNode;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.command.server.MemoryParameters.Change;
 import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.NodeParameters;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -186,7 +186,8 @@ public final class ConfigCommands {
   private static void setParameter(
       Call call, SettingRow row, String value, Consumer<Reply> whenFailed, Runnable next) {
     LiveSettings live = call.backend().live();
-    Runnable done = () -> {
+    Runnable done =
+        () -> {
           call.backend().shared().parameters().logIfWithoutEffect(row);
           next.run();
         };
@@ -196,15 +197,13 @@ public final class ConfigCommands {
       return;
     }
     new ClusterChange(call, row.change("", value, live.get()))
-        .run(
-            
-            verdict -> {
-              if (verdict instanceof Verdict.Impossible(String why)) {
-                whenFailed.accept(Reply.error(refused(row.name(), why).line()));
-              } else {
-                done.run();
-              }
-            });
+        .run(verdict -> {
+          if (verdict instanceof Verdict.Impossible(String why)) {
+            whenFailed.accept(Reply.error(refused(row.name(), why).line()));
+          } else {
+            done.run();
+          }
+        });
   }
 
   /** Checks one value, beside {@code all} of the same command. */
