@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.cluster.LinksChanged;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.cluster.transport.LargeMessageReceiver;
@@ -93,15 +92,13 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
 
   private static final class Peer {
     final Address address;
-    final boolean reports; // nodes of earlier releases don't
     Optional<Report> sent = Optional.empty();
     Optional<Offer> offer = Optional.empty();
     Optional<Link> link = Optional.empty();
     boolean connecting;
 
-    Peer(Address address, boolean reports) {
+    Peer(Address address) {
       this.address = address;
-      this.reports = reports;
     }
   }
 
@@ -194,7 +191,7 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
     }
     peers.forEach(this::connect);
     for (Peer peer : peers.values()) {
-      if (peer.link.isEmpty() && peer.reports) {
+      if (peer.link.isEmpty() ) {
         Adapter.toClassic(getContext().getSystem())
             .actorSelection(pekko(peer) + PATH)
             .tell(new Unlinked(self), org.apache.pekko.actor.ActorRef.noSender());
@@ -207,7 +204,7 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
   private void publish() {
     Report report = states.report();
     for (Peer peer : peers.values()) {
-      if (peer.reports && peer.link.isPresent() && !peer.sent.equals(Optional.of(report))) {
+      if ( peer.link.isPresent() && !peer.sent.equals(Optional.of(report))) {
         if (peer.link.get().send(remote(peer), report, REPORT_SIZE)) {
           peer.sent = Optional.of(report);
         } else {
@@ -251,14 +248,10 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
       if (!node.id().equals(self) && !peers.containsKey(node.id())) {
         Address.parse(node.address())
             .ifPresent(
-                address -> peers.put(node.id(), new Peer(address, Feature.RELAYS.isOn(node))));
+                address -> peers.put(node.id(), new Peer(address)));
       }
     }
-    states.follow(
-        peers.entrySet().stream()
-            .filter(peer -> peer.getValue().reports)
-            .map(Map.Entry::getKey)
-            .toList());
+    states.follow(peers.keySet());
     peers.forEach(this::connect);
   }
 

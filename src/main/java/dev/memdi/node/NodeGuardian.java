@@ -1,5 +1,7 @@
 package dev.memdi.node;
 
+import dev.memdi.cluster.peer.PeerNote;
+import dev.memdi.pubsub.ClusterChannels;
 import dev.memdi.admin.Administrator;
 import dev.memdi.admin.AdministratorClient;
 import dev.memdi.admin.NodeRefs;
@@ -8,7 +10,6 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Seats;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
@@ -18,7 +19,6 @@ import dev.memdi.cluster.peer.PeerReceiver;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.cluster.transport.LargeMessageReceiver;
 import dev.memdi.cluster.transport.MessageSender;
-import dev.memdi.cluster.transport.Transfers;
 import dev.memdi.edge.http.admin.NodeAccounts;
 import dev.memdi.node.catalog.CatalogActors;
 import dev.memdi.node.catalog.CatalogReplica;
@@ -31,7 +31,6 @@ import dev.memdi.node.shard.NodeKeyspaces;
 import dev.memdi.node.shard.PeerKeyspaces;
 import dev.memdi.node.shard.ShardSpawner;
 import dev.memdi.pubsub.Channels;
-import dev.memdi.pubsub.NodeChannels;
 import dev.memdi.raft.ShardReplica;
 import dev.memdi.raft.wire.WireSerializer;
 import dev.memdi.routing.BlockedClients;
@@ -67,7 +66,6 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  *     ├─ balancer               where replicas belong (dev.memdi.placement)
  *     ├─ primary                the node that clients should use (dev.memdi.placement)
  *     ├─ administrator          commands of operators (dev.memdi.admin)
- *     ├─ broadcaster            publish and subscribe (dev.memdi.pubsub)
  *     └─ bulk                   large messages from other nodes (dev.memdi.cluster)
  * </pre>
  */
@@ -151,16 +149,13 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private final LeaderlessPartitions leaderless;
   private final Optional<CatalogActors> catalog;
   private final ActorRef<Administrator.Command> administrator;
-  private final NodeChannels pubsub;
-  private final Channels channels;
+  private final ClusterChannels channels;
   private final LeaderDirectory leaders;
   private final Consumer<ClusterView> limits;
   private final WithoutDataCheck withoutData;
 
   private final Optional<MissingShardRecords> missingRecords;
   private final PeerKeyspaces peerKeyspaces;
-  private final EarlierReleases earlierReleases = new EarlierReleases();
-  private ClusterView members = ClusterView.EMPTY; // including the ignored nodes
   private ClusterView view = ClusterView.EMPTY;
   private LeaderPreference preference = LeaderPreference.SPREAD;
   private LeaderPreference catalogPreference = LeaderPreference.SPREAD;
@@ -197,8 +192,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     NodeCursors.share(NodeCursors.of(context.getSystem()), peers);
     NodeAccounts.share(context.getSystem(), peers);
     boolean redirects = parts.settings().node().resp().redirect();
-    pubsub = NodeChannels.spawn(context, peers, !redirects);
-    channels = pubsub.channels();
+    channels = new ClusterChannels(peers, !redirects);
+    peers.serve(PeerNote.Topic.CHANNELS, channels);
+    context.spawn(PeerReceiver.create(peers), PeerReceiver.NAME);
     ShardSpawner spawner = new ShardSpawner(context, parts, sender, channels);
     leaderless = new LeaderlessPartitions(context, parts, sender);
     keyspaces =
@@ -265,10 +261,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private Behavior<Command> on(Command command) {
     switch (command) {
-      case ViewChanged changed -> {
-        members = changed.view();
-        show(earlierReleases.filter(members, keyspaces.isResharded()));
-      }
+      case ViewChanged changed -> show(changed.view());
       case RemoveNodes removal -> {
         unwanted = removal.nodes();
         removed.addAll(unwanted);
@@ -334,17 +327,14 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private void show(ClusterView changed) {
     view = changed;
-    keyspaces.viewChanged(view);
     missingRecords.ifPresent(present -> present.viewChanged(view));
-    Transfers.of(getContext().getSystem()).allow(Feature.LARGE_DATA.isOnAll(view));
-    withoutData.viewChanged(view);
     leaders.viewChanged(view);
     catalog.ifPresent(present -> present.viewChanged(view));
     tellSessions(); // before an edge can plan for a higher feature level
     limits.accept(view);
     leaderless.viewChanged(view);
     administrator.tell(new Administrator.ViewChanged(view));
-    pubsub.viewChanged(view);
+    channels.peers().viewChanged(view);
     forwardView();
   }
 
@@ -369,10 +359,6 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   /** Tells new shards what the others know, and the catalog's writer what this node holds. */
   private void keyspacesChanged(boolean hasNewShards) {
-    ClusterView usable = earlierReleases.filter(members, keyspaces.isResharded());
-    if (!usable.equals(view)) {
-      show(usable);
-    }
     if (hasNewShards) {
       tellSessions();
       keyspaces.shards().forEach(this::tellAssignment);

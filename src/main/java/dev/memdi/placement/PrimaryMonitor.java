@@ -10,7 +10,6 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.Seats;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.cluster.LeaderPreference;
 import dev.memdi.cluster.peer.PeerNote;
@@ -206,8 +205,8 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
     return TimeUnit.NANOSECONDS.toMillis(parts.clock().nanos());
   }
 
-  private boolean isOn() {
-    return !view.nodes().isEmpty() && Feature.PRIMARY.isOnAll(view);
+  private boolean hasJoined() {
+    return !view.nodes().isEmpty();
   }
 
   private void catalogChanged(ClusterCatalog changed) {
@@ -247,16 +246,15 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
   }
 
   private void publish() {
-    if (view.nodes().isEmpty()) {
-      return;
+    if (!hasJoined()) { return;
     }
-    isInformed |= !isOn() || view.nodes().size() == 1 || now() - joinedAt > GREETING_MILLIS;
+    isInformed |=  view.nodes().size() == 1 || now() - joinedAt > GREETING_MILLIS;
     PrimaryRecord record = plan.current();
-    boolean isNamed = isOn() && !record.node().isEmpty() && !plan.isAbandoned();
+    boolean isNamed =  !record.node().isEmpty() && !plan.isAbandoned();
     if (isInformed) {
       parts.primary().catalogNames(isNamed ? Optional.of(record.node()) : Optional.empty());
     }
-    boolean gathers = isOn() && (record.node().isEmpty() ? gathers() : record.gathers());
+    boolean gathers = record.node().isEmpty() ? gathers() : record.gathers();
     LeaderPreference wanted =
         new LeaderPreference(gathers, gathers && isInformed ? record.node() : "", plan.avoided());
     if (!wanted.equals(preference)) {
@@ -274,7 +272,7 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
     Primary.HandOver request = each.request();
     boolean isDone = parts.primary().name().filter(request::isDoneBy).isPresent();
     if (isDone
-        || !isOn()
+        || !hasJoined()
         || handOver(request).isEmpty()
         || now() - each.since() > HAND_OVER_MILLIS) {
       request.whenDone().accept(isDone);
@@ -289,7 +287,7 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
 
   private void write() {
     boolean isBehind = catalog.epoch() <= needed || catalog.age() <= plan.current().age();
-    if (isWriting || hasFailed || isBehind || !isOn() || !isInformed) {
+    if (isWriting || hasFailed || isBehind || !hasJoined() || !isInformed) {
       return;
     }
     Optional<PrimaryRecord> wanted = Optional.empty();

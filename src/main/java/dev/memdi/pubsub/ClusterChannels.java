@@ -89,7 +89,6 @@ public final class ClusterChannels implements Channels, Peers.Service {
   }
 
   private final Peers peers;
-  private final EarlierNodes earlier;
   private final boolean countsOthers;
   private final Counts here = new Counts();
   private final DistinctNames distinct = new DistinctNames();
@@ -97,20 +96,10 @@ public final class ClusterChannels implements Channels, Peers.Service {
   private final Object delivery = new Object(); // gives the subscribers of this node one order
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
-  /** Reaches the nodes of releases that have no {@link Peers}. */
-  public interface EarlierNodes {
-    void send(boolean sharded, Bytes channel, Bytes message);
-
-    /** Whether that many times the limit of bytes waits for them. */
-    default boolean isCongested(int times, long nowMillis) {
-      return false;
-    }
-  }
 
   /** Clients of Redis Cluster add up the counts of all nodes: {@code countsOthers} is off then. */
-  public ClusterChannels(Peers peers, EarlierNodes earlier, boolean countsOthers) {
+  public ClusterChannels(Peers peers,  boolean countsOthers) {
     this.peers = peers;
-    this.earlier = earlier;
     this.countsOthers = countsOthers;
   }
 
@@ -121,13 +110,12 @@ public final class ClusterChannels implements Channels, Peers.Service {
 
   @Override
   public boolean isCongested(long nowMillis) {
-    return peers.isCongested(1) || earlier.isCongested(1, nowMillis);
+    return peers.isCongested(1) ;
   }
 
   @Override
   public boolean isCongestedForScripts(long nowMillis) {
     return peers.isCongested(2)
-        || earlier.isCongested(2, nowMillis)
         || isCongestedHere(Origin.THIS_NODE, 2);
   }
 
@@ -154,12 +142,11 @@ public final class ClusterChannels implements Channels, Peers.Service {
         count += counts(node.getKey()) ? there : 0;
       }
     }
-    earlier.send(sharded, channel, message);
     return count;
   }
 
   /** Passes a message to the subscribers at this node, and returns their number. */
-  public long deliver(boolean sharded, Bytes channel, Bytes message, Origin origin) {
+  private long deliver(boolean sharded, Bytes channel, Bytes message, Origin origin) {
     long count = 0;
     for (Listener listener : listeners) {
       Audience audience = listener.audience(sharded, channel);

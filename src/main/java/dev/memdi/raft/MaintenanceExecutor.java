@@ -25,7 +25,6 @@ final class MaintenanceExecutor {
   private final ReplicaRefs refs;
   private final CoreDriver driver;
   private long unknownSince = RaftCore.NEVER; // to leaders, without a sign of one since then
-  private Optional<Replicator.BecomeLeader> postponed = Optional.empty();
 
   MaintenanceExecutor(
       ReplicaEnvironment environment,
@@ -72,21 +71,12 @@ final class MaintenanceExecutor {
     }
     plan.currentAddresses(core()).forEach(driver.addresses()::learn);
     skips.viewChanged(changed.view());
-    postponed.ifPresent(this::becomeLeader);
     manage();
   }
 
-  /**
-   * The winner of a shard's first term waits until it sees the other initial voters. If one of them
-   * never appears, the next term continues without it.
-   */
   void becomeLeader(Replicator.BecomeLeader won) {
-    boolean waits = won.term() == 1 && skips.awaitsInitialVoters(core().log());
-    postponed = waits ? Optional.of(won) : Optional.empty();
-    if (!waits) {
       long floor = skips.floor(core().log());
       driver.step(new Input.BecomeLeader(won.term(), won.supporters(), won.suspects(), floor));
-    }
   }
 
   void skipTo(long index) {
@@ -144,9 +134,6 @@ final class MaintenanceExecutor {
   }
 
   private void manage() {
-    if (core().isLeader() && skips.needsCompaction(core().log())) {
-      driver.step(new Input.Compact(driver.passedToStore()));
-    }
     plan.giveUp(core()).ifPresent(driver::step);
     plan.change(core(), clock.nanos()).ifPresent(driver::step);
     plan.transfer(core(), clock.nanos()).ifPresent(driver::step);

@@ -2,7 +2,6 @@ package dev.memdi.raft;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.Message.SaveClaim;
 import dev.memdi.raft.core.RaftCore;
@@ -77,7 +76,7 @@ final class TurnClaimant {
     heard(core.self(), claim);
     for (Member voter : core.configuration().voters()) {
       if (!voter.id().equals(core.self())
-          && view.named(voter.id().name()).filter(Feature.SAVE_TURNS::isOn).isPresent()) {
+          && view.named(voter.id().name()).isPresent()) {
         sender.accept(voter.id(), claim);
       }
     }

@@ -4,7 +4,6 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.catalog.entry.AssignmentEntries;
 import dev.memdi.catalog.entry.ClusterCatalog;
@@ -48,9 +47,8 @@ record ClusterConditions(ClusterCatalog catalog, ClusterView view, ClusterSettin
         upgrade(answers).or(() -> outage).or(this::drain).or(() -> otherResharding(initial)));
   }
 
-  private Optional<String> upgrade(List<NodeSpace> answers) {
-    return Feature.RESHARDING.isOnAll(view)
-            && answers.stream().map(NodeSpace::version).distinct().count() <= 1
+  private static Optional<String> upgrade(List<NodeSpace> answers) {
+    return  answers.stream().map(NodeSpace::version).distinct().count() <= 1
         ? Optional.empty()
         : Optional.of("the nodes run different releases: finish the upgrade");
   }

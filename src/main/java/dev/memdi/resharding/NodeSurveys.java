@@ -5,7 +5,6 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.ReplicaIndexes;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
@@ -61,8 +60,7 @@ final class NodeSurveys {
     open.put(number, survey);
     survey.awaited.add(peers.self());
     for (ClusterView.Node node : view.nodes()) {
-      if (Feature.RESHARDING.isOn(node)
-          && peers.answers(node.id())
+      if ( peers.answers(node.id())
           && peers.send(
               node.id(), new PeerNote(PeerNote.Topic.SPACE, QUESTION, number, Bytes.EMPTY))) {
         survey.awaited.add(node.id());
@@ -135,10 +133,8 @@ final class NodeSurveys {
           in.takeInt(), new NodeSpace.Replica(in.takeVarint(), takeSpace(in), ReplicaIndexes.NONE));
     }
     List<Integer> backups = in.takeList("backups", in::takeInt);
-    if (in.remaining() > 0) { // 0.4.0 ends here
       replicas.replaceAll((_, it) -> new NodeSpace.Replica(it.keys(), it.size(), takeIndexes(in)));
-    }
-    long ceiling = in.remaining() > 0 ? in.takeVarint() : 0; // 0.5.0 ends here
+    long ceiling = in.takeVarint();
     return new NodeSpace(name, version, zone, used, capacity, replicas, backups, ceiling);
   }
 

@@ -3,7 +3,6 @@ package dev.memdi.resharding;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.ReshardingRecord;
 import dev.memdi.api.resharding.ReshardingRules;
 import dev.memdi.api.resharding.ShardGeneration;
@@ -159,7 +158,7 @@ public final class ReshardingDriver extends AbstractBehavior<ReshardingDriver.Co
 
   private void updateLoops() {
     List<Keyspace> active =
-        leads && catalog.isKnown() && Feature.RESHARDING.isOnAll(view) ? withWork() : List.of();
+        leads && catalog.isKnown()  ? withWork() : List.of();
     stopAllBut(active);
     for (Keyspace keyspace : active) {
       loops

@@ -11,7 +11,6 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.ReshardingRecord;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.catalog.CatalogFollower;
@@ -77,11 +76,11 @@ class AutoShardsTest {
       await(() -> cluster.lives().size() == 3);
     }
 
-    void restart(SimNode machine, String shards, int level) {
+    void restart(SimNode machine, String shards) {
       if (machine.alive()) {
         machine.kill();
       }
-      cluster.restartsWith(machine.name(), "memdi.cluster.shards = " + shards, level);
+      cluster.restartsWith(machine.name(), "memdi.cluster.shards = " + shards);
       cluster.start(machine);
       await(() -> cluster.life(machine).isPresent());
     }
@@ -136,7 +135,7 @@ class AutoShardsTest {
       run.call(run.world.node("n2"), SET);
       for (SimNode machine : run.world.nodes()) {
         run.await(() -> run.cluster.isWhole(3));
-        run.restart(machine, "auto", LATEST);
+        run.restart(machine, "auto");
         assertThat(run.agreed()).isEqualTo(ONE);
       }
     }
@@ -144,17 +143,14 @@ class AutoShardsTest {
 
   @Test
   @Tag("long")
-  void existingClusterInMemoryKeepsItsShardsInARollingUpgrade() {
+  void existingClusterInMemoryKeepsItsShardsInARollingChangeToAuto() {
     try (Run run = new Run(2, MEMORY, "8")) {
-      run.world
-          .nodes()
-          .forEach(machine -> run.restart(machine, "8", Feature.RESHARDING.level() - 1));
       run.call(run.world.node("n1"), SET);
       for (SimNode machine : run.world.nodes()) {
         run.await(() -> run.cluster.isWhole(3));
-        run.restart(machine, "auto", LATEST);
+        run.restart(machine, "auto");
       }
-      run.restart(run.cluster.addMachine("n4"), "auto", LATEST);
+      run.restart(run.cluster.addMachine("n4"), "auto");
 
       assertThat(run.agreed()).isEqualTo(EIGHT);
     }
@@ -167,7 +163,7 @@ class AutoShardsTest {
       run.call(run.world.node("n1"), SET);
       run.await(() -> run.cluster.isWhole(3));
       run.world.nodes().forEach(SimNode::kill);
-      run.world.nodes().forEach(machine -> run.restart(machine, "auto", LATEST));
+      run.world.nodes().forEach(machine -> run.restart(machine, "auto"));
       run.await(() -> run.cluster.keyspaces().generations().containsKey(0));
 
       assertThat(run.agreed()).isEqualTo(EIGHT);
@@ -178,7 +174,7 @@ class AutoShardsTest {
   @Tag("long")
   void numberOfOneNodeIsRespected() {
     try (Run run = new Run(4, MEMORY, "auto")) {
-      run.restart(run.world.node("n2"), "8", LATEST);
+      run.restart(run.world.node("n2"), "8");
       run.call(run.world.node("n1"), SET);
 
       assertThat(run.agreed()).isEqualTo(EIGHT);
@@ -194,7 +190,7 @@ class AutoShardsTest {
       run.world
           .nodes()
           .subList(0, crashes)
-          .forEach(machine -> run.restart(machine, "auto", LATEST));
+          .forEach(machine -> run.restart(machine, "auto"));
       run.await(() -> run.cluster.isWhole(3));
       run.call(run.world.node("n1"), SET);
 
@@ -208,7 +204,7 @@ class AutoShardsTest {
   void nodeWithoutDataFollowsACatalogThatRestartsEmpty(String firstSetting) {
     try (Run run = new Run(6, MEMORY, "auto")) {
       List<SimNode> holders = List.copyOf(run.world.nodes());
-      run.restart(holders.getLast(), firstSetting, LATEST);
+      run.restart(holders.getLast(), firstSetting);
       SimNode survivor = run.cluster.addWithoutData("n4", true);
       run.cluster.start(survivor);
       run.await(() -> run.cluster.life(survivor).isPresent());
@@ -217,7 +213,7 @@ class AutoShardsTest {
 
       holders.forEach(SimNode::kill);
       run.watchers.checkOnly(new Invariant() {});
-      holders.forEach(machine -> run.restart(machine, "auto", LATEST));
+      holders.forEach(machine -> run.restart(machine, "auto"));
       run.call(holders.getFirst(), SET);
       run.world.run(Duration.ofSeconds(1));
       var catalog = run.cluster.life(holders.getFirst()).orElseThrow().catalog().orElseThrow();
@@ -273,7 +269,7 @@ class AutoShardsTest {
         victims.forEach(SimNode::kill);
         for (SimNode machine : victims) {
           boolean hasNumber = machine.name().equals("n3") && random.nextBoolean();
-          run.restart(machine, hasNumber ? "8" : "auto", LATEST);
+          run.restart(machine, hasNumber ? "8" : "auto");
         }
       }
       run.await(() -> run.cluster.isWhole(3));

@@ -119,7 +119,6 @@ final class Cluster {
   private final TreeMap<NodeId, SimNode> machines = new TreeMap<>();
   private final TreeMap<String, Boolean> withoutData = new TreeMap<>(); // and whether others know
   private final TreeMap<NodeId, Integer> levels = new TreeMap<>();
-  private final TreeMap<String, Integer> nextLevels = new TreeMap<>();
   private final TreeMap<String, Settings> ownSettings = new TreeMap<>();
   private final TreeMap<String, CatalogFiles> catalogFiles = new TreeMap<>();
   private final Map<CatalogFiles, KeyspaceRecords> notes = new HashMap<>(); // on the same disk
@@ -194,18 +193,17 @@ final class Cluster {
   /**
    * Adds a machine whose node holds no data.
    *
-   * @param isKnown false if the other nodes take it for one that does, as earlier releases would
+   * @param isKnown false if the other nodes take it for one that does
    */
   SimNode addWithoutData(String name, boolean isKnown) {
     withoutData.put(name, isKnown);
     return addMachine(name);
   }
 
-  /** The next processes of that node have further settings, and publish that feature level. */
-  void restartsWith(String node, String more, int level) {
+  /** The next processes of that node have further settings. */
+  void restartsWith(String node, String more) {
     ownSettings.put(
         node, SimConfig.read(ConfigFactory.parseString(more).withFallback(config), Settings::from));
-    nextLevels.put(node, level);
   }
 
   private Settings settingsOf(String node) {
@@ -224,10 +222,8 @@ final class Cluster {
     long incarnation = scenario.bug().keepsIncarnation() ? 1 : ++incarnations;
     NodeId id = new NodeId(name, incarnation << 32); // as far apart as real ones
     machines.put(id, machine);
-    levels.put(id, nextLevels.getOrDefault(name, ClusterView.Node.LATEST));
-    if (directories.filter(all -> all.options(machine.name()).isEarlierRelease).isPresent()) {
-      levels.put(id, 0);
-    }
+    boolean isOld = directories.filter(all -> all.options(machine.name()).isEarlierRelease).isPresent();
+ levels.put(id, isOld ? 0 : ClusterView.Node.LATEST);
     run(machine, id, parts(machine, id));
   }
 

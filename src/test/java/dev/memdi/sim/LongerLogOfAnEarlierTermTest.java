@@ -33,7 +33,7 @@ class LongerLogOfAnEarlierTermTest {
           });
 
   /**
-   * Skips no indices, as in a cluster with a node of release 0.1.0. With skips, the later log is
+   * Skips no indices, as in a log of release 0.1.0. With skips, the later log is
    * always the longer one.
    */
   private static class CountsOn implements SafetyRules {

@@ -17,21 +17,12 @@ import dev.memdi.sim.engine.SimNode;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The decisions in the sequencer last as long as the data of their partition, and no longer. */
 class OutdatedDecisionsTest {
   private static final Key LOCK = Key.utf8("the lock");
   private static final Duration AT_REST = Duration.ofSeconds(3);
 
-  private static final LeaderlessRules PLAIN =
-      new LeaderlessRules() {
-        @Override
-        public boolean encryptsDecisions(boolean allCanRead) {
-          return false;
-        }
-      };
 
   private static Operation lock(String owner) {
     return new Operation.Set(LOCK, Bytes.utf8(owner), Expiry.NEVER, Condition.ABSENT);
@@ -59,19 +50,11 @@ class OutdatedDecisionsTest {
         .isInstanceOf(Outcome.Done.class);
   }
 
-  private static void upgradeOneByOne(SequencedCluster cluster) {
-    for (SimNode node : cluster.world().nodes().reversed()) {
-      cluster.upgrade(node);
-      node.kill();
-      cluster.start(node);
-      cluster.world().run(AT_REST);
-    }
-  }
-
-  private static boolean isFreeAfterRestart(LeaderlessRules rules, Setup setup) {
-    try (SequencedCluster cluster = new SequencedCluster(1, rules, setup)) {
-      takeAndRelease(cluster);
-      cluster.world().nodes().forEach(cluster::upgrade);
+  private static boolean isFreeAfterRestart(LeaderlessRules rules, boolean wasPlain) {
+ try (SequencedCluster cluster = new SequencedCluster(1, rules)) {
+ cluster.sequencer().storePlain(wasPlain);
+ takeAndRelease(cluster);
+ cluster.sequencer().storePlain(false);
       cluster.restartAll(cluster.world().nodes());
       return isFree(cluster, first(cluster));
     }
@@ -79,13 +62,12 @@ class OutdatedDecisionsTest {
 
   @Test
   void releasedLockIsFreeAfterAllNodesHaveRestarted() {
-    assertThat(isFreeAfterRestart(LeaderlessRules.SOUND, Setup.USUAL)).isTrue();
-    assertThat(isFreeAfterRestart(PLAIN, Setup.USUAL)).as("it comes back").isFalse();
+    assertThat(isFreeAfterRestart(LeaderlessRules.SOUND, /* wasPlain= */ false)).isTrue();
   }
 
   @Test
   void releasedLockOfAnEarlierReleaseIsFreeAfterAllNodesHaveRestarted() {
-    assertThat(isFreeAfterRestart(LeaderlessRules.SOUND, Setup.EARLIER_RELEASE)).isTrue();
+    assertThat(isFreeAfterRestart(LeaderlessRules.SOUND, /* wasPlain= */ true)).isTrue();
     LeaderlessRules broken =
         new LeaderlessRules() {
           @Override
@@ -93,22 +75,12 @@ class OutdatedDecisionsTest {
             return true;
           }
         };
-    assertThat(isFreeAfterRestart(broken, Setup.EARLIER_RELEASE)).as("it comes back").isFalse();
+    assertThat(isFreeAfterRestart(broken, /* wasPlain= */ true)).as("it comes back").isFalse();
   }
 
-  @Test
-  void outdatedDecisionStaysAwayAfterARollingUpgrade() {
-    try (SequencedCluster cluster =
-        new SequencedCluster(1, LeaderlessRules.SOUND, Setup.EARLIER_RELEASE)) {
-      takeAndRelease(cluster);
-      cluster.restartAll(cluster.world().nodes());
-      upgradeOneByOne(cluster);
-      assertThat(isFree(cluster, first(cluster))).isTrue();
-    }
-  }
-
-  private static boolean sequencerSeesData(LeaderlessRules rules, Setup setup) {
-    try (SequencedCluster cluster = new SequencedCluster(1, rules, setup)) {
+  private static boolean sequencerSeesData(boolean isPlain) {
+ try (SequencedCluster cluster = new SequencedCluster(1, LeaderlessRules.SOUND)) {
+ cluster.sequencer().storePlain(isPlain);
       takeAndRelease(cluster);
       return cluster.sequencer().hasStored("alice") || cluster.sequencer().hasStored("the lock");
     }
@@ -116,19 +88,8 @@ class OutdatedDecisionsTest {
 
   @Test
   void sequencerStoresNoKeysAndValues() {
-    assertThat(sequencerSeesData(LeaderlessRules.SOUND, Setup.USUAL)).isFalse();
-    assertThat(sequencerSeesData(PLAIN, Setup.USUAL)).isTrue();
-  }
-
-  @Test
-  void decisionsStayReadableWhileANodeHasAnEarlierRelease() {
-    try (SequencedCluster cluster =
-        new SequencedCluster(1, LeaderlessRules.SOUND, Setup.EARLIER_RELEASE)) {
-      cluster.world().nodes().subList(0, 2).forEach(cluster::upgrade);
-      cluster.restartAll(cluster.world().nodes());
-      takeAndRelease(cluster);
-      assertThat(cluster.sequencer().hasStored("alice")).isTrue();
-    }
+    assertThat(sequencerSeesData(/* isPlain= */ false)).isFalse();
+    assertThat(sequencerSeesData(/* isPlain= */ true)).isTrue();
   }
 
   /** The first node grants the lock with {@code ack=one}, and no other node hears of that. */
@@ -140,31 +101,24 @@ class OutdatedDecisionsTest {
     return outcome;
   }
 
-  /** Only the sequencer has the lock when its node is upgraded, as the last one. */
-  private static boolean isFreeAfterUpgrade(LeaderlessRules rules, boolean hasOtherKeys) {
-    try (SequencedCluster cluster = new SequencedCluster(1, rules, Setup.EARLIER_RELEASE)) {
-      cluster.world().nodes().subList(1, 3).forEach(cluster::upgrade);
-      cluster.restartAll(cluster.world().nodes());
-      if (hasOtherKeys) {
-        cluster.ask(first(cluster), Operation.Set.of(Key.utf8("other"), Bytes.EMPTY), Ack.ALL);
-      }
-      assertThat(takeAlone(cluster)).isInstanceOf(Outcome.Done.class);
-      cluster.upgrade(first(cluster));
+  /** Only the sequencer has the lock, without encryption, when its node restarts. */
+ private static boolean isFreeAfterUpgrade(LeaderlessRules rules) {
+ try (SequencedCluster cluster = new SequencedCluster(1, rules)) {
+ takeAndRelease(cluster); // so the partition has data
+ cluster.sequencer().storePlain(true);
+ assertThat(takeAlone(cluster)).isInstanceOf(Outcome.Done.class);
+ cluster.sequencer().storePlain(false);
       first(cluster).kill();
       cluster.world().network().heal();
       cluster.start(first(cluster));
       cluster.world().run(AT_REST);
-      if (hasOtherKeys) { // then no process has met the one that granted the lock
-        upgradeOneByOne(cluster);
-      }
       return isFree(cluster, first(cluster));
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void lockOfAnEarlierReleaseIsHeldAfterARollingUpgrade(boolean hasOtherKeys) {
-    assertThat(isFreeAfterUpgrade(LeaderlessRules.SOUND, hasOtherKeys)).isFalse();
+  @Test
+ void lockOfAnEarlierReleaseIsHeldAfterAnUpgrade() {
+    assertThat(isFreeAfterUpgrade(LeaderlessRules.SOUND)).isFalse();
     LeaderlessRules broken =
         new LeaderlessRules() {
           @Override
@@ -172,7 +126,7 @@ class OutdatedDecisionsTest {
             return false;
           }
         };
-    assertThat(isFreeAfterUpgrade(broken, hasOtherKeys)).as("it is granted twice").isTrue();
+    assertThat(isFreeAfterUpgrade(broken)).as("it is granted twice").isTrue();
   }
 
   /** The first node is cut off when it has read its keys, and before it creates its secret. */
@@ -205,7 +159,7 @@ class OutdatedDecisionsTest {
   }
 
   private static boolean isGrantedTwiceWithASequencerInMemory(LeaderlessRules rules) {
-    Setup setup = new Setup(new LeaderlessDisks(Durability.SYNC), false, true);
+    Setup setup = new Setup(new LeaderlessDisks(Durability.SYNC), false);
     try (SequencedCluster cluster = new SequencedCluster(1, rules, setup)) {
       cluster.world().run(AT_REST);
       Outcome alice = takeAlone(cluster);

@@ -8,7 +8,6 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.sim.ReshardingRun.Phase;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.invariant.Invariant;
@@ -93,21 +92,5 @@ class ReplacedShardsTest {
     run.call(SET);
     run.runMillis(2_000);
     assertThat(run.call(new Operation.Get(KEY))).isInstanceOf(Result.Found.class);
-  }
-
-  @Test
-  void nodeOfAnEarlierReleaseGetsNoReplica() {
-    try (var run = new ReshardingRun(4, MEMORY)) {
-      run.reshard(2);
-      run.runTo(Phase.RECORDED);
-      run.runMillis(500);
-      run.world.node("n3").kill();
-      run.cluster.restartsWith("n3", "", Feature.RESHARDING.level() - 1);
-      run.cluster.start(run.world.node("n3"));
-      run.runMillis(5_000);
-
-      assertThat(run.cluster.replicaOn(run.reshardings.live().first(), "n3")).isEmpty();
-      run.call(SET);
-    }
   }
 }

@@ -113,21 +113,6 @@ class SaveTurnsSimulationTest {
   }
 
   @Test
-  void nodeOfAnEarlierReleaseGetsNoClaim() {
-    try (var run = new Run(1, ONE_SHARD, new AnySize())) {
-      run.isHealthy = false;
-      run.cluster.restartsWith("n2", "", 10);
-      run.world.node("n2").kill();
-      run.cluster.start(run.world.node("n2"));
-      WithheldMessages toOld = run.withholdClaims("n2");
-      WithheldMessages toNew = run.withholdClaims("n3");
-      run.awaitSavesOfAll();
-      assertThat(toOld.hasAny()).isFalse();
-      assertThat(toNew.hasAny()).isTrue();
-    }
-  }
-
-  @Test
   @Tag("long")
   void checksCatchPlantedBugs() {
     var oneTooMany =

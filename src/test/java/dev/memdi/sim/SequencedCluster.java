@@ -37,7 +37,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -53,21 +52,15 @@ final class SequencedCluster implements AutoCloseable {
       new PartitionPlan("locks", 0, 1, 3, LeaderlessKeyspace.EVERYWHERE, Siblings.HIDDEN, false);
 
   /** One incarnation of a node. */
-  private record Life(NodeId id, int level, ActorRef<PartitionCommand> partition) {}
+  private record Life(NodeId id, ActorRef<PartitionCommand> partition) {}
 
-  /**
-   * How the nodes begin.
-   *
-   * @param isUpgraded false for the release that does not encrypt decisions
-   */
-  record Setup(LeaderlessDisks disks, boolean isSequencerOnDisk, boolean isUpgraded) {
-    static final Setup USUAL = new Setup(LeaderlessDisks.NONE, true, true);
-    static final Setup EARLIER_RELEASE = new Setup(LeaderlessDisks.NONE, true, false);
+  /** How the nodes begin. */
+  record Setup(LeaderlessDisks disks, boolean isSequencerOnDisk) {
+    static final Setup USUAL = new Setup(LeaderlessDisks.NONE, true);
   }
 
   private final World world;
   private final LeaderlessDisks disks;
-  private final Set<String> upgraded = new TreeSet<>();
   private final LeaderlessRules rules;
   private final RandomGenerator random;
   private final SimSequencer sequencer;
@@ -98,9 +91,6 @@ final class SequencedCluster implements AutoCloseable {
         running.remove(machine.name());
         states.remove(machine.name());
       });
-      if (setup.isUpgraded()) {
-        upgrade(machine);
-      }
       start(machine);
     }
   }
@@ -108,11 +98,6 @@ final class SequencedCluster implements AutoCloseable {
   /** Lets a test decide when each message is sent, if at all. */
   void sendBy(BiConsumer<PartitionMessage, Runnable> transport) {
     sending = transport;
-  }
-
-  /** The node has this release from its next start on. */
-  void upgrade(SimNode machine) {
-    upgraded.add(machine.name());
   }
 
   /** Kills all nodes at once, and starts these again. */
@@ -125,7 +110,6 @@ final class SequencedCluster implements AutoCloseable {
   }
 
   void start(SimNode machine) {
-    int level = level(machine);
     NodeId id = new NodeId(machine.name(), random.nextLong());
     machine.start(
         Behaviors.<PartitionCommand>setup(context -> {
@@ -153,7 +137,7 @@ final class SequencedCluster implements AutoCloseable {
                             }
                           })),
                   PLAN.actorName());
-          running.put(machine.name(), new Life(id, level, partition));
+          running.put(machine.name(), new Life(id, partition));
           spread();
           return Behaviors.receiveMessage(message -> Behaviors.same());
         }),
@@ -188,10 +172,6 @@ final class SequencedCluster implements AutoCloseable {
     node.kill();
   }
 
-  private int level(SimNode machine) {
-    return ClusterView.Node.ENCRYPTED_DECISIONS - (upgraded.contains(machine.name()) ? 0 : 1);
-  }
-
   private void spread() {
     ClusterView view =
         new ClusterView(
@@ -208,9 +188,7 @@ final class SequencedCluster implements AutoCloseable {
                         false,
                         Optional.empty(),
                         false,
-                        running.containsKey(node.name())
-                            ? running.get(node.name()).level()
-                            : level(node)))
+                        ClusterView.Node.LATEST))
                 .toList());
     running
         .values()

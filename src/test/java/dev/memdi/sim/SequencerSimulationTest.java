@@ -36,22 +36,6 @@ class SequencerSimulationTest {
     run(seed, LeaderlessRules.SOUND).orFail();
   }
 
-  /** Each node that stops comes back with this release. */
-  @ParameterizedTest(name = "seed {0}")
-  @MethodSource("upgradeSeeds")
-  void conditionalWritesAreLinearizableInARollingUpgrade(long seed) {
-    try (SequencedCluster cluster =
-        new SequencedCluster(seed, LeaderlessRules.SOUND, SequencedCluster.Setup.EARLIER_RELEASE)) {
-      cluster.world().nodes().forEach(cluster::upgrade);
-      Linearizability.check(cluster.run()).orFail();
-      assertThat(cluster.done()).isGreaterThan(30);
-    }
-  }
-
-  static LongStream upgradeSeeds() {
-    return Seeds.fixed(1, 3);
-  }
-
   @Test
   void lockOfANodeThatStopsIsNotHandedOutAgain() {
     lockOfANodeThatStops(LeaderlessRules.SOUND).orFail();

@@ -1,5 +1,8 @@
 package dev.memdi.sim;
 
+import dev.memdi.leaderless.wire.StatesCodec;
+import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.leaderless.core.Decisions;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
@@ -52,7 +55,9 @@ final class SimSequencer {
   private final Set<String> unreachable = new TreeSet<>();
   private Consumer<SimNode> whenDecided = node -> {};
   private Consumer<SimNode> whenSecretIsDrawn = node -> {};
-  private long revision;
+  private Bytes latestSecret = Bytes.EMPTY;
+ private boolean storesPlain;
+ private long revision;
 
   SimSequencer(World world, boolean isOnDisk) {
     this.isOnDisk = isOnDisk;
@@ -71,6 +76,21 @@ final class SimSequencer {
   /** Sets a hook that runs when a node creates a secret, before it sends it to others. */
   void whenSecretIsDrawn(Consumer<SimNode> action) {
     whenSecretIsDrawn = action;
+  }
+
+  /** Sets whether it stores decisions without encryption, as release 0.1.0 wrote them. */
+  void storePlain(boolean now) {
+    storesPlain = now;
+  }
+
+  /** Decrypts a value with the secret that was drawn last. */
+  private Bytes plain(Bytes value) {
+    var secret = new DecisionsCodec.Secret(0, latestSecret);
+    Decisions decisions = DecisionsCodec.read(value, secret);
+    ByteWriter out = new ByteWriter();
+    out.putSigned(decisions.lastStamp());
+    out.putList(decisions.writes(), put -> StatesCodec.write(put, out));
+    return out.toBytes();
   }
 
   /** All nodes have stopped. */
@@ -111,11 +131,12 @@ final class SimSequencer {
 
       @Override
       public Bytes random(int length) {
-        if (length == DecisionsCodec.SECRET_BYTES) {
-          whenSecretIsDrawn.accept(node);
-        }
         byte[] bytes = new byte[length];
         secrets.nextBytes(bytes);
+ if (length == DecisionsCodec.SECRET_BYTES) {
+ latestSecret = Bytes.wrap(bytes);
+ whenSecretIsDrawn.accept(node);
+}
         return Bytes.wrap(bytes);
       }
     };
@@ -127,7 +148,10 @@ final class SimSequencer {
       answer(node, timeout, whenDone, new Outcome.Refused(new Refusal.Unavailable("cut off")));
       return;
     }
-    if (operation instanceof Operation.Set set) {
+    if (storesPlain && operation instanceof Operation.Set set) {
+ operation = new Operation.Set(set.key(), plain(set.value()), set.expiry(), set.condition());
+}
+ if (operation instanceof Operation.Set set) {
       journal.add(set.value());
     }
     boolean writes = operation instanceof Operation.Write;

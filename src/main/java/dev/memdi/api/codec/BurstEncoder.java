@@ -224,11 +224,6 @@ public final class BurstEncoder {
     return burst.bytes().at(KIND_OFFSET) == EVICT;
   }
 
-  /** Whether the burst closes a session. */
-  public static boolean isForget(Burst burst) {
-    return burst.bytes().at(KIND_OFFSET) == FORGET;
-  }
-
   private void begin() {
     if (out.array().length > KEPT_CAPACITY) {
       out = new ByteWriter(1024); // release the buffer after a giant value

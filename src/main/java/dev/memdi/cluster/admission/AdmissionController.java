@@ -125,7 +125,7 @@ public final class AdmissionController extends AbstractBehavior<Object> {
             (address, text) ->
                 actors
                     .<String>actorAt(address, "/system/" + NAME)
-                    .tell(status.seals().announce(text, clock.epochMillis())));
+                    .tell(text));
     this.report = new AdmissionReport(peers, actions.findings(), node.restored());
     this.writer =
         context.spawn(
@@ -173,7 +173,6 @@ public final class AdmissionController extends AbstractBehavior<Object> {
     Handshake.Message.parse(text)
         .ifPresent(message -> {
           peers.hear(message);
-          status.seals().hear(text, clock.epochMillis());
           review();
           if (message.asks()) {
             handshakes.answer(message.handshake().address());
@@ -216,7 +215,7 @@ public final class AdmissionController extends AbstractBehavior<Object> {
     if (decisions.isOpen()) {
       admitted.view(trust, now).filter(view -> !view.equals(passedOn)).ifPresent(this::passOn);
     }
-    status.seals().update(own.identity(), passedOn, clock.epochMillis());
+    status.seals().update(own.identity(), passedOn);
     status.outsiders(Outsiders.of(own, peers, trust));
     report.superseded(own).forEach(actions.down());
     report.review(

@@ -3,7 +3,6 @@ package dev.memdi.cluster.peer;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.cluster.peer.PeerNote.Topic;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends {@link PeerNote}s to the other nodes, and reports when they have handled them. The notes to
  * one node are handled in order, and at most once. They are resent until that node is removed, so
- * one is lost only if its queue is full. The nodes of earlier releases are left out.
+ * one is lost only if its queue is full. 
  *
  * <p>Thread-safe. Services and callbacks never run under its lock, so they may have their own.
  */
@@ -335,7 +334,7 @@ public final class Peers {
         }
       }
       for (ClusterView.Node node : view.nodes()) {
-        if (!node.id().equals(self) && Feature.SHARED_CLIENTS.isOn(node)) {
+        if (!node.id().equals(self) ) {
           removed.remove(node.id());
           Other peer = peerOf(node.id(), node.address(), then);
           peer.isInView = true;

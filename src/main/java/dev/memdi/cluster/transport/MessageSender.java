@@ -103,7 +103,7 @@ public final class MessageSender {
     }
   }
 
-  /** Sends a large message in fragments if all nodes can join them, so it counts as in flight. */
+  /** Sends a large message in fragments , so it counts as in flight. */
   public <T> void sendCounted(ActorRef<T> to, T message, int sizeEstimate) {
     if (!isLargeAndRemote(to, sizeEstimate)
         || !transfers.send(to, message, sizeEstimate, /* isCopy= */ true)) {

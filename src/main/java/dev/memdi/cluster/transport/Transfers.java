@@ -33,7 +33,6 @@ public final class Transfers implements Extension {
   private final Map<ActorPath, Long> bytesByReceiver = new ConcurrentHashMap<>();
   private final AtomicLong building = new AtomicLong();
   private volatile @Nullable ActorRef<LargeMessageReceiver.Command> actor;
-  private volatile boolean allowed;
   private volatile LongPredicate hasHeapFor = _ -> true;
 
   private Transfers(ActorSystem<?> system) {
@@ -42,11 +41,6 @@ public final class Transfers implements Extension {
 
   public static Transfers of(ActorSystem<?> system) {
     return ID.apply(system);
-  }
-
-  /** Sets whether all nodes can join fragments. */
-  public void allow(boolean allNodesCan) {
-    allowed = allNodesCan;
   }
 
   /** Sets the test whether the heap has space for the copies of a message of a given length. */
@@ -69,7 +63,7 @@ public final class Transfers implements Extension {
    */
   <T> boolean send(ActorRef<T> to, T message, int sizeEstimate, boolean isCopy) {
     ActorRef<LargeMessageReceiver.Command> sender = actor;
-    if (sender == null || !allowed) {
+    if (sender == null ) {
       return false;
     }
     count(to, sizeEstimate);

@@ -122,7 +122,7 @@ public final class ConditionalWrites {
     this.operations = operations;
     this.waiting = waiting;
     this.log = new DecisionLog(sequencer, thread, replica.plan().decisions());
-    this.secrets = new DecisionSecrets(replica, nodes.absent(), operations.writes(), sequencer);
+    this.secrets = new DecisionSecrets(replica, operations.writes(), sequencer);
     this.waitsForQuorum = state.rules().waitsForQuorum(replica.isOnDisk() && !sequencer.isOnDisk());
     this.proposals = new ProposedWrites(state.writer());
     this.awaited = new AwaitedWrites(state);

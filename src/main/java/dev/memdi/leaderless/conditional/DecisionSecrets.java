@@ -15,7 +15,6 @@ import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.data.LocalWrites;
 import dev.memdi.leaderless.log.LocalReplica;
-import dev.memdi.leaderless.replication.AbsentNodes;
 import dev.memdi.leaderless.wire.DecisionsCodec;
 import dev.memdi.leaderless.wire.DecisionsCodec.Secret;
 import java.util.List;
@@ -32,7 +31,6 @@ import java.util.Optional;
 final class DecisionSecrets {
   private final PartitionState state;
   private final OtherReplicas others;
-  private final AbsentNodes absent;
   private final LocalWrites writes;
   private final Sequencer sequencer;
   private final LeaderlessRules rules;
@@ -40,17 +38,12 @@ final class DecisionSecrets {
   private Optional<Dot> created = Optional.empty(); // the write of this replica's own secret
 
   DecisionSecrets(
-      LocalReplica replica, AbsentNodes absent, LocalWrites writes, Sequencer sequencer) {
+      LocalReplica replica,  LocalWrites writes, Sequencer sequencer) {
     this.state = replica.state();
     this.others = replica.others();
-    this.absent = absent;
     this.writes = writes;
     this.sequencer = sequencer;
     this.rules = state.rules();
-  }
-
-  private boolean encrypts() {
-    return rules.encryptsDecisions(absent.areAllUpgraded());
   }
 
   /** The keys to read from a quorum if this replica can't {@link #decode} a value by itself. */
@@ -69,7 +62,7 @@ final class DecisionSecrets {
       DotSet known = state.versionVector().union(ofQuorum);
       Decisions plain = DecisionsCodec.read(value);
       boolean isKnown = plain.writes().stream().anyMatch(put -> isKnown(put, known));
-      return !encrypts() || rules.takesPlainDecisions(isKnown)
+      return  rules.takesPlainDecisions(isKnown)
           ? Optional.of(plain)
           : Optional.empty();
     }
@@ -92,7 +85,7 @@ final class DecisionSecrets {
 
   /** Whether decisions can be {@linkplain #encode encoded} now. Creates a secret if none exists. */
   boolean prepare() {
-    if (inUse.isPresent() || !encrypts()) {
+    if (inUse.isPresent() ) {
       return true;
     }
     if (created.isEmpty()) {
@@ -109,9 +102,6 @@ final class DecisionSecrets {
 
   /** Encodes the value for the sequencer. {@link #prepare} must have succeeded in the same step. */
   Bytes encode(Decisions decisions) {
-    return encrypts()
-        ? DecisionsCodec.write(
-            decisions, inUse.orElseThrow(), sequencer.random(DecisionsCodec.NONCE_BYTES))
-        : DecisionsCodec.write(decisions);
+    return DecisionsCodec.write(decisions, inUse.orElseThrow(), sequencer.random(DecisionsCodec.NONCE_BYTES));
   }
 }

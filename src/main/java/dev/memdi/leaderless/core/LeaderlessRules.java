@@ -154,14 +154,6 @@ public interface LeaderlessRules {
     return heldByQuorum;
   }
 
-  /**
-   * Decisions are encrypted as soon as all nodes can read that. Else they would outlive the data of
-   * their partition, and come back.
-   */
-  default boolean encryptsDecisions(boolean allCanRead) {
-    return allCanRead;
-  }
-
   /** A quorum has a secret before it is used. Else its decisions would be taken for outdated. */
   default boolean mayUseSecret(boolean heldByQuorum) {
     return heldByQuorum;

@@ -1,7 +1,6 @@
 package dev.memdi.leaderless.replication;
 
 import dev.memdi.api.ClusterView;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.replication.CatalogMembers;
 import java.util.Optional;
@@ -14,7 +13,6 @@ public final class AbsentNodes {
   private final LeaderlessRules rules;
   private final Set<String> present = new TreeSet<>();
   private final Set<String> absent = new TreeSet<>();
-  private final Set<String> notUpgraded = new TreeSet<>();
   private Optional<CatalogMembers> members = Optional.empty();
 
   /**
@@ -28,15 +26,8 @@ public final class AbsentNodes {
   void changed(ClusterView view) {
     absent.addAll(present);
     present.clear();
-    for (ClusterView.Node node : view.nodes()) {
-      present.add(node.id().name());
-      if (!Feature.ENCRYPTED_DECISIONS.isOn(node)) {
-        notUpgraded.add(node.id().name());
-      } else {
-        notUpgraded.remove(node.id().name());
-      }
-    }
-    review();
+    view.nodes().forEach(node -> present.add(node.id().name()));
+ review();
   }
 
   public void changed(CatalogMembers now) {
@@ -50,7 +41,6 @@ public final class AbsentNodes {
       absent.removeAll(known.removed());
     });
     absent.removeAll(present);
-    notUpgraded.removeIf(node -> !present.contains(node) && !absent.contains(node));
   }
 
   /** Empty until this node has the catalog. */
@@ -66,10 +56,5 @@ public final class AbsentNodes {
   /** Whether it is certain that no absent node has a replica. */
   boolean haveNoData() {
     return !isOnDisk || (members.isPresent() && withData() == 0);
-  }
-
-  /** Whether no node has an earlier release, also none that is absent. */
-  public boolean areAllUpgraded() {
-    return notUpgraded.isEmpty();
   }
 }

@@ -22,7 +22,7 @@ public final class DecisionsCodec {
   public static final int SECRET_BYTES = 32;
   public static final int NONCE_BYTES = 12;
 
-  /** No possible number of writes. So an earlier release fails, and does not overlook a lock. */
+  /** No possible number of writes. Only 0.1.0 has stored plain values. */
   private static final long ENCRYPTED = Long.MAX_VALUE;
 
   private static final int TAG_BITS = 128;
@@ -32,8 +32,7 @@ public final class DecisionsCodec {
 
   private DecisionsCodec() {}
 
-  /** Encodes decisions in the form that earlier releases read. */
-  public static Bytes write(Decisions decisions) {
+  private static Bytes plain(Decisions decisions) {
     ByteWriter out = new ByteWriter(256);
     out.putSigned(decisions.lastStamp());
     out.putList(decisions.writes(), put -> StatesCodec.write(put, out));
@@ -47,7 +46,7 @@ public final class DecisionsCodec {
     out.putVarint(ENCRYPTED);
     out.putLong(secret.name());
     out.putBytes(nonce);
-    out.putBytes(crypt(Cipher.ENCRYPT_MODE, secret, nonce, write(decisions)));
+    out.putBytes(crypt(Cipher.ENCRYPT_MODE, secret, nonce, plain(decisions)));
     return out.toBytes();
   }
 

@@ -8,7 +8,6 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
 import dev.memdi.api.admin.ReshardingStatus;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.catalog.CatalogFileWriter;
 import dev.memdi.catalog.CatalogWriter;
@@ -45,7 +44,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -286,9 +284,6 @@ public record CatalogActors(
   }
 
   public void viewChanged(ClusterView view) {
-    if (!Feature.COLLECTIONS.isOnAll(view)) { // that release has no catalog, and so no users in it
-      parts.live().users().begin(new TreeMap<>());
-    }
     monitor.tell(new PrimaryMonitor.ViewChanged(view));
     generations.tell(new Generations.ViewChanged(view));
     writer.tell(new CatalogWriter.ViewChanged(view));

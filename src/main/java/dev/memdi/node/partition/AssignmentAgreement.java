@@ -1,11 +1,9 @@
 package dev.memdi.node.partition;
 
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Key;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Operation;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.CatalogFollower;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
@@ -46,7 +44,6 @@ final class AssignmentAgreement {
   record Move(int partition, PartitionAssignment now, PartitionAssignment next)
       implements Command {}
 
-  record ViewChanged(ClusterView view) implements Command {}
 
   private record Answered(Key key) implements Command {}
 
@@ -62,7 +59,6 @@ final class AssignmentAgreement {
   private final Router router;
   private final Set<Key> inProgress = new HashSet<>();
   private ClusterCatalog catalog = ClusterCatalog.NONE;
-  private ClusterView view = ClusterView.EMPTY;
 
   private AssignmentAgreement(
       ActorContext<Command> context,
@@ -106,13 +102,6 @@ final class AssignmentAgreement {
         catalog = changed;
         tellPartitions();
       }
-      case ViewChanged(ClusterView changed) -> {
-        boolean usedZones = Feature.PARTITION_ZONES.isOnAll(view);
-        view = changed;
-        if (usedZones != Feature.PARTITION_ZONES.isOnAll(view)) {
-          tellPartitions();
-        }
-      }
       case Move move -> move(move);
       case Answered(Key key) -> inProgress.remove(key);
       case TryAgain _ -> tellPartitions();
@@ -120,14 +109,10 @@ final class AssignmentAgreement {
     return Behaviors.same();
   }
 
-  /** Earlier releases ignore zones, and would move replicas back. */
-  private static Map<String, String> zones(ClusterCatalog catalog, ClusterView view) {
-    return Feature.PARTITION_ZONES.isOnAll(view) ? catalog.zones() : Map.of();
-  }
 
   /** The nodes that each partition should have. */
   static List<List<String>> targets(
-      LeaderlessKeyspace keyspace, ClusterCatalog catalog, ClusterView view) {
+      LeaderlessKeyspace keyspace, ClusterCatalog catalog) {
     Set<String> members = catalog.holders();
     Set<String> lasting = new TreeSet<>(members);
     lasting.removeAll(catalog.draining());
@@ -136,17 +121,17 @@ final class AssignmentAgreement {
         LeaderlessKeyspace.PARTITIONS,
         keyspace.copies(),
         lasting.size() < keyspace.copies() ? members : lasting,
-        zones(catalog, view));
+        catalog.zones());
   }
 
   private void tellPartitions() {
     Set<String> members = catalog.holders();
-    List<List<String>> targets = targets(keyspace, catalog, view);
+    List<List<String>> targets = targets(keyspace, catalog);
     if (catalog.ageOf(key(0)) == 0) {
       begin(targets);
       return;
     }
-    Map<String, String> zones = zones(catalog, view);
+    Map<String, String> zones = catalog.zones();
     for (int i = 0; i < partitions.size(); i++) {
       CatalogEntry entry = catalog.entry(key(i));
       PartitionAssignment assignment =
@@ -198,8 +183,7 @@ final class AssignmentAgreement {
 
   private void move(Move move) {
     Key key = key(move.partition());
-    boolean knowsLevel = !view.nodes().isEmpty(); // the target depends on it
-    if (knowsLevel && catalog.ageOf(key) == move.now().epoch() && inProgress.add(key)) {
+    if ( catalog.ageOf(key) == move.now().epoch() && inProgress.add(key)) {
       CatalogEntry entry =
           PartitionEntries.with(
               catalog.entry(key), move.next().nodes(), move.next().former(), move.next().after());

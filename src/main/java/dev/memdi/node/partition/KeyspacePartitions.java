@@ -232,20 +232,18 @@ public final class KeyspacePartitions {
    *
    * @param catalog the router of its keyspace
    */
-  void agree(ActorContext<?> context, int expect, Router catalog, ClusterView view) {
+  void agree(ActorContext<?> context, int expect, Router catalog) {
     if (keyspace.copies() != LeaderlessKeyspace.EVERYWHERE) {
       agreement =
           Optional.of(
               context.spawn(
                   AssignmentAgreement.create(keyspace, expect, partitions, catalog),
                   "seats-" + keyspace.id()));
-      agreement.get().tell(new AssignmentAgreement.ViewChanged(view));
     }
   }
 
   void viewChanged(ClusterView view) {
     report.viewChanged(view.holders());
-    agreement.ifPresent(actor -> actor.tell(new AssignmentAgreement.ViewChanged(view)));
     partitions.forEach(partition -> partition.tell(new Partition.ViewChanged(view)));
     digestReads.tell(new DigestReads.ViewChanged(view));
   }

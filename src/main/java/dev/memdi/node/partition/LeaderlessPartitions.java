@@ -1,9 +1,9 @@
 package dev.memdi.node.partition;
 
 import dev.memdi.admin.ClusterAdministration;
+import dev.memdi.routing.ClusterLimits;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.LeaderlessKeyspace;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.cluster.transport.MessageSender;
@@ -47,7 +47,7 @@ public final class LeaderlessPartitions {
         new SequencerKeyspace(
             context.getSystem(),
             parts.settings().cluster().keyspaces(),
-            () -> parts.limits().has(Feature.COLLECTIONS));
+ () -> parts.limits().level() != ClusterLimits.UNKNOWN);
     this.configured =
         parts.settings().cluster().leaderless().stream()
             .map(keyspace -> start(keyspace, false).router(keyspace))
@@ -66,7 +66,7 @@ public final class LeaderlessPartitions {
       started.viewChanged(view);
     }
     members.ifPresent(started::membersChanged);
-    catalog.ifPresent(router -> started.agree(context, expect(), router, view));
+    catalog.ifPresent(router -> started.agree(context, expect(), router));
     return started;
   }
 
@@ -98,7 +98,7 @@ public final class LeaderlessPartitions {
       Supplier<Optional<Router>> sequencerRouter) {
     sequencer.createWith(administration, sequencerRouter);
     catalog = Optional.of(catalogRouter);
-    keyspaces.forEach(keyspace -> keyspace.agree(context, expect(), catalogRouter, view));
+    keyspaces.forEach(keyspace -> keyspace.agree(context, expect(), catalogRouter));
   }
 
   public void viewChanged(ClusterView changed) {

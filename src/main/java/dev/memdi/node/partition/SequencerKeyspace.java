@@ -36,19 +36,19 @@ final class SequencerKeyspace implements Sequencer {
 
   private final ActorSystem<?> system;
   private final Keyspaces configured;
-  private final BooleanSupplier allowed;
+  private final BooleanSupplier hasJoined;
   private final SecureRandom random = new SecureRandom();
   private final AtomicBoolean creating = new AtomicBoolean();
   private volatile Optional<ClusterAdministration> administration = Optional.empty();
   private volatile Supplier<Optional<Router>> router = Optional::empty;
 
   /**
-   * @param allowed whether all nodes have a release that knows such a keyspace
+   * @param hasJoined whether this node is in its cluster
    */
-  SequencerKeyspace(ActorSystem<?> system, Keyspaces configured, BooleanSupplier allowed) {
+  SequencerKeyspace(ActorSystem<?> system, Keyspaces configured, BooleanSupplier hasJoined) {
     this.system = system;
     this.configured = configured;
-    this.allowed = allowed;
+    this.hasJoined = hasJoined;
   }
 
   /**
@@ -72,7 +72,7 @@ final class SequencerKeyspace implements Sequencer {
           new Outcome.Refused(
               new Refusal.Unavailable(
                   "the keyspace that decides on conditions can't be created: a majority of the nodes"
-                      + " has to be there, and all nodes need this release")));
+                      + " has to be there")));
     } else {
       create();
       var _ =
@@ -120,7 +120,7 @@ final class SequencerKeyspace implements Sequencer {
 
   /** Does nothing if another node has created it. */
   private void create() {
-    if (allowed.getAsBoolean()
+    if (hasJoined.getAsBoolean()
         && administration.isPresent()
         && creating.compareAndSet(false, true)) {
       administration

@@ -1,9 +1,7 @@
 package dev.memdi.node.shard;
 
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Quota;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.entry.ClusterCatalog;
@@ -141,11 +139,6 @@ public final class NodeKeyspaces {
     }
   }
 
-  /** Whether a keyspace has, or is getting, other shards than its initial ones. */
-  public boolean isResharded() {
-    return counted.isResharded();
-  }
-
   /** This node's list, if it has generations that a catalog of that origin has not numbered. */
   Optional<CreatedKeyspaces> lostBy(String origin) {
     return Optional.of(counted)
@@ -167,12 +160,6 @@ public final class NodeKeyspaces {
     return lostBy(origin).isPresent()
         ? ShardVote.VETO
         : shardsOf(id).map(ShardedKeyspace::vote).orElse(ShardVote.UNKNOWN);
-  }
-
-  public void viewChanged(ClusterView view) {
-    if (!Feature.COLLECTIONS.isOnAll(view)) { // the catalog can't start beside that release
-      sharded.values().forEach(ShardedKeyspace::keepConfiguredShards);
-    }
   }
 
   /** All parts of the node have acted on that catalog. Returns whether any shard was started. */

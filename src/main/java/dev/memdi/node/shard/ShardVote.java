@@ -4,7 +4,6 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.catalog.entry.KeyspaceShards;
 import java.util.List;
@@ -46,7 +45,7 @@ enum ShardVote {
     if (votes.containsValue(VETO)) {
       return Optional.empty();
     }
-    if (votes.containsValue(KEEP) || !Feature.RESHARDING.isOnAll(view)) {
+    if (votes.containsValue(KEEP) ) {
       return Optional.of(KeyspaceShards.initial(configured));
     }
     List<ClusterView.Node> holders = view.holders().nodes();

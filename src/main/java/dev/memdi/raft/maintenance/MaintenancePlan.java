@@ -5,8 +5,6 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Durability;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
-import dev.memdi.api.codec.BurstEncoder;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.cluster.LeaderPreference;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.raft.core.Input;
@@ -280,14 +278,12 @@ public final class MaintenancePlan {
   /**
    * If the primary is the only node without this shard, all such shards have the same voters. They
    * gather at one of these, so a request for many keys asks only one other node. Larger clusters
-   * give up their even load for that only if the settings say so. An earlier release would hand the
-   * leadership back to the assigned leader.
+   * give up their even load for that only if the settings say so.
    */
   private Optional<String> deputy(RaftCore core) {
     List<Member> voters = core.log().configuration().voters();
     boolean isSmall = view.holders().nodes().size() <= voters.size() + 1;
     if (!preference.gathers()
-        || !Feature.DEPUTIES.isOnAll(view)
         || !(isSmall || settings.get().leaders() == ClusterSettings.Leaders.PRIMARY)) {
       return Optional.empty();
     }
@@ -393,20 +389,6 @@ public final class MaintenancePlan {
       }
     }
     return uninvited;
-  }
-
-  /**
-   * Whether the cluster is ready for a command of the store. Nodes of earlier versions publish no
-   * memory limit. They close a client's session without the earlier ones of its series, and their
-   * own incarnations may look like such a session.
-   */
-  public boolean isUnderstood(Burst burst) {
-    if (BurstEncoder.isEvict(burst)) {
-      return !view.nodes().isEmpty() && Feature.EVICTION.isOnAll(view);
-    }
-    return !BurstEncoder.isForget(burst)
-        || (!view.nodes().isEmpty()
-            && view.nodes().stream().allMatch(node -> node.memory().isPresent()));
   }
 
   /** The bursts that close the sessions of dead edges, to be proposed at once. */

@@ -5,7 +5,6 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstDecoder;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.log.Member;
 import dev.memdi.store.transaction.TransactionCodec;
@@ -24,9 +23,7 @@ public final class AskedFollowers {
   public void viewChanged(ClusterView view) {
     names.clear();
     for (ClusterView.Node node : view.nodes()) {
-      if (Feature.FOLLOWER_COMMITS.isOn(node)) {
-        names.put(node.id().incarnation(), node.id().name());
-      }
+      names.put(node.id().incarnation(), node.id().name());
     }
     latest.keySet().retainAll(names.keySet());
   }

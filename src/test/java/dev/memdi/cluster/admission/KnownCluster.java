@@ -8,6 +8,6 @@ public final class KnownCluster {
   private KnownCluster() {}
 
   public static void in(ActorSystem<?> system) {
-    AdmissionStatus.of(system).seals().update(Identity.NONE.inCluster("c1"), ClusterView.EMPTY, 0);
+    AdmissionStatus.of(system).seals().update(Identity.NONE.inCluster("c1"), ClusterView.EMPTY);
   }
 }

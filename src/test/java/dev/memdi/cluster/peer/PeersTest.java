@@ -3,7 +3,6 @@ package dev.memdi.cluster.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.command.scan.Cursors;
 import dev.memdi.routing.command.NodeCursors;
@@ -161,13 +160,6 @@ class PeersTest {
     network.setCutOff("c", false);
     network.settle();
     assertThat(atC).containsExactly(2L);
-  }
-
-  @Test
-  void nodeOfAnEarlierReleaseGetsNothing() {
-    NodeId earlier = new NodeId("earlier", 1);
-    a.viewChanged(new ClusterView(List.of(SimulatedPeers.member(earlier, 7))));
-    assertThat(a.send(earlier, note(1))).isFalse();
   }
 
   @Test

@@ -61,15 +61,15 @@ public final class SimulatedPeers {
     return peers;
   }
 
-  public static ClusterView.Node member(NodeId id, int level) {
+  private static ClusterView.Node member(NodeId id) {
     Optional<String> none = Optional.empty();
     return new ClusterView.Node(
-        id, id.name(), none, none, true, false, Optional.empty(), false, level);
+        id, id.name(), none, none, true, false, Optional.empty(), false, ClusterView.Node.LATEST);
   }
 
   public ClusterView view() {
     return new ClusterView(
-        nodes.values().stream().map(node -> member(node.self(), ClusterView.Node.LATEST)).toList());
+        nodes.values().stream().map(node -> member(node.self())).toList());
   }
 
   /** Gives each node the view of all, and lets them greet each other. */

@@ -119,8 +119,6 @@ class MessageSenderTest {
     ActorRef<Answers> to = there.receiverSeenFrom(here);
     Transfers transfers = Transfers.of(here.kit.system());
     long backlog = Runtime.getRuntime().maxMemory() / 4;
-    transfers.allow(true);
-    try {
       transfers.count(here.receiver.getRef(), backlog);
       here.post.sendUnlessCongested(to, answers(2 * MIB), 2 * MIB);
       here.post.sendUnlessCongested(to, answers(100), 100);
@@ -128,25 +126,17 @@ class MessageSenderTest {
       assertThat(there.receiver.receiveMessage(LONG)).isEqualTo(answers(100));
 
       here.post.sendUnlessCongested(to, answers(MIB), MIB);
-    } finally {
-      transfers.allow(false);
-    }
 
     assertThat(there.receiver.receiveMessage(LONG)).isEqualTo(answers(MIB));
   }
 
   @Test
-  void messageAboveTheWindowArrivesInFragmentsOnceAllNodesCanJoinThem() {
+  void messageAboveTheWindowArrivesInFragments() {
     ActorRef<Answers> to = there.receiverSeenFrom(here);
     Answers first = answers(4 * MIB);
     Answers second = answers(MIB);
-    Transfers.of(here.kit.system()).allow(true);
-    try {
       here.post.send(to, first, 4 * MIB);
       here.post.send(to, second, MIB);
-    } finally {
-      Transfers.of(here.kit.system()).allow(false);
-    }
 
     assertThat(there.receiver.receiveSeveralMessages(2, LONG)).containsExactly(first, second);
     here.parcels.awaitAssert(
@@ -162,12 +152,7 @@ class MessageSenderTest {
     assertThat(IntStream.of(MAX_ORDINARY, MAX_ORDINARY + 1, 3 * MIB, 3 * MIB + 1))
         .map(here.post::isLargeButWhole)
         .containsExactly(false, true, true, false);
-    Transfers.of(here.kit.system()).allow(true);
-    try {
       here.post.sendInFragments(to, answers(MIB + 7), MIB);
-    } finally {
-      Transfers.of(here.kit.system()).allow(false);
-    }
 
     assertThat(there.receiver.receiveMessage(LONG)).isEqualTo(answers(MIB + 7));
     here.parcels.awaitAssert(

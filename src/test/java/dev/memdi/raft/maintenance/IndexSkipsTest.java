@@ -18,8 +18,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class IndexSkipsTest {
-  private static final int OLD = ClusterView.Node.CREATES_LEADERLESS;
-  private static final int NEW = ClusterView.Node.LATEST;
   private static final long NOW = 1_750_000_000_000_000L;
 
   private static final Configuration THREE =
@@ -45,56 +43,27 @@ class IndexSkipsTest {
   private final IndexSkips skips = new IndexSkips(Optional.of(clock), Stage.SETTINGS::cluster);
 
   @Test
-  void noLogSkipsBesideNodeOfEarlierRelease() {
-    see(NEW, NEW, NEW, OLD);
-    assertThat(skips.floor(EMPTY)).isZero();
-    assertThat(skips.floor(COUNTED)).isZero();
-    assertThat(skips.floor(SKIPPED)).isZero();
-  }
-
-  @Test
   void logOfEarlierReleaseSkipsOnlyWhenNoMemberIsAway() {
-    see(NEW, NEW);
+    see(2);
     assertThat(skips.floor(COUNTED)).isZero();
     assertThat(skips.floor(SKIPPED)).isEqualTo(NOW);
-    see(NEW, NEW, NEW);
+    see(3);
     assertThat(skips.floor(COUNTED)).isEqualTo(NOW);
   }
 
   @Test
-  void firstLeaderWaitsUntilItKnowsWhetherItMaySkip() {
-    see(NEW, NEW);
-    assertThat(skips.awaitsInitialVoters(EMPTY)).isTrue();
-    see(NEW, OLD);
-    assertThat(skips.awaitsInitialVoters(EMPTY)).isFalse();
-    see(NEW, NEW, NEW);
-    assertThat(skips.awaitsInitialVoters(EMPTY)).isFalse();
-  }
-
-  @Test
-  void skipIsCompactedOnceForNodeOfEarlierRelease() {
-    see(NEW, NEW, NEW);
-    assertThat(skips.needsCompaction(SKIPPED)).isFalse();
-    see(NEW, NEW, NEW, OLD);
-    assertThat(skips.needsCompaction(COUNTED)).isFalse();
-    assertThat(skips.needsCompaction(SKIPPED)).isTrue();
-    Log later = SKIPPED.compactTo(NOW - 9).append(new Entry(1, NOW - 8, 0, Payload.NO_OP));
-    assertThat(skips.needsCompaction(later)).isFalse();
-  }
-
-  @Test
   void newShardBeginsAboveDroppedOneThatWasAheadOfTheClock() {
-    see(NEW, NEW, NEW);
+    see(3);
     clock.replicaEnded(2 * NOW);
     clock.replicaEnded(7);
     assertThat(skips.floor(EMPTY)).isEqualTo(2 * NOW);
     assertThat(skips.floor(SKIPPED)).isEqualTo(NOW);
   }
 
-  private void see(int... levels) {
+  private void see(int nodes) {
     skips.viewChanged(
         new ClusterView(
-            IntStream.range(0, levels.length)
+            IntStream.range(0, nodes)
                 .mapToObj(i ->
                     new ClusterView.Node(
                         id(i),
@@ -105,7 +74,7 @@ class IndexSkipsTest {
                         false,
                         Optional.of(1L),
                         false,
-                        levels[i]))
+                        ClusterView.Node.LATEST))
                 .toList()));
   }
 

@@ -67,10 +67,6 @@ class MaintenancePlanTest {
   }
 
   private static ClusterView.Node seen(Peer peer) {
-    return seen(peer, 0);
-  }
-
-  private static ClusterView.Node seen(Peer peer, int level) {
     return new ClusterView.Node(
         peer.id(),
         peer.address(),
@@ -80,7 +76,7 @@ class MaintenancePlanTest {
         false,
         Optional.empty(),
         false,
-        level);
+        ClusterView.Node.LATEST);
   }
 
   /** The cluster has a third node, and operators have removed {@code unwanted}. */
@@ -195,24 +191,20 @@ class MaintenancePlanTest {
     assertThat(inTheLongRun()).as("that one has no replica").isEqualTo(TO_OTHER);
   }
 
-  /** An earlier release would hand the leadership back to the assigned leader, again and again. */
   @Test
   void deputyLeadsOnlyOnceAllNodesPreferIt() {
     lead();
     gathersAt(SPARE.id().name());
 
-    otherIsAssignedToLead(ClusterView.Node.LATEST);
+    otherIsAssignedToLead();
     assertThat(inTheLongRun()).as("this node is the deputy").isEmpty();
-    otherIsAssignedToLead(10);
-    assertThat(inTheLongRun()).isEqualTo(TO_OTHER);
   }
 
-  private void otherIsAssignedToLead(int itsLevel) {
-    int latest = ClusterView.Node.LATEST;
+  private void otherIsAssignedToLead() {
     String other = Stage.OTHER.id().name();
     maintenance.viewChanged(
         new ClusterView(
-            List.of(seen(Stage.SELF, latest), seen(Stage.OTHER, itsLevel), seen(SPARE, latest))),
+            List.of(seen(Stage.SELF), seen(Stage.OTHER), seen(SPARE))),
         new TreeSet<>(),
         new Seats(new TreeSet<>(List.of(Stage.SELF.id().name(), other)), other),
         now);

@@ -17,14 +17,12 @@ import org.junit.jupiter.api.Test;
 /** Which bursts a follower may answer. */
 class AskedFollowersTest {
   private static final Operation.Write WRITE = Operation.Delete.of(Key.utf8("k"));
-  private static final int LEVEL = ClusterView.Node.FOLLOWER_COMMITS;
   private static final ClusterView VIEW =
       new ClusterView(
           List.of(
-              node("a", 10, LEVEL),
-              node("b", 20, LEVEL),
-              node("c", 30, LEVEL - 1),
-              node("d", 40, LEVEL)));
+              node("a", 10),
+              node("b", 20),
+              node("d", 40)));
 
   private final RaftCore leader = Subject.leader("b", "c").core;
   private final AskedFollowers followers = new AskedFollowers();
@@ -33,7 +31,7 @@ class AskedFollowersTest {
     followers.viewChanged(VIEW);
   }
 
-  private static ClusterView.Node node(String name, long incarnation, int level) {
+  private static ClusterView.Node node(String name, long incarnation) {
     return new ClusterView.Node(
         new NodeId(name, incarnation),
         name + ":1",
@@ -43,7 +41,7 @@ class AskedFollowersTest {
         false,
         Optional.empty(),
         false,
-        level,
+        ClusterView.Node.LATEST,
         true);
   }
 
@@ -54,10 +52,9 @@ class AskedFollowersTest {
   }
 
   @Test
-  void onlyAVotingFollowerOfThisVersionAnswers() {
+  void onlyAVotingFollowerAnswers() {
     assertThat(asked(20, 1, WRITE)).contains(new NodeId("b", 1));
     assertThat(asked(10, 1, WRITE)).as("the leader").isEmpty();
-    assertThat(asked(30, 1, WRITE)).as("an earlier release").isEmpty();
     assertThat(asked(40, 1, WRITE)).as("no member").isEmpty();
     assertThat(asked(50, 1, WRITE)).as("an unknown node").isEmpty();
   }

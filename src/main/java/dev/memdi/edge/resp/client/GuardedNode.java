@@ -205,9 +205,7 @@ public final class GuardedNode {
     boolean fits =
         numbers
                 .seals()
-                .accepts(
-                    id -> user.seal().fits(id, ticket.session(), ticket.seal()),
-                    clock.epochMillis())
+                .cluster().filter(id -> user.seal().fits(id, ticket.session(), ticket.seal())).isPresent()
             && numbers.admit(clock.nanos());
     if (fits) {
       known = new Known(user, ticket);
