@@ -42,6 +42,7 @@ public final class ClusterDiagnosis {
           Finding.Kind.NO_CATALOG,
           Finding.Kind.BROKEN_LINK,
           Finding.Kind.NOT_JOINED,
+          Finding.Kind.OLD_RELEASE,
           Finding.Kind.ZONE_LOSS,
           Finding.Kind.NO_ZONE,
           Finding.Kind.DUPLICATE_NODE);

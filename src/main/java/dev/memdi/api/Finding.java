@@ -65,6 +65,8 @@ public record Finding(Kind kind, String text, List<String> keyspaces) {
     ZONE_LOSS(Effect.WARNING),
     /** Some nodes with data have a zone, and others have none. */
     NO_ZONE(Effect.WARNING),
+    /** A member runs a release that is too old. Nodes ignore its process. */
+    OLD_RELEASE(Effect.DEGRADED),
     /** A problem of a later version. */
     OTHER_PROBLEM(Effect.DEGRADED),
     /** A warning of a later version. */

@@ -33,7 +33,7 @@ public abstract class JoinCheck extends JoinConfigCompatChecker {
     this.key = key;
   }
 
-  /** How the two differ, if they do. The values are empty for releases that lack the key. */
+  /** How the two differ, if they do. The values are empty for nodes that lack the key. */
   abstract Optional<String> difference(String there, String here);
 
   /** Returns advice for the operator of a rejected node. */
@@ -56,7 +56,7 @@ public abstract class JoinCheck extends JoinConfigCompatChecker {
       LOG.error("the cluster rejected this node: {}", advice(there, here));
     } else {
       LOG.warn("rejected a node that wanted to join: {}", difference.get());
-      if (theirs.hasPath(ClusterNameCheck.KEY)) { // earlier releases may not check it themselves
+      if (theirs.hasPath(ClusterNameCheck.KEY)) { // else it may be no memdi node, and not check
         return Valid.getInstance();
       }
     }
@@ -71,7 +71,7 @@ public abstract class JoinCheck extends JoinConfigCompatChecker {
     return CollectionConverters.asScala(List.of(one)).toSeq();
   }
 
-  /** Logs why this node stops if it is rejected. Members of earlier releases give no reason. */
+  /** Logs why this node stops if it is rejected. */
   public static void logRejection(ActorSystem<?> system) {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
     shutdown.addTask(

@@ -15,7 +15,7 @@ import org.apache.pekko.cluster.typed.Cluster;
 
 /**
  * Publishes the address of an optional port of a node as one of its Pekko Cluster roles, such as
- * {@code memdi-sentinel/host:port}, percent-encoded. Earlier versions ignore roles they don't know.
+ * {@code memdi-sentinel/host:port}, percent-encoded.
  */
 public enum PortRole {
   SENTINEL("memdi-sentinel/"),

@@ -191,7 +191,7 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
     }
     peers.forEach(this::connect);
     for (Peer peer : peers.values()) {
-      if (peer.link.isEmpty() ) {
+      if (peer.link.isEmpty()) {
         Adapter.toClassic(getContext().getSystem())
             .actorSelection(pekko(peer) + PATH)
             .tell(new Unlinked(self), org.apache.pekko.actor.ActorRef.noSender());
@@ -204,7 +204,7 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
   private void publish() {
     Report report = states.report();
     for (Peer peer : peers.values()) {
-      if ( peer.link.isPresent() && !peer.sent.equals(Optional.of(report))) {
+      if (peer.link.isPresent() && !peer.sent.equals(Optional.of(report))) {
         if (peer.link.get().send(remote(peer), report, REPORT_SIZE)) {
           peer.sent = Optional.of(report);
         } else {
@@ -246,9 +246,7 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
         });
     for (ClusterView.Node node : view.nodes()) {
       if (!node.id().equals(self) && !peers.containsKey(node.id())) {
-        Address.parse(node.address())
-            .ifPresent(
-                address -> peers.put(node.id(), new Peer(address)));
+        Address.parse(node.address()).ifPresent(address -> peers.put(node.id(), new Peer(address)));
       }
     }
     states.follow(peers.keySet());

@@ -1,7 +1,5 @@
 package dev.memdi.node;
 
-import dev.memdi.cluster.peer.PeerNote;
-import dev.memdi.pubsub.ClusterChannels;
 import dev.memdi.admin.Administrator;
 import dev.memdi.admin.AdministratorClient;
 import dev.memdi.admin.NodeRefs;
@@ -15,6 +13,7 @@ import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.cluster.LeaderPreference;
 import dev.memdi.cluster.admission.AdmissionStatus;
+import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.PeerReceiver;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.cluster.transport.LargeMessageReceiver;
@@ -31,6 +30,7 @@ import dev.memdi.node.shard.NodeKeyspaces;
 import dev.memdi.node.shard.PeerKeyspaces;
 import dev.memdi.node.shard.ShardSpawner;
 import dev.memdi.pubsub.Channels;
+import dev.memdi.pubsub.ClusterChannels;
 import dev.memdi.raft.ShardReplica;
 import dev.memdi.raft.wire.WireSerializer;
 import dev.memdi.routing.BlockedClients;

@@ -19,13 +19,13 @@ final class WithoutDataCheck {
     this.isOver = holdsData;
   }
 
-
   /** Replicas in memory or in a database leave no directory that the start could refuse. */
   void catalogChanged(ClusterCatalog catalog) {
     if (!isOver && NodeEntries.mayHaveReplicas(catalog.node(name))) {
       isOver = true;
- stop.accept(("memdi.node.holds-data is off, but the cluster counts on replicas of %1$s. Drain it"
- + " first: start it with holds-data = on, and run memdi drain %1$s --wait")
+      stop.accept(
+          ("memdi.node.holds-data is off, but the cluster counts on replicas of %1$s. Drain it"
+                  + " first: start it with holds-data = on, and run memdi drain %1$s --wait")
               .formatted(name));
     }
   }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The catalog's entry for the primary. 
+ * The catalog's entry for the primary.
  *
  * <pre>
  *   primary   node=n2 leaders=primary why=crash
@@ -61,7 +61,7 @@ final class PrimaryEntry {
     return catalog.setIfUnchanged(KEY, entry, List.of(change));
   }
 
-  /** Passes a record on to another node.  */
+  /** Passes a record on to another node. */
   static PeerNote note(PrimaryRecord record) {
     Bytes entry = with(CatalogEntry.EMPTY, record).toBytes();
     return new PeerNote(PeerNote.Topic.PRIMARY, 0, record.age(), Bytes.EMPTY, entry);

@@ -246,11 +246,12 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
   }
 
   private void publish() {
-    if (!hasJoined()) { return;
+    if (!hasJoined()) {
+      return;
     }
-    isInformed |=  view.nodes().size() == 1 || now() - joinedAt > GREETING_MILLIS;
+    isInformed |= view.nodes().size() == 1 || now() - joinedAt > GREETING_MILLIS;
     PrimaryRecord record = plan.current();
-    boolean isNamed =  !record.node().isEmpty() && !plan.isAbandoned();
+    boolean isNamed = !record.node().isEmpty() && !plan.isAbandoned();
     if (isInformed) {
       parts.primary().catalogNames(isNamed ? Optional.of(record.node()) : Optional.empty());
     }

@@ -96,9 +96,8 @@ public final class ClusterChannels implements Channels, Peers.Service {
   private final Object delivery = new Object(); // gives the subscribers of this node one order
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
-
   /** Clients of Redis Cluster add up the counts of all nodes: {@code countsOthers} is off then. */
-  public ClusterChannels(Peers peers,  boolean countsOthers) {
+  public ClusterChannels(Peers peers, boolean countsOthers) {
     this.peers = peers;
     this.countsOthers = countsOthers;
   }
@@ -110,13 +109,12 @@ public final class ClusterChannels implements Channels, Peers.Service {
 
   @Override
   public boolean isCongested(long nowMillis) {
-    return peers.isCongested(1) ;
+    return peers.isCongested(1);
   }
 
   @Override
   public boolean isCongestedForScripts(long nowMillis) {
-    return peers.isCongested(2)
-        || isCongestedHere(Origin.THIS_NODE, 2);
+    return peers.isCongested(2) || isCongestedHere(Origin.THIS_NODE, 2);
   }
 
   @Override

@@ -75,8 +75,8 @@ final class MaintenanceExecutor {
   }
 
   void becomeLeader(Replicator.BecomeLeader won) {
-      long floor = skips.floor(core().log());
-      driver.step(new Input.BecomeLeader(won.term(), won.supporters(), won.suspects(), floor));
+    long floor = skips.floor(core().log());
+    driver.step(new Input.BecomeLeader(won.term(), won.supporters(), won.suspects(), floor));
   }
 
   void skipTo(long index) {

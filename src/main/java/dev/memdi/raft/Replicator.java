@@ -349,7 +349,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
         readAdmission.readLocal(m);
       }
       case ReadHere m -> readAdmission.readHere(m.read());
-      case Propose m  -> batcher.propose(m.burst());
+      case Propose m -> batcher.propose(m.burst());
       case Flush m -> batcher.flush();
       case SendDeferred m -> batcher.sendDeferred();
       case Readmit m -> writeAdmission.readmit();

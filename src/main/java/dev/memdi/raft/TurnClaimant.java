@@ -75,8 +75,7 @@ final class TurnClaimant {
     var claim = new SaveClaim(core.term(), state, ticket);
     heard(core.self(), claim);
     for (Member voter : core.configuration().voters()) {
-      if (!voter.id().equals(core.self())
-          && view.named(voter.id().name()).isPresent()) {
+      if (!voter.id().equals(core.self()) && view.named(voter.id().name()).isPresent()) {
         sender.accept(voter.id(), claim);
       }
     }

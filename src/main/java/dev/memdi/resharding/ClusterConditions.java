@@ -48,7 +48,7 @@ record ClusterConditions(ClusterCatalog catalog, ClusterView view, ClusterSettin
   }
 
   private static Optional<String> upgrade(List<NodeSpace> answers) {
-    return  answers.stream().map(NodeSpace::version).distinct().count() <= 1
+    return answers.stream().map(NodeSpace::version).distinct().count() <= 1
         ? Optional.empty()
         : Optional.of("the nodes run different releases: finish the upgrade");
   }

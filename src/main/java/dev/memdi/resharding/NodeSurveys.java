@@ -60,7 +60,7 @@ final class NodeSurveys {
     open.put(number, survey);
     survey.awaited.add(peers.self());
     for (ClusterView.Node node : view.nodes()) {
-      if ( peers.answers(node.id())
+      if (peers.answers(node.id())
           && peers.send(
               node.id(), new PeerNote(PeerNote.Topic.SPACE, QUESTION, number, Bytes.EMPTY))) {
         survey.awaited.add(node.id());
@@ -133,7 +133,7 @@ final class NodeSurveys {
           in.takeInt(), new NodeSpace.Replica(in.takeVarint(), takeSpace(in), ReplicaIndexes.NONE));
     }
     List<Integer> backups = in.takeList("backups", in::takeInt);
-      replicas.replaceAll((_, it) -> new NodeSpace.Replica(it.keys(), it.size(), takeIndexes(in)));
+    replicas.replaceAll((_, it) -> new NodeSpace.Replica(it.keys(), it.size(), takeIndexes(in)));
     long ceiling = in.takeVarint();
     return new NodeSpace(name, version, zone, used, capacity, replicas, backups, ceiling);
   }

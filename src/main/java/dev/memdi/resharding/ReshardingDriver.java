@@ -157,8 +157,7 @@ public final class ReshardingDriver extends AbstractBehavior<ReshardingDriver.Co
   }
 
   private void updateLoops() {
-    List<Keyspace> active =
-        leads && catalog.isKnown()  ? withWork() : List.of();
+    List<Keyspace> active = leads && catalog.isKnown() ? withWork() : List.of();
     stopAllBut(active);
     for (Keyspace keyspace : active) {
       loops

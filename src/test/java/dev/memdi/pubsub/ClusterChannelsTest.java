@@ -44,7 +44,7 @@ class ClusterChannelsTest {
 
     Node(Peers peers, boolean countsOthers) {
       this.peers = peers;
-      this.channels = new ClusterChannels(peers,  countsOthers);
+      this.channels = new ClusterChannels(peers, countsOthers);
       peers.serve(PeerNote.Topic.CHANNELS, channels);
       channels.listen(this);
     }

@@ -3,7 +3,6 @@ package dev.memdi.resharding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
@@ -21,7 +20,6 @@ import dev.memdi.placement.core.Space;
 import dev.memdi.resharding.core.ClusterSurvey;
 import dev.memdi.resharding.core.NodeSpace;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,13 +82,6 @@ class ClusterConditionsTest {
   void answerSurvivesItsEncoding() {
     assertThat(NodeSurveys.decode("a", NodeSurveys.encode(answers.getFirst())))
         .isEqualTo(answers.getFirst());
-  }
-
-  @Test
-  void nodeOfAnEarlierReleaseLendsNothing() {
-    byte[] answer = NodeSurveys.encode(answers.getFirst()).array();
-    Bytes withoutCeiling = Bytes.wrap(Arrays.copyOf(answer, answer.length - 1));
-    assertThat(NodeSurveys.decode("a", withoutCeiling).ceiling()).isZero();
   }
 
   @Test

@@ -187,10 +187,7 @@ class AutoShardsTest {
   void shardStartsIfItsInitialVotersCrashBeforeTheyHaveIt(int crashes) {
     try (Run run = new Run(5, MEMORY.onDisk(), "auto")) {
       run.await(() -> run.cluster.keyspaces().isResharded());
-      run.world
-          .nodes()
-          .subList(0, crashes)
-          .forEach(machine -> run.restart(machine, "auto"));
+      run.world.nodes().subList(0, crashes).forEach(machine -> run.restart(machine, "auto"));
       run.await(() -> run.cluster.isWhole(3));
       run.call(run.world.node("n1"), SET);
 

@@ -222,8 +222,9 @@ final class Cluster {
     long incarnation = scenario.bug().keepsIncarnation() ? 1 : ++incarnations;
     NodeId id = new NodeId(name, incarnation << 32); // as far apart as real ones
     machines.put(id, machine);
-    boolean isOld = directories.filter(all -> all.options(machine.name()).isEarlierRelease).isPresent();
- levels.put(id, isOld ? 0 : ClusterView.Node.LATEST);
+    boolean isOld =
+        directories.filter(all -> all.options(machine.name()).isEarlierRelease).isPresent();
+    levels.put(id, isOld ? 0 : ClusterView.Node.LATEST);
     run(machine, id, parts(machine, id));
   }
 

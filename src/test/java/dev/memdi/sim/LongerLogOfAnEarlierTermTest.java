@@ -33,8 +33,8 @@ class LongerLogOfAnEarlierTermTest {
           });
 
   /**
-   * Skips no indices, as in a log of release 0.1.0. With skips, the later log is
-   * always the longer one.
+   * Skips no indices, as in a log of release 0.1.0. With skips, the later log is always the longer
+   * one.
    */
   private static class CountsOn implements SafetyRules {
     @Override

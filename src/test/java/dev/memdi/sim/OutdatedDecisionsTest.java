@@ -23,7 +23,6 @@ class OutdatedDecisionsTest {
   private static final Key LOCK = Key.utf8("the lock");
   private static final Duration AT_REST = Duration.ofSeconds(3);
 
-
   private static Operation lock(String owner) {
     return new Operation.Set(LOCK, Bytes.utf8(owner), Expiry.NEVER, Condition.ABSENT);
   }
@@ -51,10 +50,10 @@ class OutdatedDecisionsTest {
   }
 
   private static boolean isFreeAfterRestart(LeaderlessRules rules, boolean wasPlain) {
- try (SequencedCluster cluster = new SequencedCluster(1, rules)) {
- cluster.sequencer().storePlain(wasPlain);
- takeAndRelease(cluster);
- cluster.sequencer().storePlain(false);
+    try (SequencedCluster cluster = new SequencedCluster(1, rules)) {
+      cluster.sequencer().storePlain(wasPlain);
+      takeAndRelease(cluster);
+      cluster.sequencer().storePlain(false);
       cluster.restartAll(cluster.world().nodes());
       return isFree(cluster, first(cluster));
     }
@@ -79,8 +78,8 @@ class OutdatedDecisionsTest {
   }
 
   private static boolean sequencerSeesData(boolean isPlain) {
- try (SequencedCluster cluster = new SequencedCluster(1, LeaderlessRules.SOUND)) {
- cluster.sequencer().storePlain(isPlain);
+    try (SequencedCluster cluster = new SequencedCluster(1, LeaderlessRules.SOUND)) {
+      cluster.sequencer().storePlain(isPlain);
       takeAndRelease(cluster);
       return cluster.sequencer().hasStored("alice") || cluster.sequencer().hasStored("the lock");
     }
@@ -102,12 +101,12 @@ class OutdatedDecisionsTest {
   }
 
   /** Only the sequencer has the lock, without encryption, when its node restarts. */
- private static boolean isFreeAfterUpgrade(LeaderlessRules rules) {
- try (SequencedCluster cluster = new SequencedCluster(1, rules)) {
- takeAndRelease(cluster); // so the partition has data
- cluster.sequencer().storePlain(true);
- assertThat(takeAlone(cluster)).isInstanceOf(Outcome.Done.class);
- cluster.sequencer().storePlain(false);
+  private static boolean isFreeAfterUpgrade(LeaderlessRules rules) {
+    try (SequencedCluster cluster = new SequencedCluster(1, rules)) {
+      takeAndRelease(cluster); // so the partition has data
+      cluster.sequencer().storePlain(true);
+      assertThat(takeAlone(cluster)).isInstanceOf(Outcome.Done.class);
+      cluster.sequencer().storePlain(false);
       first(cluster).kill();
       cluster.world().network().heal();
       cluster.start(first(cluster));
@@ -117,7 +116,7 @@ class OutdatedDecisionsTest {
   }
 
   @Test
- void lockOfAnEarlierReleaseIsHeldAfterAnUpgrade() {
+  void lockOfAnEarlierReleaseIsHeldAfterAnUpgrade() {
     assertThat(isFreeAfterUpgrade(LeaderlessRules.SOUND)).isFalse();
     LeaderlessRules broken =
         new LeaderlessRules() {

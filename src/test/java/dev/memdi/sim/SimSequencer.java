@@ -1,8 +1,5 @@
 package dev.memdi.sim;
 
-import dev.memdi.leaderless.wire.StatesCodec;
-import dev.memdi.api.codec.ByteWriter;
-import dev.memdi.leaderless.core.Decisions;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
@@ -10,8 +7,11 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Revision;
+import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.leaderless.conditional.Sequencer;
+import dev.memdi.leaderless.core.Decisions;
 import dev.memdi.leaderless.wire.DecisionsCodec;
+import dev.memdi.leaderless.wire.StatesCodec;
 import dev.memdi.linearizability.PlainStore;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
@@ -56,8 +56,8 @@ final class SimSequencer {
   private Consumer<SimNode> whenDecided = node -> {};
   private Consumer<SimNode> whenSecretIsDrawn = node -> {};
   private Bytes latestSecret = Bytes.EMPTY;
- private boolean storesPlain;
- private long revision;
+  private boolean storesPlain;
+  private long revision;
 
   SimSequencer(World world, boolean isOnDisk) {
     this.isOnDisk = isOnDisk;
@@ -133,10 +133,10 @@ final class SimSequencer {
       public Bytes random(int length) {
         byte[] bytes = new byte[length];
         secrets.nextBytes(bytes);
- if (length == DecisionsCodec.SECRET_BYTES) {
- latestSecret = Bytes.wrap(bytes);
- whenSecretIsDrawn.accept(node);
-}
+        if (length == DecisionsCodec.SECRET_BYTES) {
+          latestSecret = Bytes.wrap(bytes);
+          whenSecretIsDrawn.accept(node);
+        }
         return Bytes.wrap(bytes);
       }
     };
@@ -149,9 +149,9 @@ final class SimSequencer {
       return;
     }
     if (storesPlain && operation instanceof Operation.Set set) {
- operation = new Operation.Set(set.key(), plain(set.value()), set.expiry(), set.condition());
-}
- if (operation instanceof Operation.Set set) {
+      operation = new Operation.Set(set.key(), plain(set.value()), set.expiry(), set.condition());
+    }
+    if (operation instanceof Operation.Set set) {
       journal.add(set.value());
     }
     boolean writes = operation instanceof Operation.Write;

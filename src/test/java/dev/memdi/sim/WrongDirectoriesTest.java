@@ -357,21 +357,21 @@ class WrongDirectoriesTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void clusterGetsItsIdInARollingUpgrade(long seed) {
+  void clusterGetsItsIdInAnUpgradeOfAllNodes(long seed) {
     SimDirectories directories = new SimDirectories(AdmissionRules.SOUND, 0);
     Stream.of("n1", "n2", "n3").forEach(name -> directories.options(name).isEarlierRelease = true);
     try (CheckedCluster it = new CheckedCluster(seed, directories)) {
       it.awaitLeaderless();
       it.write(it.n(1), "before");
       SimDirectories.Image before = directories.copy(it.n(1));
-      for (SimNode node : List.of(it.n(1), it.n(2), it.n(3))) {
+      for (SimNode node : it.world.nodes()) {
         node.kill();
+        it.cluster.leave(node);
         directories.options(node.name()).isEarlierRelease = false;
-        it.start(node);
-        it.write(node, node.name());
-        it.reads(it.n(3), node.name());
       }
+      it.start(it.n(1), it.n(2), it.n(3));
       it.awaitWell();
+      it.reads(it.n(3), "before");
 
       it.n(1).kill();
       directories.restore(it.n(1), before);

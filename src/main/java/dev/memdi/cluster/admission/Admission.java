@@ -1,6 +1,7 @@
 package dev.memdi.cluster.admission;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.feature.OldestRelease;
 import dev.memdi.cluster.admission.Handshake.Stage;
 import java.time.Duration;
 import java.util.Comparator;
@@ -18,6 +19,10 @@ import java.util.stream.Stream;
  *   waiting ── all have answered, or are silent ──► admitted ── a majority agrees ──► confirmed
  *      └────────────── its directory is foreign, older or a duplicate ──► refused ◄───────┘
  * </pre>
+ *
+ * <p>A starting node is also refused if its cluster still has an {@linkplain OldestRelease old
+ * release}. Once a majority has run without one, the directories record that: such a node can then
+ * only have joined later, and is excluded instead.
  *
  * <p>A decision takes effect when it is on disk. The caller writes what {@link #toSave} returns,
  * and then calls {@link #saved}. This class has no clock: calls get the time since the start.
@@ -47,6 +52,7 @@ final class Admission {
   private Identity onDisk;
   private Duration savedAt = VERSION_EVERY.negated();
   private boolean hasWritten;
+  private boolean hasStarted;
 
   /**
    * @param own with the identity that the directory has
@@ -76,12 +82,18 @@ final class Admission {
             now.version(),
             now.address(),
             now.inherited(),
+            now.level(),
             decided.identity().known()));
   }
 
   /** Why this node has to stop, if it has. */
   Optional<String> refusal() {
     return refusal;
+  }
+
+  /** Whether this node has joined its cluster, and no old release can stop it any more. */
+  boolean hasStarted() {
+    return hasStarted;
   }
 
   /** The node has written to a log. */
@@ -96,7 +108,8 @@ final class Admission {
     }
     refusal =
         new AdmissionRefusals(rules, peers, own())
-            .reason(restored && shown.stage() == Stage.WAITING);
+            .reason(restored && shown.stage() == Stage.WAITING)
+            .or(this::reviewReleases);
     if (refusal.isPresent()) {
       return;
     }
@@ -112,10 +125,36 @@ final class Admission {
         .forEach(this::note);
     leading().ifPresent(this::adopt);
     newClusterId().ifPresent(id -> decide(decided.identity().inCluster(id)));
+    if (hasStarted && !decided.identity().refusesOldReleases() && hasMajority(true)) {
+      decide(decided.identity().refusingOldReleases());
+    }
     if (decided.stage() == Stage.ADMITTED && hasMajority(false)) {
       decided = decided.with(Stage.CONFIRMED, decided.identity());
       count(1);
     }
+  }
+
+  /**
+   * Ends the start, unless a running member has an old release. Returns why this node must stop.
+   */
+  private Optional<String> reviewReleases() {
+    if (hasStarted || peers.view().nodes().isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<ClusterView.Node> old =
+        peers.oldReleases().stream()
+            .filter(node -> peers.view().reaches(node.id()))
+            .filter(
+                node -> !node.id().name().equals(decided.name())) // this node before its upgrade
+            .findFirst();
+    hasStarted =
+        old.isEmpty()
+            || decided.identity().refusesOldReleases()
+            || peers.sameCluster(decided).stream()
+                .anyMatch(node -> peers.isMember(node) && node.identity().refusesOldReleases());
+    return hasStarted || !peers.awaited().isEmpty()
+        ? Optional.empty()
+        : old.map(OldestRelease::refusal);
   }
 
   /**
@@ -245,8 +284,7 @@ final class Admission {
     }
     Map<String, Trust> trust = peers.trust(decided);
     int same = decided.holdsData() ? 1 : 0;
-    long without =
-        peers.members().stream().filter(node -> !KnownPeers.sendsHandshakes(node)).count();
+    int without = 0;
     boolean isDisputed = false;
     for (Handshake node : peers.sameCluster(decided)) {
       Trust judged = trust.getOrDefault(node.address(), Trust.UNDECIDED);
@@ -292,14 +330,15 @@ final class Admission {
 
   /** The first node generates an ID when all expected nodes are there, and none of them has one. */
   private Optional<String> newClusterId() {
-    List<ClusterView.Node> nodes = peers.view().holders().nodes();
+    List<ClusterView.Node> nodes =
+        peers.view().holders().nodes().stream().filter(OldestRelease::accepts).toList();
     boolean generates =
         !decided.identity().hasCluster()
             && !onDisk.directory().isEmpty()
             && nodes.size() >= expect
             && nodes.getFirst().id().equals(decided.process())
-            && peers.members().stream()
-                .filter(ClusterView.Node::holdsData)
+            && nodes.stream()
+                .skip(1)
                 .allMatch(member ->
                     peers
                         .of(member.id())

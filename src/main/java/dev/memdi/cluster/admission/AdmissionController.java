@@ -24,9 +24,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Keeps foreign, copied and older data directories out of the cluster. It exchanges handshakes with
- * the other nodes, lets {@link Admission} decide, and shows the result through the {@link
- * AdmissionStatus} and in the views that it passes on.
+ * Keeps old releases, and foreign, copied and older data directories, out of the cluster. It
+ * exchanges handshakes with the other nodes, lets {@link Admission} decide, and shows the result
+ * through the {@link AdmissionStatus} and in the views that it passes on.
  */
 public final class AdmissionController extends AbstractBehavior<Object> {
   private static final String NAME = "memdi-gatekeeper";
@@ -122,10 +122,7 @@ public final class AdmissionController extends AbstractBehavior<Object> {
         new HandshakeSender(
             peers,
             admission.own(),
-            (address, text) ->
-                actors
-                    .<String>actorAt(address, "/system/" + NAME)
-                    .tell(text));
+            (address, text) -> actors.<String>actorAt(address, "/system/" + NAME).tell(text));
     this.report = new AdmissionReport(peers, actions.findings(), node.restored());
     this.writer =
         context.spawn(
@@ -212,7 +209,7 @@ public final class AdmissionController extends AbstractBehavior<Object> {
       stop(admission.refusal().get());
       return;
     }
-    if (decisions.isOpen()) {
+    if (decisions.isOpen() && admission.hasStarted()) {
       admitted.view(trust, now).filter(view -> !view.equals(passedOn)).ifPresent(this::passOn);
     }
     status.seals().update(own.identity(), passedOn);

@@ -4,6 +4,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Findings;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.feature.OldestRelease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -85,6 +86,13 @@ final class AdmissionReport {
       }
       text.ifPresent(lines::add);
     }
+    for (ClusterView.Node node : peers.oldReleases()) {
+      if (peers.view().reaches(node.id())) {
+        String why = OldestRelease.refusal(node);
+        found.add(new Finding(Finding.Kind.OLD_RELEASE, "a member is ignored: " + why));
+        lines.add("ignores a member: " + why);
+      }
+    }
     findings = List.copyOf(found);
     logged.retainAll(lines);
     lines.stream().filter(logged::add).forEach(line -> LOG.warn("this node {}", line));
@@ -96,7 +104,7 @@ final class AdmissionReport {
 
   private static Optional<String> complaint(Trust trust, Handshake node) {
     return switch (trust) {
-      case UNDECIDED, TRUSTED, REFUSED -> Optional.empty();
+      case UNDECIDED, TRUSTED, REFUSED, OLD_RELEASE -> Optional.empty();
       case OTHER_NAME -> Optional.of("its memdi.cluster.name is '" + node.clusterName() + "'");
       case FOREIGN ->
           Optional.of("its data directory belongs to another cluster, " + node.cluster());

@@ -2,6 +2,7 @@ package dev.memdi.cluster.admission;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.feature.OldestRelease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,16 +27,22 @@ final class AdmittedView {
   AdmissionStatus.Decisions decisions(Handshake own, Map<String, Trust> contacted) {
     Map<String, Trust> trust = new HashMap<>();
     for (ClusterView.Node node : peers.members()) {
-      trust.put(node.address(), KnownPeers.sendsHandshakes(node) ? Trust.UNDECIDED : Trust.TRUSTED);
+      trust.put(node.address(), beforeHandshake(node));
     }
     trust.putAll(contacted);
+    for (Handshake node : peers.all()) {
+      // A former member may return with an old release, which shows only when it has joined.
+      if (own.identity().refusesOldReleases()
+          && !node.identity().refusesOldReleases()
+          && !peers.isMember(node)) {
+        trust.replace(node.address(), Trust.TRUSTED, Trust.UNDECIDED);
+      }
+    }
     trust.put(own.address(), Trust.TRUSTED);
-    // A cluster gets its ID when no node of an earlier release is left, and those have no name.
-    boolean mayBeMixed = !own.identity().hasCluster() && own.clusterName().isEmpty();
     return new AdmissionStatus.Decisions(
         own.stage() == Handshake.Stage.ADMITTED || own.isConfirmed(),
         trust,
-        mayBeMixed ? Trust.TRUSTED : Trust.UNDECIDED,
+        Trust.UNDECIDED,
         contacted.keySet());
   }
 
@@ -75,8 +82,8 @@ final class AdmittedView {
 
   /** The earlier process of a node that has restarted stays until Pekko removes it. */
   Trust trust(ClusterView.Node node, Map<String, Trust> contacted) {
-    if (peers.of(node.id()).isEmpty()) {
-      return KnownPeers.sendsHandshakes(node) ? Trust.UNDECIDED : Trust.TRUSTED;
+    if (peers.of(node.id()).isEmpty() || !OldestRelease.accepts(node)) {
+      return beforeHandshake(node);
     }
     boolean isLatest =
         peers
@@ -84,6 +91,10 @@ final class AdmittedView {
             .filter(message -> message.handshake().process().equals(node.id()))
             .isPresent();
     return isLatest ? contacted.getOrDefault(node.address(), Trust.UNDECIDED) : Trust.TRUSTED;
+  }
+
+  private static Trust beforeHandshake(ClusterView.Node node) {
+    return OldestRelease.accepts(node) ? Trust.UNDECIDED : Trust.OLD_RELEASE;
   }
 
   private static ClusterView.Node unreachable(ClusterView.Node node) {

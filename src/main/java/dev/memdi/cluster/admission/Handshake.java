@@ -78,7 +78,7 @@ public record Handshake(
   }
 
   /**
-   * A handshake on the wire. It is sent as text, since earlier releases have no serializer for it:
+   * A handshake on the wire. It is sent as text:
    *
    * <pre>
    *   hello 4 2 asks n2 77c1e0aa41b3905d 10.0.0.2:25521 1766205000000 CONFIRMED shop

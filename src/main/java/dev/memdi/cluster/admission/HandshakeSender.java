@@ -1,6 +1,7 @@
 package dev.memdi.cluster.admission;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.feature.OldestRelease;
 import java.util.Collection;
 import java.util.Map;
 import java.util.SortedSet;
@@ -31,6 +32,7 @@ final class HandshakeSender {
     boolean isNews =
         now.stage() != own.stage()
             || !now.cluster().equals(own.cluster())
+            || now.identity().level() != own.identity().level()
             || !now.identity().directory().equals(own.identity().directory())
             || !now.identity().version().equals(own.identity().version());
     own = now;
@@ -64,7 +66,7 @@ final class HandshakeSender {
     for (ClusterView.Node node : peers.members()) {
       boolean hasLatest =
           peers.at(node.address()).filter(message -> message.seen() == number).isPresent();
-      if (KnownPeers.sendsHandshakes(node)
+      if (OldestRelease.accepts(node)
           && peers.view().reaches(node.id())
           && (!hasLatest || view.trust(node, trust) != Trust.TRUSTED)) {
         due.add(node.address());

@@ -1,6 +1,7 @@
 package dev.memdi.cluster.admission;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.api.feature.OldestRelease;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.stream.Collectors;
  *   directory 77c1e0aa41b3905d
  *   version 812/77c1e0aa41b3905d
  *   address 10.0.0.2:25521
+ *   level 11
  *   knows n1 5f3a09c1d2e4b677 790/9be2c01733d8a4f1 10.0.0.1:25521
  * </pre>
  *
@@ -24,6 +26,7 @@ import java.util.stream.Collectors;
  * @param address at which the node last took part in its cluster; may be empty
  * @param inherited whether the directory has data that were written without an identity, and no
  *     cluster has accepted them yet
+ * @param level the cluster refuses nodes below this feature level; 0 if it may still have any
  * @param known the directories of other nodes, the least recently changed first
  */
 public record Identity(
@@ -32,13 +35,15 @@ public record Identity(
     Version version,
     String address,
     boolean inherited,
+    int level,
     List<Known> known) {
 
   /** The identity of an empty directory, or of a node without one. */
-  public static final Identity NONE = new Identity("", "", Version.FIRST, "", false, List.of());
+  public static final Identity NONE = new Identity("", "", Version.FIRST, "", false, 0, List.of());
 
   /** The identity of a directory with the data of an earlier release. */
-  public static final Identity INHERITED = new Identity("", "", Version.FIRST, "", true, List.of());
+  public static final Identity INHERITED =
+      new Identity("", "", Version.FIRST, "", true, 0, List.of());
 
   private static final int MAX_KNOWN = 256;
   private static final int MAX_OF_A_NAME = 3;
@@ -119,15 +124,25 @@ public record Identity(
   }
 
   Identity inCluster(String id) {
-    return new Identity(id, directory, version, address, false, known);
+    return new Identity(id, directory, version, address, false, level, known);
   }
 
   Identity as(String id, Version now) {
-    return new Identity(cluster, id, now, address, inherited, known);
+    return new Identity(cluster, id, now, address, inherited, level, known);
   }
 
   Identity at(String now) {
-    return new Identity(cluster, directory, version, now, inherited, known);
+    return new Identity(cluster, directory, version, now, inherited, level, known);
+  }
+
+  /** Whether its cluster has run without the releases that this one refuses. */
+  boolean refusesOldReleases() {
+    return level >= OldestRelease.LEVEL;
+  }
+
+  Identity refusingOldReleases() {
+    return new Identity(
+        cluster, directory, version, address, inherited, OldestRelease.LEVEL, known);
   }
 
   /** This identity without the mark {@code inherited}, so that any cluster accepts its data. */
@@ -148,7 +163,7 @@ public record Identity(
       all.removeFirst();
     }
     all.add(news);
-    return new Identity(cluster, directory, version, address, inherited, all);
+    return new Identity(cluster, directory, version, address, inherited, level, all);
   }
 
   /** One line for each part. */
@@ -158,6 +173,7 @@ public record Identity(
         + line("version", version.toString())
         + line("address", address)
         + line("inherited", inherited ? "yes" : "")
+        + line("level", level == 0 ? "" : Integer.toString(level))
         + known.stream()
             .map(each ->
                 String.join(
@@ -181,6 +197,7 @@ public record Identity(
               Version.parse(value(lines, "version")),
               value(lines, "address"),
               value(lines, "inherited").equals("yes"),
+              Integer.parseInt("0" + value(lines, "level")),
               lines.stream()
                   .filter(words -> words[0].equals("knows"))
                   .map(words -> new Known(words[1], words[2], Version.parse(words[3]), words[4]))

@@ -2,7 +2,7 @@ package dev.memdi.cluster.admission;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
-import dev.memdi.api.feature.Feature;
+import dev.memdi.api.feature.OldestRelease;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -72,15 +72,21 @@ final class KnownPeers {
     return view.node(node.process()).isPresent();
   }
 
-  /** Nodes of earlier releases send no handshakes. */
-  static boolean sendsHandshakes(ClusterView.Node node) {
-    return Feature.HANDSHAKES.isOn(node);
+  /** The members whose release is too old. */
+  List<ClusterView.Node> oldReleases() {
+    return members().stream().filter(node -> !OldestRelease.accepts(node)).toList();
+  }
+
+  /** Only a member shows its release: a handshake does not. */
+  private boolean isOldRelease(Handshake node) {
+    return view.node(node.process()).filter(member -> !OldestRelease.accepts(member)).isPresent();
   }
 
   /** The members that can be expected to answer, and have not. */
   List<ClusterView.Node> awaited() {
     return members().stream()
-        .filter(node -> sendsHandshakes(node) && view.reaches(node.id()) && of(node.id()).isEmpty())
+        .filter(node ->
+            OldestRelease.accepts(node) && view.reaches(node.id()) && of(node.id()).isEmpty())
         .toList();
   }
 
@@ -100,11 +106,11 @@ final class KnownPeers {
     return all;
   }
 
-  /** The latest handshakes of the nodes that have the same cluster name and are not stopping. */
+  /** The latest handshakes of the nodes with this cluster name that may take part in it. */
   List<Handshake> sameCluster(Handshake own) {
     return all().stream()
         .filter(node -> node.clusterName().equals(own.clusterName()))
-        .filter(node -> node.stage() != Handshake.Stage.REFUSED)
+        .filter(node -> node.stage() != Handshake.Stage.REFUSED && !isOldRelease(node))
         .toList();
   }
 
@@ -120,6 +126,9 @@ final class KnownPeers {
   private Trust judge(Handshake own, Handshake node, List<Handshake> rivals) {
     if (!node.clusterName().equals(own.clusterName())) {
       return Trust.OTHER_NAME;
+    }
+    if (isOldRelease(node)) {
+      return Trust.OLD_RELEASE;
     }
     if (rules.isForeign(own, node)) {
       return own.hasMet(node) ? Trust.UNDECIDED : Trust.FOREIGN;

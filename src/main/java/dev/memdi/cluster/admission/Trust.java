@@ -7,6 +7,8 @@ enum Trust {
   TRUSTED,
   /** It has another {@code memdi.cluster.name}. */
   OTHER_NAME,
+  /** It runs a release that is too old. */
+  OLD_RELEASE,
   /** Its directory belongs to another cluster. */
   FOREIGN,
   /** Its directory is an older copy. */

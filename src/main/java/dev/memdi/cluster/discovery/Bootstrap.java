@@ -20,8 +20,8 @@ import java.util.SplittableRandom;
  * address or its machine does not answer, because the name service or the network may be down. It
  * may also be in one if its port is open, but it reports nothing, because it may be too busy.
  *
- * <p>It starts none while a seed says that it is in one. That cluster may not let this node in:
- * nodes of earlier releases admit no restarted node while a member is silent.
+ * <p>It starts none while a seed says that it is in one. That cluster may be slow to let this node
+ * in.
  *
  * @param expect the number of nodes that are needed to serve; if one is enough, it need not find
  *     the others

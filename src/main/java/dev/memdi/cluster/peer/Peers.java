@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends {@link PeerNote}s to the other nodes, and reports when they have handled them. The notes to
  * one node are handled in order, and at most once. They are resent until that node is removed, so
- * one is lost only if its queue is full. 
+ * one is lost only if its queue is full.
  *
  * <p>Thread-safe. Services and callbacks never run under its lock, so they may have their own.
  */
@@ -334,7 +334,7 @@ public final class Peers {
         }
       }
       for (ClusterView.Node node : view.nodes()) {
-        if (!node.id().equals(self) ) {
+        if (!node.id().equals(self)) {
           removed.remove(node.id());
           Other peer = peerOf(node.id(), node.address(), then);
           peer.isInView = true;

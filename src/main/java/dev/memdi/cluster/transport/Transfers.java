@@ -63,7 +63,7 @@ public final class Transfers implements Extension {
    */
   <T> boolean send(ActorRef<T> to, T message, int sizeEstimate, boolean isCopy) {
     ActorRef<LargeMessageReceiver.Command> sender = actor;
-    if (sender == null ) {
+    if (sender == null) {
       return false;
     }
     count(to, sizeEstimate);

@@ -37,8 +37,7 @@ final class DecisionSecrets {
   private Optional<Secret> inUse = Optional.empty();
   private Optional<Dot> created = Optional.empty(); // the write of this replica's own secret
 
-  DecisionSecrets(
-      LocalReplica replica,  LocalWrites writes, Sequencer sequencer) {
+  DecisionSecrets(LocalReplica replica, LocalWrites writes, Sequencer sequencer) {
     this.state = replica.state();
     this.others = replica.others();
     this.writes = writes;
@@ -62,9 +61,7 @@ final class DecisionSecrets {
       DotSet known = state.versionVector().union(ofQuorum);
       Decisions plain = DecisionsCodec.read(value);
       boolean isKnown = plain.writes().stream().anyMatch(put -> isKnown(put, known));
-      return  rules.takesPlainDecisions(isKnown)
-          ? Optional.of(plain)
-          : Optional.empty();
+      return rules.takesPlainDecisions(isKnown) ? Optional.of(plain) : Optional.empty();
     }
     Optional<Secret> secret = find(name.get());
     inUse = secret.or(() -> inUse);
@@ -85,7 +82,7 @@ final class DecisionSecrets {
 
   /** Whether decisions can be {@linkplain #encode encoded} now. Creates a secret if none exists. */
   boolean prepare() {
-    if (inUse.isPresent() ) {
+    if (inUse.isPresent()) {
       return true;
     }
     if (created.isEmpty()) {
@@ -102,6 +99,7 @@ final class DecisionSecrets {
 
   /** Encodes the value for the sequencer. {@link #prepare} must have succeeded in the same step. */
   Bytes encode(Decisions decisions) {
-    return DecisionsCodec.write(decisions, inUse.orElseThrow(), sequencer.random(DecisionsCodec.NONCE_BYTES));
+    return DecisionsCodec.write(
+        decisions, inUse.orElseThrow(), sequencer.random(DecisionsCodec.NONCE_BYTES));
   }
 }

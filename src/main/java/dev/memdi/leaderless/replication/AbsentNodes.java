@@ -27,7 +27,7 @@ public final class AbsentNodes {
     absent.addAll(present);
     present.clear();
     view.nodes().forEach(node -> present.add(node.id().name()));
- review();
+    review();
   }
 
   public void changed(CatalogMembers now) {

@@ -120,7 +120,7 @@ public final class RegistryClient implements NodeSource, AutoCloseable {
     ObjectNode report = JSON.createObjectNode();
     report.put("name", name).put("host", address.host()).put("port", address.port());
     cluster.ifPresent(it -> report.put("cluster", it));
-    if (!clusterName.isEmpty()) { 
+    if (!clusterName.isEmpty()) {
       report.put("clusterName", clusterName);
     }
     for (Address registry : registries) {

@@ -44,7 +44,6 @@ final class AssignmentAgreement {
   record Move(int partition, PartitionAssignment now, PartitionAssignment next)
       implements Command {}
 
-
   private record Answered(Key key) implements Command {}
 
   private record TryAgain() implements Command {}
@@ -109,10 +108,8 @@ final class AssignmentAgreement {
     return Behaviors.same();
   }
 
-
   /** The nodes that each partition should have. */
-  static List<List<String>> targets(
-      LeaderlessKeyspace keyspace, ClusterCatalog catalog) {
+  static List<List<String>> targets(LeaderlessKeyspace keyspace, ClusterCatalog catalog) {
     Set<String> members = catalog.holders();
     Set<String> lasting = new TreeSet<>(members);
     lasting.removeAll(catalog.draining());
@@ -183,7 +180,7 @@ final class AssignmentAgreement {
 
   private void move(Move move) {
     Key key = key(move.partition());
-    if ( catalog.ageOf(key) == move.now().epoch() && inProgress.add(key)) {
+    if (catalog.ageOf(key) == move.now().epoch() && inProgress.add(key)) {
       CatalogEntry entry =
           PartitionEntries.with(
               catalog.entry(key), move.next().nodes(), move.next().former(), move.next().after());

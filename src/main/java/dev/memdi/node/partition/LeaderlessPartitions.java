@@ -1,7 +1,6 @@
 package dev.memdi.node.partition;
 
 import dev.memdi.admin.ClusterAdministration;
-import dev.memdi.routing.ClusterLimits;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.catalog.entry.ClusterCatalog;
@@ -12,6 +11,7 @@ import dev.memdi.leaderless.core.replication.CatalogMembers;
 import dev.memdi.leaderless.log.PartitionLogMessage;
 import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.node.parts.NodeParts;
+import dev.memdi.routing.ClusterLimits;
 import dev.memdi.routing.Router;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class LeaderlessPartitions {
         new SequencerKeyspace(
             context.getSystem(),
             parts.settings().cluster().keyspaces(),
- () -> parts.limits().level() != ClusterLimits.UNKNOWN);
+            () -> parts.limits().level() != ClusterLimits.UNKNOWN);
     this.configured =
         parts.settings().cluster().leaderless().stream()
             .map(keyspace -> start(keyspace, false).router(keyspace))

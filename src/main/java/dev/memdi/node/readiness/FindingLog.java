@@ -64,6 +64,7 @@ final class FindingLog {
           NO_QUORUM,
           REPLAYING,
           WRONG_DIRECTORY,
+          OLD_RELEASE,
           BROKEN_LINK,
           ZONE_LOSS,
           NO_ZONE ->

@@ -45,7 +45,7 @@ enum ShardVote {
     if (votes.containsValue(VETO)) {
       return Optional.empty();
     }
-    if (votes.containsValue(KEEP) ) {
+    if (votes.containsValue(KEEP)) {
       return Optional.of(KeyspaceShards.initial(configured));
     }
     List<ClusterView.Node> holders = view.holders().nodes();

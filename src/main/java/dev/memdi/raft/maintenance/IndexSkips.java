@@ -8,8 +8,7 @@ import dev.memdi.raft.environment.RevisionClock;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/**
- * Decides whether a leader may skip indices. */
+/** Decides whether a leader may skip indices. */
 public final class IndexSkips {
   private final Optional<RevisionClock> clock;
   private final Supplier<ClusterSettings> settings;

@@ -132,7 +132,7 @@ public final class KeyspaceDriver {
             && seen.cluster().obstacle().isEmpty()
             && (!seen.auto()
                 || !new Growth(seen.cluster(), seen.generation()).stillNeeds(record.target()));
-    isNeedless |= record.postponedUntil() > seen.epochMillis(); 
+    isNeedless |= record.postponedUntil() > seen.epochMillis();
     if (isNeedless || record.target() == seen.serving().shards()) {
       return new DriverStep.Update(record.reached(record.target(), Optional.empty()));
     }

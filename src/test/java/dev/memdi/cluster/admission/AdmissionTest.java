@@ -3,15 +3,21 @@ package dev.memdi.cluster.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Finding;
+import dev.memdi.api.Findings;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.feature.OldestRelease;
 import dev.memdi.testing.TestProfile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The decisions of several nodes, without actors. */
 class AdmissionTest {
@@ -28,7 +34,10 @@ class AdmissionTest {
     String clusterName = "";
     Identity disk = Identity.NONE;
     boolean runs;
+    boolean isSilent;
     boolean holdsData = true;
+    int level = ClusterView.Node.LATEST;
+    boolean isReleased; // 0.6.0 or older: it accepts nodes of any level, and reports none
     Duration begun = Duration.ZERO;
     KnownPeers peers;
     Admission admission;
@@ -69,7 +78,8 @@ class AdmissionTest {
     }
 
     String handshake() {
-      return new Handshake.Message(++number, 0, false, admission.own()).text();
+      String text = new Handshake.Message(++number, 0, false, admission.own()).text();
+      return isReleased ? text.replaceFirst("\nlevel .*", "") : text;
     }
 
     void hear(String text) {
@@ -77,11 +87,34 @@ class AdmissionTest {
       review();
     }
 
+    Node released(int itsLevel) {
+      level = itsLevel;
+      isReleased = true;
+      return this;
+    }
+
+    Node upgrade() {
+      disk = Identity.parse(handshake()).orElseThrow();
+      level = ClusterView.Node.LATEST;
+      isReleased = false;
+      return start();
+    }
+
+    boolean maySendTo(Node other) {
+      Handshake own = admission.own();
+      return new AdmittedView(peers).decisions(own, peers.trust(own)).trust().get(other.address)
+          == Trust.TRUSTED;
+    }
+
     Trust trusts(Node other) {
       return peers.trust(admission.own()).get(other.address);
     }
 
     ClusterView.Node member(boolean reachable) {
+      return member(reachable, level);
+    }
+
+    ClusterView.Node member(boolean reachable, int shownLevel) {
       return new ClusterView.Node(
           admission.own().process(),
           address,
@@ -91,7 +124,7 @@ class AdmissionTest {
           false,
           Optional.empty(),
           false,
-          ClusterView.Node.LATEST,
+          shownLevel,
           holdsData);
     }
   }
@@ -104,15 +137,24 @@ class AdmissionTest {
     return new ClusterView(running().stream().map(node -> node.member(true)).toList());
   }
 
+  private ClusterView viewOf(Node viewer) {
+    return viewer.isReleased
+        ? new ClusterView(
+            running().stream().map(node -> node.member(true, OldestRelease.LEVEL)).toList())
+        : view();
+  }
+
   /** All nodes see and hear each other for some seconds. */
   private void settle() {
     for (int round = 0; round < 8; round++) {
       now = now.plusSeconds(1);
       for (Node node : running()) {
-        node.peers.viewChanged(view());
+        node.peers.viewChanged(viewOf(node));
         node.review();
         node.finishWrite(true, true);
-        running().forEach(other -> other.hear(node.handshake()));
+        if (!node.isSilent) {
+          running().forEach(other -> other.hear(node.handshake()));
+        }
       }
     }
   }
@@ -307,6 +349,150 @@ class AdmissionTest {
             witness.peers.isSuperseded(
                 successor.admission.own().process(), witness.admission.own()))
         .isFalse();
+  }
+
+  private List<Node> releasedCluster(int... levels) {
+    List<Node> all =
+        IntStream.range(0, levels.length)
+            .mapToObj(i -> new Node("n" + i).released(levels[i]).start())
+            .toList();
+    settle();
+    return all;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {10, 11})
+  void upgradedNodeStopsBesideAnOlderRelease(int levelOfTheThird) {
+    Node upgraded = releasedCluster(10, levelOfTheThird, 10).getLast().upgrade();
+    Identity before = upgraded.disk;
+    settle();
+
+    assertThat(upgraded.admission.refusal())
+        .get()
+        .asString()
+        .contains("node n0 at n0:0", "to 0.6.0 first, or stop all nodes");
+    assertThat(upgraded.admission.hasStarted()).isFalse();
+    assertThat(upgraded.disk.level()).isEqualTo(before.level()).isZero();
+  }
+
+  @Test
+  void endedProcessesOfAnOlderReleaseStopNoNode() {
+    List<Node> three = releasedCluster(10, 11, 10);
+    Node last = three.getLast();
+    ClusterView.Node predecessor = last.member(true);
+    last.upgrade()
+        .peers
+        .viewChanged(
+            new ClusterView(
+                List.of(
+                    three.get(0).member(false),
+                    three.get(1).member(true),
+                    predecessor,
+                    last.member(true))));
+    last.hear(three.get(1).handshake());
+
+    assertThat(last.admission.refusal()).isEmpty();
+    assertThat(last.admission.hasStarted()).isTrue();
+  }
+
+  @Test
+  void stoppedClusterOfAnOlderReleaseUpgradesDirectly() {
+    List<Node> three = releasedCluster(7, 7, 7);
+    three.forEach(Node::upgrade);
+    settle();
+
+    assertThat(three).allMatch(node -> node.admission.own().isConfirmed());
+  }
+
+  @Test
+  void olderReleaseThatJoinsLaterIsLeftOutAndReported() {
+    List<Node> three = cluster();
+    Node old = new Node("a").released(10).start();
+    settle();
+
+    for (Node node : three) {
+      Handshake own = node.admission.own();
+      Map<String, Trust> trust = node.peers.trust(own);
+      assertThat(own.isConfirmed()).isTrue();
+      assertThat(node.maySendTo(old)).isFalse();
+      assertThat(new AdmittedView(node.peers).view(trust, now).orElseThrow().nodes())
+          .containsExactlyElementsOf(three.stream().map(each -> each.member(true)).toList());
+
+      Findings findings = new Findings();
+      new AdmissionReport(node.peers, findings, false)
+          .review(own, trust, Optional.empty(), List.of(), now);
+      assertThat(findings.current())
+          .singleElement()
+          .matches(finding -> finding.kind() == Finding.Kind.OLD_RELEASE)
+          .extracting(Finding::text)
+          .asString()
+          .contains("node a at a:3 runs a release before 0.6.0");
+    }
+  }
+
+  @Test
+  void releaseWithoutHandshakesNeitherIsTrustedNorDelaysTheClusterId() {
+    List<Node> three = IntStream.range(0, 3).mapToObj(i -> new Node("n" + i).start()).toList();
+    three.forEach(node -> {
+      node.peers.viewChanged(view());
+      node.review();
+    });
+    Node old = new Node("a").released(0).start();
+    old.isSilent = true;
+    settle();
+
+    assertThat(three).allMatch(node -> node.disk.hasCluster() && !node.maySendTo(old));
+  }
+
+  @Test
+  void nodesRestartBesideAnOlderReleaseThatHasJoinedLater() {
+    List<Node> three = cluster();
+    new Node("a").released(10).start();
+    settle();
+
+    three.forEach(node -> node.runs = false);
+    for (Node node : three) {
+      node.start();
+      settle();
+    }
+
+    assertThat(three).allMatch(node -> node.admission.own().isConfirmed());
+  }
+
+  @Test
+  void emptyNodeAsksTheOthersWhetherAnOlderReleaseHasJoinedLater() {
+    cluster();
+    new Node("a").released(10).start();
+    settle();
+
+    Node added = new Node("n3").start();
+    added.peers.viewChanged(view());
+    added.review();
+    assertThat(added.admission.hasStarted()).isFalse();
+    settle();
+
+    assertThat(added.admission.hasStarted()).isTrue();
+    assertThat(added.admission.own().isConfirmed()).isTrue();
+  }
+
+  /** Its handshake does not show its release, and the leader would send it entries at once. */
+  @Test
+  void formerMemberOfUnknownReleaseGetsNothingBeforeItJoins() {
+    List<Node> three = releasedCluster(11, 11, 11);
+    Node late = three.getLast();
+    late.runs = false;
+    Node first = three.get(0).upgrade();
+    Node second = three.get(1).upgrade();
+    settle();
+
+    first.hear(late.start().handshake());
+    assertThat(first.maySendTo(late)).isFalse();
+    assertThat(first.trusts(late)).as("the memberships may merge").isEqualTo(Trust.TRUSTED);
+    settle();
+    assertThat(first.maySendTo(late)).isTrue();
+
+    first.hear(second.start().handshake());
+    assertThat(first.maySendTo(second)).as("its handshake has the level").isTrue();
   }
 
   @Test

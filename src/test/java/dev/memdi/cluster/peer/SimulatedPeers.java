@@ -68,8 +68,7 @@ public final class SimulatedPeers {
   }
 
   public ClusterView view() {
-    return new ClusterView(
-        nodes.values().stream().map(node -> member(node.self())).toList());
+    return new ClusterView(nodes.values().stream().map(node -> member(node.self())).toList());
   }
 
   /** Gives each node the view of all, and lets them greet each other. */

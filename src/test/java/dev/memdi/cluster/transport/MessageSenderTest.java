@@ -104,8 +104,8 @@ class MessageSenderTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 16, 32})
-  void aMessageOfManyMegabytesArrives(int mebibytes) {
+  @ValueSource(ints = {1, 3})
+  void messageWithinTheWindowArrivesWhole(int mebibytes) {
     Answers answers = answers(mebibytes * MIB);
 
     here.post.send(there.receiverSeenFrom(here), answers, mebibytes * MIB);
@@ -119,13 +119,13 @@ class MessageSenderTest {
     ActorRef<Answers> to = there.receiverSeenFrom(here);
     Transfers transfers = Transfers.of(here.kit.system());
     long backlog = Runtime.getRuntime().maxMemory() / 4;
-      transfers.count(here.receiver.getRef(), backlog);
-      here.post.sendUnlessCongested(to, answers(2 * MIB), 2 * MIB);
-      here.post.sendUnlessCongested(to, answers(100), 100);
-      transfers.count(here.receiver.getRef(), -backlog);
-      assertThat(there.receiver.receiveMessage(LONG)).isEqualTo(answers(100));
+    transfers.count(here.receiver.getRef(), backlog);
+    here.post.sendUnlessCongested(to, answers(2 * MIB), 2 * MIB);
+    here.post.sendUnlessCongested(to, answers(100), 100);
+    transfers.count(here.receiver.getRef(), -backlog);
+    assertThat(there.receiver.receiveMessage(LONG)).isEqualTo(answers(100));
 
-      here.post.sendUnlessCongested(to, answers(MIB), MIB);
+    here.post.sendUnlessCongested(to, answers(MIB), MIB);
 
     assertThat(there.receiver.receiveMessage(LONG)).isEqualTo(answers(MIB));
   }
@@ -135,8 +135,8 @@ class MessageSenderTest {
     ActorRef<Answers> to = there.receiverSeenFrom(here);
     Answers first = answers(4 * MIB);
     Answers second = answers(MIB);
-      here.post.send(to, first, 4 * MIB);
-      here.post.send(to, second, MIB);
+    here.post.send(to, first, 4 * MIB);
+    here.post.send(to, second, MIB);
 
     assertThat(there.receiver.receiveSeveralMessages(2, LONG)).containsExactly(first, second);
     here.parcels.awaitAssert(
@@ -152,7 +152,7 @@ class MessageSenderTest {
     assertThat(IntStream.of(MAX_ORDINARY, MAX_ORDINARY + 1, 3 * MIB, 3 * MIB + 1))
         .map(here.post::isLargeButWhole)
         .containsExactly(false, true, true, false);
-      here.post.sendInFragments(to, answers(MIB + 7), MIB);
+    here.post.sendInFragments(to, answers(MIB + 7), MIB);
 
     assertThat(there.receiver.receiveMessage(LONG)).isEqualTo(answers(MIB + 7));
     here.parcels.awaitAssert(

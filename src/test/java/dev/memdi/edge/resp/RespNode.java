@@ -163,7 +163,7 @@ public final class RespNode implements AutoCloseable {
         routers,
         ParameterFollower.around(administration, live),
         access,
-        new ClusterChannels(Peers.none(),  false),
+        new ClusterChannels(Peers.none(), false),
         leaders,
         new MachineClock(),
         new SimpleMeterRegistry());

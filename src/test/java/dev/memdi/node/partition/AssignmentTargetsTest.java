@@ -1,6 +1,5 @@
 package dev.memdi.node.partition;
 
-import java.util.Collections;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Ack;
@@ -12,6 +11,7 @@ import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.TestCatalogs;
 import dev.memdi.testing.PlantedBug;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -22,10 +22,8 @@ import org.junit.jupiter.api.Test;
 class AssignmentTargetsTest {
   private static final int SEEDS = 50;
 
-  /**
-   * Node i is named ni, and is in the zone {@code zones[i]}. 
-   */
-  private static List<List<String>> targets( int copies, String... zones) {
+  /** Node i is named ni, and is in the zone {@code zones[i]}. */
+  private static List<List<String>> targets(int copies, String... zones) {
     Map<Key, CatalogEntry> entries = new TreeMap<>();
     for (int i = 0; i < zones.length; i++) {
       entries.put(
@@ -47,8 +45,9 @@ class AssignmentTargetsTest {
     for (int i = 0; i < zones.length; i++) {
       zones[i] = "z" + (i < min ? i % count : random.nextInt(count));
     }
-    String[] known = hashIgnoresZones ? Collections.nCopies(zones.length, "").toArray(String[]::new) : zones;
- for (List<String> nodes : targets(copies, known)) {
+    String[] known =
+        hashIgnoresZones ? Collections.nCopies(zones.length, "").toArray(String[]::new) : zones;
+    for (List<String> nodes : targets(copies, known)) {
       Map<String, Integer> inZone = new TreeMap<>();
       nodes.forEach(it -> inZone.merge(zones[Integer.parseInt(it.substring(1))], 1, Integer::sum));
       assertThat(nodes).hasSize(copies).doesNotHaveDuplicates();

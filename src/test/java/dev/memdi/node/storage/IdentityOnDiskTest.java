@@ -22,6 +22,7 @@ class IdentityOnDiskTest {
           VERSION,
           "[::1]:1",
           false,
+          11,
           List.of(new Identity.Known("b:2", "d2", VERSION, "b:2")));
 
   private final SimDisk simulated = new SimDisk(new SplittableRandom(1));

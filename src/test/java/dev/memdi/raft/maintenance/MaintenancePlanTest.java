@@ -192,7 +192,7 @@ class MaintenancePlanTest {
   }
 
   @Test
-  void deputyLeadsOnlyOnceAllNodesPreferIt() {
+  void deputyLeadsInPlaceOfTheAssignedLeader() {
     lead();
     gathersAt(SPARE.id().name());
 
@@ -203,8 +203,7 @@ class MaintenancePlanTest {
   private void otherIsAssignedToLead() {
     String other = Stage.OTHER.id().name();
     maintenance.viewChanged(
-        new ClusterView(
-            List.of(seen(Stage.SELF), seen(Stage.OTHER), seen(SPARE))),
+        new ClusterView(List.of(seen(Stage.SELF), seen(Stage.OTHER), seen(SPARE))),
         new TreeSet<>(),
         new Seats(new TreeSet<>(List.of(Stage.SELF.id().name(), other)), other),
         now);

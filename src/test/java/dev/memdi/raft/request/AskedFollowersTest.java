@@ -18,11 +18,7 @@ import org.junit.jupiter.api.Test;
 class AskedFollowersTest {
   private static final Operation.Write WRITE = Operation.Delete.of(Key.utf8("k"));
   private static final ClusterView VIEW =
-      new ClusterView(
-          List.of(
-              node("a", 10),
-              node("b", 20),
-              node("d", 40)));
+      new ClusterView(List.of(node("a", 10), node("b", 20), node("d", 40)));
 
   private final RaftCore leader = Subject.leader("b", "c").core;
   private final AskedFollowers followers = new AskedFollowers();

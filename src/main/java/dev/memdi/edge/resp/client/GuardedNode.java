@@ -205,7 +205,9 @@ public final class GuardedNode {
     boolean fits =
         numbers
                 .seals()
-                .cluster().filter(id -> user.seal().fits(id, ticket.session(), ticket.seal())).isPresent()
+                .cluster()
+                .filter(id -> user.seal().fits(id, ticket.session(), ticket.seal()))
+                .isPresent()
             && numbers.admit(clock.nanos());
     if (fits) {
       known = new Known(user, ticket);
