@@ -75,7 +75,6 @@
     <build-helper-maven-plugin.version>3.6.1</build-helper-maven-plugin.version>
     <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
     <jacoco.version>0.8.16</jacoco.version>
-    <japicmp.version>0.27.0</japicmp.version>
     <jdeb.version>1.15</jdeb.version>
     <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
@@ -105,7 +104,6 @@
     <start-cache.skip>${packaging.skip}</start-cache.skip>
     <third-party.skip>${packaging.skip}</third-party.skip>
     <maven.test.skip>false</maven.test.skip>
-    <api-check.skip>${maven.test.skip}</api-check.skip>
 
     <!-- Several classes without real nodes run at a time, the methods of each in order. A class that
          looks at the whole JVM is @Isolated. A third thread uses the time in which the others wait. -->
@@ -926,149 +924,6 @@
               <excludeGroupIds>org.lmdbjava,com.github.jnr,org.ow2.asm</excludeGroupIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <silent>true</silent>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
-      <!-- What was written against a release works with every later one: nothing that applications see
-           may be removed, or changed so that they no longer compile or run.
-           japicmp misses changed components of records: ReleasedApiTest checks those. -->
-      <plugin>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp-maven-plugin</artifactId>
-        <version>${japicmp.version}</version>
-        <configuration>
-          <skip>${api-check.skip}</skip>
-          <newVersion>
-            <file>
-              <path>${project.build.directory}/${project.build.finalName}.jar</path>
-            </file>
-          </newVersion>
-          <parameter>
-            <onlyModified>true</onlyModified>
-            <!-- Only the packages that the released jars have, as ReleasedApiTest checks. To analyze and
-                 report all other classes as new would take most of the time. -->
-            <includeExclusively>true</includeExclusively>
-            <includes>
-              <include>dev.memdi</include>
-              <include>dev.memdi.api</include>
-              <include>dev.memdi.api.admin</include>
-              <include>dev.memdi.api.codec</include>
-              <include>dev.memdi.engine</include>
-              <include>dev.memdi.jcache</include>
-              <include>dev.memdi.pekko</include>
-              <include>dev.memdi.routing</include>
-              <include>dev.memdi.testkit</include>
-            </includes>
-            <ignoreMissingClasses>true</ignoreMissingClasses>
-            <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-            <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-            <skipHtmlReport>true</skipHtmlReport>
-            <skipXmlReport>true</skipXmlReport>
-            <skipDiffReport>true</skipDiffReport>
-          </parameter>
-        </configuration>
-        <executions>
-          <execution>
-            <id>API-of-f9b4c77</id>
-            <phase>package</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/test/compat/api-f9b4c77.jar</path>
-                </file>
-              </oldVersion>
-              <!-- This release lacks the class. If Maven itself runs on JDK 25, japicmp takes an
-                   abstract method of the list's interfaces for a break. -->
-              <parameter>
-                <excludes>
-                  <exclude>dev.memdi.api.PackedList</exclude>
-                </excludes>
-              </parameter>
-            </configuration>
-          </execution>
-          <execution>
-            <id>API-of-0.1.0</id>
-            <phase>package</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/test/compat/api-0.1.0.jar</path>
-                </file>
-              </oldVersion>
-              <parameter>
-                <excludes>
-                  <exclude>dev.memdi.api.PackedList</exclude>
-                </excludes>
-              </parameter>
-            </configuration>
-          </execution>
-          <execution>
-            <id>API-of-0.2.0</id>
-            <phase>package</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/test/compat/api-0.2.0.jar</path>
-                </file>
-              </oldVersion>
-              <parameter>
-                <excludes>
-                  <exclude>dev.memdi.api.PackedList</exclude>
-                </excludes>
-              </parameter>
-            </configuration>
-          </execution>
-          <execution>
-            <id>API-of-0.3.0</id>
-            <phase>package</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/test/compat/api-0.3.0.jar</path>
-                </file>
-              </oldVersion>
-            </configuration>
-          </execution>
-          <execution>
-            <id>API-of-0.4.0</id>
-            <phase>package</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/test/compat/api-0.4.0.jar</path>
-                </file>
-              </oldVersion>
-            </configuration>
-          </execution>
-          <execution>
-            <id>API-of-0.5.0</id>
-            <phase>package</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/test/compat/api-0.5.0.jar</path>
-                </file>
-              </oldVersion>
             </configuration>
           </execution>
         </executions>

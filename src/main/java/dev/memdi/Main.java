@@ -2,6 +2,7 @@ package dev.memdi;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
+import dev.memdi.api.Internal;
 import dev.memdi.cli.HelpCommand;
 import dev.memdi.cli.UnknownCommand;
 import dev.memdi.cli.VersionCommand;
@@ -158,6 +159,7 @@ public final class Main implements Runnable {
    * Returns the command for these arguments. If they start nodes or use keys, it has no other
    * subcommands, because reading the options of all of them takes a second.
    */
+  @Internal
   public static CommandLine commandLine(NodeCommand.Start start, String[] args) {
     return switch (args.length > 0 ? args[0] : "") {
       case "node" -> only(new NodeCommand(start, Main::check));
@@ -172,6 +174,7 @@ public final class Main implements Runnable {
     return prepared(new CommandLine(new Main()).addSubcommand(subcommand));
   }
 
+  @Internal
   public static CommandLine commandLine(NodeCommand.Start start) {
     return all(start, "");
   }

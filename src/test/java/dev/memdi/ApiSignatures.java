@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import dev.memdi.api.Internal;
 import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
@@ -18,8 +19,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Prints the public and protected signatures of types. {@link Internal} types appear only by name,
- * and so do memdi's other types that the signatures expose.
+ * Prints the public and protected signatures of types, and of all of memdi's types that these
+ * reach. It leaves out what is {@link Internal}.
  */
 final class ApiSignatures {
   private static final Pattern OWN_TYPE =
@@ -29,33 +30,29 @@ final class ApiSignatures {
           "\\b(public |synchronized |(java\\.([a-z]+\\.)+|dev\\.memdi\\.(api\\.)?)(?=[A-Z]))");
 
   private final Map<String, String> textByType = new TreeMap<>();
-  private final List<String> classNames;
 
-  private ApiSignatures(List<String> classNames) {
-    this.classNames = classNames;
+  ApiSignatures(List<Class<?>> entryPoints) {
+    entryPoints.forEach(this::add);
   }
 
-  static String of(List<String> classNames) {
-    ApiSignatures signatures = new ApiSignatures(classNames);
-    classNames.forEach(signatures::add);
-    return String.join("\n", signatures.textByType.values());
+  String text() {
+    return String.join("\n", textByType.values());
   }
 
-  private void add(String name) {
-    Class<?> type = load(name);
-    if (textByType.containsKey(name) || !isVisible(type.getModifiers())) {
+  boolean has(Class<?> type) {
+    return textByType.containsKey(type.getName());
+  }
+
+  static boolean isInternal(Class<?> type) {
+    return Stream.<AnnotatedElement>of(type, type.getNestHost(), type.getPackage())
+        .anyMatch(it -> it.isAnnotationPresent(Internal.class));
+  }
+
+  private void add(Class<?> type) {
+    if (has(type) || !isVisible(type.getModifiers()) || isInternal(type)) {
       return;
     }
-    if (type.getNestHost().isAnnotationPresent(Internal.class)
-        || type.isAnnotationPresent(Internal.class)
-        || type.getPackage().isAnnotationPresent(Internal.class)) {
-      textByType.put(name, name + " @Internal\n");
-      return;
-    }
-    if (!classNames.contains(type.getNestHost().getName())) {
-      textByType.put(name, name + " (exposed)\n");
-      return;
-    }
+    String name = type.getName();
     List<String> lines = declaration(type);
     lines.addAll(members(type));
     textByType.put(
@@ -64,10 +61,10 @@ final class ApiSignatures {
             .map(line -> OMITTED.matcher(line).replaceAll(""))
             .collect(joining("\n  ", name + "\n  ", "\n")));
     lines.stream()
-        .filter(line -> !line.startsWith("@Internal"))
         .flatMap(line -> OWN_TYPE.matcher(line).results())
-        .forEach(exposed -> add(exposed.group()));
-    Stream.of(type.getDeclaredClasses()).forEach(nested -> add(nested.getName()));
+        .forEach(exposed -> add(load(exposed.group())));
+    add(type.getNestHost());
+    Stream.of(type.getDeclaredClasses()).forEach(this::add);
   }
 
   private static List<String> declaration(Class<?> type) {
@@ -126,11 +123,12 @@ final class ApiSignatures {
 
   private static <M extends AccessibleObject & Member> void put(
       Map<String, String> byName, M member, String signature) {
-    if (isVisible(member.getModifiers()) && !member.isSynthetic()) {
+    if (isVisible(member.getModifiers())
+        && !member.isSynthetic()
+        && !member.isAnnotationPresent(Internal.class)) {
       byName.put(
           (member instanceof Constructor<?> ? "" : member.getName()) + " " + signature,
-          (member.isAnnotationPresent(Internal.class) ? "@Internal " : "")
-              + signature.replace(member.getDeclaringClass().getName() + ".", ""));
+          signature.replace(member.getDeclaringClass().getName() + ".", ""));
     }
   }
 
@@ -156,7 +154,7 @@ final class ApiSignatures {
     return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
   }
 
-  private static Class<?> load(String name) {
+  static Class<?> load(String name) {
     try {
       return Class.forName(name, false, ApiSignatures.class.getClassLoader());
     } catch (ClassNotFoundException e) {

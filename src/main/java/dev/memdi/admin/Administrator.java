@@ -134,7 +134,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
 
   public record ViewChanged(ClusterView view) implements Command {}
 
-  /** See {@code ClusterAdministration.node}; {@code whenDone} runs on this actor's thread. */
+  /** See {@code NodeAdministration.node}; {@code whenDone} runs on this actor's thread. */
   record GetNode(Consumer<Status.Node> whenDone) implements Command {}
 
   record GetEngine(Consumer<Optional<EngineUsage>> whenDone) implements Command {}

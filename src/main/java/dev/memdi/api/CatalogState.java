@@ -10,6 +10,7 @@ import java.util.List;
  * @param copies the cached catalogs of all nodes that answer, the newest first
  * @param silent the nodes that did not answer
  */
+@Internal
 public record CatalogState(
     boolean answers, int generation, List<Copy> copies, List<String> silent) {
   public CatalogState {

@@ -12,5 +12,6 @@ package dev.memdi.api;
  * @param action as in {@code join} or {@code remove-node}
  * @param target the node or shard that it concerned
  */
+@Internal
 public record ClusterOperation(
     Revision revision, long epochMillis, String node, String user, String action, String target) {}

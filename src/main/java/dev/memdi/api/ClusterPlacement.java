@@ -10,6 +10,7 @@ import java.util.Optional;
  *     cached the catalog yet
  * @param balancer what the balancer wrote last; empty if it has written nothing
  */
+@Internal
 public record ClusterPlacement(
     long epoch, List<Node> nodes, List<Shard> shards, Optional<Balancer> balancer) {
   public ClusterPlacement {

@@ -8,6 +8,7 @@ import java.util.Optional;
  * The nodes of the cluster as one node sees them at the moment, ordered by their IDs. Only a hint:
  * nodes see changes at different times, so no safety property may depend on it.
  */
+@Internal
 public record ClusterView(List<Node> nodes, Reach reach) {
   public static final ClusterView EMPTY = new ClusterView(List.of());
 

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
  * <p>No prefix has a brace, and the CRC16 of each is 0. So a name has the same {@link HashSlot} in
  * every database, also for nodes and clients that know no databases.
  */
+@Internal
 public final class Database {
   public static final int COUNT = 16;
 

@@ -3,6 +3,7 @@ package dev.memdi.api;
 import java.util.regex.Pattern;
 
 /** The names of storage engines: {@link #MEMORY}, {@link #ROCKSDB}, or the name of a class. */
+@Internal
 public final class EngineNames {
   /** All data is in the heap. */
   public static final String MEMORY = "memory";

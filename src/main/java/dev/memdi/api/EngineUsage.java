@@ -11,6 +11,7 @@ import java.util.List;
  * @param reserve the part of the disk that must stay free
  * @param full whether the disk has only its reserve left
  */
+@Internal
 public record EngineUsage(
     String node,
     long memory,

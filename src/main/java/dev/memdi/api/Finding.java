@@ -10,6 +10,7 @@ import java.util.Locale;
  * @param text a clause without a full stop: what is wrong, and what to do
  * @param keyspaces the keyspaces in which requests fail; empty if none does
  */
+@Internal
 public record Finding(Kind kind, String text, List<String> keyspaces) {
   /** The effect of a finding on clients, the worst first. */
   public enum Effect {

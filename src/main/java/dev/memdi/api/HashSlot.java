@@ -5,6 +5,7 @@ package dev.memdi.api;
  * 16384. What is hashed is the hash tag, between the first <code>{</code> and the next <code>}
  * </code>, if it is not empty, else the whole key.
  */
+@Internal
 public final class HashSlot {
   public static final int SLOTS = 16384;
 

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
  * @param read the default for reads
  * @param quota the limits for its data and its writes
  */
+@Internal
 public record Keyspace(
     String name,
     int first,

@@ -5,4 +5,5 @@ package dev.memdi.api;
  *
  * @param bytes the size of its keys and values, counted once, not for each replica
  */
+@Internal
 public record KeyspaceSize(long keys, long bytes) {}

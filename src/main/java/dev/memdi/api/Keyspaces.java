@@ -21,6 +21,7 @@ import java.util.Set;
  * @param inOrder the keyspaces by the numbers of their initial shards; the first is {@link
  *     Keyspace#DEFAULT}
  */
+@Internal
 public record Keyspaces(List<Keyspace> inOrder) {
   /** The maximum number of shards in a cluster. */
   public static final int MOST_SHARDS = 1024;

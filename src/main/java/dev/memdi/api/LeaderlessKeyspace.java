@@ -10,6 +10,7 @@ package dev.memdi.api;
  * @param read the default for reads
  * @param copies the replication factor; {@link #EVERYWHERE} if all nodes have each key
  */
+@Internal
 public record LeaderlessKeyspace(
     String name,
     int number,

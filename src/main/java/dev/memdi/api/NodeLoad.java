@@ -14,6 +14,7 @@ import java.time.Duration;
  * @param cpu the CPU time that its process took
  * @param heap the heap of its JVM
  */
+@Internal
 public record NodeLoad(
     Duration window,
     long requests,

@@ -11,6 +11,7 @@ import java.util.Optional;
  * @param copies the snapshots that it sends to new replicas of these shards
  * @param load its recent load; earlier versions don't report it
  */
+@Internal
 public record NodeUsage(
     NodeId node,
     Status.Memory memory,

@@ -1,6 +1,7 @@
 package dev.memdi.api;
 
 /** The policy of a shard if a majority of its voters may have lost acknowledged writes. */
+@Internal
 public enum OnMajorityLoss {
   /** Elects no leader, and reports that. */
   WAIT,

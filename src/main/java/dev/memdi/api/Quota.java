@@ -7,6 +7,7 @@ package dev.memdi.api;
  * @param keys the number of keys
  * @param writesPerSecond the number of writes that its leaders accept in a second
  */
+@Internal
 public record Quota(long bytes, long keys, long writesPerSecond) {
   public static final Quota NONE = new Quota(0, 0, 0);
 

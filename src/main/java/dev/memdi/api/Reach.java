@@ -10,6 +10,7 @@ import java.util.List;
  * @param silent the nodes that this one reaches neither directly nor through another node
  * @param broken the pairs of live nodes that can't reach each other directly
  */
+@Internal
 public record Reach(List<NodeId> silent, List<BrokenLink> broken) {
   public static final Reach WHOLE = new Reach(List.of(), List.of());
 

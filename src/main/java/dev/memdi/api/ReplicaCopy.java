@@ -8,6 +8,7 @@ package dev.memdi.api;
  * @param bytes the size of all keys and values
  * @param bytesPerSecond the mean over the last seconds
  */
+@Internal
 public record ReplicaCopy(int shard, String to, long copied, long bytes, long bytesPerSecond) {
   /** How much has arrived, from 0 to 100. */
   public int percent() {

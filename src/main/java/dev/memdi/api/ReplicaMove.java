@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param copy the snapshot that the new replica gets now, if it gets one
  * @param waitsFor what has to happen next, as in {@code the snapshot}; empty if that is unknown
  */
+@Internal
 public record ReplicaMove(
     int shard,
     List<String> from,

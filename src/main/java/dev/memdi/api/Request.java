@@ -9,6 +9,7 @@ import java.util.Optional;
  *
  * @param number of a write that its client may also send through other nodes
  */
+@Internal
 public record Request(
     Operation operation,
     Ack ack,

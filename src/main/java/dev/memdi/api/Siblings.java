@@ -7,6 +7,7 @@ package dev.memdi.api;
  * @param shown whether a read returns all of them, and not only the latest
  * @param blind the effect of a write without a causal context
  */
+@Internal
 public record Siblings(boolean shown, Blind blind) {
   public Siblings {
     if (!shown && blind != Blind.REPLACE) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The state of a node and of the cluster, as a node reports it. */
+@Internal
 public final class Status {
   private Status() {}
 

@@ -11,6 +11,7 @@ package dev.memdi.api;
  * @param room whether there is capacity for more data; if not, no write may add to it
  * @param nearlyFull whether so little memory is left that a write may add only {@code operation}
  */
+@Internal
 public record WriteBounds(long value, long operation, long memory, Room room, boolean nearlyFull) {
   /** In place of a bound on memory: the fixed limits on work of memdi 0.2 and before hold. */
   public static final long BY_WORK = 0;

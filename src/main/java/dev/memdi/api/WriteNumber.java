@@ -8,6 +8,7 @@ package dev.memdi.api;
  * @param sequence from 1 on; each write of the session has another one
  * @param floor the lowest sequence for which the client still waits
  */
+@Internal
 public record WriteNumber(long session, long sequence, long floor) {
   private static final int BITS = 26;
 

@@ -65,7 +65,7 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
   /** The node has deleted all earlier generations, and its replica of this one has started. */
   public record Started(int generation, Router router) implements Command {}
 
-  /** See {@code NodeAdministration.catalogState}; {@code whenDone} runs on an actor's thread. */
+  /** See {@code ClusterAdministration.catalogState}; {@code whenDone} runs on an actor's thread. */
   public record GetState(Consumer<CatalogState> whenDone) implements Command {}
 
   /** Asks the other nodes for the users, for as long as the catalog has not given them. */
