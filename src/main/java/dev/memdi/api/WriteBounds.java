@@ -52,7 +52,7 @@ public record WriteBounds(long value, long operation, long memory, Room room, bo
     this(value, operation, memory, room, false);
   }
 
-  /** Whether all nodes had {@code Feature.LARGE_DATA}, so that no limit on work applies. */
+  /** Whether the write is bounded by memory, so that no limit on work applies. */
   public boolean allowsLargeData() {
     return memory != BY_WORK;
   }

@@ -107,12 +107,15 @@ public final class Arguments {
 
   /** A step that is refused if its key holds a collection. */
   public Step onString(Step step) {
-    return context.has(Feature.COLLECTIONS) ? new Step.OnStrings(step) : step;
+    return new Step.OnStrings(step);
   }
 
-  /** Whether the words of {@link DataCommand#newOptions} have their meaning for this command. */
+  /**
+   * Whether options such as {@code IFEQ} and {@code BYPOLYGON} have their present meaning. They do
+   * not in a log entry of an earlier feature level, nor in a leaderless keyspace.
+   */
   public boolean hasNewOptions() {
-    return Feature.COMMAND_OPTIONS.isIn(context.level()) && context.has(Feature.COMMAND_OPTIONS);
+    return Feature.COMMAND_OPTIONS.isIn(context.level()) && context.hasLeaders();
   }
 
   public long integer(int at) {
@@ -145,7 +148,7 @@ public final class Arguments {
       throw new CommandException("ERR DB index is out of range");
     }
     if (number != 0) {
-      context.require(Feature.COMMANDS);
+      context.requireLeaders();
     }
     return (int) number;
   }

@@ -8,7 +8,6 @@ import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +17,9 @@ import java.util.function.Function;
 /** A command on the collection that its first key holds. */
 public record CollectionCall(Arguments in, CollectionType type) {
 
-  public CollectionCall {
-    in.context().require(Feature.COLLECTIONS);
+  /** Whether only a keyspace with leaders has this type: replicas merge only hashes and sets. */
+  public static boolean needsLeaders(CollectionType type) {
+    return type != CollectionType.HASH && type != CollectionType.SET;
   }
 
   public StepPlan query(ElementQuery query, Function<StepAnswers, ReplyValue> reply) {

@@ -1,14 +1,13 @@
 package dev.memdi.command;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * A command on keys, declared in one line such as {@code read("llen", 2, ListCommands::length,
@@ -19,7 +18,6 @@ import java.util.function.Predicate;
  * @param arity the number of arguments including the name; if negative, the minimum
  * @param summary a sentence for {@code COMMAND DOCS} and the manual, without a full stop
  * @param waits counts only with {@link Trait#BLOCKING}
- * @param feature what all nodes need
  */
 public record DataCommand(
     String name,
@@ -28,22 +26,19 @@ public record DataCommand(
     String summary,
     KeySpec keys,
     Set<Trait> traits,
-    WaitRule waits,
-    Feature feature)
+    WaitRule waits)
     implements CommandInfo {
   /** What a command does. */
   public interface Action {
     /** Throws {@link CommandException}. */
     ReplyValue run(Arguments in, Keys keys);
 
-    /** What all nodes need for these arguments, besides the feature of the command. */
-    default Feature featureOf(List<Bytes> arguments) {
-      return Feature.COMMANDS;
-    }
-
-    /** What corrects the result for these arguments. Each applies once all nodes have it. */
-    default List<Feature> correctionsOf(List<Bytes> arguments) {
-      return List.of();
+    /**
+     * The lowest feature level that has the command. A session refuses the command while the
+     * cluster's level is lower. Only a command that the previous release lacks names one.
+     */
+    default int minLevel() {
+      return 0;
     }
   }
 
@@ -94,24 +89,17 @@ public record DataCommand(
       String name, int arity, Action action, String summary, KeySpec.Access access) {
     Set<Trait> none = EnumSet.noneOf(Trait.class);
     return new DataCommand(
-        name,
-        arity,
-        action,
-        summary,
-        KeySpec.at(1, access),
-        none,
-        WaitRule.ALONE,
-        Feature.COMMANDS);
+        name, arity, action, summary, KeySpec.at(1, access), none, WaitRule.ALONE);
   }
 
   public DataCommand keys(KeySpec other) {
-    return new DataCommand(name, arity, action, summary, other, traits, waits, feature);
+    return new DataCommand(name, arity, action, summary, other, traits, waits);
   }
 
   public DataCommand with(Trait trait) {
     Set<Trait> more = EnumSet.of(trait);
     more.addAll(traits);
-    return new DataCommand(name, arity, action, summary, keys, more, waits, feature);
+    return new DataCommand(name, arity, action, summary, keys, more, waits);
   }
 
   public DataCommand fast() {
@@ -123,36 +111,24 @@ public record DataCommand(
   }
 
   public DataCommand blocking(WaitRule rule) {
-    return new DataCommand(name, arity, action, summary, keys, traits, rule, feature)
-        .with(Trait.BLOCKING);
-  }
-
-  public DataCommand since(Feature other) {
-    return new DataCommand(name, arity, action, summary, keys, traits, waits, other);
-  }
-
-  /** A command with one of these words runs as before until {@link Arguments#hasNewOptions}. */
-  public DataCommand newOptions(String... words) {
-    Action marked = NewOptions.around(action, List.of(words));
-    return new DataCommand(name, arity, marked, summary, keys, traits, waits, feature);
+    return new DataCommand(name, arity, action, summary, keys, traits, rule).with(Trait.BLOCKING);
   }
 
   public boolean has(Trait trait) {
     return traits.contains(trait);
   }
 
-  /** The step that runs this command. Throws the command's error if the arguments name no key. */
+  /**
+   * The step that runs this command at the latest feature level, for a caller that sends it to no
+   * other node. Throws the command's error if the arguments name no key.
+   */
   public Step.Call step(List<Bytes> arguments, int database, long epochMillis, long seed) {
-    return step(arguments, database, epochMillis, seed, _ -> true);
+    return step(arguments, database, epochMillis, seed, ClusterView.Node.LATEST);
   }
 
-  /** The same in a cluster whose nodes all have the features that {@code isOnAll} accepts. */
+  /** The same with the behaviour of the cluster's feature level. */
   public Step.Call step(
-      List<Bytes> arguments,
-      int database,
-      long epochMillis,
-      long seed,
-      Predicate<Feature> isOnAll) {
+      List<Bytes> arguments, int database, long epochMillis, long seed, int clusterLevel) {
     checkArity(arguments);
     List<KeySpec.Use> uses = keys.find(arguments);
     if (uses.isEmpty()) {
@@ -164,11 +140,7 @@ public record DataCommand(
     for (int i = 0; i < positions.length; i++) {
       positions[i] = uses.get(i).position();
     }
-    Feature needed = feature.and(action.featureOf(arguments));
-    for (Feature correction : action.correctionsOf(arguments)) {
-      needed = isOnAll.test(correction) ? needed.and(correction) : needed;
-    }
-    int level = needed.level();
+    int level = Math.max(clusterLevel, action.minLevel());
     return new Step.Call(
         new CommandCall(arguments, List.of(positions), database, epochMillis, seed, level),
         has(Trait.WRITE));

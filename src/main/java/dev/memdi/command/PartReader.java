@@ -1,11 +1,10 @@
 package dev.memdi.command;
 
 import dev.memdi.api.ReplyValue;
-import dev.memdi.api.feature.Feature;
 
 /**
  * A command that needs only a part of a string. Its steps fetch the whole string, so an edge sends
- * them only to shards that can't read a part.
+ * them only in a leaderless keyspace.
  */
 public record PartReader(Planner whole, DataCommand.Action part) implements Planner {
   @Override
@@ -15,7 +14,7 @@ public record PartReader(Planner whole, DataCommand.Action part) implements Plan
 
   @Override
   public boolean sendsSteps(CommandContext context) {
-    return !context.has(Feature.COMMANDS) || !context.has(Feature.LARGE_DATA);
+    return !context.hasLeaders();
   }
 
   @Override

@@ -4,8 +4,7 @@ import dev.memdi.api.ReplyValue;
 
 /**
  * A command that consists of {@linkplain Step steps}. The Redis protocol sends the steps instead of
- * the arguments, so the command also works over several shards, without leaders, and with older
- * nodes.
+ * the arguments, so the command also works over several shards, and without leaders.
  */
 public interface Planner extends DataCommand.Action {
   /** Throws {@link CommandException} if the arguments are invalid. */

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A pop with a <i>ticket</i> stays in its shard until that ticket is confirmed. Such a pop has
  * the level of {@link Feature#REDELIVERY}, and its seed is the ticket. A push with that feature
- * level is a return, and needs no free memory.
+ * level is a return, and needs no free memory. Any other new call has the cluster's level, which is
+ * higher.
  *
  * @param push its seed is the pop's ticket, or {@link #NO_TICKET}
  */
@@ -170,9 +171,8 @@ public record Popped(CommandCall push) {
     return push.words().getFirst().equals(ZADD) ? (arguments - 3) / 2 : arguments - 2;
   }
 
-  /** The step that returns the elements. Below the feature's level, it is an ordinary push. */
-  public Step.Call step(int clusterLevel) {
-    int level = Feature.REDELIVERY.isIn(clusterLevel) ? MARKED : Feature.COMMANDS.level();
-    return new Step.Call(with(push, ticket(), level), true);
+  /** The step that returns the elements. */
+  public Step.Call step() {
+    return new Step.Call(with(push, ticket(), MARKED), true);
   }
 }

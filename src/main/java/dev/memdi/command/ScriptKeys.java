@@ -46,7 +46,7 @@ public interface ScriptKeys {
    */
   long epochMicros();
 
-  /** Removes all keys with these prefixes, each within its database. All nodes must know that. */
+  /** Removes all keys with these prefixes, each within its database. */
   void flush(List<Bytes> prefixes);
 
   /** A count that grows with the work of commands and listings, in the units of {@link Keys}. */

@@ -92,8 +92,7 @@ final class BatchPipeline {
     lastAddedMillis = context.host().millis();
     startMillis = batches.isEmpty() ? lastAddedMillis : startMillis;
     open =
-        context.host().mayPipeline()
-            && backOff == 0
+        backOff == 0
             && run.isInHeap()
             && run.unloggedAnswers().isEmpty()
             && bytes + run.bytesInFlight() <= context.limits().batchBytes();

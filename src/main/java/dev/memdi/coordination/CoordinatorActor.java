@@ -8,7 +8,6 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.RetirementHook;
 import dev.memdi.api.resharding.RetirementResult;
 import dev.memdi.api.resharding.ShardGeneration;
@@ -17,7 +16,6 @@ import dev.memdi.memory.MemoryAccount;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.raft.environment.ReplicaListener;
-import dev.memdi.routing.ClusterLimits;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.routing.Submission;
@@ -124,7 +122,6 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       List<ShardAccess> shards,
       ReplicaListener listener,
       CoordinatorLimits limits,
-      ClusterLimits cluster,
       DataMemory memory,
       Scripts scripts,
       CommitRules rules,
@@ -429,16 +426,6 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     @Override
     public boolean hasLittleCapacity() {
       return setup.memory.hasLittleCapacity(setup.firstShard + home);
-    }
-
-    @Override
-    public boolean mayPipeline() {
-      return setup.cluster.has(Feature.PIPELINED_COMMITS);
-    }
-
-    @Override
-    public boolean mayAnswerAsRead() {
-      return setup.cluster.has(Feature.SCRIPT_READS);
     }
 
     @Override

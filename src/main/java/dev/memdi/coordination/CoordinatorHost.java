@@ -65,16 +65,6 @@ interface CoordinatorHost {
     return Long.MAX_VALUE / 2;
   }
 
-  /** Whether all nodes have {@code Feature.PIPELINED_COMMITS}. */
-  default boolean mayPipeline() {
-    return false;
-  }
-
-  /** Whether all nodes have {@code Feature.SCRIPT_READS}. */
-  default boolean mayAnswerAsRead() {
-    return false;
-  }
-
   /** A linearizable read of the home's table; null if it must be submitted instead. */
   default @Nullable Outcome readDirectly(Operation.Read read) {
     return null;

@@ -57,7 +57,6 @@ final class ReadCheck {
       BatchRun run,
       PublishedTable.@Nullable View home) {
     if (home == null
-        || !context.host().mayAnswerAsRead()
         || context.replies().bytesInChecks > context.limits().bytesInChecks()
         || !home.isOpenAfter(run.table().deadlines(context.home()).passed())
         || run.table().wasListed()

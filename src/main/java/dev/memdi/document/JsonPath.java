@@ -4,7 +4,6 @@ import dev.memdi.api.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,12 +65,6 @@ public final class JsonPath {
       }
     }
     return false;
-  }
-
-  /** Whether a path has {@code =~}, perhaps only in a string. */
-  public static boolean mayHavePattern(Bytes text) {
-    return IntStream.range(1, text.length())
-        .anyMatch(at -> text.at(at) == '~' && text.at(at - 1) == '=');
   }
 
   public Bytes text() {

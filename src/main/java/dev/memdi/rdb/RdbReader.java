@@ -1,8 +1,6 @@
 package dev.memdi.rdb;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.CollectionType;
-import dev.memdi.api.feature.Feature;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -91,20 +89,6 @@ public final class RdbReader {
     actual.update(payload.array(), 0, payload.length() - Long.BYTES);
     ByteBuffer footer = footer(payload);
     return footer.getChar() <= HIGHEST_PAYLOAD_VERSION && footer.getLong() == actual.getValue();
-  }
-
-  /** The feature that nodes need to restore a payload of {@code DUMP}, by its first bytes. */
-  public static Feature featureOf(Bytes payload) {
-    int code = payload.isEmpty() ? Codes.END : payload.at(0) & 0xff;
-    if (code != Codes.MODULE && code != Codes.KEY_METADATA_OR_SLOT_IMPORT) {
-      return Feature.DUMPS;
-    }
-    boolean hasId =
-        code == Codes.MODULE
-            && payload.length() >= 2 + Long.BYTES
-            && (payload.at(1) & 0xff) == Codes.LENGTH_64;
-    ModuleType type = hasId ? ModuleType.of(ByteBuffer.wrap(payload.array()).getLong(2)) : null;
-    return Feature.of(type == null ? CollectionType.JSON : type.collection);
   }
 
   /** Reads a payload of {@code DUMP}, as a key of that database with that deadline. */

@@ -286,11 +286,6 @@ public final class BlockedClients {
     }
 
     @Override
-    public int level() {
-      return core.window().level();
-    }
-
-    @Override
     public void settled(Popped popped, boolean isBack) {
       siblings.returned().add(isBack ? popped.size() : 0);
       reportToAll(List.of(popped), Delivery.RECEIVED);

@@ -324,9 +324,9 @@ public final class ClientMemory implements Extension {
 
   /**
    * Closes clients above 1.5 times the budget, subscribers first, even if they are not slow. Pushed
-   * messages and answers from an earlier release take no reservations, so nothing else bounds them.
-   * The largest client does not count, so that a sole client is always served. During a loan, most
-   * of it does: all subscribers may share the same messages.
+   * messages take no reservations, so nothing else bounds them. The largest client does not count,
+   * so that a sole client is always served. During a loan, most of it does: all subscribers may
+   * share the same messages.
    */
   private void enforceHardLimit() {
     long floor = account.commandLimit(pace());

@@ -16,6 +16,9 @@ public final class ClusterLimits {
   /** The feature level while this node has not joined its cluster. */
   public static final int UNKNOWN = -1;
 
+  /** The lowest feature level that a member can have. */
+  private static final int OLDEST = 11;
+
   public static final Refusal NOT_JOINED =
       new Refusal.Unavailable(
           "this node is not in its cluster yet: try again, or ask another node");
@@ -66,6 +69,13 @@ public final class ClusterLimits {
    */
   public int level() {
     return level;
+  }
+
+  /**
+   * The feature level for new commands: {@link #level}, and one that all nodes have before that.
+   */
+  public int usableLevel() {
+    return Math.max(level, OLDEST);
   }
 
   /** Whether this node knows that all nodes have that feature. */

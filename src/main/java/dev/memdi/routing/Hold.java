@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
  * class that calls {@link PendingRequests#hold} and {@link PendingRequests#release}.
  */
 enum Hold {
-  /** Its execution depends on the feature level, which this node does not know yet. */
+  /**
+   * Its execution depends on the feature level or the limits of a cluster that is not known yet.
+   */
   CLUSTER_VIEW(/* renumbers= */ false, ClusterLimits.NOT_JOINED),
 
   /** It waits for a reservation: see {@link MemoryHolds}. */

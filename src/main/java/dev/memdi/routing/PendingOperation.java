@@ -203,11 +203,6 @@ final class PendingOperation {
     return size.isLarge() && session == OWN && isWrite() && submission.pacing().delaysWrites();
   }
 
-  void dropCorrectionsAbove(int level) {
-    Operation fitted = FeatureCheck.fitted(operation(), level);
-    submission = fitted.equals(operation()) ? submission : submission.with(fitted);
-  }
-
   void encodeAs(Encoding chosen) {
     encoding = chosen;
   }

@@ -32,9 +32,6 @@ final class PopReturns {
 
     void schedule(Object key, Duration delay, Runnable task);
 
-    /** The lowest feature level in the cluster. */
-    int level();
-
     /** Reports that a pop's elements were returned to their key, or can never be returned. */
     void settled(Popped popped, boolean isBack);
   }
@@ -83,7 +80,7 @@ final class PopReturns {
     List<Step> steps = new ArrayList<>();
     long bytes = 0;
     while (!waiting.isEmpty()) {
-      Step step = waiting.getFirst().step(host.level());
+      Step step = waiting.getFirst().step();
       bytes += OperationSize.of(new Operation.Steps(List.of(), List.of(step)));
       if (bytes > SHARED_BYTES && !steps.isEmpty()) {
         break;

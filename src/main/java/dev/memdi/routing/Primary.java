@@ -13,8 +13,8 @@ import java.util.function.Consumer;
  * The node that clients should use, as this node knows it. It is only advice: every node serves
  * every key, so a stale answer loses nothing. Thread-safe.
  *
- * <p>The catalog names the primary. While it names none, as in a cluster with older nodes, the
- * leader of the first shard stands in, or else the first node that answers.
+ * <p>The catalog names the primary. While it names none, the leader of the first shard stands in,
+ * or else the first node that answers.
  */
 public final class Primary {
   /** Receives each change, in order, on the thread of a node's actor. It must not block. */

@@ -11,7 +11,6 @@ import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.codec.Freeze;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Popped;
 import dev.memdi.command.control.ControlCodec;
 import dev.memdi.command.control.ControlRequest;
@@ -110,7 +109,6 @@ final class SessionCore {
     Operation operation = submission.operation();
     int bytes = OperationSize.of(operation);
     var pending = new PendingOperation(submission, bytes, window.classify(operation, bytes), now);
-    pending.dropCorrectionsAbove(window.level());
     Optional<Refusal> refusal = window.refuse(pending, pauses.bytesPassedBy(operation));
     if (refusal.isPresent()) {
       return refusal;
@@ -123,7 +121,7 @@ final class SessionCore {
     }
     requests.add(pending);
     if (pending.size() != Size.COORDINATION) {
-      fitToLevel(pending);
+      prepare(pending);
     }
     if (pending.reservesOwnSize()) {
       reservations.reserve(pending, bytes);
@@ -142,17 +140,15 @@ final class SessionCore {
     return Optional.empty();
   }
 
-  /** Chooses an encoding that all nodes can read, or holds the operation until that is known. */
-  private void fitToLevel(PendingOperation pending) {
+  /** Chooses the encoding, and holds commands and transactions until this node has joined. */
+  private void prepare(PendingOperation pending) {
     boolean mayMeetLimit = FeatureCheck.mayMeetLimit(pending.operation());
-    boolean version2 = Feature.WHOLE_TRANSACTIONS.isIn(window.level());
-    if (pending.mayWait() && (version2 || !pending.isWrite())) {
+    if (pending.mayWait()) {
       pending.encodeAs(Encoding.PACED);
-    } else if (version2 && mayMeetLimit) {
+    } else if (mayMeetLimit) {
       pending.encodeAs(Encoding.WHOLE);
     }
-    if (window.level() == ClusterLimits.UNKNOWN
-        && (mayMeetLimit || FeatureCheck.needed(pending.operation()) != Feature.STRINGS)) {
+    if (!window.hasJoined() && (mayMeetLimit || FeatureCheck.needsLeader(pending.operation()))) {
       requests.hold(pending, Hold.CLUSTER_VIEW);
     }
   }
@@ -161,13 +157,14 @@ final class SessionCore {
   boolean viewChanged(ClusterView view) {
     window.viewChanged(view);
     encoder.within(window.bounds());
+    if (!window.hasJoined()) {
+      return false;
+    }
     List<PendingOperation> held =
         requests.all().stream().filter(each -> each.has(Hold.CLUSTER_VIEW)).toList();
     Map<PendingOperation, Refusal> refused = new LinkedHashMap<>();
     for (PendingOperation pending : held) {
       requests.release(pending, Hold.CLUSTER_VIEW);
-      pending.dropCorrectionsAbove(window.level());
-      fitToLevel(pending);
       window.refuseUnreadable(pending).ifPresent(refusal -> refused.put(pending, refusal));
     }
     var _ = requests.remove(refused::containsKey);
@@ -258,9 +255,7 @@ final class SessionCore {
 
   private void complete(PendingOperation pending, Outcome outcome, long now) {
     latencies.add(now - pending.arrivedAt());
-    if (pending.operation() instanceof Operation.Exec
-        && outcome instanceof Outcome.Done
-        && Feature.PIPELINED_COMMITS.isIn(window.level())) {
+    if (pending.operation() instanceof Operation.Exec && outcome instanceof Outcome.Done) {
       scripted.committed(pending.steps(), now);
     }
     requests.complete(pending, outcome);

@@ -99,9 +99,9 @@ final class SessionWindow {
     return changed;
   }
 
-  /** The lowest feature level in the cluster, or {@link ClusterLimits#UNKNOWN}. */
-  int level() {
-    return level;
+  /** Whether this node knows the feature level and the limits of its cluster. */
+  boolean hasJoined() {
+    return level != ClusterLimits.UNKNOWN;
   }
 
   WriteBounds bounds() {
@@ -192,15 +192,13 @@ final class SessionWindow {
 
   /** Refuses an operation that a node of an earlier release could not read. */
   Optional<Refusal> refuseUnreadable(PendingOperation pending) {
-    return level == ClusterLimits.UNKNOWN
-        ? Optional.empty()
-        : FeatureCheck.ofLevel(level, pending.operation());
+    return hasJoined() ? FeatureCheck.ofLevel(level, pending.operation()) : Optional.empty();
   }
 
   private Optional<Refusal> refuseOversized(PendingOperation pending) {
     if (pending.bytes() > inForce.message()) {
       return Optional.of(
-          level == ClusterLimits.UNKNOWN && pending.bytes() <= own.message()
+          !hasJoined() && pending.bytes() <= own.message()
               ? ClusterLimits.NOT_JOINED
               : new Refusal.TooLarge("the operation", pending.bytes(), inForce.message()));
     }

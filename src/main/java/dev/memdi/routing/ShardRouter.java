@@ -4,7 +4,6 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
@@ -21,7 +20,6 @@ import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.Popped;
 import dev.memdi.command.control.ControlRequest;
@@ -256,19 +254,14 @@ public final class ShardRouter extends OneGenerationRouter {
   }
 
   public boolean needsCoordinator(Operation operation) {
-    return coordinators.isNeededFor(operation) && hasCoordinators();
-  }
-
-  private boolean hasCoordinators() {
-    return has(Feature.TRANSACTIONS);
+    return coordinators.isNeededFor(operation) && hasLeaders();
   }
 
   private Optional<Refusal> refuseAcrossShards(Operation operation) {
     return switch (operation) {
       case Operation.Batch _, Operation.Steps _, Operation.ReadEach _, Operation.Call _ ->
           refuseUnlessOfOneShard(operation);
-      case Operation.Exec _ ->
-          FeatureCheck.ofCluster(this, operation).or(() -> Optional.of(new Refusal.CrossShard()));
+      case Operation.Exec _ -> Optional.of(new Refusal.CrossShard());
       case Operation.Coordination _, Operation.Fetch _ ->
           Optional.of(new Refusal.Invalid("only a coordinator may send this"));
       case SetRun _ -> Optional.of(new Refusal.Invalid("only the Redis server may send this"));
@@ -304,10 +297,7 @@ public final class ShardRouter extends OneGenerationRouter {
 
   @Override
   public int level() {
-    int level = limits.level();
-    return keyspace.isLeaderless() || level == ClusterLimits.UNKNOWN
-        ? ClusterView.Node.LATEST
-        : level;
+    return limits.usableLevel();
   }
 
   @Override
@@ -327,11 +317,7 @@ public final class ShardRouter extends OneGenerationRouter {
 
   @Override
   public void changedKeys(int shard, long from, Consumer<Changes> whenDone) {
-    ChangeDetail detail =
-        limits.has(Feature.NEW_KEY_EVENTS)
-            ? ChangeDetail.KEYS_AND_CREATIONS
-            : limits.has(Feature.LARGE_DATA) ? ChangeDetail.KEYS : ChangeDetail.VALUES;
-    poll(shard, Bytes.EMPTY, from, detail, whenDone);
+    poll(shard, Bytes.EMPTY, from, ChangeDetail.KEYS_AND_CREATIONS, whenDone);
   }
 
   @Override
@@ -359,12 +345,10 @@ public final class ShardRouter extends OneGenerationRouter {
   @Override
   public void raise(
       int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
-    if (limits.has(Feature.SKIPS)) {
+    if (knowsCluster()) {
       sessions.get(shard).tell(new ShardSession.Raise(floor, timeout, whenDone));
-    } else if (!knowsCluster()) {
-      whenDone.accept(Optional.of(ClusterLimits.NOT_JOINED));
     } else {
-      whenDone.accept(Optional.of(new Refusal.Invalid(Feature.SKIPS.refusal().message())));
+      whenDone.accept(Optional.of(ClusterLimits.NOT_JOINED));
     }
   }
 
@@ -406,12 +390,11 @@ public final class ShardRouter extends OneGenerationRouter {
                             done.result(),
                             all -> whenOpen.accept(downloads.add(all)),
                             whenRefused));
-            case Outcome.Refused(Refusal refusal) -> // the level may have been unknown
-                whenRefused.accept(hasCoordinators() ? refusal : new Refusal.CrossShard());
+            case Outcome.Refused(Refusal refusal) -> whenRefused.accept(refusal);
             case Outcome.Unknown(String why) -> whenRefused.accept(new Refusal.Unavailable(why));
           }
         };
-    if (hasCoordinators()) {
+    if (hasLeaders()) {
       send(0, request, resume);
     } else {
       whenRefused.accept(new Refusal.CrossShard());
@@ -458,7 +441,7 @@ public final class ShardRouter extends OneGenerationRouter {
 
   @Override
   public CompletionStage<Optional<Freeze.State>> freezeState() {
-    if (!knowsCluster() || !has(Feature.FREEZES)) {
+    if (!knowsCluster() || !hasLeaders()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     return freezeState(Consistency.LOCAL)

@@ -18,7 +18,6 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.ChangeDetail;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Settings;
@@ -369,12 +368,10 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
    * has dropped this shard, and can forward only those writes that it has sent nowhere.
    */
   private List<WriteBursts.WriteBurst> takeWrites(long now) {
-    int level = core.window().level();
-    boolean hasJoined = level != ClusterLimits.UNKNOWN;
-    if (hasHadLeader || (hasJoined && !Feature.RESHARDING.isIn(level))) {
+    if (hasHadLeader) {
       return core.takeWrites(now);
     }
-    if (!hasJoined) {
+    if (!core.window().hasJoined()) {
       var _ =
           search.rejected(Optional.empty()); // nothing is in flight, so nothing would end the guess
     } else if (!probing && !core.requests().writes().isEmpty()) {

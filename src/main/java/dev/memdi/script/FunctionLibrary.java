@@ -2,7 +2,6 @@ package dev.memdi.script;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.OwnRefusals;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.lua.LuaChunk;
 import dev.memdi.lua.LuaError;
@@ -52,20 +51,6 @@ public record FunctionLibrary(String name, Bytes text, LuaChunk chunk, List<Entr
                   : LuaScripts.advice(e) + OwnRefusals.SCRIPT_LIMIT);
     }
     throw new CommandException("ERR Error registering functions: " + ScriptReplies.line(problem));
-  }
-
-  /** A node of an earlier release loads each stored library too, as for {@code FUNCTION LIST}. */
-  void requireLoadsWithoutServer() {
-    LuaLimits limits = LuaLimits.DEFAULT.withStackBytes(LuaScripts.STACK_OF_ANY_THREAD);
-    try {
-      var _ =
-          FunctionRegistry.load(
-              StandardLibrary.newState(
-                  RedisLibrary.OF_LOADING_WITHOUT_SERVER, limits.withAtMostSteps(MAX_STEPS)),
-              chunk);
-    } catch (LuaError | LuaLimitException _) {
-      throw CommandException.own(Feature.COMMAND_OPTIONS.refusal().message());
-    }
   }
 
   private static String name(List<String> shebang) {

@@ -7,7 +7,6 @@ import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.WriteBounds;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.ScriptKeys;
@@ -77,9 +76,6 @@ final class FunctionTexts {
 
   /** Throws {@link CommandException} if a name is taken, or if there is no space. */
   void load(ScriptKeys keys, FunctionLibrary library, boolean replaces) {
-    if (!lua.host.has(Feature.COMMAND_OPTIONS)) {
-      library.requireLoadsWithoutServer();
-    }
     ReservedHash hash = own(keys, 0);
     Optional<FunctionLibrary> old = library(hash, LIBRARY, library.name());
     if (old.isPresent() && !replaces) {

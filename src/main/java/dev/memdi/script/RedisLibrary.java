@@ -36,10 +36,6 @@ final class RedisLibrary {
       always().function("register_function", FunctionRegistry::register).buildStrict();
   static final LuaTable OF_LOADING = named(new LuaLibrary(), LOADING).build();
 
-  /** What a library finds on a node of memdi 0.5 or before. */
-  static final LuaTable OF_LOADING_WITHOUT_SERVER =
-      new LuaLibrary().value("redis", LOADING).build();
-
   private static final String BAD_ARGUMENTS = "ERR wrong number or type of arguments";
 
   private RedisLibrary() {}

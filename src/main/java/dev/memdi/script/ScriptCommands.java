@@ -156,7 +156,11 @@ final class ScriptCommands {
     ScriptTally.Calls calls = admit(run, command, arguments);
     Step.Call step =
         command.step(
-            arguments, run.database, run.epochMillis, run.random.nextLong(), run.scripts.host::has);
+            arguments,
+            run.database,
+            run.epochMillis,
+            run.random.nextLong(),
+            run.scripts.host.level());
     checkPermissions(run, run.request.permissions().refuse(step.call()));
     checkWrite(run, step.writes());
     if (step.writes()) {

@@ -3,7 +3,6 @@ package dev.memdi.script;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandInfo;
 import dev.memdi.command.Subscribed;
 import dev.memdi.command.scan.Cursors;
@@ -19,8 +18,8 @@ public interface ScriptHost {
   /** The reply to {@code COMMAND COUNT}. */
   int commandCount();
 
-  /** Whether all nodes are known to have a feature. */
-  boolean has(Feature feature);
+  /** The feature level for the commands of a script. */
+  int level();
 
   Cursors cursors();
 

@@ -4,12 +4,10 @@ import dev.memdi.access.Prefixes;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
-import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.registry.DataCommands;
@@ -150,30 +148,13 @@ final class ScriptPages implements KeyPages {
   }
 
   @Override
-  public boolean flushAtOnce(List<Bytes> prefixes) {
-    if (!run.scripts.host.has(Feature.ATOMIC_FLUSHES)) {
-      return false;
-    }
-    return run.charged(() -> {
-      run.keys.flush(IndexRegistry.inFlush(prefixes));
-      endFlush();
-      return true;
-    });
-  }
-
-  @Override
-  public void delete(List<Key> keys, Runnable next) {
-    for (Key key : keys) {
-      run.step(new Step.Make(Operation.Delete.of(key))).checkAllDone();
-      run.audit.wrote(Database.name(key));
-    }
-    next.run();
-  }
-
-  @Override
-  public void endFlush() {
-    run.flushed(in.command());
-    reply = ReplyValue.OK;
+  public void flush(List<Bytes> prefixes, Walk walk) {
+    reply =
+        run.charged(() -> {
+          run.keys.flush(IndexRegistry.inFlush(prefixes));
+          run.flushed(in.command());
+          return ReplyValue.OK;
+        });
   }
 
   @Override

@@ -3,21 +3,20 @@ package dev.memdi.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.feature.Feature;
+import dev.memdi.api.ClusterView;
 import dev.memdi.command.registry.DataCommands;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The options of feature level 11. Redis 8.8 or Valkey 9.1 gave the replies. */
 class NewOptionsTest {
   private final PlainShard shard = new PlainShard();
-  private Predicate<Feature> isOnAll = _ -> true;
+  private int level = ClusterView.Node.LATEST;
   private long now = 1000;
 
   private String run(String line) {
     var words = Stream.of(line.split(" ")).map(Bytes::utf8).toList();
-    return shard.run(DataCommands.operation(DataCommands.step(words, 0, now, 7, isOnAll)));
+    return shard.run(DataCommands.operation(DataCommands.step(words, 0, now, 7, level)));
   }
 
   /** Each line has commands, and may end with the start of the last one's reply. */
@@ -151,8 +150,8 @@ class NewOptionsTest {
   }
 
   @Test
-  void commandsRunAsBeforeWhileANodeIsOlder() {
-    isOnAll = feature -> feature.isIn(10);
+  void entriesOfAnEarlierLevelRunAsBefore() {
+    level = 10;
     fillStream(1);
     check(
         """

@@ -3,7 +3,6 @@ package dev.memdi.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.memdi.api.feature.Feature;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.RespNode;
 import dev.memdi.edge.resp.dispatch.RedisServer;
@@ -54,7 +53,7 @@ public abstract class RandomComparison {
 
   private List<String> covered() {
     return covers().stream()
-        .filter(row -> (row.feature() == Feature.REDIS_8) == needsRedis8())
+        .filter(row -> SampleRequests.needsRedis8(row) == needsRedis8())
         .map(DataCommand::name)
         .toList();
   }

@@ -92,4 +92,9 @@ public final class SampleRequests {
       return false;
     }
   }
+
+  /** Whether Redis 7.4 lacks the command. */
+  public static boolean needsRedis8(DataCommand row) {
+    return row.name().matches("hgetdel|hgetex|hsetex|msetex|delex|xdelex|xackdel");
+  }
 }

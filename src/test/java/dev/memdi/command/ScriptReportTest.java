@@ -12,11 +12,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.ScriptReport.Detail;
-import dev.memdi.routing.FeatureCheck;
-import dev.memdi.routing.PinnedRouter;
-import dev.memdi.routing.Router;
 import dev.memdi.store.transaction.PendingRevisions;
 import java.util.List;
 import java.util.Map;
@@ -51,28 +47,6 @@ class ScriptReportTest {
       assertThat(ScriptTermsCodec.decode(script.allowed()))
           .isEqualTo(ScriptTermsCodec.decode(allowed));
     }
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  void onlyAReportOfReadsGoesToAnEarlierRelease(Detail detail) {
-    var exec =
-        new Operation.Exec(
-            new Operation.Steps(List.of(), List.of(ReportDetailCodec.request(detail, SCRIPT))),
-            true);
-    Router earlier =
-        new PinnedRouter() {
-          @Override
-          protected Router delegate() {
-            throw new UnsupportedOperationException();
-          }
-
-          @Override
-          public int level() {
-            return Feature.SCRIPT_TRACES.level() - 1;
-          }
-        };
-    assertThat(FeatureCheck.ofCluster(earlier, exec).isEmpty()).isEqualTo(detail == Detail.READS);
   }
 
   @Test

@@ -213,8 +213,8 @@ class ArrangedCommitsTest {
     Stepped home = new Stepped(1);
     home.runMillis = 1000;
     home.run();
-    Step notOnLoop = new Step.Peek(B);
-    home.add(1, exec(script("fields").steps().steps().getFirst(), notOnLoop));
+    Step needsCommit = new Step.Make(Operation.Set.of(B, Bytes.EMPTY)); // also not on the loop
+    home.add(1, exec(script("fields").steps().steps().getFirst(), needsCommit));
     home.runUntil(_ -> {
       if (writes) {
         write(1, exec(call("hincrby " + link(0) + " other 1")).steps());
@@ -672,6 +672,7 @@ class ArrangedCommitsTest {
     final List<Outcome> answers = new ArrayList<>();
     private final int home;
     final List<Sent> inFlight = new ArrayList<>();
+    private final List<Runnable> wakeUps = new ArrayList<>();
     IntFunction<PublishedTable> replicas = n -> shards.get(n).atLeader();
     Consumer<Duration> passTime = _ -> fail("nothing has timed out");
     Runnable duringRun = () -> {}; // of the present batch
@@ -717,6 +718,7 @@ class ArrangedCommitsTest {
 
     void runUntil(Predicate<Sent> next) {
       coordinator.proceed();
+      wakeUp();
       while (!inFlight.isEmpty() && !next.test(inFlight.getFirst())) {
         Sent sent = inFlight.removeFirst();
         switch (sent.operation) {
@@ -728,6 +730,13 @@ class ArrangedCommitsTest {
               shards.get(sent.shard).write(++sessions, write, 0, sent.reply);
           case Operation.Read read -> shards.get(sent.shard).read(read, 0, sent.reply);
         }
+        wakeUp();
+      }
+    }
+
+    private void wakeUp() {
+      while (!wakeUps.isEmpty()) {
+        wakeUps.removeFirst().run();
       }
     }
 
@@ -757,8 +766,12 @@ class ArrangedCommitsTest {
 
     @Override
     public void schedule(Duration delay, Runnable task) {
-      passTime.accept(delay);
-      task.run();
+      if (delay.isZero()) {
+        wakeUps.add(task);
+      } else {
+        passTime.accept(delay);
+        task.run();
+      }
     }
 
     @Override

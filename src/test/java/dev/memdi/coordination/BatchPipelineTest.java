@@ -65,9 +65,7 @@ class BatchPipelineTest implements CoordinatorHost {
   private final Deque<Sent> inFlight = new ArrayDeque<>();
   private final Map<Long, Outcome> answers = new TreeMap<>();
   private final List<Runnable> timers = new ArrayList<>();
-  private boolean upgraded = true;
   private boolean sendsHugeAnswer;
-  private boolean answersAsRead;
   private long sessions;
   private long millis;
   private int pipelined;
@@ -114,17 +112,6 @@ class BatchPipelineTest implements CoordinatorHost {
   @Override
   public boolean ignores(ActorRef<Answers> edge, long sequence, long allowance) {
     return sendsHugeAnswer;
-  }
-
-  @Test
-  void nothingIsPipelinedBeforeAllNodesAreUpgraded() {
-    upgraded = false;
-
-    add("incr a", "incr a");
-    deliverAll();
-
-    assertThat(pipelined).isZero();
-    assertThat(numbers()).containsExactly(1L, 2L);
   }
 
   @ParameterizedTest(name = "after {0} commits")
@@ -239,7 +226,6 @@ class BatchPipelineTest implements CoordinatorHost {
 
   @Test
   void readingScriptsCommitWhileManyAnswersWaitForTheirChecks() {
-    answersAsRead = true;
     for (int round = 0; round < 2; round++) {
       for (int i = 0; i < 20; i++) {
         add(script("read"));
@@ -254,11 +240,6 @@ class BatchPipelineTest implements CoordinatorHost {
       }
     }
     assertThat(answers).hasSize(40);
-  }
-
-  @Override
-  public boolean mayAnswerAsRead() {
-    return answersAsRead;
   }
 
   private static Operation.Steps script(String name) {
@@ -447,11 +428,6 @@ class BatchPipelineTest implements CoordinatorHost {
     tasksOffLoop++;
     millis += millisOffLoop;
     task.run();
-  }
-
-  @Override
-  public boolean mayPipeline() {
-    return upgraded;
   }
 
   @Override

@@ -72,7 +72,6 @@ final class CommitModel implements TransactionClients.Nodes {
   private long now;
   private long numbers;
   private boolean faulty;
-  private long pipelinesFrom;
 
   CommitModel(long seed, StoreRules rules, Checked checked) {
     this(seed, rules, checked, SHARDS);
@@ -99,12 +98,6 @@ final class CommitModel implements TransactionClients.Nodes {
       shards.add(new PerfectShard(shard, rules, this::check));
       elect(shard);
     }
-  }
-
-  /** No batch is pipelined before that time, as while a node of an earlier release remains. */
-  CommitModel upgradedAt(long millis) {
-    pipelinesFrom = millis;
-    return this;
   }
 
   /** Throws any violation, and returns how many requests of each kind were done. */
@@ -409,11 +402,6 @@ final class CommitModel implements TransactionClients.Nodes {
     @Override
     public void answer(Map<WaitingExec, Outcome> outcomes) {
       outcomes.forEach((request, outcome) -> requests.get(request.id).accept(outcome));
-    }
-
-    @Override
-    public boolean mayPipeline() {
-      return now >= pipelinesFrom;
     }
 
     @Override

@@ -74,7 +74,6 @@ class CommitModelTest {
     for (long seed = first; seed < first + seeds; seed++) {
       try {
         new CommitModel(seed, StoreRules.SOUND, checked, shards)
-            .upgradedAt(upgradeMillis(seed))
             .run()
             .forEach((kind, count) -> done.merge(kind, count, Integer::sum));
       } catch (AssertionError | RuntimeException failure) {
@@ -82,15 +81,6 @@ class CommitModelTest {
       }
     }
     assertThat(done).as("requests that were done, by kind").doesNotContainValue(0);
-  }
-
-  /** Of three clusters, one never pipelines, and one begins to do so during its faults. */
-  private static long upgradeMillis(long seed) {
-    return switch (Math.floorMod(seed, 3)) {
-      case 1 -> 200;
-      case 2 -> Long.MAX_VALUE;
-      default -> 0;
-    };
   }
 
   @ParameterizedTest(name = "{0}")

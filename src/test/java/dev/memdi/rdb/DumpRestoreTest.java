@@ -5,10 +5,8 @@ import static dev.memdi.rdb.RdbSamples.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.OwnRefusals;
 import dev.memdi.command.PlainShard;
-import dev.memdi.command.registry.DataCommands;
 import dev.memdi.testing.TestProfile;
 import java.io.IOException;
 import java.util.Collections;
@@ -128,13 +126,6 @@ class DumpRestoreTest {
     assertThat(shard.run("XRESTORE", "k", "CONSUMER", "g", "a", 1, 1, "1-0")).isEqualTo("OK");
     assertThat(shard.run("XRESTORE", "k", "CONSUMER", "g", "b", 1, 1, "1-0")).endsWith("one has");
     assertThat(shard.run("XPENDING", "k", "g")).isEqualTo("[1, 1-0, 1-0, [[a, 1]]]");
-  }
-
-  @Test
-  void callsNeedTheirOwnFeatureLevel() {
-    List<Bytes> arguments = List.of(Bytes.utf8("RESTORE"), TEXT, Bytes.utf8("0"), TEXT);
-    assertThat(DataCommands.step(arguments, 0, 0, 0).call().level())
-        .isEqualTo(ClusterView.Node.DUMPS);
   }
 
   /** The checksums are right, so each change reaches the decoder. */

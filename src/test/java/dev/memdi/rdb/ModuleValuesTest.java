@@ -67,7 +67,7 @@ class ModuleValuesTest {
             0,
             0,
             0,
-            Feature.DUMPS.level());
+            Feature.DOCUMENTS.level() - 1);
 
     assertThat(
             new PlainShard()

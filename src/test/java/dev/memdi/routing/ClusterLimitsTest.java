@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.WriteBounds.Room;
-import dev.memdi.api.feature.Feature;
 import java.util.Arrays;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -14,26 +13,24 @@ class ClusterLimitsTest {
   private final ClusterLimits limits = new ClusterLimits(() -> false, _ -> Room.FREE);
 
   @Test
-  void collectionsNeedAllNodesToKnowThem() {
-    assertThat(limits.has(Feature.COLLECTIONS)).isFalse();
-    assertThat(allowed(1, 1)).isTrue();
-    assertThat(allowed(1, 0)).isFalse();
-    assertThat(allowed(2, 1)).isTrue();
-    assertThat(allowed()).isFalse();
+  void commandsGetTheLowestLevelOfTheNodes() {
+    see(13, 12, 14);
+
+    assertThat(limits.level()).isEqualTo(12);
+    assertThat(limits.usableLevel()).isEqualTo(12);
   }
 
   @Test
-  void clusterIsKnownWhenItHasANode() {
-    limits.viewChanged(ClusterView.EMPTY);
+  void nodeThatHasNotJoinedUsesTheOldestLevelOfAnyMember() {
+    see();
+
     assertThat(limits.level()).isEqualTo(ClusterLimits.UNKNOWN);
-    assertThat(allowed(0)).isFalse();
-    assertThat(limits.level()).isZero();
+    assertThat(limits.usableLevel()).isEqualTo(11);
   }
 
-  private boolean allowed(int... levels) {
+  private void see(int... levels) {
     limits.viewChanged(
         new ClusterView(Arrays.stream(levels).mapToObj(ClusterLimitsTest::node).toList()));
-    return limits.has(Feature.COLLECTIONS);
   }
 
   static ClusterView.Node node(int level) {

@@ -20,6 +20,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteNumber;
@@ -27,11 +28,11 @@ import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.LoggedCommand;
-import dev.memdi.api.feature.Feature;
-import dev.memdi.command.Popped;
+import dev.memdi.command.Arguments;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.Keys;
 import dev.memdi.command.RandomCalls;
 import dev.memdi.command.control.ControlRequest;
-import dev.memdi.command.registry.DataCommands;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.memory.Accounts;
@@ -73,7 +74,7 @@ class SessionCoreTest {
   @Test
   void searchesThatWaitForABuildLeaveTheWindowToOtherCommands() {
     var _ =
-        core.viewChanged(new ClusterView(List.of(ClusterLimitsTest.node(Feature.SEARCH.level()))));
+        core.viewChanged(new ClusterView(List.of(ClusterLimitsTest.node(ClusterView.Node.LATEST))));
     Backlog backlog = new Backlog(core, memory.account(), new ManualClock());
     Duration timeout = Duration.ofMinutes(1);
     var tags = new IndexRequest.TagValues(Bytes.wrap(new byte[6000]));
@@ -488,75 +489,57 @@ class SessionCoreTest {
     return (LoggedCommand.Client) new BurstDecoder(bursts.getFirst().burst()).next();
   }
 
-  @ParameterizedTest
-  @CsvSource({"7, false", "8, true"})
-  void transactionWaitsUntilTheLevelIsKnownButAPlainSetDoesNot(int level, boolean whole) {
+  @Test
+  void transactionWaitsUntilTheLevelIsKnownButAPlainSetDoesNot() {
     var _ = addTransaction();
     write();
     LoggedCommand.Client set = onlySentWrite();
     assertThat(set.write()).isInstanceOf(Operation.Set.class);
     assertThat(set.floor()).as("the transaction may still come").isEqualTo(1);
 
-    seeCluster(level);
-
-    assertThat(onlySentWrite().whole()).isEqualTo(whole);
+    seeCluster(ClusterView.Node.LATEST);
+    assertThat(onlySentWrite().whole()).isTrue();
   }
 
   @Test
-  void transactionIsRefusedIfANodeCouldNotReadOneStep() {
-    CompletableFuture<Outcome> early = addTransaction();
-    seeCluster(ClusterView.Node.COMMANDS - 1);
+  void commandAboveTheLevelOfTheClusterIsRefusedAlsoIfItHasWaitedForThatLevel() {
+    List<Bytes> words = List.of(Bytes.utf8("next"), Bytes.utf8("k"));
+    DataCommand.Action ofNextRelease =
+        new DataCommand.Action() {
+          @Override
+          public ReplyValue run(Arguments in, Keys keys) {
+            return ReplyValue.OK;
+          }
 
-    assertThat(List.of(early, addTransaction()))
-        .allSatisfy(
-            outcome -> assertThat(outcome.getNow(null)).isInstanceOf(Outcome.Refused.class));
-    assertThat(core.isEmpty()).isTrue();
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "XPENDING s g, 10, 5",
-    "XPENDING s g, 11, 11",
-    "XADD s * f acked, 10, 5",
-    "XADD s ACKED * f v, 11, 11",
-    "SET k v IFEQ w, 10, 5",
-    "DELIFEQ k v, 10, 5",
-    "JSON.GET k $[?(@.a=~'b')], 10, 10",
-    "JSON.GET k $[?(@.a=~'b')], 9, 9"
-  })
-  void commandOfAStartingNodeKeepsOnlyTheCorrectionsOfItsCluster(
-      String command, int cluster, int expected) {
-    Step.Call planned = RandomCalls.of(command);
-    Operation steps = new Operation.Steps(List.of(), List.of(planned));
+          @Override
+          public int minLevel() {
+            return ClusterView.Node.LATEST + 1;
+          }
+        };
+    Step.Call next =
+        DataCommand.read("next", 2, ofNextRelease, "")
+            .step(words, 0, 0, 0, ClusterView.Node.LATEST);
+    var steps = new Operation.Steps(List.of(), List.of(RandomCalls.of("RPUSH k a"), next));
+    var read = new Operation.Call(next.call());
     List<Operation> forms =
         List.of(
-            DataCommands.operation(planned),
-            steps,
-            new Operation.Exec((Operation.Steps) steps, false));
-    forms.forEach(early -> assertThat(add(early)).isEmpty());
+            read, new Operation.ReadEach(List.of(read)), steps, new Operation.Exec(steps, false));
+    List<Outcome> early = new ArrayList<>();
+    for (Operation form : forms) {
+      var request = new Request(form, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMinutes(1));
+      assertThat(core.add(new Submission(request, early::add), 0)).isEmpty();
+    }
+    assertThat(early).isEmpty();
 
-    seeCluster(cluster);
-    forms.forEach(late -> assertThat(add(late)).isEmpty());
+    seeCluster(ClusterView.Node.LATEST);
 
-    assertThat(core.requests().all())
-        .hasSize(2 * forms.size())
-        .allMatch(PendingOperation::isDue)
-        .extracting(pending -> levelOf(pending.operation()))
-        .containsOnly(expected);
-  }
+    assertThat(early).hasSize(4).containsOnly(new Outcome.Refused(FeatureCheck.NEEDS_UPGRADE));
+    assertThat(core.isEmpty()).isTrue();
+    forms.forEach(late -> assertThat(add(late)).contains(FeatureCheck.NEEDS_UPGRADE));
 
-  private static int levelOf(Operation operation) {
-    return operation instanceof Operation.Call read
-        ? read.call().level()
-        : ((Step.Call) Popped.stepsOf(operation).getFirst()).call().level();
-  }
+    seeCluster(ClusterView.Node.LATEST + 1);
 
-  @Test
-  void commandThatANodeLacksIsStillRefused() {
-    seeCluster(Feature.DOCUMENTS.level() - 1);
-
-    assertThat(add(DataCommands.operation(RandomCalls.of("JSON.GET k $[?(@.a=~'b')]"))))
-        .contains(Feature.DOCUMENTS.refusal());
+    forms.forEach(upgraded -> assertThat(add(upgraded)).isEmpty());
   }
 
   @Test

@@ -58,7 +58,8 @@ class ShardRouterTest {
 
   private final List<TestInbox<ShardSession.Command>> sessions = new ArrayList<>();
   private final ShardRouter router;
-  private final ClusterLimits limits = limitsWithoutCoordinators();
+  private final ClusterLimits limits =
+      new ClusterLimits(() -> this.full, shard -> isFull(shard) ? Room.FULL : Room.FREE);
   private boolean full;
 
   ShardRouterTest() {
@@ -105,10 +106,14 @@ class ShardRouterTest {
   }
 
   @Test
-  void aSortWhosePatternMayLeaveTheShardIsNotSent() {
+  void aSortWhosePatternMayLeaveTheShardGoesToACoordinator() {
     for (String name : List.of("SORT", "SORT_RO")) {
-      assertThat(asked(PlainShard.operation(name + " {t}k BY {t}w*"))).hasSize(1);
-      assertThat(asked(PlainShard.operation(name + " {t}k BY w*"))).isEmpty();
+      assertThat(asked(PlainShard.operation(name + " {t}k BY {t}w*")).values())
+          .singleElement()
+          .isNotInstanceOf(Operation.Exec.class);
+      assertThat(asked(PlainShard.operation(name + " {t}k BY w*")).values())
+          .singleElement()
+          .isInstanceOf(Operation.Exec.class);
     }
   }
 
@@ -200,12 +205,6 @@ class ShardRouterTest {
       assertThat(SizeCheck.refuse(form, Settings.from(ConfigFactory.empty()).limits()))
           .contains(new Refusal.Invalid("a script needs words"));
     }
-  }
-
-  private ClusterLimits limitsWithoutCoordinators() {
-    var limits = new ClusterLimits(() -> full, shard -> isFull(shard) ? Room.FULL : Room.FREE);
-    limits.viewChanged(new ClusterView(List.of(ClusterLimitsTest.node(ClusterView.Node.COMMANDS))));
-    return limits;
   }
 
   private boolean isFull(int shard) {

@@ -339,7 +339,7 @@ class ShardSessionTest {
   void anUnknownCommandOnAWaitedKeyIsLeftToTheShard() {
     var _ = waitAfter(1);
     List<Bytes> arguments = List.of(Bytes.utf8("NOTHING"), KEY.bytes());
-    var call = new CommandCall(arguments, List.of(1), 0, 1, 1, ClusterView.Node.COMMANDS);
+    var call = new CommandCall(arguments, List.of(1), 0, 1, 1, ClusterView.Node.LATEST);
     submit(DataCommands.operation(new Step.Call(call, true)), Consistency.LINEARIZABLE);
     leads(1, SELF);
     HERE.asked.expectMessageClass(Replicator.Write.class);

@@ -139,14 +139,6 @@ class KeyspaceScriptsTest implements UnlimitedKeys {
   }
 
   @Test
-  void libraryThatAnOlderNodeCouldNotLoadIsRefused() {
-    String ofValkey = "#!lua name=l\nserver.register_function('f', function() end)";
-
-    assertThat(send("FUNCTION", "LOAD", ofValkey)).contains("upgrade all nodes");
-    assertThat(send("FUNCTION", "LOAD", ofValkey.replace("server", "redis"))).isEqualTo("l");
-  }
-
-  @Test
   void theNumberOfLibrariesFollowsTheLimitOfAMessage() {
     for (int i = 0; i < 256; i++) {
       assertThat(send("FUNCTION", "LOAD", library("l" + i, "f" + i, "y"))).isEqualTo("l" + i);

@@ -1,12 +1,12 @@
 package dev.memdi.script;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.feature.Feature;
+import dev.memdi.api.ClusterView;
 import dev.memdi.command.Subscribed;
 import java.util.List;
 import java.util.Optional;
 
-/** A node without peers, subscribers, statistics or later features. */
+/** A node without peers, subscribers or statistics. */
 interface LoneHost extends ScriptHost {
   @Override
   default int commandCount() {
@@ -14,8 +14,8 @@ interface LoneHost extends ScriptHost {
   }
 
   @Override
-  default boolean has(Feature feature) {
-    return false;
+  default int level() {
+    return ClusterView.Node.LATEST;
   }
 
   @Override

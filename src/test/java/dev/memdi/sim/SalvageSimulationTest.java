@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
@@ -13,7 +14,6 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.FreezeChange;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Popped;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.recovery.salvage.SalvageRules;
@@ -251,7 +251,7 @@ class SalvageSimulationTest {
 
   static Step.Call call(String... arguments) {
     List<Bytes> all = Stream.of(arguments).map(Bytes::utf8).toList();
-    return new Step.Call(new CommandCall(all, List.of(1), 0, 0, 0, Feature.COMMANDS.level()), true);
+    return new Step.Call(new CommandCall(all, List.of(1), 0, 0, 0, ClusterView.Node.LATEST), true);
   }
 
   /** Clients that set new keys, and transfer between accounts whose sum is 0. */

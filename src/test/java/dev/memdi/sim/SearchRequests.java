@@ -1,6 +1,7 @@
 package dev.memdi.sim;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
 import dev.memdi.command.registry.CommandSteps;
@@ -78,7 +79,7 @@ final class SearchRequests {
             .map(one ->
                 one.startsWith("FT.")
                     ? IndexCommand.step(words(one))
-                    : CommandSteps.step(words(one), 0, 1, 1, _ -> true))
+                    : CommandSteps.step(words(one), 0, 1, 1, ClusterView.Node.LATEST))
             .toList();
     return steps.size() == 1
         ? CommandSteps.operation(steps.getFirst())

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClientSession;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -229,7 +228,7 @@ class ReshardingStateTest {
     List.of(LOCK, RETIRE).forEach(shard::apply);
     Popped popped = shard.state.unconfirmedPops().getFirst();
 
-    assertThat(shard.apply(steps(popped.step(ClusterView.Node.LATEST)))).isEqualTo(REFUSED);
+    assertThat(shard.apply(steps(popped.step()))).isEqualTo(REFUSED);
     assertThat(status().unconfirmedPops()).isOne();
     shard.apply(new PopReceipt(List.of(1L), List.of()).operation());
     assertThat(status().unconfirmedPops()).isZero();

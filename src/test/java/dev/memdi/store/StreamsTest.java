@@ -11,7 +11,6 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.registry.DataCommands;
@@ -79,7 +78,7 @@ class StreamsTest {
   }
 
   private String loggedSummary(WriteBounds within, int level) {
-    Step step = DataCommands.step(words("XPENDING s g"), 0, now, 0, it -> it.isIn(level));
+    Step step = DataCommands.step(words("XPENDING s g"), 0, now, 0, level);
     Operation.Write write = new Operation.Steps(List.of(), List.of(step));
     return text(replyOf(shard.apply(within, write)));
   }
@@ -244,16 +243,6 @@ class StreamsTest {
     assertThat(text("XREADGROUP GROUP g c STREAMS s +")).startsWith("ERR The + ID is meaningless");
     run("XDEL s 1 2");
     assertThat(run("XREAD BLOCK 0 STREAMS s +")).isInstanceOf(ReplyValue.Blocked.class);
-  }
-
-  @Test
-  void onlyAnIdPlusNeedsUpgradedNodes() {
-    Stream.of("XREAD STREAMS a b 0 +", "XREAD STREAMS + 0")
-        .map(StreamsTest::words)
-        .forEach(arguments ->
-            assertThat(DataCommands.step(arguments, 0, 0, 0).call().level())
-                .isEqualTo(
-                    (arguments.size() > 4 ? Feature.LAST_ENTRY_READS : Feature.COMMANDS).level()));
   }
 
   @Test

@@ -12,10 +12,10 @@ import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.PopReceipt;
 import dev.memdi.command.Popped;
 import dev.memdi.command.RandomCalls;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.ShardEffects;
@@ -83,7 +83,7 @@ class UnconfirmedPopsTest {
     shard.apply(write(ticketed(pop, 1)));
     assertThat(contents()).isNotEqualTo(before);
     assertThat(shard.state.pops().all()).hasSize(1);
-    shard.apply(write(shard.state.pops().all().getFirst().step(LATEST)));
+    shard.apply(write(shard.state.pops().all().getFirst().step()));
 
     assertThat(contents()).isEqualTo(before);
   }
@@ -104,7 +104,7 @@ class UnconfirmedPopsTest {
   void frozenShardNeitherReturnsPopsNorEvicts() {
     run("RPUSH l a");
     shard.apply(write(ticketed("LPOP l", 1)));
-    Operation.Steps back = write(shard.state.pops().all().getFirst().step(LATEST));
+    Operation.Steps back = write(shard.state.pops().all().getFirst().step());
     shard.apply(TestShard.set("k", "v"));
     var evict = BurstEncoder.evict(Map.of(TestShard.key("k"), shard.state.appliedIndex()));
 
@@ -135,22 +135,21 @@ class UnconfirmedPopsTest {
     run("ZADD z 5 a");
     List<Result> before = contents();
 
-    shard.apply(write(shard.state.pops().all().getFirst().step(LATEST)));
+    shard.apply(write(shard.state.pops().all().getFirst().step()));
 
     assertThat(contents()).isEqualTo(before);
   }
 
   @Test
-  void returnNeedsNoFreeMemoryOnceAllNodesKnowIt() {
+  void returnNeedsNoFreeMemoryButTheSamePushDoes() {
     WriteBounds full = new WriteBounds(1000, 1000, WriteBounds.Room.FULL);
     run("RPUSH l a");
     shard.apply(full, write(ticketed("LPOP l", 1)));
     Popped popped = shard.state.pops().all().getFirst();
 
-    assertThat(only(shard.apply(full, write(popped.step(Feature.REDELIVERY.level() - 1)))))
+    assertThat(only(shard.apply(full, write(DataCommands.step(popped.push().words(), 0, 0, 0)))))
         .isInstanceOf(Result.Failed.class);
-    assertThat(only(shard.apply(full, write(popped.step(LATEST)))))
-        .isInstanceOf(Result.Replied.class);
+    assertThat(only(shard.apply(full, write(popped.step())))).isInstanceOf(Result.Replied.class);
   }
 
   @Test

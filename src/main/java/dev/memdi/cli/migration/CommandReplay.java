@@ -472,7 +472,7 @@ final class CommandReplay implements RdbListener {
   static Step step(int database, List<Bytes> arguments) {
     return ScriptCommand.of(arguments)
         .<Step>map(script -> script.step(arguments, new CommandContext.InShard(database, 0, 0)))
-        .orElseGet(() -> DataCommands.step(arguments, database, 0, 0, _ -> false));
+        .orElseGet(() -> DataCommands.step(arguments, database, 0, 0));
   }
 
   /** Returns the number of arguments if the option is not among them. */

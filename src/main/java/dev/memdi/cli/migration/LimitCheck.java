@@ -171,7 +171,7 @@ final class LimitCheck implements ImportTarget {
 
   private void checkArguments(CommandCall call) {
     DataCommand command = DataCommands.of(call.words());
-    CommandCall latest = command.step(call.words(), call.database(), begun, 0, _ -> true).call();
+    CommandCall latest = command.step(call.words(), call.database(), begun, 0).call();
     ArgumentTrial.errorOf(command, latest)
         .ifPresent(error ->
             unfit.add(

@@ -7,7 +7,6 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.ReplyValue;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -95,7 +94,6 @@ public final class BloomCommands {
                 "Tests whether items were probably added"),
             read("bf.card", 2, BloomCommands::count, "Counts the items of a Bloom filter").fast(),
             read("bf.info", -2, new Info(), "Returns details of a Bloom filter").fast())
-        .map(row -> row.since(Feature.of(CollectionType.BLOOM)))
         .toList();
   }
 

@@ -85,7 +85,7 @@ public final class ControlCodec {
 
   /**
    * Lets a coordinator commit these sets without reading their keys, so that the results report
-   * only success. Needs {@link Feature#ORDERED_PIPELINES}.
+   * only success.
    */
   public static Operation.Exec markBlind(List<Step> sets) {
     return exec(BLIND_MARK, sets);

@@ -5,7 +5,6 @@ import static dev.memdi.command.DataCommand.update;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
@@ -15,7 +14,6 @@ import dev.memdi.document.JsonPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** The table of the {@code JSON.*} commands. */
@@ -25,11 +23,6 @@ public final class DocumentCommands {
     @Override
     public ReplyValue run(Arguments in, Keys keys) {
       return action.run(in, keys);
-    }
-
-    @Override
-    public List<Feature> correctionsOf(List<Bytes> arguments) {
-      return action.correctionsOf(arguments);
     }
 
     @Override
@@ -52,7 +45,7 @@ public final class DocumentCommands {
     DocumentCommands table = new DocumentCommands(layout);
     List<DataCommand> rows = new ArrayList<>(table.reads());
     rows.addAll(table.writes());
-    return rows.stream().map(row -> row.since(Feature.DOCUMENTS)).toList();
+    return rows;
   }
 
   private List<DataCommand> reads() {
@@ -116,37 +109,12 @@ public final class DocumentCommands {
   }
 
   private DataCommand.Action of(Function<DocumentCall, ReplyValue> command) {
-    return new DataCommand.Action() {
-      @Override
-      public ReplyValue run(Arguments in, Keys keys) {
-        try {
-          return command.apply(new DocumentCall(in, keys, layout));
-        } catch (DocumentException invalid) {
-          throw DocumentCall.errorOf(invalid);
-        }
-      }
-
-      @Override
-      public List<Feature> correctionsOf(List<Bytes> arguments) {
-        if (!hasPath(arguments, JsonPath::hasFilter)) {
-          return List.of();
-        }
-        return hasPath(arguments, JsonPath::mayHavePattern)
-            ? List.of(Feature.PATH_FILTERS, Feature.PATH_PATTERNS)
-            : List.of(Feature.PATH_FILTERS);
+    return (in, keys) -> {
+      try {
+        return command.apply(new DocumentCall(in, keys, layout));
+      } catch (DocumentException invalid) {
+        throw DocumentCall.errorOf(invalid);
       }
     };
-  }
-
-  /** Only paths are scanned, since values may be large. */
-  private static boolean hasPath(List<Bytes> arguments, Predicate<Bytes> test) {
-    String name = Arguments.lower(arguments.getFirst());
-    int step = name.equals("json.mset") ? 3 : name.endsWith("get") ? 1 : arguments.size();
-    for (int at = 2; at < arguments.size(); at += step) {
-      if (test.test(arguments.get(at))) {
-        return true;
-      }
-    }
-    return false;
   }
 }

@@ -5,7 +5,6 @@ import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -27,16 +26,14 @@ public final class DumpCommands {
 
   public static List<DataCommand> rows() {
     return List.of(
-        DataCommand.read("dump", 2, DumpCommands::dump, "Returns a value in Redis' RDB format")
-            .since(Feature.DUMPS),
+        DataCommand.read("dump", 2, DumpCommands::dump, "Returns a value in Redis' RDB format"),
         DataCommand.write(
                 "restore",
                 -4,
-                new Restore(),
+                DumpCommands::restore,
                 "Creates a key from a DUMP; REPLACE, ABSTTL, IDLETIME, FREQ")
             .denyOom()
-            .with(DataCommand.Trait.DANGEROUS)
-            .since(Feature.DUMPS));
+            .with(DataCommand.Trait.DANGEROUS));
   }
 
   private static ReplyValue dump(Arguments in, Keys keys) {
@@ -56,18 +53,6 @@ public final class DumpCommands {
     }
     long now = in.epochMillis() - keys.shardTimeAt(in.epochMillis()) + keys.shardTime();
     DataTypes.of(type).converter(now).read(keys, key, keys.collection(key, type), visitor);
-  }
-
-  private record Restore() implements DataCommand.Action {
-    @Override
-    public ReplyValue run(Arguments in, Keys keys) {
-      return restore(in, keys);
-    }
-
-    @Override
-    public Feature featureOf(List<Bytes> arguments) {
-      return RdbReader.featureOf(arguments.get(3));
-    }
   }
 
   private static ReplyValue restore(Arguments in, Keys keys) {

@@ -65,7 +65,9 @@ final class RestoredValue implements RdbListener {
   /** Earlier releases have refused such payloads, so the replay of their logs must too. */
   @Override
   public boolean wants(ModuleType type) {
-    return Feature.of(type.collection).isIn(in.context().level());
+    return switch (type) {
+      case JSON, BLOOM -> Feature.DOCUMENTS.isIn(in.context().level());
+    };
   }
 
   @Override

@@ -35,17 +35,15 @@ public final class GeoCommands {
             "Returns the geohashes of members"),
         read("geodist", -4, GeoCommands::distance, "Returns the distance between two members"),
         read(
-                "geosearch",
-                -7,
-                (in, keys) -> GeoSearch.search(in, keys, false),
-                "Returns the members in a circle, a box or a polygon")
-            .newOptions("BYPOLYGON"),
+            "geosearch",
+            -7,
+            (in, keys) -> GeoSearch.search(in, keys, false),
+            "Returns the members in a circle, a box or a polygon"),
         write(
                 "geosearchstore",
                 -8,
                 (in, keys) -> GeoSearch.search(in, keys, true),
                 "Stores the result of GEOSEARCH in a key; STOREDIST")
-            .newOptions("BYPOLYGON")
             .keys(KeySpec.at(1, KeySpec.Access.WRITE).then(KeySpec.at(2, KeySpec.Access.READ)))
             .denyOom(),
         write(

@@ -4,7 +4,6 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.ReplyValue;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
@@ -39,9 +38,8 @@ final class FieldValueCommands {
                     -6,
                     FieldValueCommands::set,
                     "Sets fields and their TTLs; NX, XX, FNX, FXX, EX, PX, EXAT, PXAT, KEEPTTL")
-                .newOptions("NX", "XX")
                 .denyOom())
-        .map(row -> row.fast().since(Feature.REDIS_8))
+        .map(DataCommand::fast)
         .toList();
   }
 

@@ -6,7 +6,6 @@ import static dev.memdi.command.Planner.write;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -118,8 +117,7 @@ public final class ExpiryCommands {
     Step peek = new Step.Peek(in.key(1));
     long asked = in.epochMillis();
     // The exact answer comes through the log, which a client that reads locally does not want.
-    boolean exact =
-        absolute && in.context().has(Feature.EXACT_EXPIRY) && in.context().readsAtLeaders();
+    boolean exact = absolute && in.context().hasLeaders() && in.context().readsAtLeaders();
     return StepPlan.one(
         exact ? new Step.AsOf(asked, peek) : peek,
         answers -> {

@@ -14,7 +14,6 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -75,7 +74,6 @@ public final class KeyCommands {
                 3,
                 KeyCommands::delifeq,
                 "DELIFEQ key value: deletes a key if it holds the value")
-            .newOptions("DELIFEQ")
             .fast());
   }
 
@@ -89,7 +87,7 @@ public final class KeyCommands {
 
   /** Asking for the size of a hash counts as a use of any key, and reads no value. */
   private static StepPlan touch(Arguments in) {
-    if (!in.context().has(Feature.TRANSACTIONS)) { // no use is recorded without leaders
+    if (!in.context().hasLeaders()) { // no use is recorded without leaders
       return exists(in);
     }
     return new StepPlan(

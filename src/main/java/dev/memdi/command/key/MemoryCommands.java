@@ -10,8 +10,8 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
+import dev.memdi.command.CollectionCall;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Doubles;
@@ -116,7 +116,7 @@ public final class MemoryCommands {
     List<Step> steps = new ArrayList<>();
     steps.add(new Step.Look(key));
     for (CollectionType type : types) {
-      if (in.context().has(Feature.of(type))) {
+      if (in.context().hasLeaders() || !CollectionCall.needsLeaders(type)) {
         steps.add(new Step.Inspect(new Operation.Elements(key, type, new ElementQuery.Memory())));
       }
     }

@@ -1,7 +1,6 @@
 package dev.memdi.command.key;
 
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import java.time.Duration;
@@ -28,7 +27,7 @@ public record Ttl(Duration left, OptionalLong from) {
 
   /** Lets the TTL in {@code step} end exactly at the named time, if the keyspace can do that. */
   public Step exactly(Step step, Arguments in) {
-    return from.isPresent() && in.context().has(Feature.EXACT_EXPIRY)
+    return from.isPresent() && in.context().hasLeaders()
         ? new Step.AsOf(from.getAsLong(), step)
         : step;
   }

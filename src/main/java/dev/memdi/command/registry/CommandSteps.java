@@ -3,32 +3,22 @@ package dev.memdi.command.registry;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /** Turns the arguments of a {@link ScriptCommand} or of {@link DataCommands} into a request. */
 public final class CommandSteps {
   private CommandSteps() {}
 
-  /**
-   * The step that carries the arguments to where they run. Throws {@link CommandException}.
-   *
-   * @param isOnAll whether all nodes have a feature
-   */
+  /** The step that carries the arguments to where they run. Throws {@link CommandException}. */
   public static Step step(
-      List<Bytes> arguments,
-      int database,
-      long epochMillis,
-      long seed,
-      Predicate<Feature> isOnAll) {
+      List<Bytes> arguments, int database, long epochMillis, long seed, int clusterLevel) {
     Optional<ScriptCommand> script = ScriptCommand.of(arguments);
     return script.isPresent()
         ? script.get().step(arguments, new CommandContext.InShard(database, epochMillis, seed))
-        : DataCommands.step(arguments, database, epochMillis, seed, isOnAll);
+        : DataCommands.step(arguments, database, epochMillis, seed, clusterLevel);
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.memdi.command.registry;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
@@ -9,7 +10,6 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -42,7 +42,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** All commands on keys. A new group needs a line here, unless it is the module of a type. */
@@ -137,30 +136,18 @@ public final class DataCommands {
         : new Operation.Call(step.call());
   }
 
-  /** The step that runs a command. Throws {@link CommandException}. */
+  /** See {@link DataCommand#step(List, int, long, long)}. Throws {@link CommandException}. */
   public static Step.Call step(List<Bytes> arguments, int database, long epochMillis, long seed) {
-    return step(arguments, database, epochMillis, seed, _ -> true);
+    return step(arguments, database, epochMillis, seed, ClusterView.Node.LATEST);
   }
 
-  /** The same in a cluster whose nodes all have the features that {@code isOnAll} accepts. */
+  /** The same with the behaviour of the cluster's feature level. */
   public static Step.Call step(
-      List<Bytes> arguments,
-      int database,
-      long epochMillis,
-      long seed,
-      Predicate<Feature> isOnAll) {
+      List<Bytes> arguments, int database, long epochMillis, long seed, int clusterLevel) {
     if (arguments.isEmpty()) {
       throw new CommandException("ERR a command needs at least its name");
     }
-    return of(arguments).step(arguments, database, epochMillis, seed, isOnAll);
-  }
-
-  /** The call without the corrections above that feature level. None is older than documents. */
-  public static CommandCall fitted(CommandCall call, int level) {
-    return call.level() <= Math.max(level, Feature.DOCUMENTS.level())
-        ? call
-        : step(call.words(), call.database(), call.epochMillis(), call.seed(), it -> it.isIn(level))
-            .call();
+    return of(arguments).step(arguments, database, epochMillis, seed, clusterLevel);
   }
 
   /** The outcome of an {@link #operation}, with a {@link Result.Replied} if it is done. */

@@ -14,6 +14,16 @@ import java.util.function.LongConsumer;
  * source that fails ends the command with the error, and does not call {@code next}.
  */
 public interface KeyPages {
+  /** Receives a page of keys, and runs {@code next} to get the following page. */
+  interface Visitor {
+    void visit(List<Key> keys, Runnable next);
+  }
+
+  /** Passes each page of keys to a visitor, and then runs {@code end}. */
+  interface Walk {
+    void run(Visitor visitor, Runnable end);
+  }
+
   Cursors cursors();
 
   /** The reply has a new cursor. It must wait until the other nodes know that. */
@@ -57,13 +67,12 @@ public interface KeyPages {
   /** The prefixes of the names that the user may read and write. Throws if there are none. */
   List<Bytes> beginFlush();
 
-  /** Removes all stored keys with these prefixes in one step and ends the flush, if it can. */
-  boolean flushAtOnce(List<Bytes> prefixes);
-
-  void delete(List<Key> keys, Runnable next);
-
-  /** Ends a flush with OK. */
-  void endFlush();
+  /**
+   * Removes all stored keys with these prefixes, and replies with OK.
+   *
+   * @param walk lists these keys, for a source that can't remove them in one step
+   */
+  void flush(List<Bytes> prefixes, Walk walk);
 
   /** Ends the command. */
   void reply(ReplyValue reply);

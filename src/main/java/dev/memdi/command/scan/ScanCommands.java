@@ -6,8 +6,8 @@ import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
+import dev.memdi.command.CollectionCall;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.DataCommand.Trait;
@@ -41,6 +41,9 @@ public final class ScanCommands {
   /** A command that reads one page of a collection. */
   public record OfElements(CollectionType type) implements Paged {
     public StepPlan plan(Arguments in, KeyPages pages) {
+      if (CollectionCall.needsLeaders(type)) {
+        in.context().requireLeaders();
+      }
       Cursors.Position from = pages.cursors().resolve(in.argument(2));
       ScanOptions options = ScanOptions.parse(in, 3);
       return StepPlan.one(
@@ -103,15 +106,13 @@ public final class ScanCommands {
   }
 
   private static List<DataCommand> row(String name, CollectionType type, String what) {
-    return List.of(
-        DataCommand.read(name, -3, new OfElements(type), "Iterates over the " + what)
-            .since(Feature.of(type)));
+    return List.of(DataCommand.read(name, -3, new OfElements(type), "Iterates over the " + what));
   }
 
   private static DataCommand read(
       String name, int arity, Function<ScanCommands, Runnable> plan, String summary) {
     OfKeys action = (in, pages) -> plan.apply(new ScanCommands(in, pages));
-    return DataCommand.read(name, arity, action, summary).keys(KeySpec.NONE).since(Feature.STRINGS);
+    return DataCommand.read(name, arity, action, summary).keys(KeySpec.NONE);
   }
 
   private static DataCommand flushRow(String name, String summary) {
@@ -158,7 +159,7 @@ public final class ScanCommands {
   /** Begins again if the list outgrows its memory, since waiting lists would fill the heap. */
   private void listKeys(Glob glob, List<Range> range) {
     KeyList found = new KeyList(pages.replyBytes());
-    Visitor collect =
+    KeyPages.Visitor collect =
         (keys, next) -> {
           for (Key key : keys) {
             Bytes name = Database.name(key);
@@ -215,11 +216,10 @@ public final class ScanCommands {
     List<Bytes> prefixes = pages.beginFlush();
     boolean all = in.command().equals("flushall") && pages.hasDatabases();
     List<Range> ranges = ranges(all, database, prefixes);
-    return () -> {
-      if (!pages.flushAtOnce(flushed(all, database, prefixes))) {
-        walk(ranges, Optional.empty(), pages::delete, pages::endFlush);
-      }
-    };
+    return () ->
+        pages.flush(
+            flushed(all, database, prefixes),
+            (visitor, end) -> walk(ranges, Optional.empty(), visitor, end));
   }
 
   /** The prefixes of the stored keys whose names have these, in all databases or in one. */
@@ -238,12 +238,9 @@ public final class ScanCommands {
 
   private record Range(int database, Bytes prefix) {}
 
-  private interface Visitor {
-    void visit(List<Key> keys, Runnable next);
-  }
-
   /** Visits page by page. It misses keys that are added before its position in the meantime. */
-  private void walk(List<Range> ranges, Optional<Key> after, Visitor visitor, Runnable end) {
+  private void walk(
+      List<Range> ranges, Optional<Key> after, KeyPages.Visitor visitor, Runnable end) {
     if (ranges.isEmpty()) {
       end.run();
       return;

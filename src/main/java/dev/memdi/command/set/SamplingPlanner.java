@@ -3,8 +3,8 @@ package dev.memdi.command.set;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
+import dev.memdi.command.CommandContext;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
 import dev.memdi.command.Planner;
@@ -27,17 +27,18 @@ record SamplingPlanner(DataCommand usual) implements Planner {
         row.summary(),
         row.keys(),
         row.traits(),
-        row.waits(),
-        row.feature());
+        row.waits());
   }
 
   @Override
   public StepPlan plan(Arguments in) {
     StepPlan plan = ((Planner) usual.action()).plan(in);
-    if (!isLarge(in) || !in.context().has(Feature.COMMANDS)) {
+    if (!isLarge(in) || !in.context().hasLeaders()) {
       return plan;
     }
-    Step call = usual.step(in.all(), in.context().database(), in.epochMillis(), in.seed());
+    CommandContext context = in.context();
+    Step call =
+        usual.step(in.all(), context.database(), in.epochMillis(), in.seed(), context.level());
     return StepPlan.one(call, answers -> answers.replied(0));
   }
 

@@ -158,14 +158,12 @@ public final class SortedSetCommands {
                 -3,
                 Operator.UNION::read,
                 "Returns the union of sorted sets; WEIGHTS, AGGREGATE, WITHSCORES")
-            .newOptions("COUNT")
             .keys(sources),
         read(
                 "zinter",
                 -3,
                 Operator.INTERSECTION::read,
                 "Returns the intersection of sorted sets; WEIGHTS, AGGREGATE, WITHSCORES")
-            .newOptions("COUNT")
             .keys(sources),
         read(
                 "zdiff",
@@ -176,7 +174,6 @@ public final class SortedSetCommands {
         read("zintercard", -3, ScoreAlgebra::count, "Counts the result of ZINTER; LIMIT")
             .keys(sources),
         write("zunionstore", -4, Operator.UNION::store, "Stores the result of ZUNION in a key")
-            .newOptions("COUNT")
             .keys(stored)
             .denyOom(),
         write(
@@ -184,7 +181,6 @@ public final class SortedSetCommands {
                 -4,
                 Operator.INTERSECTION::store,
                 "Stores the result of ZINTER in a key")
-            .newOptions("COUNT")
             .keys(stored)
             .denyOom(),
         write("zdiffstore", -4, Operator.DIFFERENCE::store, "Stores the result of ZDIFF in a key")

@@ -3,7 +3,6 @@ package dev.memdi.command.stream;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.ReplyValue;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -40,7 +39,7 @@ final class EntryDeletion {
                 -6,
                 (in, keys) -> new EntryDeletion(in, keys, 3).run(keys, in.argument(2)),
                 "Acknowledges pending entries of a group and deletes them" + options))
-        .map(row -> row.fast().since(Feature.REDIS_8))
+        .map(DataCommand::fast)
         .toList();
   }
 

@@ -1,6 +1,5 @@
 package dev.memdi.command.stream;
 
-import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.Element;
 import dev.memdi.api.PackedList;
@@ -42,21 +41,6 @@ final class PendingCommands {
 
   private record ClaimOptions(Claim claim, boolean isForced, EntryId lastDelivered) {}
 
-  /** The reads of a summary count towards limits, so an older log entry must repeat them all. */
-  private static final class PendingAction implements DataCommand.Action {
-    @Override
-    public ReplyValue run(Arguments in, Keys keys) {
-      return in.size() == 3
-          ? summary(ConsumerGroup.of(in, keys), Feature.PENDING_OWNERS.isIn(in.context().level()))
-          : pending(in, keys);
-    }
-
-    @Override
-    public List<Feature> correctionsOf(List<Bytes> arguments) {
-      return arguments.size() == 3 ? List.of(Feature.PENDING_OWNERS) : List.of();
-    }
-  }
-
   private PendingCommands() {}
 
   static List<DataCommand> rows() {
@@ -67,7 +51,7 @@ final class PendingCommands {
         DataCommand.read(
             "xpending",
             -3,
-            new PendingAction(),
+            PendingCommands::summaryOrList,
             "Sums up or lists the pending entries of a group; IDLE"),
         DataCommand.update(
                 "xclaim",
@@ -129,6 +113,13 @@ final class PendingCommands {
           });
     }
     return ReplyValue.array(found);
+  }
+
+  /** The reads of a summary count towards limits, so an older log entry must repeat them all. */
+  private static ReplyValue summaryOrList(Arguments in, Keys keys) {
+    return in.size() == 3
+        ? summary(ConsumerGroup.of(in, keys), Feature.PENDING_OWNERS.isIn(in.context().level()))
+        : pending(in, keys);
   }
 
   private static ReplyValue summary(ConsumerGroup group, boolean readsOnlyOwners) {

@@ -20,7 +20,7 @@ public final class StreamCommands {
 
   /** All commands on streams, those of consumer groups included. */
   public static List<DataCommand> rows() {
-    String[] policies = EntryDeletion.POLICIES.toArray(String[]::new);
+
     List<DataCommand> own =
         List.of(
             write(
@@ -28,7 +28,6 @@ public final class StreamCommands {
                     -5,
                     StreamCommands::add,
                     "Appends an entry to a stream; NOMKSTREAM, MAXLEN, MINID, LIMIT, KEEPREF, DELREF, ACKED")
-                .newOptions(policies)
                 .denyOom()
                 .fast(),
             read("xlen", 2, StreamCommands::length, "Counts the entries of a stream").fast(),
@@ -44,11 +43,10 @@ public final class StreamCommands {
                 "Returns the entries between two IDs, the newest first; COUNT"),
             write("xdel", -3, StreamCommands::delete, "Deletes entries of a stream").fast(),
             write(
-                    "xtrim",
-                    -4,
-                    StreamCommands::trim,
-                    "Deletes the oldest entries of a stream; MAXLEN, MINID, LIMIT, KEEPREF, DELREF, ACKED")
-                .newOptions(policies),
+                "xtrim",
+                -4,
+                StreamCommands::trim,
+                "Deletes the oldest entries of a stream; MAXLEN, MINID, LIMIT, KEEPREF, DELREF, ACKED"),
             write(
                     "xsetid",
                     -3,

@@ -5,7 +5,6 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
@@ -42,9 +41,7 @@ public final class StreamPieces {
             -5,
             StreamPieces::restore,
             "Restores the COUNTERS, PENDING entries, a CONSUMER or a NACK of a stream, for memdi import")
-        .newOptions("NACK")
-        .denyOom()
-        .since(Feature.DUMPS);
+        .denyOom();
   }
 
   /** Entries must come in the order of their IDs. {@link #changed} must follow the last piece. */

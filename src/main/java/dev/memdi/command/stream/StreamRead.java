@@ -5,7 +5,6 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.Element;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -61,7 +60,7 @@ final class StreamRead {
         DataCommand.read(
                 "xread",
                 -4,
-                new WithoutGroup(),
+                (in, keys) -> new StreamRead(in, keys, false).read(),
                 "Returns the entries of streams after given IDs; COUNT, BLOCK")
             .keys(KeySpec.movable(arguments -> findKeys(arguments, KeySpec.Access.READ)))
             .blocking(new StreamWait(false)),
@@ -70,25 +69,8 @@ final class StreamRead {
                 -7,
                 (in, keys) -> new StreamRead(in, keys, true).readInGroup(),
                 "Delivers new or pending entries to a consumer of a group; COUNT, BLOCK, CLAIM, NOACK")
-            .newOptions("CLAIM")
             .keys(KeySpec.movable(arguments -> findKeys(arguments, KeySpec.Access.READ_WRITE)))
             .blocking(new StreamWait(true)));
-  }
-
-  private static final class WithoutGroup implements DataCommand.Action {
-    @Override
-    public ReplyValue run(Arguments in, Keys keys) {
-      return new StreamRead(in, keys, false).read();
-    }
-
-    @Override
-    public Feature featureOf(List<Bytes> arguments) {
-      int streams = findKeys(arguments, KeySpec.Access.READ).size();
-      List<Bytes> ids = arguments.subList(arguments.size() - streams, arguments.size());
-      return ids.stream().anyMatch(id -> EntryId.is(id, '+'))
-          ? Feature.LAST_ENTRY_READS
-          : Feature.COMMANDS;
-    }
   }
 
   private record StreamWait(boolean isOfGroup) implements WaitRule {

@@ -6,7 +6,6 @@ import dev.memdi.api.Condition;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -30,8 +29,7 @@ final class ConditionalCommands {
     String summary = "Sets keys with one TTL; NX, XX, EX, PX, EXAT, PXAT, KEEPTTL";
     return DataCommand.write("msetex", -4, ConditionalCommands::set, summary)
         .keys(KeySpec.movable(ConditionalCommands::countedPairs))
-        .denyOom()
-        .since(Feature.REDIS_8);
+        .denyOom();
   }
 
   /** A condition lets a client guess the value, so it needs the permission to read. */
@@ -39,8 +37,7 @@ final class ConditionalCommands {
     String summary = "Deletes a key; IFEQ value, IFNE value, IFDEQ digest, IFDNE digest";
     return DataCommand.write("delex", -2, ConditionalCommands::delete, summary)
         .keys(KeySpec.written(arguments -> arguments.size() > 2))
-        .fast()
-        .since(Feature.REDIS_8);
+        .fast();
   }
 
   private static List<KeySpec.Use> countedPairs(List<Bytes> arguments) {

@@ -52,7 +52,6 @@ public final class StringCommands {
                 SetCommand::plan,
                 "Sets a key; NX, XX, IFEQ value, GET, EX, PX, EXAT, PXAT, KEEPTTL")
             .keys(SetCommand.KEY)
-            .newOptions("IFEQ")
             .denyOom(),
         write("setnx", 3, StringCommands::setnx, "Sets a key if it does not exist")
             .denyOom()

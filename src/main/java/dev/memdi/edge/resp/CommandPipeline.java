@@ -6,7 +6,6 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.edge.resp.PipelineReplies.BatchReply;
@@ -148,7 +147,7 @@ final class CommandPipeline {
     Optional<Boolean> chosen = backend.settings().node().resp().orderedWrites();
     return chosen.isPresent()
         ? chosen.get()
-        : client.router().has(Feature.TRANSACTIONS) && !backend.redirection().isOn();
+        : client.router().hasLeaders() && !backend.redirection().isOn();
   }
 
   private CommandBatch newBatch(boolean ordered) {
@@ -384,7 +383,7 @@ final class CommandPipeline {
   /** A client that accepts stale reads gets {@code MGET} and {@code EXISTS} shard by shard. */
   private boolean needsCoordinator(List<Step> steps, Router router) {
     return ExecRouting.isNeededFor(steps, router)
-        && router.has(Feature.TRANSACTIONS)
+        && router.hasLeaders()
         && (client.readsAtLeaders() || !CommandBatch.arePlainReads(steps));
   }
 

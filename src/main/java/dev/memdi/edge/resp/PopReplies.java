@@ -1,7 +1,6 @@
 package dev.memdi.edge.resp;
 
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Popped;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.resp.client.Client;
@@ -79,7 +78,7 @@ final class PopReplies {
     }
     router = client.router();
     checked = false;
-    return settings.redelivers(router.keyspace()) && router.has(Feature.REDELIVERY)
+    return settings.redelivers(router.keyspace()) && router.hasLeaders()
         ? Plan.one(Popped.withTicket(call, ThreadLocalRandom.current().nextLong()), keyed.reply())
         : plan;
   }

@@ -4,7 +4,6 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandInfo;
 import dev.memdi.command.Subscribed;
 import dev.memdi.command.scan.Cursors;
@@ -47,13 +46,13 @@ record NodeScriptHost(
   }
 
   @Override
-  public boolean has(Feature feature) {
-    return limits.has(feature);
+  public int level() {
+    return limits.usableLevel();
   }
 
   @Override
   public Optional<Refusal> refuse(Step step) {
-    Optional<Refusal> early = FeatureCheck.inScript(limits.level(), step);
+    Optional<Refusal> early = FeatureCheck.ofLevel(level(), step);
     return early.isPresent() ? early : SizeCheck.refuse(step, live.get().limits());
   }
 

@@ -238,7 +238,6 @@ public final class ShardSpawner {
         parts.replicaListener(),
         new CoordinatorLimits(
             parts.settings().limits().sessionPendingBytes(), timeout.minus(timeout.dividedBy(5))),
-        parts.limits(),
         parts.memory(),
         new KeyspaceScripts(lua.in(keyspace.name()), keyspace.shards()),
         parts.storeRules(),

@@ -11,7 +11,6 @@ import dev.memdi.api.codec.CheckedRecords;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.CopyStream;
 import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.durable.compression.Zstandard;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.StoredIndex;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** Encodes and decodes the records of a backup. The package page has the format. */
 final class PartCodec {
@@ -36,17 +34,14 @@ final class PartCodec {
   /** The format of a backup that has lists, sorted sets, streams or TTLs of fields. */
   static final int WITH_PARTS = 5;
 
-  /** The format of a backup that has search indexes, or a type of the same feature level. */
+  /** The format of a backup that has search indexes, JSON documents or Bloom filters. */
   static final int WITH_DOCUMENTS = 6;
 
   /** The format of a backup that has an index with options that memdi 0.4 can't parse. */
   static final int WITH_INDEX_OPTIONS = 7;
 
   /** The newest format that can be read. */
-  static final int NEWEST =
-      Stream.of(CollectionType.values())
-          .map(PartCodec::versionOf)
-          .reduce(WITH_INDEX_OPTIONS, Math::max);
+  static final int NEWEST = WITH_INDEX_OPTIONS;
 
   /** The oldest format that can be read. Its backups have a single keyspace. */
   static final int OLDEST = 1;
@@ -83,12 +78,12 @@ final class PartCodec {
     }
   }
 
-  /**
-   * Each later feature level has a format of its own, so that earlier releases refuse its types.
-   */
+  /** A new type needs a format of its own, so that earlier releases refuse its backups. */
   private static int versionOf(CollectionType type) {
-    int later = Feature.of(type).level() - Feature.DOCUMENTS.level();
-    return later < 0 ? WITH_COLLECTIONS : WITH_DOCUMENTS + later;
+    return switch (type) {
+      case HASH, SET, LIST, SORTED_SET, STREAM -> WITH_COLLECTIONS;
+      case JSON, BLOOM -> WITH_DOCUMENTS;
+    };
   }
 
   /** Encodes a part as a record with the given number. */

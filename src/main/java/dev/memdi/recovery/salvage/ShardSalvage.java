@@ -4,7 +4,6 @@ import static dev.memdi.recovery.salvage.SalvageReport.counted;
 
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Operation;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.command.Popped;
 import dev.memdi.raft.core.log.Entry;
@@ -148,9 +147,7 @@ final class ShardSalvage {
     int elements = 0;
     for (Popped pop : pops.reversed()) {
       if (HashSlot.shardOf(HashSlot.of(pop.key()), shards) == own) {
-        var _ =
-            replay.applyNext(
-                new Operation.Steps(List.of(), List.of(pop.step(Feature.REDELIVERY.level()))));
+        var _ = replay.applyNext(new Operation.Steps(List.of(), List.of(pop.step())));
         elements += pop.size();
       }
     }

@@ -365,6 +365,8 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
 
   private static boolean mayBeOfNeighbours(Outcome outcome) {
     return outcome instanceof Outcome.Refused(Refusal why)
-        && (isTooLarge(why) || why instanceof Refusal.Invalid || FeatureCheck.isOfLevel(why));
+        && (isTooLarge(why)
+            || why instanceof Refusal.Invalid
+            || why.equals(FeatureCheck.NEEDS_UPGRADE));
   }
 }

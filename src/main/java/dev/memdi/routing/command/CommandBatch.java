@@ -11,7 +11,6 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.control.ControlCodec;
 import dev.memdi.routing.ExecRouting;
@@ -55,9 +54,9 @@ public final class CommandBatch {
       return locally.test(shard) ? Consistency.LOCAL : consistency;
     }
 
-    /** Wraps steps for a coordinator. Earlier releases can't combine revisions with a report. */
-    public Operation.Exec exec(Operation.Steps steps, Router router) {
-      return new Operation.Exec(steps, needsRevisions && router.has(Feature.SCRIPT_TRACES));
+    /** Wraps steps for a coordinator. */
+    public Operation.Exec exec(Operation.Steps steps) {
+      return new Operation.Exec(steps, needsRevisions);
     }
 
     /** Builds a request of the client. As in Redis, it queues under overload instead of failing. */
@@ -282,15 +281,15 @@ public final class CommandBatch {
   }
 
   private Operation atomic(List<Step> all, boolean reads) {
-    if ((reads || arePlainReads(all)) && router.has(Feature.TRANSACTIONS)) {
+    if ((reads || arePlainReads(all)) && router.hasLeaders()) {
       return readEach(all); // mostly needs no coordinator
     }
     return hasOrderToKeep()
             && !options.needsRevisions()
             && ControlCodec.canBeBlind(all)
-            && router.has(Feature.ORDERED_PIPELINES)
+            && router.hasLeaders()
         ? ControlCodec.markBlind(all)
-        : options.exec(new Operation.Steps(List.of(), all), router);
+        : options.exec(new Operation.Steps(List.of(), all));
   }
 
   private Operation.Read read(List<Step> reads) {
@@ -303,9 +302,7 @@ public final class CommandBatch {
       keys.add(firstKey(step));
       values &= step instanceof Step.Look;
     }
-    return values || !router.has(Feature.COLLECTIONS)
-        ? new Operation.GetMany(keys)
-        : readEach(reads);
+    return values ? new Operation.GetMany(keys) : readEach(reads);
   }
 
   static Operation.Read readEach(List<Step> reads) {

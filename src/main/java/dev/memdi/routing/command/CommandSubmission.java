@@ -3,19 +3,16 @@ package dev.memdi.routing.command;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
-import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Popped;
 import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.Delivery;
-import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
@@ -60,7 +57,7 @@ public final class CommandSubmission {
       Consumer<Outcome> whenDone) {
     Step step;
     try {
-      step = CommandSteps.step(arguments, database, epochMillis, seed, router::has);
+      step = CommandSteps.step(arguments, database, epochMillis, seed, router.level());
       checkKeys(step.keys().size(), maxKeys);
       if (router.keyspace().isLeaderless()) {
         var command = new LeaderlessCommand(router, step.keys(), epochMillis, seed);
@@ -71,15 +68,13 @@ public final class CommandSubmission {
       whenDone.accept(e.outcome());
       return Optional.empty();
     }
-    if (recipient.redelivers() && Popped.isPop(step) && router.has(Feature.REDELIVERY)) {
+    if (recipient.redelivers() && Popped.isPop(step)) {
       step = Popped.withTicket((Step.Call) step, seed);
     }
     Request request = options.apply(CommandSteps.operation(step));
-    Optional<Refusal> refusal = FeatureCheck.ofCluster(router, request.operation());
+
     Consumer<Outcome> answer = delivering(router, step, recipient, whenDone);
-    if (refusal.isPresent()) {
-      whenDone.accept(new Outcome.Refused(refusal.get()));
-    } else if (step instanceof Step.Call waits && BlockingCall.mayBlock(waits)) {
+    if (step instanceof Step.Call waits && BlockingCall.mayBlock(waits)) {
       var call =
           new BlockingCall(waits, request.ack(), request.consistency(), request.timeout(), answer);
       router.block(call);

@@ -31,11 +31,11 @@ public interface EdgeContext extends CommandContext {
     if (command.action() instanceof Planner planner && planner.sendsSteps(this)) {
       return planner.plan(new Arguments(command.name(), arguments, this));
     }
-    Step.Call step = command.step(arguments, database(), epochMillis(), seed(), this::has);
-    if (router().keyspace().isLeaderless()) {
+    Step.Call step = command.step(arguments, database(), epochMillis(), seed(), level());
+    if (!hasLeaders()) {
       throw new CommandException(FeatureCheck.CANNOT_MERGE);
     }
-    require(command.feature().and(command.action().featureOf(arguments)));
+
     if (!allowsAnyKeys()) {
       requireTogether(step.keys());
       requirePatternsInSlot(step.call());
@@ -55,6 +55,11 @@ public interface EdgeContext extends CommandContext {
   @Override
   default int shardOf(Key key) {
     return router().shardOf(key);
+  }
+
+  @Override
+  default int level() {
+    return router().level();
   }
 
   @Override

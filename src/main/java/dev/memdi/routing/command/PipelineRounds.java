@@ -7,7 +7,6 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.routing.FeatureCheck;
@@ -130,7 +129,7 @@ final class PipelineRounds {
   /** A coordinator refuses writes that add data if any of their shards is full. */
   private boolean mayJoinWrites() {
     return !options.needsRevisions()
-        && router.has(Feature.TRANSACTIONS)
+        && router.hasLeaders()
         && !router.isMemoryFull()
         && order.trustsCoordinator(router, options.timeout());
   }
@@ -149,7 +148,7 @@ final class PipelineRounds {
     if (endOfReads > end && acceptsStaleReads()) {
       return new Round(EACH_SHARD, endOfReads, true, false);
     }
-    if (endOfReads > end && router.has(Feature.TRANSACTIONS)) {
+    if (endOfReads > end && router.hasLeaders()) {
       return new Round(COORDINATOR, endOfReads, true, true);
     }
     boolean mixed = !alike || (place == COORDINATOR && end > first + 1);
@@ -168,7 +167,8 @@ final class PipelineRounds {
   /** Records a refused or unknown outcome. Returns whether the commands must be retried. */
   synchronized boolean failed(Round round, int place, Outcome outcome) {
     boolean silent =
-        outcome instanceof Outcome.Refused(Refusal.Unavailable why) && !FeatureCheck.isOfLevel(why);
+        outcome instanceof Outcome.Refused(Refusal.Unavailable why)
+            && !why.equals(FeatureCheck.NEEDS_UPGRADE);
     boolean again = round.mixed && outcome instanceof Outcome.Refused;
     if (place == COORDINATOR && !round.reads && (silent || outcome instanceof Outcome.Unknown)) {
       order.coordinatorFailed();

@@ -10,7 +10,6 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardStatus;
 import dev.memdi.routing.ShardCopy;
@@ -120,7 +119,7 @@ record RetirementChecks(GenerationRouter view, GenerationSwitch generations) {
   }
 
   private boolean mayRetire() {
-    return view.knowsCluster() && view.has(Feature.RESHARDING);
+    return view.knowsCluster() && view.hasLeaders();
   }
 
   private void read(int shard, Operation read, Duration timeout, Consumer<Outcome> whenDone) {

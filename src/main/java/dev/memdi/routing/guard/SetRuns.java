@@ -10,7 +10,6 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.codec.Freeze;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
 import java.time.Duration;
@@ -64,7 +63,7 @@ public final class SetRuns {
     if (router == null
         || ack == Ack.LEADER // only a single set is answered before its commit
         || !router.knowsCluster() // plain sets need not wait for that
-        || !router.has(Feature.SET_RUNS)) {
+        || !router.hasLeaders()) {
       return false;
     }
     Group group = open;

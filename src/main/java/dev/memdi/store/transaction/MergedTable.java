@@ -64,7 +64,7 @@ public final class MergedTable implements WritableTable {
     /** Whether the run has missed data, and so will be repeated. */
     boolean lacksData();
 
-    /** Whether all nodes can read the effects of {@code Feature.LARGE_DATA}. */
+    /** See {@link dev.memdi.api.WriteBounds#allowsLargeData}. */
     boolean allowsLargeData();
   }
 

@@ -31,7 +31,7 @@ class PathRulesTest {
   }
 
   @Test
-  void oneOfSeveralValuesIsEnoughUnlessTheLastReleaseRunsTheCommandToo() {
+  void oneOfSeveralValuesIsEnoughExceptInTheEntriesOfEarlierLevels() {
     shard.run("JSON.SET k $ [{\"id\":1,\"t\":[5,6]},{\"id\":2,\"t\":[5]},{\"id\":3,\"t\":[]}]");
 
     assertThat(shard.run("JSON.GET k $[?@.t[*]==5].id")).isEqualTo("[1,2]");
@@ -73,7 +73,7 @@ class PathRulesTest {
     }
   }
 
-  /** Runs a command as a cluster does whose nodes have no later feature. */
+  /** Runs a command as a log entry of that feature's level. */
   private Result at(Feature newest, String line) {
     List<Bytes> words = Stream.of(line.split(" ")).map(Bytes::utf8).toList();
     DataCommand command =
@@ -81,7 +81,7 @@ class PathRulesTest {
             .filter(row -> row.name().equalsIgnoreCase(words.getFirst().utf8()))
             .findFirst()
             .orElseThrow();
-    Step.Call step = command.step(words, 0, 0, 0, feature -> feature.isIn(newest.level()));
+    Step.Call step = command.step(words, 0, 0, 0, newest.level());
     return shard.result(CommandSteps.operation(step));
   }
 

@@ -95,15 +95,6 @@ class CollectionRoutesTest extends HttpEdgeFixture {
   }
 
   @Test
-  void clusterWithANodeOfAnEarlierVersionIsLeftAlone() {
-    router.collections.allowed = false;
-    post("/kv/k/members", "{\"add\":[\"a\"]}")
-        .isProblem(503, "unavailable", "refused", "an earlier version without hashes and sets");
-    get("/kv/k/fields").isProblem(503, "unavailable", "refused", "an earlier version without");
-    assertThat(router.requests).isEmpty();
-  }
-
-  @Test
   void additionsAndRemovalsAreOneTransaction() {
     post("/kv/k/members", "{\"add\":[\"a\"],\"remove\":[\"b\"]}").is(200);
     assertThat(((Operation.Steps) router.lastRequest().operation()).isTransaction()).isTrue();

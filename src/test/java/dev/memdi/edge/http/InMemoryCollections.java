@@ -25,9 +25,6 @@ public final class InMemoryCollections {
   private final Map<Key, Collection> table = new HashMap<>();
   private long revision;
 
-  /** Whether all nodes know hashes and sets. */
-  public boolean allowed = true;
-
   /** Adds an element with the value 1. */
   public void add(String key, CollectionType type, String name) {
     Element element = new Element(Bytes.utf8(name), Bytes.utf8("1"));

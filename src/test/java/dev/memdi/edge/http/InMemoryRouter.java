@@ -4,7 +4,6 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
@@ -148,11 +147,6 @@ public final class InMemoryRouter extends FakeRouter {
   @Override
   public Keyspace keyspace() {
     return keyspace;
-  }
-
-  @Override
-  public int level() {
-    return collections.allowed ? ClusterView.Node.LATEST : 0;
   }
 
   @Override

@@ -1,6 +1,5 @@
 package dev.memdi.edge.http;
 
-import dev.memdi.api.ClusterView;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
@@ -12,18 +11,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 /** The router of the shared node, which shows its blocking calls to a test. */
 public final class ObservedWaits extends PinnedRouter {
   public final BlockingQueue<BlockingCall> calls = new LinkedBlockingQueue<>();
-  public volatile int level = ClusterView.Node.LATEST;
 
   private final Router router = SharedClusters.oneNode().node(0).routers().byDefault();
 
   @Override
   protected Router delegate() {
     return router;
-  }
-
-  @Override
-  public int level() {
-    return level;
   }
 
   @Override

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Memdi;
 import dev.memdi.access.FixedAccess;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -37,17 +36,12 @@ class AnyKeysTest {
   private final List<Integer> execSizes = new CopyOnWriteArrayList<>();
 
   /** A client of an edge whose coordinator refuses more than {@code maxSteps} at once. */
-  private RawRespClient connect(int level, int maxSteps) {
+  private RawRespClient connect(int maxSteps) {
     Router observed =
         new PinnedRouter() {
           @Override
           protected Router delegate() {
             return router;
-          }
-
-          @Override
-          public int level() {
-            return level;
           }
 
           @Override
@@ -72,7 +66,7 @@ class AnyKeysTest {
   }
 
   private RawRespClient connect() {
-    return connect(ClusterView.Node.LATEST, Integer.MAX_VALUE);
+    return connect(Integer.MAX_VALUE);
   }
 
   /** Sends a pipeline, in which A and B are keys of two shards. */
@@ -113,7 +107,7 @@ class AnyKeysTest {
 
   @Test
   void commandThatIsTooLargeFailsAlone() {
-    try (RawRespClient client = connect(ClusterView.Node.LATEST, 2)) {
+    try (RawRespClient client = connect(2)) {
       assertThat(send(client, "MSET A 1 B 2", "RENAME A B", "DEL A B A", "RENAME B A", "GET A"))
           .containsExactly(
               "+OK",
@@ -139,16 +133,5 @@ class AnyKeysTest {
     assertThat(send(client, "WATCH B")).containsExactly("+OK");
     assertThat(send(client, between)).noneMatch(reply -> reply.startsWith("-"));
     return send(client, "MULTI", "INCR A", "EXEC").getLast();
-  }
-
-  @Test
-  void withAnOlderNodeEachShardWorksAlone() {
-    try (RawRespClient client = connect(ClusterView.Node.TRANSACTIONS - 1, Integer.MAX_VALUE)) {
-      assertThat(send(client, "MSET A 1 B 2", "MGET A B")).containsExactly("+OK", "[1, 2]");
-      assertThat(send(client, "RENAME A B", "MSETNX A 1 B 1", "SUNION A B"))
-          .allMatch(reply -> reply.matches("-CROSSSLOT .* a node has an earlier version.*"));
-      assertThat(send(client, "SORT A BY w*").getFirst()).startsWith("-CROSSSLOT");
-      assertThat(execSizes).isEmpty();
-    }
   }
 }

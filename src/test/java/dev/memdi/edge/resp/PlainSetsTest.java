@@ -11,7 +11,6 @@ import dev.memdi.access.Origin;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Database;
 import dev.memdi.api.Operation;
@@ -59,18 +58,12 @@ class PlainSetsTest {
   private final List<Duration> timeouts = new CopyOnWriteArrayList<>();
   private final SetRuns runs = new SetRuns(loop, 1 << 20);
   private final List<List<Outcome>> answers = new ArrayList<>();
-  private volatile int level = ClusterView.Node.LATEST;
   private volatile @Nullable Outcome scripted;
   private final Router router =
       new PinnedRouter() {
         @Override
         protected Router delegate() {
           return node.routers().byDefault();
-        }
-
-        @Override
-        public int level() {
-          return level;
         }
 
         @Override
@@ -142,11 +135,9 @@ class PlainSetsTest {
   }
 
   @Test
-  void mixedClusterAndSetsOfSeveralShardsTakeTheGeneralPath() {
+  void setsOfSeveralShardsTakeTheGeneralPath() {
     try (RawRespClient client = new RawRespClient(serve(""))) {
       assertThat(set(client, "run:a", "run:b")).containsOnly("OK");
-      level = ClusterView.Node.SET_RUNS - 1;
-      assertThat(set(client, "run:a")).containsOnly("OK");
       assertThat(sent).isNotEmpty().noneMatch(SetRun.class::isInstance);
     }
   }

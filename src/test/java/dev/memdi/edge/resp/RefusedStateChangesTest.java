@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Memdi;
 import dev.memdi.access.FixedAccess;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.edge.resp.dispatch.Command;
@@ -36,10 +38,10 @@ class RefusedStateChangesTest {
 
   private final RawRespClient client = new RawRespClient(PORT);
 
-  /** Refuses one chosen request, and may claim that the cluster has an old node. */
+  /** Refuses one chosen request, and may claim that its keyspace is leaderless. */
   private static final class FaultyRouter extends PinnedRouter {
     final AtomicInteger untilRefusal = new AtomicInteger();
-    volatile boolean hasOldNode;
+    volatile boolean seemsLeaderless;
 
     @Override
     protected Router delegate() {
@@ -47,8 +49,18 @@ class RefusedStateChangesTest {
     }
 
     @Override
-    public int level() {
-      return hasOldNode ? 0 : super.level();
+    public Keyspace keyspace() {
+      Keyspace own = super.keyspace();
+      return seemsLeaderless
+          ? new Keyspace(
+              own.name(),
+              Keyspaces.FIRST_LEADERLESS,
+              own.shards(),
+              own.durability(),
+              own.onMajorityLoss(),
+              own.ack(),
+              own.read())
+          : own;
     }
 
     @Override
@@ -81,7 +93,7 @@ class RefusedStateChangesTest {
     access.reset();
     access.withAnonymous(ALL).with("shop", "secret", ALL);
     router.untilRefusal.set(0);
-    router.hasOldNode = false;
+    router.seemsLeaderless = false;
     assertThat(replies("SELECT 1; DEL stock; SELECT 0; SET stock 10")).endsWith("+OK; +OK");
   }
 
@@ -189,9 +201,9 @@ class RefusedStateChangesTest {
 
   @Test
   void nothingRunsInTheOldDatabaseAfterARefusedSelect() {
-    router.hasOldNode = true;
-    assertThat(replies("SELECT 1")).startsWith("-ERR");
-    router.hasOldNode = false;
+    router.seemsLeaderless = true;
+    assertThat(replies("SELECT 1")).startsWith("-NEEDLEADER");
+    router.seemsLeaderless = false;
 
     for (int i = 0; i < 3; i++) { // plain sets have a path of their own
       assertThat(client.call("SET", "stock", "0")).isEqualTo(blockedBy("SELECT"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -13,7 +14,6 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.control.ControlCodec;
 import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.routing.PlainRouter;
@@ -41,7 +41,6 @@ class PipelineRoundsTest {
   private final List<Ack> acks = new ArrayList<>();
   private Ack ack = Ack.QUORUM;
   private boolean needsRevisions;
-  private int level = Feature.ORDERED_PIPELINES.level();
   private int failing = -1; // a shard
   private Outcome failure = SILENT;
 
@@ -49,11 +48,6 @@ class PipelineRoundsTest {
     @Override
     public int shards() {
       return 4;
-    }
-
-    @Override
-    public int level() {
-      return level;
     }
 
     @Override
@@ -121,7 +115,7 @@ class PipelineRoundsTest {
                         0,
                         0,
                         0,
-                        _ -> true);
+                        ClusterView.Node.LATEST);
                 default -> new Step.Look(key);
               }));
     }
@@ -158,12 +152,9 @@ class PipelineRoundsTest {
   }
 
   @Test
-  void setsAreBlindOnlyIfAllNodesKnowThat() {
+  void plainSetsAreBlind() {
     run("s1 s2 s3 s1");
     assertThat(sent).containsExactly("blind s1 s2 s3 s1");
-    level--;
-    run("s1 s2 s3 s1");
-    assertThat(sent).containsExactly("exec s1 s2 s3 s1");
   }
 
   @Test

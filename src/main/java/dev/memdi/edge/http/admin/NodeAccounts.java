@@ -20,7 +20,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
-/** Collects the memory accounts of all nodes. A node of an earlier release returns no bytes. */
+/** Collects the memory accounts of all nodes. */
 public final class NodeAccounts implements Extension {
   private static final PeerNote QUESTION = new PeerNote(PeerNote.Topic.ACCOUNTS, 0, 0, Bytes.EMPTY);
   private static final ExtensionId<NodeAccounts> ID =

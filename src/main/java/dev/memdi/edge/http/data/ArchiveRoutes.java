@@ -4,7 +4,6 @@ import dev.memdi.access.Need;
 import dev.memdi.admin.json.Endpoint;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
@@ -113,12 +112,10 @@ public final class ArchiveRoutes {
         });
   }
 
-  /** Returns the cluster's ID, once all nodes understand the messages of these routes. */
+  /** Returns the cluster's ID, once this node has joined. */
   private static String cluster(RequestContext context) {
     Router router = context.router();
-    if (!router.has(Feature.ARCHIVES)) {
-      throw new Rejection(context.node().problem(Feature.ARCHIVES.refusal()));
-    }
+
     return AdmissionStatus.of(context.backend().system())
         .seals()
         .cluster()

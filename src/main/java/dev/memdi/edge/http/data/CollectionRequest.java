@@ -21,7 +21,6 @@ import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.RequestContext.Sending;
 import dev.memdi.edge.http.route.Responses;
-import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.guard.SizeCheck;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,12 +50,7 @@ record CollectionRequest(
   }
 
   private CompletionStage<Outcome.Done> read(ElementQuery query) {
-    return submit(new Operation.Elements(key, type, query));
-  }
-
-  private CompletionStage<Outcome.Done> submit(Operation operation) {
-    context.rejectIf(FeatureCheck.ofCluster(sending.router(), operation));
-    return sending.submit(operation);
+    return sending.submit(new Operation.Elements(key, type, query));
   }
 
   /** Answers with a page of elements, or with their number, and with the TTL of the key. */
@@ -203,7 +197,7 @@ record CollectionRequest(
 
   private CompletionStage<Outcome.Done> submit(List<ElementEdit> edits) {
     boolean together = edits.size() > 1 && !sending.router().keyspace().isLeaderless();
-    return submit(
+    return sending.submit(
         new Operation.Steps(
             together ? List.of(new Operation.Check(key, Condition.ALWAYS)) : List.of(),
             edits.stream().<Step>map(edit -> new Step.Alter(key, type, edit)).toList()));

@@ -49,7 +49,9 @@ record DocumentRead(RequestContext.Sending sending, Key key, Conditions conditio
   /** Reads the revision and the text at one point in time. */
   private CompletionStage<HttpResponse> read() {
     List<Bytes> command = List.of(Bytes.utf8("JSON.GET"), Database.name(key));
-    Step.Call text = DataCommands.step(command, Database.of(key), System.currentTimeMillis(), 0);
+    Step.Call text =
+        DataCommands.step(
+            command, Database.of(key), System.currentTimeMillis(), 0, sending.router().level());
     List<Operation.Read> reads =
         List.of(new Operation.Contains(key), new Operation.Call(text.call()));
     return sending.submit(new Operation.ReadEach(reads)).thenApply(this::response);

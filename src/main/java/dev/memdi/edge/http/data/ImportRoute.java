@@ -14,7 +14,6 @@ import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.command.registry.IndexCommand;
@@ -30,7 +29,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Predicate;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -65,10 +63,8 @@ public final class ImportRoute {
 
   private static CompletionStage<HttpResponse> answer(RequestContext context) {
     RequestContext.Sending sending = context.sending();
-    if (!sending.router().has(Feature.TRANSACTIONS)) {
-      throw new Rejection(
-          ProblemType.IMPOSSIBLE,
-          "an import needs a keyspace with leaders, and no node of an earlier version");
+    if (!sending.router().hasLeaders()) {
+      throw new Rejection(ProblemType.IMPOSSIBLE, "an import needs a keyspace with leaders");
     }
     return context
         .body()
@@ -79,12 +75,12 @@ public final class ImportRoute {
                     sending,
                     writes(
                         new ByteReader(body, context.body().decodeBudget()),
-                        sending.router()::has)),
+                        sending.router().level())),
             context.backend().executor());
   }
 
   /** An import keeps its number of writes if the keyspace gets fewer shards meanwhile. */
-  private static List<Operation> writes(ByteReader in, Predicate<Feature> isOnAll) {
+  private static List<Operation> writes(ByteReader in, int level) {
     List<Operation> writes = new ArrayList<>();
     long now = System.currentTimeMillis();
     try {
@@ -95,7 +91,7 @@ public final class ImportRoute {
         }
         writes.add(
             new Operation.Steps(
-                checks, steps.stream().map(it -> rebuilt(it, now, isOnAll)).toList()));
+                checks, steps.stream().map(it -> rebuilt(it, now, level)).toList()));
       }
     } catch (MalformedBytesException | CommandException | IllegalArgumentException e) {
       throw Rejection.invalid("the body has no writes of an import: " + e.getMessage());
@@ -104,16 +100,16 @@ public final class ImportRoute {
   }
 
   /** A client may not choose the keys, the time, the seed or the feature level of a command. */
-  private static Step rebuilt(Step step, long now, Predicate<Feature> isOnAll) {
+  private static Step rebuilt(Step step, long now, int level) {
     long seed = ThreadLocalRandom.current().nextLong();
     return switch (step) {
       case Step.Make _, Step.Look _ -> step;
       case Step.Call(CommandCall call, _) ->
-          CommandSteps.step(call.words(), call.database(), now, seed, isOnAll);
+          CommandSteps.step(call.words(), call.database(), now, seed, level);
       case Step.Script script when IndexCommand.of(script.words()).isPresent() ->
           IndexCommand.step(script.words());
       case Step.Script script when script.database() < Database.COUNT ->
-          CommandSteps.step(script.words(), script.database(), now, seed, isOnAll);
+          CommandSteps.step(script.words(), script.database(), now, seed, level);
       default -> throw Rejection.invalid("an import has no such step");
     };
   }

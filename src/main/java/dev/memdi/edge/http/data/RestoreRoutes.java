@@ -17,7 +17,6 @@ import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.CopyStream;
 import dev.memdi.api.codec.DecodeBudget;
 import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.command.registry.ScriptCommand;
@@ -76,10 +75,9 @@ final class RestoreRoutes {
               page.stream()
                   .collect(Collectors.partitioningBy(it -> StoredIndex.isKey(it.key().bytes())));
           List<Result.Entry> indexes = byKind.getOrDefault(true, List.of());
-          if (!indexes.isEmpty() && !sending.router().has(Feature.SEARCH)) {
+          if (!indexes.isEmpty() && !sending.router().hasLeaders()) {
             throw new Rejection(
-                ProblemType.IMPOSSIBLE,
-                "a search index needs a keyspace with leaders, and no node of an earlier version");
+                ProblemType.IMPOSSIBLE, "a search index needs a keyspace with leaders");
           }
           CompletionStage<?> planned = CompletableFuture.completedFuture(null);
           for (Result.Entry entry : byKind.getOrDefault(false, List.of())) {
@@ -167,9 +165,6 @@ final class RestoreRoutes {
         context,
         Integer.MAX_VALUE, // earlier releases send whole pages of a backup
         (page, budget) -> {
-          if (!page.isEmpty() && !sending.router().has(Feature.COLLECTIONS)) {
-            throw new Rejection(ProblemType.IMPOSSIBLE, Feature.COLLECTIONS.refusal().message());
-          }
           List<Key> keys = page.stream().map(Result.Entry::key).distinct().toList();
           if (sending.router().keyspace().isLeaderless() || keys.size() > 1) {
             context.refuseHeaders("If-Match", "If-None-Match");
@@ -265,7 +260,6 @@ final class RestoreRoutes {
         context.rejectIf(Optional.of(FeatureCheck.CANNOT_MERGE));
       }
       context.rejectIf(SizeCheck.refuse(write, context.limits()));
-      context.rejectIf(FeatureCheck.ofCluster(sending.router(), write));
     }
     List<CompletableFuture<Outcome.Done>> all =
         writes.stream()

@@ -10,7 +10,6 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.edge.http.route.Json;
 import dev.memdi.edge.http.route.PercentCoding;
@@ -266,7 +265,7 @@ public final class ScanRoutes {
   private static CompletionStage<ReadPage> read(
       RequestContext context, Operation.Scan values, Show show) {
     RequestContext.Sending sending = context.sending();
-    if (show == Show.VALUES || !sending.router().has(Feature.COLLECTIONS)) {
+    if (show == Show.VALUES) {
       return sending
           .submit(values)
           .thenApply(done -> new ReadPage(KeyPage.of(page(done), true), done.assurance()));

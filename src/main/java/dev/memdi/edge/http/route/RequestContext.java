@@ -15,7 +15,6 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.config.Durations;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
@@ -107,7 +106,7 @@ public record RequestContext(
     }
     if (!keyspaceHasDatabases()) {
       throw Rejection.invalid(
-          "database: there is only database 0 in a leaderless keyspace, with redirects, and until all nodes are upgraded");
+          "database: there is only database 0 in a leaderless keyspace, and with redirects");
     }
     if (!hasDatabases()) {
       node.audit().record(node.caller(), "select", "", AuditLog.Outcome.DENIED);
@@ -123,9 +122,7 @@ public record RequestContext(
 
   private boolean keyspaceHasDatabases() {
     Router router = keyspaceRouter();
-    return !router.keyspace().isLeaderless()
-        && router.has(Feature.COMMANDS)
-        && !backend.settings().get().node().resp().redirect();
+    return router.hasLeaders() && !backend.settings().get().node().resp().redirect();
   }
 
   /** HTTP has no empty key, since no path could name it. */

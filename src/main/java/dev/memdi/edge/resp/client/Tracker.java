@@ -8,7 +8,6 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.command.ScriptReport;
 import dev.memdi.command.ScriptReport.Detail;
@@ -206,9 +205,8 @@ public final class Tracker {
   }
 
   private Plan trackScript(Plan.Keyed plan, Step.Script script, boolean wanted, long since) {
-    Detail detail = client.router().has(Feature.SCRIPT_TRACES) ? Detail.CHANGES : Detail.READS;
     return Plan.one(
-        ReportDetailCodec.request(detail, script),
+        ReportDetailCodec.request(Detail.CHANGES, script),
         answers -> {
           ScriptReport report = ScriptReport.of(answers.result(0));
           for (ScriptReport.Change change : report.changes()) {
@@ -216,9 +214,6 @@ public final class Tracker {
             if (has(Option.NOLOOP)) {
               own.add(change.key(), new Write(change.revision(), change.causes()));
             }
-          }
-          if (detail == Detail.READS) { // a node of memdi 0.3 reports no changes
-            forEachWritten(script, name -> table.written(name, this));
           }
           boolean lacksReads = wanted && report.reads().isEmpty();
           if (lacksReads || report.mayLackChanges()) {

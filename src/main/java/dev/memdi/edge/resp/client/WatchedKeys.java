@@ -13,7 +13,6 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.edge.resp.plan.Plan;
@@ -115,7 +114,7 @@ public final class WatchedKeys {
   }
 
   private static Iterable<List<Key>> absentByShard(Map<Key, Revision> found, Client client) {
-    if (!client.router().has(Feature.UNCHANGED_SINCE)) {
+    if (!client.router().hasLeaders()) {
       return List.of();
     }
     return found.keySet().stream()

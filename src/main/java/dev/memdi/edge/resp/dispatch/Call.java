@@ -4,7 +4,6 @@ import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
@@ -51,7 +50,7 @@ public record Call(
   /** Clients of Redis Cluster expect that a command stays in its slot. */
   @Override
   public boolean allowsAnyKeys() {
-    return !redirects() && has(Feature.TRANSACTIONS);
+    return !redirects() && hasLeaders();
   }
 
   @Override
@@ -61,12 +60,12 @@ public record Call(
 
   /** Whether this is a flush that a coordinator can do, so that it may be in a transaction. */
   public boolean isAtomicFlush() {
-    return command.name().startsWith("flush") && has(Feature.ATOMIC_FLUSHES);
+    return command.name().startsWith("flush") && hasLeaders();
   }
 
   /** Whether this is in a transaction whose coordinator can also run commands on all keys. */
   public boolean joinsTransaction() {
-    return client.transaction().isPresent() && has(Feature.ATOMIC_FLUSHES);
+    return client.transaction().isPresent() && hasLeaders();
   }
 
   public int size() {

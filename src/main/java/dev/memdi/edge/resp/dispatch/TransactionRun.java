@@ -13,7 +13,6 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.Freeze;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.edge.resp.client.Client;
@@ -40,9 +39,8 @@ import java.util.function.Supplier;
 /**
  * One {@code EXEC}. The steps of all commands are one atomic write. Commands without steps run in
  * order after it has succeeded. A read of all keys, such as {@code DBSIZE}, has no step in a
- * leaderless keyspace or while a node is of an earlier release. It then runs first if it was queued
- * before the writes. One of {@link OwnRefusals} discards the whole transaction. Runs on the
- * connection's thread.
+ * leaderless keyspace . It then runs first if it was queued before the writes. One of {@link
+ * OwnRefusals} discards the whole transaction. Runs on the connection's thread.
  */
 public final class TransactionRun {
   /** Without an element they reply as {@code LMOVE} does here, and not as after a timeout. */
@@ -277,8 +275,8 @@ public final class TransactionRun {
     }
     Operation.Steps all = new Operation.Steps(checks, steps);
     boolean coordinated =
-        client.router().has(Feature.TRANSACTIONS) && ExecRouting.isNeededFor(all, client.router());
-    Operation operation = coordinated ? client.options().exec(all, client.router()) : all;
+        client.router().hasLeaders() && ExecRouting.isNeededFor(all, client.router());
+    Operation operation = coordinated ? client.options().exec(all) : all;
     Request request = client.options().request(operation, Consistency.LINEARIZABLE);
     return Plan.<Outcome>after(
         whenDone ->

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.access.Access;
 import dev.memdi.access.FixedAccess;
-import dev.memdi.api.ClusterView;
 import dev.memdi.edge.http.HttpEdgeFixture;
 import dev.memdi.edge.http.ObservedWaits;
 import dev.memdi.edge.http.RawHttpClient;
@@ -132,16 +131,6 @@ class CommandRouteTest extends HttpEdgeFixture {
     run("", "LLEN " + "k".repeat(70_000)).is(413);
     post("/command", "{\"words\": [\"LLEN\", 1]}").is(400);
     post("/command", "{\"words\": []}").is(400);
-  }
-
-  @Test
-  void olderNodeInTheClusterRefusesCommands() {
-    waits.level = ClusterView.Node.COMMANDS - 1;
-    try {
-      run("", "GET a").isProblem(503, "unavailable", "refused", "earlier version");
-    } finally {
-      waits.level = ClusterView.Node.LATEST;
-    }
   }
 
   @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.api.CollectionType;
-import dev.memdi.api.Operation;
 import dev.memdi.edge.http.HttpEdgeFixture;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,12 +37,6 @@ class ScanRoutesTest extends HttpEdgeFixture {
     JsonNode names = get("/kv?show=names&after=a").is(200).json();
     assertThat(names.findValuesAsText("type")).containsExactly("string", "set");
     assertThat(names.findValues("value")).isEmpty();
-
-    router.collections.allowed = false; // a node of an earlier release could not read the request
-    JsonNode old = get("/kv?show=names").is(200).json();
-    assertThat(router.lastRequest().operation()).isInstanceOf(Operation.Scan.class);
-    assertThat(old.findValuesAsText("type")).containsExactly("string");
-    assertThat(old.findValues("value")).isEmpty();
   }
 
   @Test

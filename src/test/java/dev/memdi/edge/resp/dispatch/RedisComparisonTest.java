@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.memdi.access.UserRules;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.ComparisonScript;
 import dev.memdi.command.SampleRequests;
 import dev.memdi.command.registry.DataCommands;
@@ -66,14 +65,15 @@ class RedisComparisonTest {
       SampleRequests.groups().stream()
           .filter(group -> !group.name().equals("memdi"))
           .flatMap(group -> group.commands().stream())
-          .filter(row -> row.feature() != Feature.DOCUMENTS) // these servers have no modules
+          .filter(row -> !row.name().matches("(json|bf)\\..*")) // these servers have no modules
           .flatMap(row -> SampleRequests.of(row).stream())
           .forEach(request -> {
             String[] arguments =
                 Stream.concat(Stream.of("COMMAND", "GETKEYSANDFLAGS"), request.stream())
                     .toArray(String[]::new);
-            Feature feature = DataCommands.of(SampleRequests.bytes(request)).feature();
-            String answer = (feature == Feature.REDIS_8 ? theirs8 : theirs).call(arguments);
+            boolean isNew =
+                SampleRequests.needsRedis8(DataCommands.of(SampleRequests.bytes(request)));
+            String answer = (isNew ? theirs8 : theirs).call(arguments);
             if (answer.startsWith("-")) {
               rejected.add(request);
               return;

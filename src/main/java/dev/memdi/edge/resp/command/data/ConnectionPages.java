@@ -11,7 +11,6 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.key.KeyCommands;
@@ -38,7 +37,6 @@ final class ConnectionPages implements KeyPages {
   private Consistency consistency;
   private Consumer<AuditLog.Outcome> audit = _ -> {};
   private Consumer<Reply> whenDone = _ -> {};
-  private boolean hasTypes; // whether the last page has types in place of values
   private ClientMemory.@Nullable AnswerSpace space; // for a list of keys
 
   ConnectionPages(Call call) {
@@ -111,12 +109,8 @@ final class ConnectionPages implements KeyPages {
       next.accept(new Result.Page(List.of(), false));
       return;
     }
-    hasTypes = call.has(Feature.COLLECTIONS);
-    read(
-        hasTypes
-            ? new Operation.Names(stored, after, limit)
-            : new Operation.Scan(stored, after, limit),
-        result -> next.accept((Result.Page) result));
+
+    read(new Operation.Names(stored, after, limit), result -> next.accept((Result.Page) result));
   }
 
   @Override
@@ -132,12 +126,12 @@ final class ConnectionPages implements KeyPages {
 
   @Override
   public String typeOf(Result.Entry entry) {
-    return hasTypes ? KeyCommands.typeOf(entry.value()) : "string";
+    return KeyCommands.typeOf(entry.value());
   }
 
   @Override
   public boolean hasDatabases() {
-    return !call.router().keyspace().isLeaderless();
+    return call.hasLeaders();
   }
 
   @Override
@@ -160,15 +154,15 @@ final class ConnectionPages implements KeyPages {
   }
 
   @Override
-  public boolean flushAtOnce(List<Bytes> prefixes) {
-    if (!call.isAtomicFlush()) {
-      return false;
+  public void flush(List<Bytes> prefixes, Walk walk) {
+    if (!call.hasLeaders()) {
+      walk.run(this::delete, this::endFlush);
+      return;
     }
     audit = _ -> {}; // the router records the step
     submit(
         CommandSteps.operation(flushStep()),
         outcome -> ifDone(new StepAnswers(DataCommands.outcome(outcome)), this::endWhenUnlocked));
-    return true;
   }
 
   /** The shards remove their keys after the commit. As in Redis, the reply waits for that. */
@@ -176,8 +170,7 @@ final class ConnectionPages implements KeyPages {
     submit(new Operation.Names(Bytes.EMPTY, Optional.empty(), 1), _ -> endFlush());
   }
 
-  @Override
-  public void delete(List<Key> keys, Runnable next) {
+  private void delete(List<Key> keys, Runnable next) {
     if (keys.isEmpty()) {
       next.run();
       return;
@@ -188,8 +181,7 @@ final class ConnectionPages implements KeyPages {
     batch.submit(() -> ifDone(batch.answers(all), next));
   }
 
-  @Override
-  public void endFlush() {
+  private void endFlush() {
     call.backend().tracking().flushed(call.client());
     reply(ReplyValue.OK);
   }

@@ -58,10 +58,7 @@ public final class DataCommandRows {
         switch (command.action()) {
           case ScanCommands.OfKeys keys -> call -> walk(keys, call);
           case ScanCommands.OfElements elements ->
-              call -> {
-                call.require(command.feature());
-                return keyed(elements.plan(call.in(), new ConnectionPages(call)));
-              };
+              call -> keyed(elements.plan(call.in(), new ConnectionPages(call)));
           case DataCommand.AsksLeader _ ->
               call -> atLeader(call.plan(command, call.words()).steps().getFirst(), call);
           case DataCommand.DiffersInResp3 differs -> call -> byProtocol(command, differs, call);

@@ -3,7 +3,6 @@ package dev.memdi.edge.resp.command.data;
 import dev.memdi.access.Need;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.command.ScriptReport;
@@ -58,15 +57,13 @@ public final class ScriptCommandRows {
 
   private static Plan plan(ScriptCommand command, Call call) {
     // Test suites send it to empty a server, and these keyspaces can have no functions.
-    if (command == ScriptCommand.FUNCTION_FLUSH && !call.has(Feature.TRANSACTIONS)) {
+    if (command == ScriptCommand.FUNCTION_FLUSH && !call.hasLeaders()) {
       command.checkFlush(call.in());
       return Plan.now(Reply.OK);
     }
-    call.require(Feature.TRANSACTIONS);
+    call.requireLeaders();
     Step.Script script = command.step(call.words(), call);
-    if (!call.backend().monitors().isEmpty()
-        && ScriptCommand.runs(script)
-        && call.has(Feature.SCRIPT_TRACES)) {
+    if (!call.backend().monitors().isEmpty() && ScriptCommand.runs(script)) {
       script = ReportDetailCodec.request(ScriptReport.Detail.COMMANDS, script);
     }
     if (call.backend().isReplicaPort()) {
@@ -80,8 +77,8 @@ public final class ScriptCommandRows {
   }
 
   /**
-   * A replica refuses the same writes of a script as {@code min-replicas-to-write}, which the nodes
-   * of earlier releases enforce too. Only the error differs.
+   * A replica refuses the same writes of a script as {@code min-replicas-to-write}. Only the error
+   * differs.
    */
   private static ReplyValue replyOfReplica(StepAnswers answers) {
     try {

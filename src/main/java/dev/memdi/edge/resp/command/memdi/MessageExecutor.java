@@ -31,7 +31,6 @@ import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.routing.ClusterLimits;
-import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Submission;
 import dev.memdi.routing.guard.GuardedRouter;
@@ -97,13 +96,12 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
     try {
       operation =
           RequestCheck.rebuilt(
-              message.request().operation(), backend.clock().epochMillis(), router::has);
+              message.request().operation(), backend.clock().epochMillis(), router.level());
     } catch (CommandException e) {
       refuse(message, e.refusal());
       return;
     }
-    Optional<Refusal> refusal =
-        check.refuse(operation).or(() -> FeatureCheck.ofCluster(router, operation));
+    Optional<Refusal> refusal = check.refuse(operation);
     if (refusal.isPresent()) {
       refuse(message, refusal.get());
       return;

@@ -10,7 +10,6 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.command.registry.DataCommands;
@@ -20,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Predicate;
 
 /**
  * Bounds the kind of an operation, its number of keys, its page size and its timeout for Java
@@ -31,11 +29,11 @@ record RequestCheck(Limits limits) {
    * Makes each command anew from its arguments, since the client may not choose its keys, its time,
    * its seed or its feature level. Throws {@link CommandException}.
    */
-  static Operation rebuilt(Operation operation, long epochMillis, Predicate<Feature> isOnAll) {
+  static Operation rebuilt(Operation operation, long epochMillis, int level) {
     return switch (operation) {
       case Operation.Call(CommandCall call) -> {
         Step.Call step =
-            DataCommands.step(call.words(), call.database(), epochMillis, seed(), isOnAll);
+            DataCommands.step(call.words(), call.database(), epochMillis, seed(), level);
         if (step.writes()) {
           throw new CommandException("ERR this command writes, but was sent as a read");
         }
@@ -44,18 +42,18 @@ record RequestCheck(Limits limits) {
       case Operation.ReadEach(List<Operation.Read> reads) ->
           new Operation.ReadEach(
               reads.stream()
-                  .map(read -> (Operation.Read) rebuilt(read, epochMillis, isOnAll))
+                  .map(read -> (Operation.Read) rebuilt(read, epochMillis, level))
                   .toList());
       case Operation.Steps(var checks, List<Step> steps)
           when steps.size() == 1 && steps.getFirst() instanceof Step.Call(CommandCall call, _) -> {
-        Step step = CommandSteps.step(call.words(), call.database(), epochMillis, seed(), isOnAll);
+        Step step = CommandSteps.step(call.words(), call.database(), epochMillis, seed(), level);
         // a client has no table of commands, so it may send a read as a write
         yield checks.isEmpty()
             ? CommandSteps.operation(step)
             : new Operation.Steps(checks, List.of(step));
       }
       case Operation.Exec exec ->
-          rebuilt(exec.steps(), epochMillis, isOnAll); // checked like any steps
+          rebuilt(exec.steps(), epochMillis, level); // checked like any steps
       default -> operation;
     };
   }

@@ -3,7 +3,6 @@ package dev.memdi.edge.resp.command.search;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.routing.search.AggregateCursor;
 import dev.memdi.routing.search.AggregateCursor.Stored;
@@ -54,7 +53,7 @@ final class AggregateCommand {
     this.call = call;
     this.index = index;
     plan = AggregatePlan.parse(in, options::accept);
-    query = SearchCommands.forCluster(options.query(), call);
+    query = options.query();
     // The default may change while a cursor is open, or differ at the next node.
     List<Bytes> dialect = List.of(Bytes.utf8("DIALECT"), Bytes.utf8("" + query.dialect()));
     boolean endsWithIt =
@@ -64,9 +63,6 @@ final class AggregateCommand {
         endsWithIt
             ? List.copyOf(arguments)
             : Stream.concat(arguments.stream(), dialect.stream()).toList();
-    if (query.hasNewOptions() || plan.paging().isPresent()) {
-      call.require(Feature.SEARCH_OPTIONS);
-    }
     reads = SearchCommands.reads(call, options.timeout());
     budget = budget(call, reads);
     worker = call.backend().worker();

@@ -1,7 +1,6 @@
 package dev.memdi.edge.resp.command.search;
 
 import dev.memdi.api.ReplyValue;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.routing.search.AggregateCursor;
 import dev.memdi.routing.search.AggregateCursors;
@@ -78,7 +77,6 @@ final class CursorCommands {
   }
 
   private static CompletableFuture<ReplyValue> take(Call call, int count, Use use) {
-    call.require(Feature.SEARCH_OPTIONS);
     long id = call.integer(3);
     String owner = owner(call);
     Executor worker = call.backend().worker();

@@ -1,7 +1,6 @@
 package dev.memdi.edge.resp.command.search;
 
 import dev.memdi.api.ReplyValue;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Doubles;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.routing.search.IndexReads;
@@ -32,7 +31,6 @@ final class HybridCommand {
   private final long startNanos;
 
   private HybridCommand(Call call) {
-    call.require(Feature.SEARCH_OPTIONS);
     this.call = call;
     plan = new HybridPlan(new SearchArguments(call.words().subList(2, call.size())));
     reads = SearchCommands.reads(call, plan.timeout());

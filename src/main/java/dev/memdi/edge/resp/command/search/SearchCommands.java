@@ -6,7 +6,6 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.api.jdk.Failures;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.registry.IndexCommand;
@@ -25,7 +24,6 @@ import dev.memdi.routing.search.IndexChanges;
 import dev.memdi.routing.search.IndexReads;
 import dev.memdi.search.SearchException;
 import dev.memdi.search.index.IndexFactory;
-import dev.memdi.search.shard.IndexRequest;
 import dev.memdi.search.shard.QueryOptions;
 import dev.memdi.search.shard.SearchOptions;
 import java.time.Duration;
@@ -108,7 +106,7 @@ public final class SearchCommands {
   }
 
   private static void requireSearch(Call call) {
-    call.require(Feature.SEARCH);
+    call.requireLeaders();
     if (call.database() != 0) {
       throw new CommandException("ERR search indexes exist only in database 0: use SELECT 0");
     }
@@ -150,13 +148,6 @@ public final class SearchCommands {
         : IndexChanges.run(call.words(), submit);
   }
 
-  /** {@code BM25} stays what it was in memdi 0.4 while such a node is left. */
-  static IndexRequest.QueryText forCluster(IndexRequest.QueryText query, Call call) {
-    return query.scoring() == IndexRequest.Scoring.BM25 && !call.has(Feature.SEARCH_OPTIONS)
-        ? query.scoredBy(IndexRequest.Scoring.BM25STD, 1)
-        : query;
-  }
-
   static IndexReads reads(Call call, Duration timeout) {
     RespBackend backend = call.backend();
     var options =
@@ -181,13 +172,9 @@ public final class SearchCommands {
     SearchOptions options =
         SearchOptions.parse(
             call.words().subList(2, call.size()), SearchConfig.defaultDialect(call));
-    IndexRequest.Search search = options.search().with(forCluster(options.search().query(), call));
-    if (search.hasNewOptions()) {
-      call.require(Feature.SEARCH_OPTIONS);
-    }
     int version = call.client().version();
     return reads(call, options.timeout())
-        .search(call.argument(1), search, options.offset())
+        .search(call.argument(1), options.search(), options.offset())
         .thenApply(hits -> SearchReplies.hits(hits, options, version));
   }
 
