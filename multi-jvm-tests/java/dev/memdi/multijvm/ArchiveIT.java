@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * that has no compiler.
  */
 @Tag("long")
+@Tag("release")
 class ArchiveIT {
   private static final String NOBODY = "65534";
 

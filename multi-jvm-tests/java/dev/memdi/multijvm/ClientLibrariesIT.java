@@ -38,6 +38,7 @@ import redis.clients.jedis.Jedis;
  * gRPC share the kills of the primary. Others read from the replica ports that Sentinels list.
  */
 @Tag("long")
+@Tag("programs")
 class ClientLibrariesIT {
   private static final String HOST = "127.0.0.1";
   private static final List<String> LIBRARIES = List.of("ioredis", "node-redis", "lettuce");

@@ -48,6 +48,7 @@ import redis.clients.jedis.exceptions.JedisException;
  * 0. {@code ArchiveAgeTest} limits the age of the last point in virtual time.
  */
 @Tag("long")
+@Tag("programs")
 class ContinuousBackupIT {
   private static final int ACCOUNTS = 64;
   private static final String COUNT = "transfers";

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * directory must still name its owner, and the first user must keep its secret.
  */
 @Tag("long")
+@Tag("programs")
 class CutOffDiskIT {
   private static final KeyspaceLayout ONE = KeyspaceLayout.parse("default:8:sync").orElseThrow();
   private static final KeyspaceLayout OTHER = KeyspaceLayout.parse("default:4:sync").orElseThrow();

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * policy-rc.d}, serves and keeps its data. The checks are in {@code debian-package.sh}.
  */
 @Tag("long")
+@Tag("release")
 class DebianPackageIT {
   private static final int NOT_POSSIBLE_HERE = 77;
 

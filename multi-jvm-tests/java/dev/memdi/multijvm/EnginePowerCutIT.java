@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * all nodes lose power, so their file systems lose all unsynced data. Clients work throughout.
  */
 @Tag("long")
+@Tag("programs")
 class EnginePowerCutIT {
   private static final int CRASHES_OF_ALL = TestProfile.size(1, 4);
   private static final LoopDisks DISKS = new LoopDisks();

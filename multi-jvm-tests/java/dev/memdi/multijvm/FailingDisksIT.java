@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * and recovers without a restart. It must not trust a later fsync to make earlier data durable.
  */
 @Tag("long")
+@Tag("programs")
 class FailingDisksIT {
   private static final SmallDisks DISKS = new SmallDisks(8);
 

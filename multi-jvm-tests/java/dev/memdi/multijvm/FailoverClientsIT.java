@@ -42,6 +42,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * PrimarySimulationTest} limits the time of a failover.
  */
 @Tag("long")
+@Tag("programs")
 @TestMethodOrder(OrderAnnotation.class)
 class FailoverClientsIT {
   private static final CuttableWiring WIRING = new CuttableWiring();

@@ -27,6 +27,7 @@ import org.yaml.snakeyaml.Yaml;
 
 /** The chart in conf/helm, with Kubernetes' own API server and controllers. */
 @Tag("long")
+@Tag("release")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class HelmChartIT {
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -19,6 +19,7 @@ import org.yaml.snakeyaml.Yaml;
 
 /** What Helm renders from the values that people write. It needs no cluster. */
 @Tag("long")
+@Tag("release")
 class HelmValuesIT {
   static final String ALL_OPTIONS = "src/test/resources/dev/memdi/multijvm/helm-options.yaml";
 

@@ -24,6 +24,7 @@ import org.yaml.snakeyaml.Yaml;
  * the build takes most of the time. docs/internals/deployment.md lists what it leaves out.
  */
 @Tag("long")
+@Tag("release")
 class ImageIT {
   private static final int KEYS = 100;
 

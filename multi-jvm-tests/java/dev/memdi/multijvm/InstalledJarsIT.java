@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code mvn install} gives an IDE the sources, and the Javadoc of the public API. */
 @Tag("long")
+@Tag("release")
 class InstalledJarsIT {
   @TempDir private Path folder;
   private Path repository;

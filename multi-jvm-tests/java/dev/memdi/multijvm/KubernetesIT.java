@@ -33,6 +33,7 @@ import org.yaml.snakeyaml.Yaml;
  * pod is a process with its own loopback address.
  */
 @Tag("long")
+@Tag("release")
 class KubernetesIT {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final String PORT = "25521";

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Applications that get memdi from the local repository are built and run as their authors would.
  */
 @Tag("long")
+@Tag("release")
 class MavenProjectIT {
   private static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1";
 

@@ -50,6 +50,7 @@ import org.yaml.snakeyaml.Yaml;
 
 /** Runs the files in conf for monitoring and backups against one node of the container image. */
 @Tag("long")
+@Tag("programs")
 class MonitoringIT {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final ObjectMapper JSON = new ObjectMapper();

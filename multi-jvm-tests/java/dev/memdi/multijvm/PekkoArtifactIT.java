@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** An application chooses its own version of Pekko, with memdi-pekko and with memdi. */
 @Tag("long")
 @Tag("ci")
+@Tag("release")
 @SharesClusters
 class PekkoArtifactIT {
   private static final String OLDEST = "1.1.5";

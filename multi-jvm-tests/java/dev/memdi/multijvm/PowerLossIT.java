@@ -21,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * whose history is checked, and Redis clients that send transactions as soon as a port is open.
  */
 @Tag("long")
+@Tag("programs")
 class PowerLossIT {
   private static final int POWER_CUTS = TestProfile.size(1, 6);
   private static final int FAILOVERS = TestProfile.size(2, 13);

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Goes through the disasters of docs/recovery.md. The page reads the keys after each recovery. */
 @Tag("long")
+@Tag("programs")
 class RecoveryPageIT {
   @Test
   void eachRecoveryBringsTheKeysBack(@TempDir Path directory) throws Exception {

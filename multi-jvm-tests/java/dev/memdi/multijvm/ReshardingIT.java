@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * waits in virtual time, and {@code bench/large_shard.py} measures them.
  */
 @Tag("long")
+@Tag("programs")
 class ReshardingIT {
   private static final NumberedKeys KEYS =
       new NumberedKeys(TestProfile.size(100_000, 1_000_000), 16);

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * to five instances, and redeploys once more.
  */
 @Tag("long")
+@Tag("release")
 class ShopDeploymentIT {
   /** The shop's ports are fixed, so each run has a loopback address of its own. */
   private static final String HOST = "127.0.92." + (1 + ProcessHandle.current().pid() % 250);

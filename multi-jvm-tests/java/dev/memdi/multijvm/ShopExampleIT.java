@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A copy of {@code examples/shop} builds outside the checkout, and passes its own tests. */
 @Tag("long")
+@Tag("release")
 class ShopExampleIT {
   @TempDir private Path folder;
 

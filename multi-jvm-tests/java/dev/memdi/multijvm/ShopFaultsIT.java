@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * kills each in turn.
  */
 @Tag("long")
+@Tag("release")
 class ShopFaultsIT {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;

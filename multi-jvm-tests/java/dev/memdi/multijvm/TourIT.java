@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands that new users type, and compares the output with the page. */
 @Tag("long")
+@Tag("programs")
 class TourIT {
   @BeforeAll
   static void commandsAreInstalled() throws Exception {

@@ -24,6 +24,7 @@ import redis.clients.jedis.csc.CacheFactory;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 @SharesClusters
 class ClientCachesTest {
   private static RespNode nodes;

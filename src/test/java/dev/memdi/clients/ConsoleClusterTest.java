@@ -22,6 +22,7 @@ import org.openqa.selenium.Keys;
 
 /** People see in the web console how the cluster is, and send commands. */
 @Tag("console")
+@Tag("programs")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("cluster")
 @Tag("long")

@@ -26,6 +26,7 @@ import org.openqa.selenium.WebElement;
 
 /** People read and change keys in the web console. */
 @Tag("console")
+@Tag("programs")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("cluster")
 @Tag("long")

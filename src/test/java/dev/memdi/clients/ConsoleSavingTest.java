@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The form of the web console shows what a save has stored, in whatever order answers arrive. */
 @Tag("console")
+@Tag("programs")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("cluster")
 @Tag("long")

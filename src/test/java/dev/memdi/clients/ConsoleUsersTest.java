@@ -14,6 +14,7 @@ import org.openqa.selenium.Keys;
 
 /** The web console, over TLS, offers what its user may do. */
 @Tag("console")
+@Tag("programs")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("cluster")
 @Tag("long")

@@ -23,6 +23,7 @@ import redis.clients.jedis.json.Path2;
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 @SharesClusters
 class DocumentClientsTest {
   private static RespNode nodes;

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 class SearchLibrariesTest {
   private static final String PYTHON = "redisvl-python";
 

@@ -50,6 +50,7 @@ import redis.clients.jedis.resps.ClusterShardInfo;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 class SecureClientsTest {
   private static final int KEYS = 40; // every node leads some
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 class Redis8ComparisonTest extends RandomComparison {
   private static final long FAR = 40_000_000_000L;
 

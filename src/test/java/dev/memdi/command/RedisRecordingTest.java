@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The recorded replies are those of a real Redis. {@code -Dreplies.rewrite=true} records them. */
 @Tag("long")
+@Tag("programs")
 class RedisRecordingTest {
   @Test
   void redisAnswersAsRecorded(@TempDir Path directory) throws Exception {

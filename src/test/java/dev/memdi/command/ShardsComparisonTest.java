@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The random commands of all types, in pipelines and transactions over eight shards. */
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 class ShardsComparisonTest {
   private static final String SHARDS = "memdi.cluster.shards = 8\n";
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Generated programs give the same values and error texts here and in a real Redis. */
 @Tag("long")
+@Tag("programs")
 class LuaComparisonTest {
   /** Compiles ARGV[1], runs it if ARGV[2] says so, and returns what it reported, in ASCII. */
   private static final String REPORT =

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Exchanges values and files with a real Redis. */
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 @SharesClusters
 class DumpComparisonTest {
   private static final String LIBRARY =

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Scripts get the replies and errors that a real Redis gives. */
 @Tag("long")
+@Tag("programs")
 class ScriptComparisonTest {
   private static final String SCRIPTS =
       """

@@ -67,6 +67,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 class BackupPlacesTest {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

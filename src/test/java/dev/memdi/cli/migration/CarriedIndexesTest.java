@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Search indexes survive each way of moving a keyspace. */
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 class CarriedIndexesTest {
   private static final int DOCUMENTS = 300;
   private static final String DOCUMENT =

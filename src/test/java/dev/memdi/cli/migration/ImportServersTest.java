@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 class ImportServersTest {
   private static ServedCluster cluster;
   private static RawRespClient memdi;

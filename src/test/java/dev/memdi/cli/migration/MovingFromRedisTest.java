@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 class MovingFromRedisTest {
   private static final String[] PROMPT = {
     "--repl-diskless-sync", "yes", "--repl-diskless-sync-delay", "0"

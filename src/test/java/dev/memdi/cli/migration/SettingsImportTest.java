@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 class SettingsImportTest {
   @TempDir Path directory;
 

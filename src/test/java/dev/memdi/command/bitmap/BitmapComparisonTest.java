@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 /** Compares the commands on bits, and {@code LCS}. */
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 public class BitmapComparisonTest extends RandomComparison {
   @Override
   protected List<String> next(Random random) {

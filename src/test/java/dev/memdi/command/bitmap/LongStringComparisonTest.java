@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 /** Compares commands on strings that are long enough to be stored in pieces. */
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 public class LongStringComparisonTest extends RandomComparison {
   @Override
   protected List<String> next(Random random) {

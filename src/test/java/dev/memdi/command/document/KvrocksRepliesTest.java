@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 @SharesClusters
 class KvrocksRepliesTest {
   private static final Pattern PLACEHOLDER = Pattern.compile("<(\\w+)>");

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 public class GeoComparisonTest extends RandomComparison {
   @Override
   protected List<String> next(Random random) {

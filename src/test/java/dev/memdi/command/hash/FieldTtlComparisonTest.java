@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
  */
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 public class FieldTtlComparisonTest extends RandomComparison {
   private static final long SLOT = 10_000;
 

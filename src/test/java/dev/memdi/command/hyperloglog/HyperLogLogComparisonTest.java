@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 public class HyperLogLogComparisonTest extends RandomComparison {
   private static final String HEADER = "HYLL\1\0\0\0\0\0\0\0\0\0\0\u0080";
   private static final int DENSE_REGISTER_BYTES = 12_288;

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Leaves out {@code FLUSHDB}, which sends notifications only in memdi. */
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 class DatabaseComparisonTest extends RandomComparison {
   /** The last name is stored behind the keys of all other databases. */
   private static final String[] NAMES = {"a", "b", "c", "", "\u00ff\u00ffdb", "\u00ff\u00ffz"};

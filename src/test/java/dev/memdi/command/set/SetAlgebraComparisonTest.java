@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 /** Compares set algebra, and the commands that return random elements. */
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 public class SetAlgebraComparisonTest extends RandomComparison {
   @Override
   protected List<String> next(Random random) {

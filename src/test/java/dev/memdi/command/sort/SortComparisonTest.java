@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 public class SortComparisonTest extends RandomComparison {
   @Override
   protected List<String> next(Random random) {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 public class SortedSetComparisonTest extends RandomComparison {
   private static final int LARGE = 700;
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 /** IDs are explicit and times are masked, since the two servers read their clocks apart. */
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 public class StreamComparisonTest extends RandomComparison {
   private static final String HIGHEST = "18446744073709551615";
   private static final String AN_HOUR = "3600000";

@@ -47,6 +47,7 @@ import slick.jdbc.JdbcDataSource$;
 @Timeout(180)
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 class JdbcJournalTest {
   private static final DurableLog.Plugins PLUGINS =
       new DurableLog.Plugins("jdbc-journal", "jdbc-snapshot-store");

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 class DocumentedExamplesTest extends HttpEdgeFixture {
   private static final List<Path> PAGES =
       List.of(

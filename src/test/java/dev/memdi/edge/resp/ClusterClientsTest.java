@@ -32,6 +32,7 @@ import redis.clients.jedis.UnifiedJedis;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 class ClusterClientsTest {
   private static final int KEYS = 60;
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What several writes at once come to that there is no free memory for: nothing, as in Redis. */
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 class FullMemoryCommandsTest {
   private static final String OOM = "-OOM command not allowed when used memory > 'maxmemory'.";
   private static final String ABORTED =

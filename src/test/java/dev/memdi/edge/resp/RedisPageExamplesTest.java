@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 @SharesClusters
 class RedisPageExamplesTest {
   @ParameterizedTest

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /** What Redis' own programs make of a node; skipped where they are not installed. */
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 @SharesClusters
 class RedisProgramsTest {
   private static final int KEYS = 100;

@@ -55,6 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 class TrackingFaultsTest {
   private static final List<String> KEYS = IntStream.range(0, 12).mapToObj(n -> "k" + n).toList();
   private static RespNode nodes;

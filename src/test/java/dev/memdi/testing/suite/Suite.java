@@ -27,8 +27,9 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>{@code ci}: the classes with that tag
- *   <li>{@code full}: all classes without the tag {@code soak}
- *   <li>{@code soak FILE MINUTES}: all classes with new seeds; the file keeps what each has had
+ *   <li>{@code full}: all classes without the tags {@code soak} and {@code release}
+ *   <li>{@code release}: the classes with that tag
+ *   <li>{@code soak FILE MINUTES}: all other classes with new seeds; the file keeps what each has had
  *   <li>{@code failed}: the classes that failed in the last run, with their tiers and seeds
  *   <li>{@code only CLASS...}: these classes
  * </ul>
@@ -60,8 +61,8 @@ public final class Suite {
     Suite suite = new Suite(isOption.get(true));
     List<String> full = suite.choices(FULL);
     switch (words.getFirst()) {
-      case "ci" -> suite.runOnce(full, test -> test.tags().contains("ci"));
-      case "full" -> suite.runOnce(full, test -> !test.tags().contains("soak"));
+      case "ci", "release" -> suite.runOnce(full, test -> test.has(words.getFirst()));
+      case "full" -> suite.runOnce(full, test -> !test.has("soak") && !test.has("release"));
       case "soak" -> suite.soak(Long.parseLong(words.get(2)), Path.of(words.get(1)));
       case "failed" -> suite.repeatFailures();
       case "only" -> suite.runNamed(full, words.subList(1, words.size()));
@@ -105,8 +106,9 @@ public final class Suite {
   private void soak(long minutes, Path ledger) throws Exception {
     Instant end = Instant.now().plus(Duration.ofMinutes(minutes));
     Map<String, Cost> costs = Cost.read(ledger);
+    List<TestClass> classes = all.stream().filter(test -> !test.has("release")).toList();
     while (Instant.now().isBefore(end)) {
-      ClassQueue queue = leastRunFirst(all, costs);
+      ClassQueue queue = leastRunFirst(classes, costs);
       long left = Duration.between(Instant.now(), end).toMillis();
       CompletableFuture.delayedExecutor(left, TimeUnit.MILLISECONDS).execute(queue::close);
       int seed = new Random().nextInt(2, 1_000_000_000);

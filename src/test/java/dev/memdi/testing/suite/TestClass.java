@@ -63,6 +63,10 @@ record TestClass(String name, Kind kind, Set<String> tags) {
         .toList();
   }
 
+  boolean has(String tag) {
+    return tags.contains(tag);
+  }
+
   /** Returns whether the text is this class's name, with or without its package. */
   boolean isNamed(String text) {
     return ("." + PREFIX + name).endsWith("." + text);

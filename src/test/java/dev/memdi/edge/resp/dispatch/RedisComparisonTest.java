@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** memdi answers as a real Redis does, error for error; skipped where there is no redis-server. */
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 @SharesClusters
 class RedisComparisonTest {
   private static final String WRITTEN = "update|insert|delete";

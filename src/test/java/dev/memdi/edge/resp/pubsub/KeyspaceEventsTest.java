@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
 @Tag("long")
+@Tag("programs")
 @SharesClusters
 class KeyspaceEventsTest {
   private static final String ALL = "__key*__:*";

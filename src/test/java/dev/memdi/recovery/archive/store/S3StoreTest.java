@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Against a real server. {@link S3FaultsTest} has the faults that it lacks. */
 @Tag("long")
+@Tag("programs")
 @Timeout(300)
 class S3StoreTest extends ArchiveStoreContract {
   private static final S3File.Progress QUIET = (_, _) -> {};
