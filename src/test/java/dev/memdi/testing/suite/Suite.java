@@ -29,7 +29,8 @@ import java.util.stream.Stream;
  *   <li>{@code ci}: the classes with that tag
  *   <li>{@code full}: all classes without the tags {@code soak} and {@code release}
  *   <li>{@code release}: the classes with that tag
- *   <li>{@code soak FILE MINUTES}: all other classes with new seeds; the file keeps what each has had
+ *   <li>{@code soak FILE MINUTES}: all other classes with new seeds; the file keeps what each has
+ *       had
  *   <li>{@code failed}: the classes that failed in the last run, with their tiers and seeds
  *   <li>{@code only CLASS...}: these classes
  * </ul>
