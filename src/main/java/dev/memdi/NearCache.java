@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -56,7 +57,7 @@ public final class NearCache<V> extends TypedMap<V> implements AutoCloseable {
       String why =
           "a near cache needs a keyspace with leaders, and the permission to read its prefix: ";
       throw e.refusal() instanceof Refusal.Invalid
-          ? new RefusedException(new Refusal.Invalid(why + e.getMessage()))
+          ? new RefusedException(RefusalKind.OTHER.with(why + e.getMessage()))
           : e;
     }
     checks.start();

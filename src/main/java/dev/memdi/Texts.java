@@ -6,6 +6,7 @@ import dev.memdi.api.Condition;
 import dev.memdi.api.Element;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
 import java.time.Duration;
 import java.util.Collections;
@@ -111,7 +112,7 @@ public final class Texts {
     String text = bytes.utf8();
     if (text.indexOf(REPLACEMENT) >= 0 && !Bytes.utf8(text).equals(bytes)) {
       throw new RefusedException(
-          new Refusal.Invalid(
+          RefusalKind.OTHER.with(
               "the key %s has bytes that are not UTF-8: read them with KeyValues, not with texts()"
                   .formatted(key)));
     }

@@ -8,7 +8,7 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
-import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
 import java.io.IOException;
 import java.time.Duration;
@@ -250,7 +250,7 @@ public sealed class TypedMap<V> extends AbstractMap<String, V> implements Concur
       return requireNonNull(codec.decoder().decode(bytes.array().clone()), "it has returned null");
     } catch (IOException | RuntimeException e) {
       String why = "the codec can't decode the key %s; set or delete it: %s".formatted(key, e);
-      RefusedException refused = new RefusedException(new Refusal.Invalid(why));
+      RefusedException refused = new RefusedException(RefusalKind.OTHER.with(why));
       refused.initCause(e);
       throw refused;
     }

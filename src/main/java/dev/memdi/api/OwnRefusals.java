@@ -51,7 +51,8 @@ public final class OwnRefusals {
    */
   public static boolean contains(Refusal refusal) {
     return switch (refusal.kind()) {
-      case COMMAND_ERROR, WRONG_TYPE, DENIED, NOT_A_DECIMAL, FULL, DISK_FULL, QUOTA -> false;
+      case COMMAND_ERROR, NO_SUCH_INDEX, LARGE_SEARCH -> false;
+      case WRONG_TYPE, DENIED, NOT_A_DECIMAL, FULL, DISK_FULL, QUOTA -> false;
       default -> !refusal.isOfTheData();
     };
   }

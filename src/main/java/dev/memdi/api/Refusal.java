@@ -220,14 +220,14 @@ public sealed interface Refusal {
 
     /** A Redis command has failed with this error, which starts with a code such as {@code ERR}. */
     public static Invalid ofCommand(String line) {
-      return RefusalDecoder.kindOfError(line).with(line);
+      return new Invalid(RefusalKind.COMMAND_ERROR.start + line);
     }
 
     /** The error of a Redis command, if this is one. */
     public Optional<String> commandError() {
       return switch (kind) {
-        case COMMAND_ERROR, OWN_ERROR, SHARED_LIMIT_ERROR ->
-            Optional.of(message.substring(kind.start.length()));
+        case COMMAND_ERROR, OWN_ERROR, SHARED_LIMIT_ERROR, NO_SUCH_INDEX, LARGE_SEARCH ->
+            Optional.of(message.substring(RefusalKind.COMMAND_ERROR.start.length()));
         default -> Optional.empty();
       };
     }

@@ -12,10 +12,8 @@ import java.util.stream.Stream;
  * for a refusal that a shard can give.
  */
 final class RefusalDecoder {
-  /** Those with a start come first, since a message may end with a user's text. */
   static final Set<RefusalKind> INVALID =
       EnumSet.range(RefusalKind.COMMAND_ERROR, RefusalKind.TOO_MANY_COLLECTIONS);
-
   static final Set<RefusalKind> TOO_LARGE =
       EnumSet.range(RefusalKind.LARGE_KEY, RefusalKind.OVER_ALLOWANCE);
   static final Set<RefusalKind> BUSY = EnumSet.range(RefusalKind.FULL, RefusalKind.REPLY_DROPPED);
@@ -37,27 +35,34 @@ final class RefusalDecoder {
 
   static RefusalKind kind(Set<RefusalKind> kinds, String text) {
     for (RefusalKind kind : kinds) {
-      if (kind.hasWords
-          ? text.startsWith(kind.start) && text.endsWith(kind.end)
-          : text.equals(kind.start)) {
-        return kind == RefusalKind.COMMAND_ERROR
-            ? kindOfError(text.substring(kind.start.length()))
-            : kind;
+      if (matches(kind, text)) {
+        return kind == RefusalKind.COMMAND_ERROR ? kindOfError(text) : kind;
       }
     }
     return RefusalKind.OTHER;
   }
 
-  static RefusalKind kindOfError(String line) {
-    if (line.endsWith(OwnRefusals.TOO_MANY_COLLECTIONS)
-        || line.endsWith(OwnRefusals.NO_STEPS_LEFT)) {
+  private static boolean matches(RefusalKind kind, String text) {
+    return kind.end == null
+        ? text.equals(kind.start)
+        : text.startsWith(kind.start) && text.endsWith(kind.end);
+  }
+
+  private static RefusalKind kindOfError(String text) {
+    if (text.endsWith(OwnRefusals.TOO_MANY_COLLECTIONS)
+        || text.endsWith(OwnRefusals.NO_STEPS_LEFT)) {
       return RefusalKind.SHARED_LIMIT_ERROR;
     }
-    return line.contains(OwnRefusals.INTERNAL)
-            || line.startsWith(OwnRefusals.UNREADABLE_DUMP)
-            || OWN_ENDINGS.stream().anyMatch(line::endsWith)
-        ? RefusalKind.OWN_ERROR
-        : RefusalKind.COMMAND_ERROR;
+    String line = text.substring(RefusalKind.COMMAND_ERROR.start.length());
+    if (line.contains(OwnRefusals.INTERNAL)
+        || line.startsWith(OwnRefusals.UNREADABLE_DUMP)
+        || OWN_ENDINGS.stream().anyMatch(line::endsWith)) {
+      return RefusalKind.OWN_ERROR;
+    }
+    return Stream.of(RefusalKind.LARGE_SEARCH, RefusalKind.NO_SUCH_INDEX)
+        .filter(kind -> matches(kind, text))
+        .findFirst()
+        .orElse(RefusalKind.COMMAND_ERROR);
   }
 
   static Optional<CollectionType> heldType(String message) {

@@ -1,6 +1,7 @@
 package dev.memdi.api;
 
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells apart the refusals of one case of {@link Refusal}. Their bytes have only a text. So a kind
@@ -9,15 +10,16 @@ import java.util.Optional;
  */
 @Internal
 public enum RefusalKind {
-  /** A refusal that only people tell from the others of its case. */
   OTHER("", ""),
 
-  // Invalid
+  // Invalid. Those with a start come first, since a message may end with a user's text.
   COMMAND_ERROR("the command failed: ", ""),
-  /** The error of a command that Redis would have run. It has a part from {@link OwnRefusals}. */
+  /** See {@link OwnRefusals}. */
   OWN_ERROR(COMMAND_ERROR.start, ""),
   /** An own error for a limit that the commands of a pipeline share. */
   SHARED_LIMIT_ERROR(COMMAND_ERROR.start, ""),
+  NO_SUCH_INDEX(COMMAND_ERROR.start, ": no such index"),
+  LARGE_SEARCH(COMMAND_ERROR.start + "The results of one shard need more than ", ""),
   DENIED("access denied: ", ""),
   NO_KEYSPACE("there is no keyspace ", ""),
   FROZEN("the keyspace is frozen", ""),
@@ -58,26 +60,22 @@ public enum RefusalKind {
   CANCELLED_BY_APPLICATION("the application has cancelled the wait");
 
   final String start;
-  final String end;
 
-  /** Whether there may be words between the start and the end. */
-  final boolean hasWords;
+  /** Null if the start is the whole text. */
+  final @Nullable String end;
 
   RefusalKind(String text) {
-    this.start = text;
-    this.end = "";
-    this.hasWords = false;
+    this(text, null);
   }
 
-  RefusalKind(String start, String end) {
+  RefusalKind(String start, @Nullable String end) {
     this.start = start;
     this.end = end;
-    this.hasWords = true;
   }
 
   /** A refusal of this kind, with these words between its start and its end. */
   public Refusal.Invalid with(String words) {
-    return new Refusal.Invalid(start + words + end, this, Optional.empty());
+    return new Refusal.Invalid(start + words + (end == null ? "" : end), this, Optional.empty());
   }
 
   public Refusal.TooLarge tooLarge(long size, long limit) {

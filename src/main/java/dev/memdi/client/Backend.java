@@ -8,7 +8,6 @@ import dev.memdi.api.KeyspaceInfo;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Request;
 import dev.memdi.api.resharding.Continuation;
 import dev.memdi.client.protocol.ChangesQuestion;
@@ -19,9 +18,6 @@ import java.util.function.Function;
 
 /** A keyspace of a node in this JVM, or of a cluster elsewhere. Its methods never block. */
 public interface Backend {
-  /** The refusal of a {@link #call} that was cancelled while it waited, and has taken nothing. */
-  Refusal CANCELLED = RefusalKind.CANCELLED_BY_APPLICATION.unavailable();
-
   /** The operation with the present defaults of the keyspace. */
   Request withDefaults(Operation operation);
 

@@ -9,6 +9,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
@@ -70,7 +71,7 @@ final class RemoteCall {
   Runnable start(Consumer<Outcome> whenDone) {
     var ignored = outcome.thenAccept(whenDone);
     backend.submit(request(arguments), this::answered);
-    return () -> end(new Outcome.Refused(Backend.CANCELLED));
+    return () -> end(new Outcome.Refused(RefusalKind.CANCELLED_BY_APPLICATION.unavailable()));
   }
 
   /**

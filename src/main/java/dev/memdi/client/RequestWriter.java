@@ -1,6 +1,7 @@
 package dev.memdi.client;
 
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.client.protocol.ClusterMap;
 import java.io.IOException;
@@ -30,7 +31,7 @@ final class RequestWriter {
       try {
         call.message(numbered.sequence(), System.nanoTime()).write(one);
       } catch (RuntimeException e) { // a null in it, for example; the other calls are still sent
-        refuse(numbered, new Refusal.Invalid("the request can't be sent: " + e));
+        refuse(numbered, RefusalKind.OTHER.with("the request can't be sent: " + e));
         continue;
       }
       if (one.size() > limits.longestCommand()) {

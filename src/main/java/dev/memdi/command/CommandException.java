@@ -87,7 +87,12 @@ public final class CommandException extends RuntimeException {
 
   /** Whether the user may not do this. */
   public boolean isDenial() {
-    return line().startsWith("NOPERM ");
+    return hasCode("NOPERM");
+  }
+
+  /** Whether the error has this code, which is its first word in the Redis protocol. */
+  public boolean hasCode(String code) {
+    return line().startsWith(code + " ");
   }
 
   public String line() {

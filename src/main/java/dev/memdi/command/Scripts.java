@@ -1,13 +1,13 @@
 package dev.memdi.command;
 
 import dev.memdi.api.Outcome;
-import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Step;
 
 /** Runs scripts for coordinators. Thread-safe. */
 public interface Scripts {
   /** For a node that runs no scripts. */
-  Scripts NONE = (_, _) -> new Outcome.Refused(new Refusal.Invalid("this node runs no scripts"));
+  Scripts NONE = (_, _) -> new Outcome.Refused(RefusalKind.OTHER.with("this node runs no scripts"));
 
   /**
    * Runs a script. A refusal undoes its writes. The coordinator may run it several times, also on

@@ -43,8 +43,6 @@ public final class BlockingCall {
   /** The refusal of a call that was cancelled, and has taken nothing. */
   public static final Refusal CANCELLED = RefusalKind.WAIT_CANCELLED.unavailable();
 
-  static final Refusal TIMED_OUT = RefusalKind.WAIT_TIMED_OUT.unavailable();
-
   /** This node's access to the shards of a keyspace, for a call that waits in several of them. */
   record KeyShards(List<ActorRef<ShardSession.Command>> sessions, List<DirectReads> reads) {
 
@@ -161,7 +159,7 @@ public final class BlockingCall {
 
   /** Ends the wait as its timeout does. */
   public void timeOut() {
-    end(TIMED_OUT);
+    end(RefusalKind.WAIT_TIMED_OUT.unavailable());
   }
 
   /** Ends the wait with that refusal. */

@@ -86,7 +86,7 @@ record CollectionExecutor(WriteTransaction transaction, LongUnaryOperator deadli
     }
     if (type.needsCommands() && !(edit instanceof ElementEdit.Restore)) {
       return new Outcome.Refused(
-          new Refusal.Invalid("only its Redis commands change a " + type.text()));
+          RefusalKind.OTHER.with("only its Redis commands change a " + type.text()));
     }
     if (stored == null && !transaction.elements().canCreate()) {
       return new Outcome.Refused(RefusalKind.TOO_MANY_COLLECTIONS.with(""));
@@ -117,13 +117,13 @@ record CollectionExecutor(WriteTransaction transaction, LongUnaryOperator deadli
         ? restore.elements().stream().anyMatch(field -> field.value().length() != Long.BYTES)
         : !target.type.needsCommands()) {
       return new Outcome.Refused(
-          new Refusal.Invalid(
+          RefusalKind.OTHER.with(
               "no backup of a %s has such elements in part %d"
                   .formatted(target.type.text(), restore.part())));
     }
     if (overwritesChange(target, restore)) {
       return new Outcome.Refused(
-          new Refusal.Invalid(
+          RefusalKind.OTHER.with(
               "a client changed the key during its restore: keep clients out, and restore it again"));
     }
     transaction.noteCommands();

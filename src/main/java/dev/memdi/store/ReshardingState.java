@@ -5,6 +5,7 @@ import dev.memdi.api.ClientSession;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.resharding.ReshardingCodec;
@@ -159,11 +160,11 @@ final class ReshardingState {
       }
       return lifecycle.isLoading()
           ? null
-          : new Refusal.Invalid(
+          : RefusalKind.OTHER.with(
               "the new shard is not loading: it was opened, or has lost its data");
     }
     if (load.number() > next) {
-      return new Refusal.Invalid(
+      return RefusalKind.OTHER.with(
           "the new shard lacks load %d of shard %d".formatted(next, load.source()));
     }
     if (room == WriteBounds.Room.FULL || room == WriteBounds.Room.DISK_FULL) {

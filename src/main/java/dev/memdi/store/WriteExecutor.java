@@ -8,6 +8,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
@@ -43,7 +44,7 @@ final class WriteExecutor {
   private static final int MIN_FIELDS = 32;
 
   private static final Outcome NEEDS_COORDINATOR =
-      new Outcome.Refused(new Refusal.Invalid("only a coordinator executes this"));
+      new Outcome.Refused(RefusalKind.OTHER.with("only a coordinator executes this"));
 
   private final StoreRules rules;
   private final WritableTable table;

@@ -43,6 +43,9 @@ class RefusalKindTest {
           invalid(
               Invalid.ofCommand("ERR 5" + OwnRefusals.NO_STEPS_LEFT),
               "the command failed: ERR 5 steps: send this one on its own. It changed nothing");
+      case NO_SUCH_INDEX -> invalid(kind.with("i"), "the command failed: i: no such index");
+      case LARGE_SEARCH ->
+          invalid(kind.with("5"), "the command failed: The results of one shard need more than 5");
       case DENIED -> invalid(Invalid.denied("no"), "access denied: no");
       case NO_KEYSPACE -> invalid(Invalid.noKeyspace("a"), "there is no keyspace 'a'");
       case FROZEN -> invalid(kind.with(": no"), "the keyspace is frozen: no");

@@ -5,7 +5,7 @@ import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
-import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
 import dev.memdi.leaderless.conditional.ElementNeeds.ElementId;
 import dev.memdi.leaderless.core.PartitionState;
@@ -143,7 +143,7 @@ final class DryRunElements {
     int gone = gone(key, type);
     if (Math.min((long) gone + sample.count(), reader.count()) > MAX) {
       return new Result.Failed(
-          new Refusal.Invalid(
+          RefusalKind.OTHER.with(
               "a leaderless keyspace hands out at most %d members at once".formatted(MAX)));
     }
     int count = Math.min(sample.count(), MAX) + gone;

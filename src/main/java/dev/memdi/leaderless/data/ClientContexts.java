@@ -5,6 +5,7 @@ import dev.memdi.api.Context;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Siblings;
 import dev.memdi.leaderless.core.CompressedContext;
 import dev.memdi.leaderless.core.PartitionState;
@@ -56,7 +57,7 @@ record ClientContexts(
     return switch (condition) {
       case Condition.Seen(Context context) when read(key, context).isEmpty() ->
           Optional.of(
-              new Refusal.Invalid(
+              RefusalKind.OTHER.with(
                   "the context is not of this key, or damaged: pass it on as a read returned it"));
       case Condition.Always _ when refusesBlind() -> Optional.of(Refusal.Invalid.needsContext(key));
       default -> Optional.empty();

@@ -4,6 +4,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
@@ -278,7 +279,7 @@ public final class QuorumReads {
       readings.remove(response.number());
       reading.whenRead.accept(
           Optional.of(
-              new Refusal.Invalid("the values are too large for one quorum read: read fewer")));
+              RefusalKind.OTHER.with("the values are too large for one quorum read: read fewer")));
       return;
     }
     reading.answers.put(response.from(), response.put());

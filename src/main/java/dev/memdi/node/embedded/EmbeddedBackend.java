@@ -12,6 +12,7 @@ import dev.memdi.api.KeyspaceInfo;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Request;
 import dev.memdi.api.resharding.Continuation;
 import dev.memdi.client.Backend;
@@ -81,7 +82,8 @@ public record EmbeddedBackend(
             Integer.MAX_VALUE,
             CommandSubmission.Recipient.IN_PROCESS,
             answer);
-    return () -> waiting.ifPresent(call -> call.end(CANCELLED));
+    return () ->
+        waiting.ifPresent(call -> call.end(RefusalKind.CANCELLED_BY_APPLICATION.unavailable()));
   }
 
   @Override

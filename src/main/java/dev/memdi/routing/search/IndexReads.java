@@ -61,9 +61,6 @@ public final class IndexReads {
       BiConsumer<Duration, Runnable> timer,
       GatherRules rules) {}
 
-  /** The end of the error for a name that is neither an index nor an alias. */
-  static final String NO_SUCH_INDEX = ": no such index";
-
   /** Reads wait for the locks of a change, so each restart needs another change of the index. */
   private static final int MAX_ATTEMPTS = 16;
 
@@ -101,7 +98,7 @@ public final class IndexReads {
 
   public static boolean isUnknownIndex(Throwable failure) {
     return Failures.causeOf(failure) instanceof CommandException error
-        && error.line().endsWith(NO_SUCH_INDEX);
+        && error.refusal().kind() == RefusalKind.NO_SUCH_INDEX;
   }
 
   public SearchClaim claim() {
@@ -193,7 +190,7 @@ public final class IndexReads {
     return Failures.causeOf(failure) instanceof CommandException error
         && (error.refusal() instanceof Refusal.TooLarge
             || error.refusal().kind() == RefusalKind.LENT
-            || error.line().startsWith(IndexAnswer.Failure.TOO_LARGE));
+            || error.refusal().kind() == RefusalKind.LARGE_SEARCH);
   }
 
   private CompletableFuture<Hits> page(

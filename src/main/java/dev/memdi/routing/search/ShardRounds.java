@@ -7,6 +7,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.Allowance;
@@ -351,13 +352,13 @@ final class ShardRounds {
             .getFirst()
             .header()
             .orElseThrow(() ->
-                new CommandException(SearchException.show(index) + IndexReads.NO_SUCH_INDEX)));
+                new CommandException(RefusalKind.NO_SUCH_INDEX.with(SearchException.show(index)))));
     for (IndexAnswer answer : answers) { // after the check, since an error may reveal the schema
       if (answer.body() instanceof IndexAnswer.Failure(String line)) {
+        Refusal error = Refusal.Invalid.ofCommand(line);
         boolean isLent =
-            line.startsWith(IndexAnswer.Failure.TOO_LARGE)
-                && options.memory().account().isLending();
-        throw isLent ? new CommandException(MemoryAccount.LENT) : new CommandException(line);
+            error.kind() == RefusalKind.LARGE_SEARCH && options.memory().account().isLending();
+        throw new CommandException(isLent ? MemoryAccount.LENT : error);
       }
     }
     return answers.stream().map(IndexAnswer::body).toList();

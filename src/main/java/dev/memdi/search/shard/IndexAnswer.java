@@ -40,9 +40,6 @@ public record IndexAnswer(Optional<Header> header, Body body) {
 
   /** The error reply for the client: bad syntax, a timeout, a memory bound or a failed index. */
   public record Failure(String line) implements Body {
-    /** The start of the error for documents that exceed the request's memory bound. */
-    public static final String TOO_LARGE = "The results of one shard need more than ";
-
     public static final Failure TIMEOUT = new Failure("Timeout limit was reached");
   }
 

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementQuery;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
 import dev.memdi.search.DocumentReader;
 import dev.memdi.search.IndexDefinition;
@@ -175,8 +176,7 @@ final class HitLoader {
   }
 
   private SearchException tooLarge() {
-    return new SearchException(
-        IndexAnswer.Failure.TOO_LARGE
-            + "%d bytes of memory: lower LIMIT, or RETURN fewer fields".formatted(maxBytes));
+    String words = maxBytes + " bytes of memory: lower LIMIT, or RETURN fewer fields";
+    return new SearchException(RefusalKind.LARGE_SEARCH.with(words).commandError().orElseThrow());
   }
 }

@@ -160,8 +160,8 @@ public final class StateChanges {
     if (!(failure instanceof CommandException error)
         || error.refusal() instanceof Refusal.Busy
         || error.refusal() instanceof Refusal.Unavailable
-        || error.line().startsWith("BUSY ")
-        || (error.line().startsWith("NOAUTH ") && failed.contains(Change.USER))) {
+        || error.hasCode("BUSY")
+        || (error.hasCode("NOAUTH") && failed.contains(Change.USER))) {
       return Cause.TRANSIENT;
     }
     return OwnRefusals.contains(error.refusal()) ? Cause.PERMANENT : Cause.AS_IN_REDIS;
