@@ -3395,7 +3395,7 @@ components:
           type: array
           items:
             type: object
-            required: [node, memory, disk, leads]
+            required: [node, seconds, requestsPerSecond, latencyMillis, processors, heap, memory, disk, leads]
             properties:
               node: {type: string}
               seconds: {type: number, description: How long ago the last question was}

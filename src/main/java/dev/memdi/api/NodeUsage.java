@@ -1,7 +1,6 @@
 package dev.memdi.api;
 
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The space that the data of a node takes, in bytes, as the node itself reports it.
@@ -9,7 +8,7 @@ import java.util.Optional;
  * @param disk about what its logs and snapshots need; 0 if it keeps all data in memory
  * @param leads the shards that the node leads
  * @param copies the snapshots that it sends to new replicas of these shards
- * @param load its recent load; earlier versions don't report it
+ * @param load its recent load
  */
 @Internal
 public record NodeUsage(
@@ -18,15 +17,10 @@ public record NodeUsage(
     long disk,
     List<ShardSize> leads,
     List<ReplicaCopy> copies,
-    Optional<NodeLoad> load) {
+    NodeLoad load) {
   public NodeUsage {
     leads = List.copyOf(leads);
     copies = List.copyOf(copies);
-  }
-
-  /** A node that sends no snapshot. */
-  public NodeUsage(NodeId node, Status.Memory memory, long disk, List<ShardSize> leads) {
-    this(node, memory, disk, leads, List.of(), Optional.empty());
   }
 
   /**

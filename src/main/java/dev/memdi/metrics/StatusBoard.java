@@ -470,7 +470,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
         ofKeyspaces().stream().flatMap(own -> own.led().stream()).toList();
     List<ReplicaCopy> copies =
         ofKeyspaces().stream().flatMap(own -> own.copies(clock.nanos()).stream()).toList();
-    return new NodeUsage(self, memoryState(), disk, leads, copies, Optional.of(load.look()));
+    return new NodeUsage(self, memoryState(), disk, leads, copies, load.look());
   }
 
   /**

@@ -39,16 +39,15 @@ const show = list(byId('nodes'), ({ node }) => {
       say(role, [isPrimary && 'primary', zone && `zone ${zone}`].filter(Boolean).join(', '));
       root.querySelector('.promote')?.toggleAttribute('disabled', isPrimary || !reachable);
       root.querySelector('.drain')?.toggleAttribute('disabled', Boolean(drainState) || !holdsData);
-      const rates = load?.seconds === undefined ? undefined : load;
-      say(cells.requests, rates ? short(rates.requestsPerSecond) : NOTHING);
-      const p99 = rates?.latencyMillis.p99;
+      say(cells.requests, load ? short(load.requestsPerSecond) : NOTHING);
+      const p99 = load?.latencyMillis.p99;
       say(cells.p99, p99 ? millis(p99) : NOTHING);
-      say(cells.cpu, rates ? rates.processors.toFixed(2) : NOTHING);
+      say(cells.cpu, load ? load.processors.toFixed(2) : NOTHING);
       fill(cells.data, holdsData ? load?.memory : undefined);
       if (!holdsData) {
         say(cells.data.firstChild, 'no data');
       }
-      fill(cells.heap, rates?.heap);
+      fill(cells.heap, load?.heap);
       say(cells.leads, leads);
     },
   };

@@ -129,14 +129,13 @@ class AdministratorSerializerTest {
                 1,
                 List.of(new NodeUsage.ShardSize(3, 4, 1L << 40)),
                 List.of(new ReplicaCopy(3, "a", 5, 1L << 40, 7)),
-                Optional.of(
-                    new NodeLoad(
-                        Duration.ofSeconds(2),
-                        5,
-                        Duration.ofNanos(8000),
-                        Duration.ofMillis(3),
-                        Duration.ofSeconds(1),
-                        new Status.Memory(1, 2))))));
+                new NodeLoad(
+                    Duration.ofSeconds(2),
+                    5,
+                    Duration.ofNanos(8000),
+                    Duration.ofMillis(3),
+                    Duration.ofSeconds(1),
+                    new Status.Memory(1, 2)))));
     roundtrip(new Administrator.Unwant(new TreeSet<>()));
     roundtrip(new Administrator.Unwant(new TreeSet<>(List.of(a, b))));
     roundtrip(new Administrator.Leave(b));

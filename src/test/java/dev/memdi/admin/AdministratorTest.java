@@ -25,6 +25,7 @@ import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.routing.Administration.Verdict;
+import dev.memdi.testing.Usages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -207,7 +208,7 @@ class AdministratorTest {
   // ---- usage
 
   private static NodeUsage usage(String name) {
-    return new NodeUsage(
+    return Usages.idle(
         id(name), new Status.Memory(5, 9), 3, List.of(new NodeUsage.ShardSize(0, 1, 2)));
   }
 
@@ -309,7 +310,7 @@ class AdministratorTest {
     asked.replyTo().tell(new Administrator.UsageReport(asked.query(), usage("b")));
 
     assertThat(result(stage))
-        .containsExactly(new NodeUsage(id("a"), Status.Memory.UNKNOWN, 0, List.of()), usage("b"));
+        .containsExactly(Usages.idle(id("a"), Status.Memory.UNKNOWN, 0, List.of()), usage("b"));
   }
 
   // ---- losses

@@ -10,6 +10,7 @@ import dev.memdi.api.resharding.ReplicaIndexes;
 import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.raft.environment.UnreadyIndexes;
 import dev.memdi.routing.Latencies;
+import dev.memdi.testing.Usages;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,7 +63,7 @@ public interface StubReport extends NodeReport {
 
   @Override
   default NodeUsage usage() {
-    return new NodeUsage(node().id(), node().memory(), 0, List.of());
+    return Usages.idle(node().id(), node().memory(), 0, List.of());
   }
 
   @Override

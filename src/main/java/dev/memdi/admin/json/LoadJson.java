@@ -1,6 +1,5 @@
 package dev.memdi.admin.json;
 
-import dev.memdi.admin.json.RecordJson.OmitIfEmpty;
 import dev.memdi.api.NodeLoad;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
@@ -16,22 +15,23 @@ public record LoadJson(List<Node> nodes) {
 
   public record Node(
       String node,
-      @OmitIfEmpty Optional<Double> seconds,
-      @OmitIfEmpty Optional<Double> requestsPerSecond,
-      @OmitIfEmpty Optional<Latency> latencyMillis,
-      @OmitIfEmpty Optional<Double> processors,
-      @OmitIfEmpty Optional<Status.Memory> heap,
+      double seconds,
+      double requestsPerSecond,
+      Latency latencyMillis,
+      double processors,
+      Status.Memory heap,
       Status.Memory memory,
       long disk,
       List<NodeUsage.ShardSize> leads) {
     static Node of(NodeUsage usage) {
+      NodeLoad load = usage.load();
       return new Node(
           usage.node().name(),
-          usage.load().map(load -> twoDigits(load.window().toMillis() / 1e3)),
-          usage.load().map(load -> twoDigits(load.requestRate())),
-          usage.load().map(load -> new Latency(millis(load.median()), millis(load.p99()))),
-          usage.load().map(load -> twoDigits(load.processors())),
-          usage.load().map(NodeLoad::heap),
+          twoDigits(load.window().toMillis() / 1e3),
+          twoDigits(load.requestRate()),
+          new Latency(millis(load.median()), millis(load.p99())),
+          twoDigits(load.processors()),
+          load.heap(),
           usage.memory(),
           usage.disk(),
           usage.leads());

@@ -102,7 +102,7 @@ public final class StatusCodec {
       out.putVarint(copy.bytes());
       out.putVarint(copy.bytesPerSecond());
     }
-    usage.load().ifPresent(load -> writeLoad(load, out));
+    writeLoad(usage.load(), out);
   }
 
   private static void writeLoad(NodeLoad load, ByteWriter out) {
@@ -115,18 +115,14 @@ public final class StatusCodec {
     out.putVarint(load.heap().limit());
   }
 
-  /** Earlier versions end before it. */
-  private static Optional<NodeLoad> takeLoad(ByteReader in) {
-    return in.remaining() == 0
-        ? Optional.empty()
-        : Optional.of(
-            new NodeLoad(
-                in.takeDuration(),
-                takeSize(in),
-                in.takeDuration(),
-                in.takeDuration(),
-                in.takeDuration(),
-                new Status.Memory(takeSize(in), takeSize(in))));
+  private static NodeLoad takeLoad(ByteReader in) {
+    return new NodeLoad(
+        in.takeDuration(),
+        takeSize(in),
+        in.takeDuration(),
+        in.takeDuration(),
+        in.takeDuration(),
+        new Status.Memory(takeSize(in), takeSize(in)));
   }
 
   public static NodeUsage readUsage(ByteReader in) {

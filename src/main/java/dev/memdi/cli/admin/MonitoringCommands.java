@@ -126,11 +126,11 @@ public final class MonitoringCommands {
       for (LoadJson.Node node : load.nodes()) {
         table.add(
             node.node(),
-            number("%.0f", node.requestsPerSecond()),
-            number("%.1f ms", node.latencyMillis().flatMap(LoadJson.Latency::median)),
-            number("%.1f ms", node.latencyMillis().flatMap(LoadJson.Latency::p99)),
-            number("%.2f cores", node.processors()),
-            node.heap().map(Top::space),
+            String.format(Locale.ROOT, "%.0f", node.requestsPerSecond()),
+            millis(node.latencyMillis().median()),
+            millis(node.latencyMillis().p99()),
+            String.format(Locale.ROOT, "%.2f cores", node.processors()),
+            space(node.heap()),
             space(node.memory()),
             node.leads().size());
       }
@@ -143,8 +143,8 @@ public final class MonitoringCommands {
       return table;
     }
 
-    private static Optional<String> number(String format, Optional<Double> number) {
-      return number.map(value -> String.format(Locale.ROOT, format, value));
+    private static Optional<String> millis(Optional<Double> latency) {
+      return latency.map(value -> String.format(Locale.ROOT, "%.1f ms", value));
     }
 
     private static String space(Status.Memory memory) {

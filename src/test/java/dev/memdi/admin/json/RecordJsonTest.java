@@ -125,7 +125,7 @@ class RecordJsonTest {
         new NodeLoad(
             Duration.ofSeconds(3), 10, Duration.ZERO, Duration.ofMillis(2), Duration.ZERO, MEMORY);
     var leads = List.of(new NodeUsage.ShardSize(0, 1, 2));
-    var usage = new NodeUsage(A, MEMORY, 0, leads, List.of(), Optional.of(load));
+    var usage = new NodeUsage(A, MEMORY, 0, leads, List.of(), load);
     assertJson(
         LoadJson.of(List.of(usage)),
 """

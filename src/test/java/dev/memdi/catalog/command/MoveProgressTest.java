@@ -7,6 +7,7 @@ import dev.memdi.api.NodeUsage;
 import dev.memdi.api.ReplicaCopy;
 import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Status;
+import dev.memdi.testing.Usages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -98,7 +99,6 @@ class MoveProgressTest {
 
   private static List<NodeUsage> copies(ReplicaCopy... copies) {
     return List.of(
-        new NodeUsage(
-            LEADER, Status.Memory.UNKNOWN, 0, List.of(), List.of(copies), Optional.empty()));
+        new NodeUsage(LEADER, Status.Memory.UNKNOWN, 0, List.of(), List.of(copies), Usages.IDLE));
   }
 }

@@ -12,6 +12,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.Status;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.TestCatalogs;
+import dev.memdi.testing.Usages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -113,7 +114,7 @@ class PlacementViewTest {
 
   @Test
   void nodeThatDoesNotReportIsUnreachableBeforeTheMembershipKnows() {
-    NodeUsage ofA = new NodeUsage(id("a"), Status.Memory.UNKNOWN, 0, List.of());
+    NodeUsage ofA = Usages.idle(id("a"), Status.Memory.UNKNOWN, 0, List.of());
 
     assertThat(view(List.of(ofA)).nodes().getFirst().reachable()).isTrue();
     assertThat(view(List.of()).nodes().getFirst().reachable()).isFalse();
@@ -122,7 +123,7 @@ class PlacementViewTest {
   @Test
   void entriesAndReportsAreCombined() {
     NodeUsage usage =
-        new NodeUsage(
+        Usages.idle(
             id("a"), new Status.Memory(10, 20), 30, List.of(new NodeUsage.ShardSize(0, 5, 6)));
     ClusterPlacement placement =
         view(

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.admin.json.LoadJson;
 import dev.memdi.admin.json.PlacementJson;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.NodeLoad;
+import dev.memdi.api.NodeUsage;
+import dev.memdi.api.Status;
 import dev.memdi.cli.backup.BackupText;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.terminal.TextTable;
@@ -12,6 +16,7 @@ import dev.memdi.recovery.backup.Part;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -88,9 +93,21 @@ class OperatorTablesTest {
   @Test
   void topListsNodesThatDoNotAnswerAndGivesCpuAUnit() throws IOException {
     LoadJson load =
-        ClusterCommand.parse(
-            "{\"nodes\": [{\"node\": \"a\", \"requestsPerSecond\": 7, \"processors\": 0.02}]}",
-            LoadJson.class);
+        LoadJson.of(
+            List.of(
+                new NodeUsage(
+                    new NodeId("a", 1),
+                    Status.Memory.UNKNOWN,
+                    0,
+                    List.of(),
+                    List.of(),
+                    new NodeLoad(
+                        Duration.ofSeconds(1),
+                        7,
+                        Duration.ZERO,
+                        Duration.ZERO,
+                        Duration.ofMillis(20),
+                        Status.Memory.UNKNOWN))));
 
     TextTable table =
         MonitoringCommands.Top.table(load, ClusterCommand.parse(PLACEMENT, PlacementJson.class));

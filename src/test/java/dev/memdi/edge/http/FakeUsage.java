@@ -3,11 +3,11 @@ package dev.memdi.edge.http;
 import dev.memdi.api.NodeLoad;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
+import dev.memdi.testing.Usages;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
-/** What the nodes of the {@link FakeAdministration} do; the second is of an earlier version. */
+/** What the nodes of the {@link FakeAdministration} do; the second is idle. */
 final class FakeUsage {
   private static final NodeLoad LOAD =
       new NodeLoad(
@@ -26,8 +26,8 @@ final class FakeUsage {
               900,
               List.of(new NodeUsage.ShardSize(0, 7, 800)),
               List.of(),
-              Optional.of(LOAD)),
-          new NodeUsage(FakeAdministration.N2, Status.Memory.UNKNOWN, 0, List.of()));
+              LOAD),
+          Usages.idle(FakeAdministration.N2, Status.Memory.UNKNOWN, 0, List.of()));
 
   private FakeUsage() {}
 }

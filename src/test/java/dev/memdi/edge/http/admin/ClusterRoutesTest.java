@@ -49,7 +49,8 @@ class ClusterRoutesTest extends HttpEdgeFixture {
             """
             {"nodes":[{"node":"n1","seconds":2.0,"requestsPerSecond":1250.5,"latencyMillis":{"median":0.416,"p99":3.072},
             "processors":0.35,"heap":{"used":40000,"limit":90000},"memory":{"used":1200,"limit":5000},"disk":900,"leads":[{"shard":0,"keys":7,"bytes":800}]},
-            {"node":"n2:25521","memory":{"used":0,"limit":0},"disk":0,"leads":[]}]}\
+            {"node":"n2:25521","seconds":1.0,"requestsPerSecond":0.0,"latencyMillis":{"median":null,"p99":null},
+            "processors":0.0,"heap":{"used":0,"limit":0},"memory":{"used":0,"limit":0},"disk":0,"leads":[]}]}\
             """
                 .replace("\n", ""));
   }

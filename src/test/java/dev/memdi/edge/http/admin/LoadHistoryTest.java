@@ -6,6 +6,7 @@ import dev.memdi.admin.json.HistoryJson;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
+import dev.memdi.testing.Usages;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +16,7 @@ class LoadHistoryTest {
     LoadHistory history = new LoadHistory();
     List<NodeUsage.ShardSize> leads = List.of(new NodeUsage.ShardSize(0, 7, 800));
     for (int i = 1; i <= 200; i++) {
-      var usage = new NodeUsage(new NodeId("n1", 1), new Status.Memory(i, 5000), 0, leads);
+      var usage = Usages.idle(new NodeId("n1", 1), new Status.Memory(i, 5000), 0, leads);
       history.add(i * 5_000_000_000L, List.of(usage));
     }
 
