@@ -6,6 +6,7 @@ import dev.memdi.config.Address;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -137,11 +138,11 @@ public final class Members {
                       role.resp(),
                       !unreachable.contains(member),
                       isLeaving(member.status()),
-                      role.memory(),
+                      Optional.of(role.memory()),
                       isStopping(member.status()),
                       role.level(),
                       role.holdsData(),
-                      role.commandMemory())));
+                      Optional.of(role.commandMemory()))));
     }
     Set<String> alive =
         nodes.stream()

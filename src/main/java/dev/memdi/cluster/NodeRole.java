@@ -26,24 +26,24 @@ import org.jspecify.annotations.Nullable;
  *     /&lt;no-data, if it holds none&gt;/&lt;bytes that a command may use&gt;
  * </pre>
  *
- * Name and addresses are percent-encoded. The last five fields may be missing. Later versions may
- * add fields, which are ignored.
+ * Name and addresses are percent-encoded. Later versions may add fields, which are ignored. Old
+ * releases lack up to five of the last ones. Their numbers count as 0, so that such a node is
+ * recognised and refused.
  *
  * @param http {@code host:port} of its HTTP edge, if other nodes can use it
  * @param resp {@code host:port} for Redis clients, if it is enabled and known
- * @param memory the bytes that its data may take; earlier versions have no limit
- * @param level see {@link ClusterView.Node}; only published together with {@code memory}
- * @param holdsData false is only published together with {@code level}
- * @param commandMemory see {@link ClusterView.Node}; only published together with {@code level}
+ * @param memory the bytes that its data may take
+ * @param level see {@link ClusterView.Node}
+ * @param commandMemory see {@link ClusterView.Node}
  */
 public record NodeRole(
     NodeId id,
     Optional<String> http,
     Optional<String> resp,
-    Optional<Long> memory,
+    long memory,
     int level,
     boolean holdsData,
-    Optional<Long> commandMemory) {
+    long commandMemory) {
   private static final String NO_DATA = "no-data";
   private static final Pattern ENCODED =
       Pattern.compile(
@@ -66,10 +66,10 @@ public record NodeRole(
         resp.enabled()
             ? resp.advertised().or(() -> reached(resp.host(), resp.port(), settings))
             : Optional.empty(),
-        Optional.of(settings.limits().memory()),
+        settings.limits().memory(),
         ClusterView.Node.LATEST,
         settings.node().holdsData(),
-        Optional.of(settings.limits().commandMemory()));
+        settings.limits().commandMemory());
   }
 
   /** The role of a member. Empty if the member is no memdi node. */
@@ -96,7 +96,7 @@ public record NodeRole(
               address(matcher.group(3)),
               address(matcher.group(4)),
               number(matcher.group(5)),
-              (int) Math.min(number(matcher.group(6)).orElse(0L), Integer.MAX_VALUE),
+              (int) Math.min(number(matcher.group(6)), Integer.MAX_VALUE),
               !NO_DATA.equals(matcher.group(7)),
               number(matcher.group(8))));
     } catch (IllegalArgumentException e) { // a percent sign without its digits
@@ -104,10 +104,8 @@ public record NodeRole(
     }
   }
 
-  private static Optional<Long> number(@Nullable String field) {
-    return Optional.ofNullable(field)
-        .filter(text -> NUMBER.matcher(text).matches())
-        .map(Long::valueOf);
+  private static long number(@Nullable String field) {
+ return field != null && NUMBER.matcher(field).matches() ? Long.parseLong(field) : 0;
   }
 
   private static Optional<String> address(@Nullable String field) {
@@ -118,15 +116,12 @@ public record NodeRole(
 
   /** The value for {@code pekko.cluster.roles}. */
   public String encode() {
-    return "memdi/%016x/%s/%s/%s%s%s"
+    return "memdi/%016x/%s/%s/%s/%s/%s/%s/%s"
         .formatted(
             id.incarnation(),
             URLEncoder.encode(id.name(), UTF_8),
             URLEncoder.encode(http.orElse(""), UTF_8),
             URLEncoder.encode(resp.orElse(""), UTF_8),
-            memory.map(bytes -> "/" + bytes + (level == 0 ? "" : "/" + level)).orElse(""),
-            commandMemory
-                .map(bytes -> "/" + (holdsData ? "" : NO_DATA) + "/" + bytes)
-                .orElse(holdsData ? "" : "/" + NO_DATA));
+            memory, level, holdsData ? "" : NO_DATA, commandMemory);
   }
 }

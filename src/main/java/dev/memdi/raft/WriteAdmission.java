@@ -306,14 +306,14 @@ final class WriteAdmission {
   private boolean isCapacityLimited() {
     return environment.use().limitsData()
         || (shard < Keyspaces.SYSTEM_SHARD
-            && environment.memory().roomInLog(shard) != WriteBounds.Room.FREE);
+            && environment.memory().roomWithoutEviction(shard) != WriteBounds.Room.FREE);
   }
 
   private Replicator.Write markIfFull(Replicator.Write asked) {
     // operators need the catalog to gain capacity: to add a node, or to move or drop data
     WriteBounds.Room room =
         shard < Keyspaces.SYSTEM_SHARD
-            ? environment.memory().roomInLog(shard)
+            ? environment.memory().roomWithoutEviction(shard)
             : WriteBounds.Room.FREE;
     if (room != WriteBounds.Room.FREE) {
       return markFull(room, asked);

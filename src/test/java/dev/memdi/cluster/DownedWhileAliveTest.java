@@ -1,5 +1,6 @@
 package dev.memdi.cluster;
 
+import dev.memdi.api.ClusterView;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.NodeId;
@@ -27,10 +28,7 @@ class DownedWhileAliveTest {
             new NodeId("n" + port, 1),
             Optional.empty(),
             Optional.empty(),
-            Optional.of(1L),
-            3,
-            holdsData,
-            Optional.empty());
+            1, ClusterView.Node.LATEST, holdsData, 1);
     return new Member(
         new UniqueAddress(new Address("pekko", "memdi", "127.0.0.1", port), 1L),
         port,

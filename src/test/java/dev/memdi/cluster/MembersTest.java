@@ -132,12 +132,10 @@ class MembersTest {
 
   private static Member member(String name, long incarnation, int port, MemberStatus status) {
     NodeRole role =
-        EarlierRole.of(
+        TestRoles.of(
             new NodeId(name, incarnation),
             Optional.of("h:1"),
-            Optional.empty(),
-            Optional.empty(),
-            0);
+            Optional.empty());
     return member(port, status, "backend", role.encode());
   }
 

@@ -1,5 +1,7 @@
 package dev.memdi.cluster;
 
+import dev.memdi.api.ClusterView;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -19,14 +21,12 @@ class NodeRoleTest {
   @Test
   void readsLikeWhatItSays() {
     var role =
-        EarlierRole.of(
+        TestRoles.of(
             new NodeId("node-1", 0xcafeL),
             Optional.of("127.0.0.1:3001"),
-            Optional.of("db:6379"),
-            Optional.empty(),
-            0);
+            Optional.of("db:6379"));
 
-    assertThat(role.encode()).isEqualTo("memdi/000000000000cafe/node-1/127.0.0.1%3A3001/db%3A6379");
+    assertThat(role.encode()).isEqualTo("memdi/000000000000cafe/node-1/127.0.0.1%3A3001/db%3A6379/5/" + ClusterView.Node.LATEST + "//9");
   }
 
   @ParameterizedTest
@@ -50,8 +50,8 @@ class NodeRoleTest {
       })
   void anyNameComesBackAsItWent(String name) {
     var role =
-        EarlierRole.of(
-            new NodeId(name, -1), Optional.empty(), Optional.empty(), Optional.empty(), 0);
+        TestRoles.of(
+            new NodeId(name, -1), Optional.empty(), Optional.empty());
 
     assertThat(NodeRole.decode(role.encode())).contains(role);
   }
@@ -63,12 +63,10 @@ class NodeRoleTest {
       @ForAll("texts") String http,
       @ForAll("texts") String resp) {
     var role =
-        EarlierRole.of(
+        TestRoles.of(
             new NodeId(name, incarnation),
             Optional.of(http),
-            Optional.of(resp),
-            Optional.empty(),
-            0);
+            Optional.of(resp));
 
     assertThat(NodeRole.decode(role.encode())).contains(role);
     assertThat(role.encode()).matches("[ -~]+").doesNotStartWith("dc-");
@@ -104,61 +102,22 @@ class NodeRoleTest {
   }
 
   @Test
-  void fieldsOfLaterVersionsAreIgnored() {
-    assertThat(NodeRole.decode("memdi/0000000000000001/a/h%3A1/r%3A2/more/and%20more"))
-        .contains(
-            EarlierRole.of(
-                new NodeId("a", 1), Optional.of("h:1"), Optional.of("r:2"), Optional.empty(), 0));
-  }
+void fieldsOfLaterVersionsAreIgnored() {
+ NodeRole role = new NodeRole(new NodeId("a", 1), Optional.empty(), Optional.empty(), 5, 11, false, 9);
+ assertThat(role.encode()).isEqualTo("memdi/0000000000000001/a///5/11/no-data/9");
+ assertThat(NodeRole.decode(role.encode() + "/more/and%20more")).contains(role);
+}
 
-  @Test
-  void tellsWhatItsDataMayTake() {
-    NodeRole role =
-        EarlierRole.of(new NodeId("a", 1), Optional.empty(), Optional.empty(), Optional.of(5L), 0);
-    assertThat(role.encode()).isEqualTo("memdi/0000000000000001/a///5");
-    assertThat(NodeRole.decode(role.encode())).contains(role);
-    assertThat(NodeRole.decode("memdi/0000000000000001/a///5/more")).contains(role);
-  }
+@ParameterizedTest
+@CsvSource({"'', 0", "/, 0", "//5, 0", "//5/2, 2", "//5/7/no-data, 7", "//5/10//9, 10"})
+void roleOfAnOldReleaseShowsItsLevel(String lastFields, int level) {
+ NodeRole role = NodeRole.decode("memdi/0000000000000001/a/h%3A1" + lastFields).orElseThrow();
+ assertThat(role.id()).isEqualTo(new NodeId("a", 1));
+ assertThat(role.level()).isEqualTo(level);
+}
 
-  @Test
-  void reportsThatItHoldsNoData() {
-    NodeRole role =
-        new NodeRole(
-            new NodeId("a", 1),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.of(5L),
-            3,
-            false,
-            Optional.empty());
-    assertThat(role.encode()).isEqualTo("memdi/0000000000000001/a///5/3/no-data");
-    for (String text : new String[] {"/a///5/8/no-data/9", "/a///5/8//9"}) {
-      NodeRole later = NodeRole.decode("memdi/0000000000000001" + text).orElseThrow();
-      assertThat(later.commandMemory()).contains(9L);
-      assertThat(later.encode()).endsWith(text);
-    }
-    assertThat(NodeRole.decode(role.encode() + "/more")).contains(role);
-  }
-
-  @Test
-  void tellsWhatItUnderstands() {
-    NodeRole role =
-        EarlierRole.of(new NodeId("a", 1), Optional.empty(), Optional.empty(), Optional.of(5L), 7);
-    assertThat(role.encode()).isEqualTo("memdi/0000000000000001/a///5/7");
-    assertThat(NodeRole.decode(role.encode())).contains(role);
-    assertThat(NodeRole.decode("memdi/0000000000000001/a///5/7/more")).contains(role);
-  }
-
-  @Test
-  void whatAnEarlierVersionDidNotTellIsMissing() {
-    assertThat(NodeRole.decode("memdi/0000000000000001/a/h%3A1"))
-        .contains(
-            EarlierRole.of(
-                new NodeId("a", 1), Optional.of("h:1"), Optional.empty(), Optional.empty(), 0));
-  }
-
-  @Test
-  void tellsRedisClientsWhereTheyReachIt() {
+@Test
+void tellsRedisClientsWhereTheyReachIt() {
     assertThat(resp("memdi.node.resp.enabled = off")).isEmpty();
     assertThat(resp("memdi.node.resp { enabled = on, port = 6400 }")).contains("127.0.0.1:6400");
     assertThat(resp("memdi.node.resp { enabled = on, host = 0.0.0.0 }, memdi.cluster.host = db-1"))

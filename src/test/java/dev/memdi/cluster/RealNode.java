@@ -51,7 +51,15 @@ final class RealNode {
     return node;
   }
 
-  /** Joins through {@code seeds}, but tells nobody what it learns. */
+  /** Joins through {@code seeds}, with the role that release 0.1.0 publishes. */
+static RealNode startWithOldRole(String name, int port, List<Address> seeds) {
+ List<String> roles = List.of("memdi/0000000000000001/" + name + "///1000000/2");
+ RealNode node = new RealNode(new NodeId(name, 1), port, Map.of("pekko.cluster.roles", roles));
+ node.join(seeds, new MachineClock());
+ return node;
+}
+
+/** Joins through {@code seeds}, but tells nobody what it learns. */
   static RealNode startSilent(NodeId id, int port, List<Address> seeds, Clock clock) {
     RealNode node = new RealNode(id, port, Map.of("pekko.cluster.gossip-interval", "1h"));
     node.join(seeds, clock);
@@ -59,7 +67,7 @@ final class RealNode {
   }
 
   /** Joins through {@code seeds}, and lets no restarted node in while a member is silent. */
-  static RealNode startAsEarlierRelease(NodeId id, int port, List<Address> seeds, Clock clock) {
+  static RealNode startWithoutFollowing(NodeId id, int port, List<Address> seeds, Clock clock) {
     RealNode node = new RealNode(id, port, Map.of("pekko.cluster.gossip-interval", "1s"));
     node.join(seeds, clock);
     return node;
@@ -75,7 +83,7 @@ final class RealNode {
   }
 
   private static String role(NodeId id) {
-    return EarlierRole.of(id, Optional.of("h:1"), Optional.empty(), Optional.empty(), 0).encode();
+    return TestRoles.of(id, Optional.of("h:1"), Optional.empty()).encode();
   }
 
   private static Config config(NodeId id, int port, Map<String, ?> settings) {

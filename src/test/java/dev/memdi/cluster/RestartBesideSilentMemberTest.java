@@ -155,11 +155,11 @@ class RestartBesideSilentMemberTest {
 
   /** The three that restart are a majority of the seeds, and in no cluster. */
   @Test
-  void firstSeedStartsNoClusterBesideOneOfAnEarlierReleaseThatDoesNotLetItIn() {
+  void firstSeedStartsNoClusterBesideOneThatDoesNotLetItIn() {
     Clock clock = new MachineClock();
     for (int i = 0; i < seeds.size(); i++) {
       NodeId id = new NodeId("abcde".substring(i, i + 1), 1);
-      nodes.put(id.name(), RealNode.startAsEarlierRelease(id, seeds.get(i).port(), seeds, clock));
+      nodes.put(id.name(), RealNode.startWithoutFollowing(id, seeds.get(i).port(), seeds, clock));
     }
     RealNode silent = RealNode.start(new NodeId("f", 1), 0, seeds, clock);
     nodes.put("f", silent);

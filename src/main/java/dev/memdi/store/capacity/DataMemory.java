@@ -5,7 +5,6 @@ import dev.memdi.api.FillPolicy;
 import dev.memdi.api.FillPolicy.Neighbour;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.WriteBounds.Room;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.store.search.IndexMemory;
@@ -43,9 +42,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The shards that a resharding loads or has retired count only as far as they exceed a
  * <i>loan</i> from the heap's reserve. So a copy neither evicts keys nor makes the node refuse
  * writes.
- *
- * <p>Nodes of earlier versions publish no limit, and can't read a log in which writes were refused
- * for lack of memory. While there is such a node, there is no limit.
  */
 public final class DataMemory implements IndexMemory.NodeHeap {
   /** The data of one shard on this node, and the nodes that have a replica of the shard. */
@@ -178,15 +174,13 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   private volatile Map<String, SpaceReport> reported = Map.of();
   private volatile boolean diskFullHere;
   private volatile boolean othersAreFull;
-  private volatile boolean allKnowFullDisks = true;
-  private volatile boolean allKnowLoans = true;
   private volatile long lendable;
   private volatile LongSupplier loanLimit = () -> 0;
   private volatile BooleanSupplier isHeapFull = () -> false;
   private volatile long lastBorrowed;
   private volatile long borrowedByOthers;
   private volatile Runnable listener = () -> {};
-  private volatile long smallest; // of all limits; negative while there is no limit
+  private volatile long smallest; // of all limits
 
   /** Creates the account of a node whose data may take {@code limit} bytes. */
   public DataMemory(long limit) {
@@ -218,7 +212,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
 
   /** The size that all tables together may reach through a copy; 0 if this node lends nothing. */
   public long ceiling() {
-    long allowed = allKnowLoans ? loanLimit.getAsLong() : 0;
+    long allowed = loanLimit.getAsLong();
     return allowed == 0 ? 0 : used.get() + loan() - standby.get() + allowed;
   }
 
@@ -287,14 +281,11 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   }
 
   public void viewChanged(ClusterView view) {
-    boolean known = view.nodes().stream().allMatch(node -> node.memory().isPresent());
-    allKnowFullDisks = Feature.FULL_DISKS.isOnAll(view);
-    allKnowLoans = Feature.LOANS.isOnAll(view);
     limits =
         view.holders().nodes().stream()
             .map(node -> new Limit(node.id().name(), node.memory().orElse(Long.MAX_VALUE)))
             .toList();
-    smallest = known ? limits.stream().mapToLong(Limit::bytes).reduce(limit, Math::min) : -1;
+    smallest = limits.stream().mapToLong(Limit::bytes).reduce(limit, Math::min);
   }
 
   /** Records whether the engines' disk has only its reserve left. One thread at a time calls it. */
@@ -312,10 +303,10 @@ public final class DataMemory implements IndexMemory.NodeHeap {
 
   /** This node's report for the others. */
   public SpaceReport shortage() {
-    boolean awaitsLoan = allKnowLoans && awaitsLoan(); // earlier releases would evict for it
+    boolean awaitsLoan = awaitsLoan();
     boolean heapIsFull = awaitsLoan || isFullHere() || (isNearlyFull(used.get()) && actsEarly());
     boolean diskIsFull = diskFullHere;
-    long borrowed = allKnowLoans ? borrowedHere() : 0;
+    long borrowed = borrowedHere();
     if (!heapIsFull && !diskIsFull && borrowed == 0) {
       return SpaceReport.NONE;
     }
@@ -433,7 +424,6 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   double fill(int shard) {
     Share share = shares.get(shard);
     if (share == null
-        || smallest < 0
         || (reported.isEmpty() && used.get() < FillPolicy.NEARLY_FULL * smallest)) {
       return 0;
     }
@@ -467,7 +457,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     long min = smallest;
     boolean limitsIndexed =
         hasLargeIndexes() && (used.get() >= FillPolicy.NEARLY_FULL * min || !reported.isEmpty());
-    return (min >= 0 && (used.get() + reserved.get() >= min || limitsIndexed))
+    return used.get() + reserved.get() >= min || limitsIndexed
         || diskFullHere
         || othersAreFull
         || exceedsLoan();
@@ -479,7 +469,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
    */
   public boolean hasLittleCapacity(int shard) {
     long min = smallest;
-    return min >= 0 && used.get() + loan() > min - min / 3 && stores(shard).isEmpty();
+ return  used.get() + loan() > min - min / 3 && stores(shard).isEmpty();
   }
 
   /** What this node's data lack of the smallest limit. */
@@ -489,7 +479,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
 
   /** Whether this node is at its own limit. */
   public boolean isFullHere() {
-    return smallest >= 0 && used.get() >= limit;
+    return used.get() >= limit;
   }
 
   public boolean isDiskFullHere() {
@@ -503,7 +493,8 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     return share != null && !share.isStandby && share.evicts.getAsBoolean() ? Room.FREE : room;
   }
 
-  private Room roomWithoutEviction(int shard) {
+  /** Like {@link #room}, but a full shard counts as full even if it can evict keys. */
+ public Room roomWithoutEviction(int shard) {
     if (!mayBeFull()) {
       return Room.FREE;
     }
@@ -511,15 +502,6 @@ public final class DataMemory implements IndexMemory.NodeHeap {
       return Room.DISK_FULL;
     }
     return lacks(Room.FULL, shard) ? Room.FULL : Room.FREE;
-  }
-
-  /** The shard's free capacity without eviction, as a mark that all nodes can read in its log. */
-  public Room roomInLog(int shard) {
-    Room room = roomWithoutEviction(shard);
-    if (room != Room.DISK_FULL || allKnowFullDisks) {
-      return room;
-    }
-    return smallest >= 0 ? Room.FULL : Room.FREE;
   }
 
   private boolean lacks(Room lack, int shard) {
@@ -537,7 +519,6 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     long needed = used.get() + (share.isStandby ? 0 : reserved.get());
     double maxFill = share.maxFill(share.isInEngine());
     return lack == Room.FULL
-        && smallest >= 0
         && (needed >= maxFill * limit
             || (Double.isFinite(maxFill) && (share.isStandby ? exceedsLoan() : awaitsLoan())));
   }
@@ -568,7 +549,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
 
   private boolean isHeapFull(Limit node, SpaceReport report, double maxFill) {
     double max = maxFill * node.bytes();
-    if (smallest < 0 || (!report.heapIsFull() && used.get() < max)) {
+    if (!report.heapIsFull() && used.get() < max) {
       return false;
     }
     return heldBy(node, report, false) >= max;

@@ -6,7 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.MachineClock;
 import dev.memdi.Ports;
 import dev.memdi.api.NodeId;
-import dev.memdi.cluster.EarlierRole;
+import dev.memdi.cluster.TestRoles;
 import dev.memdi.cluster.Members;
 import dev.memdi.config.Address;
 import java.time.Duration;
@@ -166,7 +166,7 @@ class DiscoveryTest {
     private ActorTestKit start(int port) {
       NodeId id = new NodeId("n" + port, System.nanoTime());
       String role =
-          EarlierRole.of(id, Optional.empty(), Optional.empty(), Optional.empty(), 0).encode();
+          TestRoles.of(id, Optional.empty(), Optional.empty()).encode();
       ActorTestKit kit =
           ActorTestKit.create(
               "memdi",

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.WriteBounds.Room;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.api.resharding.SpaceReport.Loan;
@@ -26,9 +25,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The memory of node n0. */
 class DataMemoryTest {
   private final DataMemory memory = new DataMemory(100);
-  private int level = ClusterView.Node.LATEST;
 
-  /** Nodes n0, n1 and so on. A limit of 0 is that of a version without one. */
+  /** Nodes n0, n1 and so on.  */
   private void nodesWith(long... limits) {
     memory.viewChanged(
         new ClusterView(
@@ -41,9 +39,9 @@ class DataMemoryTest {
                         Optional.empty(),
                         true,
                         false,
-                        Optional.of(limits[i]).filter(limit -> limit > 0),
+                        Optional.of(limits[i]),
                         false,
-                        level))
+                        ClusterView.Node.LATEST))
                 .toList()));
   }
 
@@ -73,14 +71,8 @@ class DataMemoryTest {
   }
 
   @Test
-  void nodeOffersAndReportsALoanOnlyIfAllNodesKnowLoans() {
+  void nodeOffersAndReportsALoan() {
     borrow();
-    level = Feature.LOANS.level() - 1;
-    nodesWith(100, 100);
-    assertThat(memory.ceiling()).isZero();
-    assertThat(memory.shortage()).isEqualTo(SpaceReport.NONE);
-
-    level = Feature.LOANS.level();
     nodesWith(100, 100);
     assertThat(memory.ceiling()).isEqualTo(168);
     assertThat(memory.shortage().loan().borrowed()).isEqualTo(60);
@@ -174,7 +166,7 @@ class DataMemoryTest {
 
     cache.changed(14);
     assertThat(memory.room(0)).isEqualTo(Room.FREE);
-    assertThat(memory.roomInLog(0)).isEqualTo(Room.FULL);
+    assertThat(memory.roomWithoutEviction(0)).isEqualTo(Room.FULL);
   }
 
   @Test
@@ -238,16 +230,11 @@ class DataMemoryTest {
   }
 
   @Test
-  void logMarksAFullDiskOnlyInAWayThatAllNodesCanRead() {
+  void fullDiskLeavesNoRoomInAnEngine() {
     inEngine(0, 1, "n0", "n1");
     memory.diskIsFull(true);
     nodesWith(100, 100);
-    assertThat(memory.roomInLog(0)).isEqualTo(Room.DISK_FULL);
-    level = ClusterView.Node.CREATES_LEADERLESS;
-    nodesWith(100, 100);
-    assertThat(memory.roomInLog(0)).isEqualTo(Room.FULL);
-    nodesWith(100, 0);
-    assertThat(memory.roomInLog(0)).isEqualTo(Room.FREE);
+    assertThat(memory.roomWithoutEviction(0)).isEqualTo(Room.DISK_FULL);
   }
 
   @Test
@@ -338,14 +325,5 @@ class DataMemoryTest {
 
     shared.changed(-1);
     assertThat(isFull(0)).as("after a deletion, before the next report").isFalse();
-  }
-
-  @Test
-  void thereIsNoLimitWhileANodeOfAnEarlierVersionIsThere() {
-    shard(0, 1000, "n0");
-    nodesWith(100, 0);
-    assertThat(isFull(0)).isFalse();
-    nodesWith(100);
-    assertThat(isFull(0)).isTrue();
   }
 }
