@@ -105,7 +105,7 @@ public record NodeRole(
   }
 
   private static long number(@Nullable String field) {
- return field != null && NUMBER.matcher(field).matches() ? Long.parseLong(field) : 0;
+    return field != null && NUMBER.matcher(field).matches() ? Long.parseLong(field) : 0;
   }
 
   private static Optional<String> address(@Nullable String field) {
@@ -122,6 +122,9 @@ public record NodeRole(
             URLEncoder.encode(id.name(), UTF_8),
             URLEncoder.encode(http.orElse(""), UTF_8),
             URLEncoder.encode(resp.orElse(""), UTF_8),
-            memory, level, holdsData ? "" : NO_DATA, commandMemory);
+            memory,
+            level,
+            holdsData ? "" : NO_DATA,
+            commandMemory);
   }
 }

@@ -20,10 +20,10 @@ public interface Channels {
   Peers peers();
 
   /** Whether the publishers of larger messages must pause, since too many wait to be sent. */
-  boolean isCongested(long nowMillis);
+  boolean isCongested();
 
   /** Scripts pause only at twice that backlog, so that other publishers can't starve them. */
-  boolean isCongestedForScripts(long nowMillis);
+  boolean isCongestedForScripts();
 
   /**
    * Publishes to the subscribers of shard channels if {@code sharded}, else to those of other

@@ -108,12 +108,12 @@ public final class ClusterChannels implements Channels, Peers.Service {
   }
 
   @Override
-  public boolean isCongested(long nowMillis) {
+  public boolean isCongested() {
     return peers.isCongested(1);
   }
 
   @Override
-  public boolean isCongestedForScripts(long nowMillis) {
+  public boolean isCongestedForScripts() {
     return peers.isCongested(2) || isCongestedHere(Origin.THIS_NODE, 2);
   }
 

@@ -1,8 +1,8 @@
 package dev.memdi.cluster;
 
-import dev.memdi.api.ClusterView;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +28,10 @@ class DownedWhileAliveTest {
             new NodeId("n" + port, 1),
             Optional.empty(),
             Optional.empty(),
-            1, ClusterView.Node.LATEST, holdsData, 1);
+            1,
+            ClusterView.Node.LATEST,
+            holdsData,
+            1);
     return new Member(
         new UniqueAddress(new Address("pekko", "memdi", "127.0.0.1", port), 1L),
         port,

@@ -40,8 +40,11 @@ class MembersTest {
                 Optional.empty(),
                 true,
                 leaving,
-                Optional.empty(),
-                stopping));
+                Optional.of(5L),
+                stopping,
+                ClusterView.Node.LATEST,
+                true,
+                Optional.of(9L)));
   }
 
   @Test
@@ -132,10 +135,7 @@ class MembersTest {
 
   private static Member member(String name, long incarnation, int port, MemberStatus status) {
     NodeRole role =
-        TestRoles.of(
-            new NodeId(name, incarnation),
-            Optional.of("h:1"),
-            Optional.empty());
+        TestRoles.of(new NodeId(name, incarnation), Optional.of("h:1"), Optional.empty());
     return member(port, status, "backend", role.encode());
   }
 

@@ -1,10 +1,9 @@
 package dev.memdi.cluster;
 
-import dev.memdi.api.ClusterView;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.config.Settings;
 import java.util.Optional;
@@ -15,6 +14,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeRoleTest {
@@ -22,11 +22,13 @@ class NodeRoleTest {
   void readsLikeWhatItSays() {
     var role =
         TestRoles.of(
-            new NodeId("node-1", 0xcafeL),
-            Optional.of("127.0.0.1:3001"),
-            Optional.of("db:6379"));
+            new NodeId("node-1", 0xcafeL), Optional.of("127.0.0.1:3001"), Optional.of("db:6379"));
 
-    assertThat(role.encode()).isEqualTo("memdi/000000000000cafe/node-1/127.0.0.1%3A3001/db%3A6379/5/" + ClusterView.Node.LATEST + "//9");
+    assertThat(role.encode())
+        .isEqualTo(
+            "memdi/000000000000cafe/node-1/127.0.0.1%3A3001/db%3A6379/5/"
+                + ClusterView.Node.LATEST
+                + "//9");
   }
 
   @ParameterizedTest
@@ -49,9 +51,7 @@ class NodeRoleTest {
         "a,b;c=d"
       })
   void anyNameComesBackAsItWent(String name) {
-    var role =
-        TestRoles.of(
-            new NodeId(name, -1), Optional.empty(), Optional.empty());
+    var role = TestRoles.of(new NodeId(name, -1), Optional.empty(), Optional.empty());
 
     assertThat(NodeRole.decode(role.encode())).contains(role);
   }
@@ -62,11 +62,7 @@ class NodeRoleTest {
       @ForAll long incarnation,
       @ForAll("texts") String http,
       @ForAll("texts") String resp) {
-    var role =
-        TestRoles.of(
-            new NodeId(name, incarnation),
-            Optional.of(http),
-            Optional.of(resp));
+    var role = TestRoles.of(new NodeId(name, incarnation), Optional.of(http), Optional.of(resp));
 
     assertThat(NodeRole.decode(role.encode())).contains(role);
     assertThat(role.encode()).matches("[ -~]+").doesNotStartWith("dc-");
@@ -102,22 +98,23 @@ class NodeRoleTest {
   }
 
   @Test
-void fieldsOfLaterVersionsAreIgnored() {
- NodeRole role = new NodeRole(new NodeId("a", 1), Optional.empty(), Optional.empty(), 5, 11, false, 9);
- assertThat(role.encode()).isEqualTo("memdi/0000000000000001/a///5/11/no-data/9");
- assertThat(NodeRole.decode(role.encode() + "/more/and%20more")).contains(role);
-}
+  void fieldsOfLaterVersionsAreIgnored() {
+    NodeRole role =
+        new NodeRole(new NodeId("a", 1), Optional.empty(), Optional.empty(), 5, 11, false, 9);
+    assertThat(role.encode()).isEqualTo("memdi/0000000000000001/a///5/11/no-data/9");
+    assertThat(NodeRole.decode(role.encode() + "/more/and%20more")).contains(role);
+  }
 
-@ParameterizedTest
-@CsvSource({"'', 0", "/, 0", "//5, 0", "//5/2, 2", "//5/7/no-data, 7", "//5/10//9, 10"})
-void roleOfAnOldReleaseShowsItsLevel(String lastFields, int level) {
- NodeRole role = NodeRole.decode("memdi/0000000000000001/a/h%3A1" + lastFields).orElseThrow();
- assertThat(role.id()).isEqualTo(new NodeId("a", 1));
- assertThat(role.level()).isEqualTo(level);
-}
+  @ParameterizedTest
+  @CsvSource({"'', 0", "/, 0", "//5, 0", "//5/2, 2", "//5/7/no-data, 7", "//5/10//9, 10"})
+  void roleOfAnOldReleaseShowsItsLevel(String lastFields, int level) {
+    NodeRole role = NodeRole.decode("memdi/0000000000000001/a/h%3A1" + lastFields).orElseThrow();
+    assertThat(role.id()).isEqualTo(new NodeId("a", 1));
+    assertThat(role.level()).isEqualTo(level);
+  }
 
-@Test
-void tellsRedisClientsWhereTheyReachIt() {
+  @Test
+  void tellsRedisClientsWhereTheyReachIt() {
     assertThat(resp("memdi.node.resp.enabled = off")).isEmpty();
     assertThat(resp("memdi.node.resp { enabled = on, port = 6400 }")).contains("127.0.0.1:6400");
     assertThat(resp("memdi.node.resp { enabled = on, host = 0.0.0.0 }, memdi.cluster.host = db-1"))

@@ -37,7 +37,8 @@ class OldReleaseTest {
     try (LogLines log = new LogLines("dev.memdi")) {
       start("a", 0).whenTerminated().toCompletableFuture().join();
 
-      assertThat(log.lines()).anyMatch(line -> line.contains("this node stops: node old at " + seed + " " + REFUSAL));
+      assertThat(log.lines())
+          .anyMatch(line -> line.contains("this node stops: node old at " + seed + " " + REFUSAL));
     }
   }
 
@@ -48,7 +49,9 @@ class OldReleaseTest {
     RealNode old = startOld(0);
     old.kit
         .createTestProbe()
-        .awaitAssert(RealNode.PATIENCE, () -> assertThat(problems(first)).anyMatch(text -> text.contains(REFUSAL)));
+        .awaitAssert(
+            RealNode.PATIENCE,
+            () -> assertThat(problems(first)).anyMatch(text -> text.contains(REFUSAL)));
 
     Memdi added = start("b", 0);
     added.whenReady().toCompletableFuture().join();

@@ -53,7 +53,18 @@ class RealClusterTest {
 
     assertThat(view.nodes())
         .containsExactly(
-            new ClusterView.Node(A, a.address().toString(), Optional.of("h:1"), true, false));
+            new ClusterView.Node(
+                A,
+                a.address().toString(),
+                Optional.of("h:1"),
+                Optional.empty(),
+                true,
+                false,
+                Optional.of(5L),
+                false,
+                ClusterView.Node.LATEST,
+                true,
+                Optional.of(9L)));
   }
 
   @Test

@@ -52,14 +52,14 @@ final class RealNode {
   }
 
   /** Joins through {@code seeds}, with the role that release 0.1.0 publishes. */
-static RealNode startWithOldRole(String name, int port, List<Address> seeds) {
- List<String> roles = List.of("memdi/0000000000000001/" + name + "///1000000/2");
- RealNode node = new RealNode(new NodeId(name, 1), port, Map.of("pekko.cluster.roles", roles));
- node.join(seeds, new MachineClock());
- return node;
-}
+  static RealNode startWithOldRole(String name, int port, List<Address> seeds) {
+    List<String> roles = List.of("memdi/0000000000000001/" + name + "///1000000/2");
+    RealNode node = new RealNode(new NodeId(name, 1), port, Map.of("pekko.cluster.roles", roles));
+    node.join(seeds, new MachineClock());
+    return node;
+  }
 
-/** Joins through {@code seeds}, but tells nobody what it learns. */
+  /** Joins through {@code seeds}, but tells nobody what it learns. */
   static RealNode startSilent(NodeId id, int port, List<Address> seeds, Clock clock) {
     RealNode node = new RealNode(id, port, Map.of("pekko.cluster.gossip-interval", "1h"));
     node.join(seeds, clock);

@@ -182,14 +182,14 @@ class ClusterChannelsTest {
     for (int i = 0; i < 3; i++) {
       channels.publish(false, NEWS, NEWS);
     }
-    assertThat(channels.isCongestedForScripts(0)).isTrue();
+    assertThat(channels.isCongestedForScripts()).isTrue();
     assertThat(channels.delays(message)).isFalse();
 
     node.backlog.clear();
     for (int i = 0; i < 10; i++) {
       channels.handle(node.peers.self(), message);
     }
-    assertThat(channels.isCongestedForScripts(0)).isFalse();
+    assertThat(channels.isCongestedForScripts()).isFalse();
     assertThat(channels.delays(message)).isTrue();
     assertThat(channels.delays(count)).isFalse();
   }
@@ -235,9 +235,9 @@ class ClusterChannelsTest {
     for (int i = 0; i < 9; i++) {
       assertThat(a.channels.publish(false, NEWS, large)).isEqualTo(1);
     }
-    assertThat(a.channels.isCongested(0)).isTrue();
+    assertThat(a.channels.isCongested()).isTrue();
     network.run(2000);
-    assertThat(a.channels.isCongested(0)).isFalse();
+    assertThat(a.channels.isCongested()).isFalse();
     assertThat(a.channels.publish(false, NEWS, large)).isZero();
     a.subscribe(true); // dropped too
 

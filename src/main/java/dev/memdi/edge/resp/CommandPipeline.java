@@ -174,7 +174,7 @@ final class CommandPipeline {
             || backend.clients().peers().isFlooded();
     return (holdsAll || queued + inbox.parsed() > ClientMemory.SMALL)
         && isNext(name -> PublishPause.publishes(name, client))
-        && (holdsAll || client.node().isCongested(backend.clock()));
+        && (holdsAll || client.node().isCongested());
   }
 
   /** Tests the name of the next command. The queue must have a request. */

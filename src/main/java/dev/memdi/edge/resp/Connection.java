@@ -458,7 +458,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return Wait.OTHER_NODES;
     } else if (inbox.isClosed() || !context.channel().isActive()) {
       return Wait.CLOSED;
-    } else if (client().node().publishesTooFast(backend.clock())) {
+    } else if (client().node().publishesTooFast()) {
       return Wait.PUBLISH_RATE;
     } else if (backend.memory().isOverrun()) {
       return Wait.EVICTED_CLIENTS;

@@ -1,7 +1,6 @@
 package dev.memdi.node.shard;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Clock;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandInfo;
@@ -29,7 +28,6 @@ record NodeScriptHost(
     LiveSettings live,
     Channels channels,
     NodeStatistics statistics,
-    Clock clock,
     ClusterLimits limits,
     Cursors cursors,
     MemoryAccount account,
@@ -102,7 +100,7 @@ record NodeScriptHost(
 
   @Override
   public boolean publishesTooFast() {
-    return channels.isCongestedForScripts(clock.epochMillis());
+    return channels.isCongestedForScripts();
   }
 
   @Override

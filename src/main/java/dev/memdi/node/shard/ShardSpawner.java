@@ -109,7 +109,6 @@ public final class ShardSpawner {
                 parts.live(),
                 channels,
                 NodeStatistics.of(context.getSystem()),
-                parts.clock(),
                 parts.limits(),
                 NodeCursors.of(context.getSystem()),
                 caches.account(),

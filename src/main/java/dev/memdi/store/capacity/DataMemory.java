@@ -423,8 +423,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   /** The highest use of what the shard may fill, among the nodes that have it; 0 if it is low. */
   double fill(int shard) {
     Share share = shares.get(shard);
-    if (share == null
-        || (reported.isEmpty() && used.get() < FillPolicy.NEARLY_FULL * smallest)) {
+    if (share == null || (reported.isEmpty() && used.get() < FillPolicy.NEARLY_FULL * smallest)) {
       return 0;
     }
     double fill = share.here ? (double) used.get() / limit / share.maxFill(share.isInEngine()) : 0;
@@ -457,7 +456,8 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     long min = smallest;
     boolean limitsIndexed =
         hasLargeIndexes() && (used.get() >= FillPolicy.NEARLY_FULL * min || !reported.isEmpty());
-    return used.get() + reserved.get() >= min || limitsIndexed
+    return used.get() + reserved.get() >= min
+        || limitsIndexed
         || diskFullHere
         || othersAreFull
         || exceedsLoan();
@@ -469,7 +469,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
    */
   public boolean hasLittleCapacity(int shard) {
     long min = smallest;
- return  used.get() + loan() > min - min / 3 && stores(shard).isEmpty();
+    return used.get() + loan() > min - min / 3 && stores(shard).isEmpty();
   }
 
   /** What this node's data lack of the smallest limit. */
@@ -494,7 +494,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   }
 
   /** Like {@link #room}, but a full shard counts as full even if it can evict keys. */
- public Room roomWithoutEviction(int shard) {
+  public Room roomWithoutEviction(int shard) {
     if (!mayBeFull()) {
       return Room.FREE;
     }

@@ -6,8 +6,8 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.MachineClock;
 import dev.memdi.Ports;
 import dev.memdi.api.NodeId;
-import dev.memdi.cluster.TestRoles;
 import dev.memdi.cluster.Members;
+import dev.memdi.cluster.TestRoles;
 import dev.memdi.config.Address;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -165,8 +165,7 @@ class DiscoveryTest {
 
     private ActorTestKit start(int port) {
       NodeId id = new NodeId("n" + port, System.nanoTime());
-      String role =
-          TestRoles.of(id, Optional.empty(), Optional.empty()).encode();
+      String role = TestRoles.of(id, Optional.empty(), Optional.empty()).encode();
       ActorTestKit kit =
           ActorTestKit.create(
               "memdi",

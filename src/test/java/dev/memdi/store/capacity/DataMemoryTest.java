@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DataMemoryTest {
   private final DataMemory memory = new DataMemory(100);
 
-  /** Nodes n0, n1 and so on.  */
+  /** Nodes n0, n1 and so on. */
   private void nodesWith(long... limits) {
     memory.viewChanged(
         new ClusterView(

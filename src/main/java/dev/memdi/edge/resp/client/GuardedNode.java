@@ -388,14 +388,14 @@ public final class GuardedNode {
   }
 
   /** Whether too many messages wait for other nodes. */
-  public boolean isCongested(Clock clock) {
-    return node.channels().isCongested(clock.epochMillis());
+  public boolean isCongested() {
+    return node.channels().isCongested();
   }
 
   /** Whether the client must pause, since it publishes faster than other nodes receive. */
-  public boolean publishesTooFast(Clock clock) {
+  public boolean publishesTooFast() {
     if (hasPublished) {
-      hasPublished = isCongested(clock);
+      hasPublished = isCongested();
     }
     return hasPublished;
   }
