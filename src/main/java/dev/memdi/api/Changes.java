@@ -53,8 +53,7 @@ public record Changes(int shard, long from, long next, boolean gap, List<Event> 
    * A change of a key: it was set to {@code value} or, if that is empty, deleted or expired. If the
    * last cause does not remove the key, an empty value means that it holds a collection.
    *
-   * @param causes what happened to the key at that revision, in order; empty if a node of an
-   *     earlier version reported it
+   * @param causes what happened to the key at that revision, in order
    */
   public record Event(Key key, Revision revision, Optional<Bytes> value, List<Cause> causes) {
     public Event {

@@ -13,10 +13,7 @@ import java.util.Optional;
 public final class ChangesCodec {
   private ChangesCodec() {}
 
-  /**
-   * Whether any event has causes. Without causes, the format is the one that earlier versions write
-   * and read.
-   */
+  /** Whether any event has causes. Otherwise the format has no place for them. */
   public static boolean tellsCauses(Changes changes) {
     return changes.events().stream().anyMatch(event -> !event.causes().isEmpty());
   }
