@@ -5,7 +5,6 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.feature.Feature;
 import java.util.List;
 
 /**
@@ -56,14 +55,6 @@ public interface CommandContext {
       throw new CommandException(Refusal.Invalid.needsLeader("this command"));
     }
   }
-
-  /** Whether the keyspace has that feature, by its mode and by the releases of the nodes. */
-  default boolean has(Feature feature) {
-    return true;
-  }
-
-  /** Throws the command's error unless the keyspace has that feature. */
-  default void require(Feature feature) {}
 
   /** Whether the client wants linearizable reads. */
   default boolean readsAtLeaders() {

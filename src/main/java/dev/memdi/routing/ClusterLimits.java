@@ -1,9 +1,9 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.feature.OldestRelease;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.WriteBounds.Room;
-import dev.memdi.api.feature.Feature;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -15,9 +15,6 @@ import java.util.stream.IntStream;
 public final class ClusterLimits {
   /** The feature level while this node has not joined its cluster. */
   public static final int UNKNOWN = -1;
-
-  /** The lowest feature level that a member can have. */
-  private static final int OLDEST = 11;
 
   public static final Refusal NOT_JOINED =
       new Refusal.Unavailable(
@@ -75,11 +72,7 @@ public final class ClusterLimits {
    * The feature level for new commands: {@link #level}, and one that all nodes have before that.
    */
   public int usableLevel() {
-    return Math.max(level, OLDEST);
+    return Math.max(level, OldestRelease.LEVEL);
   }
 
-  /** Whether this node knows that all nodes have that feature. */
-  public boolean has(Feature feature) {
-    return feature.isIn(level);
-  }
 }

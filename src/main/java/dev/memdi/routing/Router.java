@@ -17,7 +17,6 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.Popped;
@@ -99,15 +98,9 @@ public interface Router {
 
   /**
    * The lowest {@link ClusterView.Node#level} in the cluster, which limits what a log may hold.
-   * Until this node {@link #knowsCluster}, it is the latest. A request that relies on that waits,
-   * and in an older cluster loses its corrections, or is refused as a whole.
+   * Until this node {@link #knowsCluster}, it is the lowest level that a member can have.
    */
   int level();
-
-  /** Whether the keyspace has that feature, by its mode and by {@link #level}. */
-  default boolean has(Feature feature) {
-    return feature.isIn(keyspace(), level());
-  }
 
   /** Whether this node has joined its cluster, so that {@link #level} is certain. */
   boolean knowsCluster();
@@ -155,8 +148,7 @@ public interface Router {
 
   /**
    * Like {@link #changes} of all keys, for a caller that needs no values. The events may lack them,
-   * so that a small change of a long string costs little. With {@link Feature#NEW_KEY_EVENTS},
-   * their causes include the creation of keys.
+   * so that a small change of a long string costs little. Their causes include the creation of keys.
    */
   void changedKeys(int shard, long from, Consumer<Changes> whenDone);
 
@@ -200,7 +192,7 @@ public interface Router {
 
   /**
    * Asks the leader of {@code shard} once for about {@code maxBytes} of the committed entries after
-   * a position. It is for memdi's archiver, and needs {@link Feature#ARCHIVES}.
+   * a position. It is for memdi's archiver.
    *
    * @param reader the same number in all requests of one archiver
    */

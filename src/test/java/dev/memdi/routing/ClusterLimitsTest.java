@@ -2,6 +2,7 @@ package dev.memdi.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.feature.OldestRelease;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.WriteBounds.Room;
@@ -25,7 +26,7 @@ class ClusterLimitsTest {
     see();
 
     assertThat(limits.level()).isEqualTo(ClusterLimits.UNKNOWN);
-    assertThat(limits.usableLevel()).isEqualTo(11);
+    assertThat(limits.usableLevel()).isEqualTo(OldestRelease.LEVEL);
   }
 
   private void see(int... levels) {

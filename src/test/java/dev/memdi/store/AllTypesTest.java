@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Collections with several parts in backups, copies and snapshots, and for earlier releases. */
+/** Collections with several parts in backups, copies and snapshots. */
 class AllTypesTest {
   private final Table table = new MemoryTable();
   private final TestShard shard = new TestShard(table);

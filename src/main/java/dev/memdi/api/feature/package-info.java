@@ -1,4 +1,4 @@
-/** What nodes of earlier releases lack. Applications do not use this package. */
+/** The feature levels of nodes and commands. Applications do not use this package. */
 @Internal
 @NullMarked
 package dev.memdi.api.feature;

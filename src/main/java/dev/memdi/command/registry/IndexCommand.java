@@ -3,12 +3,8 @@ package dev.memdi.command.registry;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
-import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
-import dev.memdi.search.IndexDefinition;
-import dev.memdi.search.StoredIndex;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -71,22 +67,6 @@ public enum IndexCommand {
     }
     String lower = Arguments.lower(name);
     return Stream.of(values()).filter(command -> command.word.equals(lower)).findFirst();
-  }
-
-  /** What all nodes need for one of these commands, since each must parse a definition. */
-  public static Feature featureOf(List<Bytes> arguments) {
-    List<Bytes> definition = List.of();
-    IndexCommand command = of(arguments).orElseThrow();
-    if ((command == CREATE || command == ALTER) && arguments.size() > 2) {
-      definition = arguments.subList(2, arguments.size());
-    } else if (command == RESTORE && arguments.size() == 2) {
-      try {
-        definition = StoredIndex.decode(arguments.get(1)).arguments();
-      } catch (MalformedBytesException refusedByTheCoordinator) {
-        return Feature.SEARCH;
-      }
-    }
-    return IndexDefinition.mayHaveNewOptions(definition) ? Feature.SEARCH_OPTIONS : Feature.SEARCH;
   }
 
   /** Throws {@link CommandException} for a wrong number of arguments. */

@@ -7,7 +7,6 @@ import dev.memdi.api.Key;
 import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
@@ -67,19 +66,4 @@ public interface EdgeContext extends CommandContext {
     return router().hasLeaders();
   }
 
-  @Override
-  default boolean has(Feature feature) {
-    return router().has(feature);
-  }
-
-  /** Refuses a missing feature with an error that clients do not retry: it is not transient. */
-  @Override
-  default void require(Feature feature) {
-    if (!has(feature)) {
-      throw new CommandException(
-          router().keyspace().isLeaderless()
-              ? Refusal.Invalid.needsLeader("this command")
-              : new Refusal.Invalid(feature.refusal().message()));
-    }
-  }
 }

@@ -108,7 +108,7 @@ public final class Subscriptions implements Channels.Listener {
    */
   @Override
   public Channels.Audience audience(boolean sharded, Bytes channel) {
-    // a node of an earlier release lets its clients publish there
+    // only announce() sends there, since a Sentinel's clients trust what they get
     return channel.equals(ReservedChannels.SWITCH_MASTER)
         ? new Matches(List.of(), this)
         : audience(sharded, channel, _ -> true);

@@ -138,7 +138,6 @@ public final class SearchCommands {
                 .submit(
                     new Submission(options.request(operation, Consistency.LINEARIZABLE), next)
                         .abandonedIf(options.givesUp()));
-    call.require(IndexCommand.featureOf(call.words()));
     boolean creates = call.command().name().equals(IndexCommand.CREATE.word());
     if (creates) {
       IndexFactory.requireLucene();

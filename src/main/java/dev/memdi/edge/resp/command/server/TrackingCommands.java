@@ -3,7 +3,6 @@ package dev.memdi.edge.resp.command.server;
 import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.Redirects;
@@ -99,7 +98,7 @@ public final class TrackingCommands {
   }
 
   private static void checkOptions(Call call, Set<Option> options, List<Bytes> prefixes) {
-    call.require(Feature.UNCHANGED_SINCE);
+    call.requireLeaders();
     Tracker old = call.client().tracker();
     boolean broadcast = options.contains(Option.BCAST);
     boolean in = options.contains(Option.OPTIN);
