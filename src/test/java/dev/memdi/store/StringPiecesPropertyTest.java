@@ -263,7 +263,7 @@ class StringPiecesPropertyTest {
 
     /** Only a restart leaves a gap, since all values fit into the history. */
     void checkWatch(TestShard shard) {
-      long from = shard.state.changes(Bytes.EMPTY, 1, 1, ChangeDetail.KEYS).from();
+      long from = shard.state.changes(Bytes.EMPTY, 1, 1, ChangeDetail.KEYS_AND_CREATIONS).from();
       while (from <= shard.state.appliedIndex()) {
         Changes page =
             shard.state.changes(Bytes.EMPTY, from, random.nextInt(1, 20_000), ChangeDetail.VALUES);

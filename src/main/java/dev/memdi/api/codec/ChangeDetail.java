@@ -5,8 +5,7 @@ import dev.memdi.api.Cause;
 /** What the events of a watch contain. */
 public enum ChangeDetail {
   VALUES,
-  /** No values. */
-  KEYS,
-  /** No values, but also {@link Cause#NEW}, which earlier releases can't decode. */
+  
+  /** No values, but also {@link Cause#NEW}. */
   KEYS_AND_CREATIONS
 }

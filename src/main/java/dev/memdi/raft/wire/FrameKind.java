@@ -10,10 +10,7 @@ enum FrameKind {
   READ_LOCAL("l1"),
   READ_CHANGES("c1"),
 
-  /** Asks for changes without their values. */
-  READ_CHANGED_KEYS("c2"),
-
-  /** Also asks which changes have created their keys. */
+  /** Asks for changes without their values, and which of them have created their keys. */
   READ_CREATIONS("c3"),
   AWAIT_KEYS("y1"),
   OPEN_SNAPSHOT("o1"),

@@ -126,7 +126,6 @@ public final class WireSerializer extends SerializerWithStringManifest
       case ShardReplica.ReadChanges read ->
           switch (read.detail()) {
             case VALUES -> FrameKind.READ_CHANGES;
-            case KEYS -> FrameKind.READ_CHANGED_KEYS;
             case KEYS_AND_CREATIONS -> FrameKind.READ_CREATIONS;
           };
       case ShardReplica.AwaitKeys _ -> FrameKind.AWAIT_KEYS;
@@ -191,7 +190,6 @@ public final class WireSerializer extends SerializerWithStringManifest
       case READ -> requests.readRead(head);
       case READ_LOCAL -> requests.readReadLocal(head);
       case READ_CHANGES -> requests.readReadChanges(head, ChangeDetail.VALUES);
-      case READ_CHANGED_KEYS -> requests.readReadChanges(head, ChangeDetail.KEYS);
       case READ_CREATIONS -> requests.readReadChanges(head, ChangeDetail.KEYS_AND_CREATIONS);
       case AWAIT_KEYS -> requests.readAwaitKeys(head);
       case OPEN_SNAPSHOT -> exports.readOpen(head);

@@ -223,9 +223,6 @@ final class WireSamples {
     samples.put("await-keys", new ShardReplica.AwaitKeys(Map.of(Key.utf8("q"), 50L), changesTo));
     samples.put("read-changes", new ShardReplica.ReadChanges(Bytes.utf8("p"), 50, changesTo));
     samples.put(
-        "read-changed-keys",
-        new ShardReplica.ReadChanges(Bytes.utf8("p"), 50, ChangeDetail.KEYS, changesTo));
-    samples.put(
         "read-creations",
         new ShardReplica.ReadChanges(
             Bytes.utf8("p"), 50, ChangeDetail.KEYS_AND_CREATIONS, changesTo));
