@@ -99,8 +99,8 @@ public sealed interface Refusal {
   record CrossShard() implements Refusal {
     @Override
     public String message() {
-      return "the keys are in different shards, and the keyspace has no leaders or a node has an"
-          + " earlier version: give them a common {hash tag}";
+      return "the keys are in different shards, and the keyspace has no leaders: give"
+          + " them a common {hash tag}";
     }
   }
 

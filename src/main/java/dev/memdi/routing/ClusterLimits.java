@@ -1,9 +1,9 @@
 package dev.memdi.routing;
 
-import dev.memdi.api.feature.OldestRelease;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.feature.OldestRelease;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -74,5 +74,4 @@ public final class ClusterLimits {
   public int usableLevel() {
     return Math.max(level, OldestRelease.LEVEL);
   }
-
 }

@@ -148,7 +148,8 @@ public interface Router {
 
   /**
    * Like {@link #changes} of all keys, for a caller that needs no values. The events may lack them,
-   * so that a small change of a long string costs little. Their causes include the creation of keys.
+   * so that a small change of a long string costs little. Their causes include the creation of
+   * keys.
    */
   void changedKeys(int shard, long from, Consumer<Changes> whenDone);
 

@@ -2,10 +2,10 @@ package dev.memdi.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.api.feature.OldestRelease;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.feature.OldestRelease;
 import java.util.Arrays;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

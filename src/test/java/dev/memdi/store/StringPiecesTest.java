@@ -54,7 +54,13 @@ class StringPiecesTest {
     long before = threads.getCurrentThreadAllocatedBytes();
     shards.twins.apply(LARGE, smallCommands(length / 2, 0));
     shards.coordinate(smallCommands(length / 2, 1));
-    assertThat(shards.twins.layered.state.changes(Bytes.EMPTY, 1, 1000, ChangeDetail.KEYS_AND_CREATIONS).gap())
+    assertThat(
+            shards
+                .twins
+                .layered
+                .state
+                .changes(Bytes.EMPTY, 1, 1000, ChangeDetail.KEYS_AND_CREATIONS)
+                .gap())
         .isFalse();
     return new Cost(
         threads.getCurrentThreadAllocatedBytes() - before,
@@ -147,7 +153,8 @@ class StringPiecesTest {
         .extracting(event -> event.value().orElseThrow().from(299_999).utf8())
         .containsExactly("2", "3", "4");
     assertThat(state.changes(Bytes.utf8("other"), 1, 1000, ChangeDetail.VALUES).gap()).isFalse();
-    assertThat(state.changes(Bytes.EMPTY, 1, 1000, ChangeDetail.KEYS_AND_CREATIONS).events()).hasSize(5);
+    assertThat(state.changes(Bytes.EMPTY, 1, 1000, ChangeDetail.KEYS_AND_CREATIONS).events())
+        .hasSize(5);
   }
 
   @Test
@@ -155,7 +162,13 @@ class StringPiecesTest {
     for (int i = 0; i < 8; i++) {
       shards.run("set", "k", ones(200_000));
     }
-    assertThat(shards.twins.memory.state.changes(Bytes.EMPTY, 1, 1000, ChangeDetail.KEYS_AND_CREATIONS).from())
+    assertThat(
+            shards
+                .twins
+                .memory
+                .state
+                .changes(Bytes.EMPTY, 1, 1000, ChangeDetail.KEYS_AND_CREATIONS)
+                .from())
         .isEqualTo(3);
   }
 

@@ -5,7 +5,7 @@ import dev.memdi.api.Cause;
 /** What the events of a watch contain. */
 public enum ChangeDetail {
   VALUES,
-  
+
   /** No values, but also {@link Cause#NEW}. */
   KEYS_AND_CREATIONS
 }

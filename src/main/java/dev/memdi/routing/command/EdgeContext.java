@@ -65,5 +65,4 @@ public interface EdgeContext extends CommandContext {
   default boolean hasLeaders() {
     return router().hasLeaders();
   }
-
 }
