@@ -181,9 +181,9 @@ class LeaderlessHttpTest {
     assertThat(send("GET", "/cluster/keyspaces", "").body())
         .contains("\"keyspace\":\"default\"", "\"mode\":\"leader\"}")
         .contains(
-            "{\"keyspace\":\"sizes\",\"mode\":\"leaderless\",\"firstShard\":16778240,\"shards\":16,"
+            "{\"keyspace\":\"sizes\",\"firstShard\":16778240,\"shards\":16,"
                 + "\"durability\":\"memory\",\"onMajorityLoss\":\"continue\",\"ack\":\"one\","
-                + "\"read\":\"one\",\"merge\":\"last\",\"keys\":1,\"bytes\":7}");
+                + "\"read\":\"one\",\"mode\":\"leaderless\",\"merge\":\"last\",\"keys\":1,\"bytes\":7}");
   }
 
   @Test

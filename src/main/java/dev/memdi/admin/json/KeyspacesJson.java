@@ -1,6 +1,5 @@
 package dev.memdi.admin.json;
 
-import dev.memdi.admin.json.RecordJson.Named;
 import dev.memdi.admin.json.RecordJson.OmitIfEmpty;
 import dev.memdi.api.EngineNames;
 import dev.memdi.api.Keyspace;
@@ -14,23 +13,16 @@ import java.util.Optional;
 
 /** The response of {@code GET /cluster/keyspaces}. */
 public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unused) {
-  /**
-   * The settings and the size of a keyspace.
-   *
-   * <p>A node writes the field {@code mode} in one of two places, and a reader gets it in both.
-   * {@code leaderless} stands before {@code firstShard}, so that {@code memdi backup} of earlier
-   * releases overlooks the keyspace. These releases write no mode.
-   */
+  /** The settings and the size of a keyspace. */
   public record Entry(
       String keyspace,
-      @OmitIfEmpty String mode,
       int firstShard,
       int shards,
       String durability,
       String onMajorityLoss,
       String ack,
       String read,
-      @OmitIfEmpty @Named("mode") String trailingMode,
+      String mode,
       @OmitIfEmpty Optional<Integer> copies,
       @OmitIfEmpty String merge,
       @OmitIfEmpty String blind,
@@ -54,14 +46,13 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
       var siblings = leaderless.map(LeaderlessKeyspace::siblings);
       return new Entry(
           keyspace.name(),
-          keyspace.isLeaderless() ? "leaderless" : "",
           keyspace.first(),
           keyspace.shards(),
           word(keyspace.durability()),
           word(keyspace.onMajorityLoss()),
           word(keyspace.ack()),
           word(keyspace.read()),
-          keyspace.isLeaderless() ? "" : "leader",
+          keyspace.isLeaderless() ? "leaderless" : "leader",
           leaderless
               .map(LeaderlessKeyspace::copies)
               .filter(count -> count != LeaderlessKeyspace.EVERYWHERE),

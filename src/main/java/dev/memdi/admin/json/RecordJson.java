@@ -29,25 +29,11 @@ public final class RecordJson {
   @Retention(RetentionPolicy.RUNTIME)
   @interface NullIfEmpty {}
 
-  /** Gives the field another name than its component. */
-  @Retention(RetentionPolicy.RUNTIME)
-  @interface Named {
-    String value();
-  }
-
-  private record Field(String name, Method accessor) {
-    static Field of(RecordComponent component) {
-      Named named = component.getAnnotation(Named.class);
-      return new Field(
-          named == null ? component.getName() : named.value(), component.getAccessor());
-    }
-  }
-
-  private static final ClassValue<List<Field>> FIELDS =
+  private static final ClassValue<List<Method>> FIELDS =
       new ClassValue<>() {
         @Override
-        protected List<Field> computeValue(Class<?> type) {
-          return Stream.of(type.getRecordComponents()).map(Field::of).toList();
+        protected List<Method> computeValue(Class<?> type) {
+          return Stream.of(type.getRecordComponents()).map(RecordComponent::getAccessor).toList();
         }
       };
 
@@ -55,19 +41,19 @@ public final class RecordJson {
 
   public static void write(JsonGenerator json, Record record) throws IOException {
     json.writeStartObject();
-    for (Field field : FIELDS.get(record.getClass())) {
+    for (Method field : FIELDS.get(record.getClass())) {
       Object value;
       try {
-        value = field.accessor.invoke(record);
+        value = field.invoke(record);
       } catch (ReflectiveOperationException e) {
         throw new IllegalStateException(e);
       }
       boolean isEmpty =
           value.equals("") || value.equals(List.of()) || value.equals(Optional.empty());
-      if (isEmpty && field.accessor.isAnnotationPresent(NullIfEmpty.class)) {
-        json.writeNullField(field.name);
-      } else if (!isEmpty || !field.accessor.isAnnotationPresent(OmitIfEmpty.class)) {
-        json.writeFieldName(field.name);
+      if (isEmpty && field.isAnnotationPresent(NullIfEmpty.class)) {
+        json.writeNullField(field.getName());
+      } else if (!isEmpty || !field.isAnnotationPresent(OmitIfEmpty.class)) {
+        json.writeFieldName(field.getName());
         writeValue(json, value);
       }
     }
@@ -94,12 +80,11 @@ public final class RecordJson {
   }
 
   public static <T> T read(JsonNode json, Class<T> record) {
-    List<Field> fields = FIELDS.get(record);
-    Class<?>[] types =
-        fields.stream().map(field -> field.accessor.getReturnType()).toArray(Class<?>[]::new);
+    List<Method> fields = FIELDS.get(record);
+    Class<?>[] types = fields.stream().map(Method::getReturnType).toArray(Class<?>[]::new);
     Object[] values =
         fields.stream()
-            .map(field -> readValue(json.path(field.name), field.accessor.getGenericReturnType()))
+            .map(field -> readValue(json.path(field.getName()), field.getGenericReturnType()))
             .toArray();
     try {
       return record.getConstructor(types).newInstance(values);

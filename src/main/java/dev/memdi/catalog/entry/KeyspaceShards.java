@@ -175,7 +175,7 @@ public record KeyspaceShards(
         .toList();
   }
 
-  /** Whether it has any generation but the initial one. Earlier releases can't use it then. */
+  /** Whether it has any generation but the initial one. */
   public boolean isResharded() {
     return serving.first() != id || loading.isPresent() || !unlisted.isEmpty();
   }

@@ -189,8 +189,9 @@ class RecordJsonTest {
                     "",
                     Freeze.State.OPEN,
                     false)))
-        .startsWith("{\"keyspace\":\"carts\",\"mode\":\"leaderless\",\"firstShard\":")
-        .endsWith("\"read\":\"quorum\",\"copies\":2,\"merge\":\"last\",\"keys\":1,\"bytes\":2}");
+        .startsWith("{\"keyspace\":\"carts\",\"firstShard\":")
+        .endsWith(
+            "\"read\":\"quorum\",\"mode\":\"leaderless\",\"copies\":2,\"merge\":\"last\",\"keys\":1,\"bytes\":2}");
   }
 
   @Test

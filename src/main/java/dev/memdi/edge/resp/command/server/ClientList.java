@@ -45,7 +45,7 @@ final class ClientList {
 
   static Plan list(Call call) {
     var _ = filter(call.words());
-    long limit = limit(call);
+    long limit = call.backend().live().limits().message();
     Plan.Later list =
         ClusterClients.plan(call, ClusterClients.Question.LIST, answers -> joined(answers, limit));
     Clients clients = call.backend().clients();
@@ -64,11 +64,6 @@ final class ClientList {
           };
       var _ = granted.thenRun(() -> backend.worker().execute(() -> list.work().accept(release)));
     });
-  }
-
-  /** The size from which the list is refused. */
-  static long limit(Call call) {
-    return call.backend().live().limits().message();
   }
 
   private static Reply joined(List<Bytes> answers, long limit) {
@@ -91,7 +86,7 @@ final class ClientList {
   }
 
   /**
-   * The lines of this node's clients for a valid command. If they reach the {@link #limit}, they
+   * The lines of this node's clients for a valid command. If they reach the {@code limit}, they
    * end, and the requesting node refuses the command.
    */
   static Bytes lines(List<Bytes> arguments, long limit, RespBackend backend) {

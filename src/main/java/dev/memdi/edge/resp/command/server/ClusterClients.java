@@ -105,7 +105,7 @@ public final class ClusterClients {
 
   private static void ask(
       Call call, Question question, List<Bytes> sent, Consumer<List<Bytes>> whenDone) {
-    long limit = question == Question.LIST ? ClientList.limit(call) : 0;
+    long limit = question == Question.LIST ? call.backend().live().limits().message() : 0;
     Bytes own = answer(question, sent, call.client().id(), limit, call.backend());
     Consumer<Collection<Bytes>> withOwn =
         others ->
