@@ -101,10 +101,6 @@ public final class OperationSize {
     return sum;
   }
 
-  public static int ofReads(List<NumberedRead> reads) {
-    return sum(reads, read -> of(read.read()));
-  }
-
   private static int of(Condition condition) {
     return switch (condition) {
       case Condition.Holds(Bytes value) -> value.length();

@@ -179,7 +179,6 @@ final class BatchPipeline {
   private boolean canJoin(WaitingExec request) {
     return request.refusal.isEmpty()
         && request.control == null
-        && !request.blind
         && !request.mustNotWrite
         && !request.exec.needsRevisions()
         && request.bytes <= context.limits().batchBytes()

@@ -1,11 +1,11 @@
 package dev.memdi.coordination;
 
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.RetirementResult;
 import dev.memdi.api.resharding.ShardGeneration;
-import dev.memdi.command.control.ControlRequest;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitReply;
 import java.time.Duration;

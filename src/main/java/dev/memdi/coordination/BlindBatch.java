@@ -12,7 +12,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
-import dev.memdi.command.control.ControlCodec;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
@@ -28,9 +28,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A batch of {@linkplain ControlCodec#markBlind blind sets}. Its effects do not depend on any data,
- * so it needs no run, and one round of locks. The locks only keep readers from seeing a partly
- * applied batch.
+ * A batch of {@link ControlRequest.BlindSets}. Its effects do not depend on any data, so it needs
+ * no run, and one round of locks. The locks only keep readers from seeing a partly applied batch.
  */
 final class BlindBatch implements Batch {
   /** Copying this many bytes costs less than two context switches. */

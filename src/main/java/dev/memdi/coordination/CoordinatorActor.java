@@ -8,6 +8,7 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.resharding.RetirementHook;
 import dev.memdi.api.resharding.RetirementResult;
 import dev.memdi.api.resharding.ShardGeneration;
@@ -387,6 +388,13 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
         int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
       Request request = new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
       Submission submission = new Submission(request, onThread(whenDone));
+      setup.shards.get(shard).session.tell(new ShardSession.Submit(submission));
+    }
+
+    @Override
+    public void reportStaleLock(int shard) {
+      var drop = new ControlRequest.DropStaleLocks();
+      var submission = Submission.of(drop, Consistency.LINEARIZABLE, CoordinatorLimits.LOCK_CHECK);
       setup.shards.get(shard).session.tell(new ShardSession.Submit(submission));
     }
 

@@ -3,6 +3,7 @@ package dev.memdi.coordination;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.store.PublishedTable;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 interface CoordinatorHost {
   /** Sends an operation to a shard's leader, and retries it until the timeout. */
   void submit(int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone);
+
+  /** Sends {@link ControlRequest.DropStaleLocks} to the coordinator of that home. */
+  void reportStaleLock(int home);
 
   /**
    * Like {@link #submit}, but the timeout does not count while the shard runs a long command. The

@@ -6,9 +6,9 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.BurstDecoder;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.command.Scripts;
-import dev.memdi.command.control.ControlRequest;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
@@ -185,8 +185,7 @@ final class TransactionCoordinator {
     Optional<BatchId> before = lockedBy;
     lockedBy = context.host().replica(context.home()).flatMap(PublishedTable::lockedBy);
     if (lockedBy.isPresent() && lockedBy.equals(before)) {
-      Operation drop = new ControlRequest.DropStaleLocks().operation();
-      context.host().submit(lockedBy.get().home(), drop, CoordinatorLimits.LOCK_CHECK, _ -> {});
+      context.host().reportStaleLock(lockedBy.get().home());
     }
   }
 

@@ -8,10 +8,9 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.LoggedCommand;
-import dev.memdi.command.control.ControlCodec;
-import dev.memdi.command.control.ControlRequest;
 import dev.memdi.command.registry.FrozenOperations;
 import dev.memdi.routing.command.CommandBatch;
 import dev.memdi.store.transaction.BatchAnswer;
@@ -67,7 +66,7 @@ final class WaitingExec {
       LoggedCommand.Client write, Operation.Exec exec, ActorRef<Answers> replyTo, long nowMillis) {
     this.id = new Id(write.incarnation(), write.sequence());
     this.exec = exec;
-    this.control = ControlCodec.decode(exec);
+    this.control = write.control();
     this.bounds = write.bounds();
     this.allowance = write.allowance();
     this.bytes = OperationSize.of(exec);
@@ -75,7 +74,7 @@ final class WaitingExec {
     this.timeoutStartMillis = nowMillis;
     this.floor = write.floor();
     this.replyTo = replyTo;
-    this.blind = ControlCodec.isBlind(exec);
+    this.blind = control instanceof ControlRequest.BlindSets;
   }
 
   /** Whether it needs a {@link BackupBatch} or a {@link FreezeBatch}. */

@@ -1,10 +1,9 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.Answers;
-import dev.memdi.api.NumberedRead;
-import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.codec.NumberedRead;
 import dev.memdi.config.Settings;
 import dev.memdi.raft.RejectedBurst.Reason;
 import dev.memdi.raft.environment.ReplicaEnvironment;
@@ -137,8 +136,8 @@ final class ReadAdmission {
     } else {
       driver
           .otherLeader()
-          .ifPresent(leader ->
-              environment.sender().send(leader, read, OperationSize.ofReads(read.reads())));
+          .ifPresent(
+              leader -> environment.sender().send(leader, read, NumberedRead.sizeOf(read.reads())));
     }
   }
 
@@ -174,6 +173,6 @@ final class ReadAdmission {
             driver.core().shardTime(now),
             driver.readPermit().staleness(now),
             now));
-    pressure.reads.sent(OperationSize.ofReads(read.reads()));
+    pressure.reads.sent(NumberedRead.sizeOf(read.reads()));
   }
 }

@@ -1,7 +1,6 @@
 package dev.memdi.raft;
 
-import dev.memdi.api.NumberedRead;
-import dev.memdi.api.OperationSize;
+import dev.memdi.api.codec.NumberedRead;
 import dev.memdi.raft.request.OfferedEntries;
 import dev.memdi.store.Store;
 import java.util.ArrayList;
@@ -34,7 +33,7 @@ final class ReadQueue {
     @Override
     public void serve(ActorRef<Store.Command> store, long shardTime) {
       store.tell(new Store.Read(read.replyTo(), read.reads(), shardTime, arrivedNanos));
-      backlog.sent(OperationSize.ofReads(read.reads()));
+      backlog.sent(NumberedRead.sizeOf(read.reads()));
     }
 
     @Override

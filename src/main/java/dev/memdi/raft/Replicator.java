@@ -4,7 +4,7 @@ import dev.memdi.api.Answers;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
-import dev.memdi.api.NumberedRead;
+import dev.memdi.api.codec.NumberedRead;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.journal.RetainedSegments;

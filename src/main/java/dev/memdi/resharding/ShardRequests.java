@@ -6,11 +6,11 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.resharding.ImportMarkers;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.api.resharding.ShardStatus;
-import dev.memdi.command.control.ControlRequest;
 import dev.memdi.routing.ShardRouter;
 import dev.memdi.routing.Submission;
 import java.time.Duration;
@@ -29,18 +29,19 @@ record ShardRequests(Function<ShardGeneration, Optional<ShardRouter>> routers) {
 
   /** The status of shard 0 after a query or a message; empty without an answer. */
   CompletionStage<Optional<ShardStatus>> toFirst(ShardGeneration generation, Operation operation) {
-    return submit(generation, 0, operation).thenApply(ShardStatus::in);
+    return submit(generation, 0, of(operation)).thenApply(ShardStatus::in);
   }
 
   /** The status of each shard that answers. */
   CompletionStage<List<ShardStatus>> toAll(ShardGeneration generation, Operation operation) {
-    return submitToAll(generation, operation)
+    return submitToAll(generation, of(operation))
         .thenApply(all -> all.stream().flatMap(each -> ShardStatus.in(each).stream()).toList());
   }
 
   /** The freeze, pause or import for which a resharding waits. */
   CompletionStage<Optional<String>> obstacle(ShardGeneration generation) {
-    return submitToAll(generation, new ControlRequest.QueryFreeze().operation())
+    var query = new ControlRequest.QueryFreeze();
+    return submitToAll(generation, Submission.of(query, Consistency.LINEARIZABLE, TIMEOUT))
         .thenCompose(states -> {
           for (int shard = 0; shard < states.size(); shard++) {
             Optional<String> obstacle = obstacle(generation.first() + shard, states.get(shard));
@@ -48,7 +49,7 @@ record ShardRequests(Function<ShardGeneration, Optional<ShardRouter>> routers) {
               return CompletableFuture.completedFuture(obstacle);
             }
           }
-          return submit(generation, Submission.ANY_SHARD, ImportMarkers.query())
+          return submit(generation, Submission.ANY_SHARD, of(ImportMarkers.query()))
               .thenApply(markers ->
                   ImportMarkers.areIn(markers)
                       ? Optional.of(ImportMarkers.OBSTACLE)
@@ -68,13 +69,18 @@ record ShardRequests(Function<ShardGeneration, Optional<ShardRouter>> routers) {
     };
   }
 
+  private static Submission of(Operation operation) {
+    var request = new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, TIMEOUT);
+    return new Submission(request, _ -> {});
+  }
+
   private CompletionStage<List<Outcome>> submitToAll(
-      ShardGeneration generation, Operation operation) {
+      ShardGeneration generation, Submission request) {
     CompletionStage<List<Outcome>> all = CompletableFuture.completedFuture(new ArrayList<>());
     for (int shard = 0; shard < generation.shards(); shard++) {
       all =
           all.thenCombine(
-              submit(generation, shard, operation),
+              submit(generation, shard, request),
               (outcomes, next) -> {
                 outcomes.add(next);
                 return outcomes;
@@ -84,13 +90,9 @@ record ShardRequests(Function<ShardGeneration, Optional<ShardRouter>> routers) {
   }
 
   private CompletionStage<Outcome> submit(
-      ShardGeneration generation, int shard, Operation operation) {
+      ShardGeneration generation, int shard, Submission request) {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    Submission submission =
-        new Submission(
-                new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, TIMEOUT),
-                outcome::complete)
-            .inShard(shard);
+    Submission submission = request.inShard(shard).onOutcome(outcome::complete);
     routers
         .apply(generation)
         .ifPresentOrElse(

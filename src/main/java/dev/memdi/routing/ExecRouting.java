@@ -9,6 +9,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.command.registry.KeyUses.BeyondShard;
@@ -116,7 +117,8 @@ public record ExecRouting(int shards, Sender sender) {
   /** Sends to the home shard. A script that accesses other shards is retried at shard 0. */
   private void send(Submission original, Operation.Exec exec) {
     Submission submission = original.with(exec);
-    List<Key> keys = shards == 1 ? List.of() : exec.keys();
+    boolean blind = submission.control() instanceof ControlRequest.BlindSets; // only at shard 0
+    List<Key> keys = shards == 1 || blind ? List.of() : exec.keys();
     int first = keys.isEmpty() ? 0 : shardOf(keys.getFirst());
     int home = keys.size() < 2 || keys.stream().allMatch(key -> shardOf(key) == first) ? first : 0;
     sender.send(

@@ -1,10 +1,10 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.Answers;
-import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.SizeEstimate;
+import dev.memdi.api.codec.NumberedRead;
 import dev.memdi.raft.Replicator;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;

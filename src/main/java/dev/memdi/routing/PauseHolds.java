@@ -1,13 +1,11 @@
 package dev.memdi.routing;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.Freeze;
-import dev.memdi.command.control.ControlCodec;
-import dev.memdi.command.control.ControlRequest;
 import dev.memdi.command.registry.FrozenOperations;
 import java.time.Duration;
 import java.util.Comparator;
@@ -22,12 +20,9 @@ import java.util.function.Predicate;
  * since each retry of a write would go into the log.
  */
 final class PauseHolds {
-  private static final Request POLL =
-      new Request(
-          new ControlRequest.QueryFreeze().operation(),
-          Ack.QUORUM,
-          Consistency.LINEARIZABLE,
-          Duration.ofSeconds(1));
+  private static final Submission POLL =
+      Submission.of(
+          new ControlRequest.QueryFreeze(), Consistency.LINEARIZABLE, Duration.ofSeconds(1));
 
   private static final long POLL_NANOS = 100_000_000L;
 
@@ -63,8 +58,7 @@ final class PauseHolds {
   }
 
   private static boolean worksWhileWritesPause(Operation operation) {
-    return !FrozenOperations.stops(Freeze.State.WRITES_PAUSED, operation)
-        || ControlCodec.decode(operation) instanceof ControlRequest.OpenSnapshots;
+    return !FrozenOperations.stops(Freeze.State.WRITES_PAUSED, operation);
   }
 
   /** Whether it is a write whose sender may rely on its order, as in the Java API. */
@@ -119,7 +113,7 @@ final class PauseHolds {
     requests.remove(PauseHolds::isAbandoned).forEach(each -> requests.refuse(each, Freeze.PAUSED));
     requests.all().stream().filter(PauseHolds::isHeld).forEach(each -> hold(each, now));
     progress.record(ShardProgress.Progress.LOCK, now);
-    polling = session.test(new Submission(POLL, this::polled));
+    polling = session.test(POLL.onOutcome(this::polled));
   }
 
   private static boolean isHeld(PendingOperation pending) {

@@ -3,7 +3,6 @@ package dev.memdi.routing;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Consistency;
-import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -12,6 +11,7 @@ import dev.memdi.api.WriteNumber;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.codec.NumberedRead;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -144,7 +144,9 @@ final class PendingRequests {
     for (PendingOperation read : reads.values()) {
       if (read.isDue() && read.request().consistency() == consistency) {
         long number = Allowance.with(read.sequence(), read.allowance(allowance));
-        taken.add(new NumberedRead(number, (Operation.Read) read.operation()));
+        taken.add(
+            new NumberedRead(
+                number, (Operation.Read) read.operation(), read.submission().control()));
         read.sent(lastBurst + 1, now);
       }
     }

@@ -10,10 +10,9 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.Popped;
-import dev.memdi.command.control.ControlCodec;
-import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Limits;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.routing.PendingOperation.Encoding;
@@ -108,7 +107,7 @@ final class SessionCore {
   Optional<Refusal> add(Submission submission, long now) {
     Operation operation = submission.operation();
     int bytes = OperationSize.of(operation);
-    var pending = new PendingOperation(submission, bytes, window.classify(operation, bytes), now);
+    var pending = new PendingOperation(submission, bytes, window.classify(submission, bytes), now);
     Optional<Refusal> refusal = window.refuse(pending, pauses.bytesPassedBy(operation));
     if (refusal.isPresent()) {
       return refusal;
@@ -326,9 +325,10 @@ final class SessionCore {
   private void cancelRead(PendingOperation read, long now) {
     if (read.wasSent()
         && RetryPolicy.isBusy(progress, now)
-        && !(ControlCodec.decode(read.operation()) instanceof ControlRequest.CancelRead)) {
-      var request = read.request().of(new ControlRequest.CancelRead().operation());
-      var cancel = new Submission(request, _ -> {});
+        && !(read.submission().control() instanceof ControlRequest.CancelRead)) {
+      var control = new ControlRequest.CancelRead();
+      var cancel =
+          new Submission(read.request().of(control.emptyOperation()), _ -> {}).with(control);
       requests.replace(read, new PendingOperation(cancel, 0, Size.SMALL, now));
     }
   }

@@ -8,9 +8,8 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.MessageCopies;
-import dev.memdi.command.control.ControlCodec;
-import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Limits;
 import dev.memdi.memory.HeapGuard;
 import dev.memdi.memory.MemoryAccount;
@@ -157,10 +156,11 @@ final class SessionWindow {
     return new Refusal.Busy("this node's queue for shard " + shard);
   }
 
-  Size classify(Operation operation, int size) {
+  Size classify(Submission submission, int size) {
+    Operation operation = submission.operation();
     if (operation instanceof Operation.Coordination
         || (operation instanceof Operation.Fetch && !IndexCodec.isRequest(operation))
-        || ControlCodec.decode(operation) instanceof ControlRequest.ChangeFreeze) {
+        || submission.control() instanceof ControlRequest.ChangeFreeze) {
       return Size.COORDINATION;
     } else if (size > capacity) {
       return Size.OVERSIZED;

@@ -18,11 +18,11 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.codec.ChangeDetail;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.Popped;
-import dev.memdi.command.control.ControlRequest;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.LogPage;
@@ -232,8 +232,8 @@ public final class ShardRouter extends OneGenerationRouter {
     }
   }
 
-  private void send(int shard, Request request, Consumer<Outcome> whenDone) {
-    send(shard, new Submission(request, whenDone));
+  private void control(ControlRequest request, Duration timeout, Consumer<Outcome> whenDone) {
+    send(0, Submission.of(request, Consistency.LINEARIZABLE, timeout).onOutcome(whenDone));
   }
 
   private static Submission withAck(Submission submission) {
@@ -373,12 +373,6 @@ public final class ShardRouter extends OneGenerationRouter {
   @Override
   public void copyAll(
       Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
-    Request request =
-        new Request(
-            new ControlRequest.OpenSnapshots().operation(),
-            Ack.QUORUM,
-            Consistency.LINEARIZABLE,
-            timeout);
     Consumer<Outcome> resume =
         outcome -> {
           switch (outcome) {
@@ -395,7 +389,7 @@ public final class ShardRouter extends OneGenerationRouter {
           }
         };
     if (hasLeaders()) {
-      send(0, request, resume);
+      control(new ControlRequest.OpenSnapshots(), timeout, resume);
     } else {
       whenRefused.accept(new Refusal.CrossShard());
     }
@@ -409,13 +403,9 @@ public final class ShardRouter extends OneGenerationRouter {
 
   @Override
   public void freeze(FreezeChange change, Duration timeout, Consumer<Outcome> whenDone) {
-    send(
-        0,
-        new Request(
-            new ControlRequest.ChangeFreeze(change).operation(),
-            Ack.QUORUM,
-            Consistency.LINEARIZABLE,
-            timeout),
+    control(
+        new ControlRequest.ChangeFreeze(change),
+        timeout,
         outcome -> {
           boolean freezes = change.kind() == FreezeChange.Kind.FREEZE;
           if (outcome instanceof Outcome.Done
@@ -459,11 +449,11 @@ public final class ShardRouter extends OneGenerationRouter {
   /** The states of the shards that answer. */
   private CompletionStage<List<Freeze.State>> statesOfShards(
       Consistency consistency, Duration timeout) {
-    Operation query = new ControlRequest.QueryFreeze().operation();
+    Submission query = Submission.of(new ControlRequest.QueryFreeze(), consistency, timeout);
     CompletionStage<List<Freeze.State>> all = CompletableFuture.completedFuture(new ArrayList<>());
     for (int shard = 0; shard < shards(); shard++) {
       CompletableFuture<Outcome> answer = new CompletableFuture<>();
-      send(shard, new Request(query, Ack.QUORUM, consistency, timeout), answer::complete);
+      send(shard, query.onOutcome(answer::complete));
       all =
           all.thenCombine(
               answer,

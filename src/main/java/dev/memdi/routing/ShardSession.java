@@ -1,6 +1,5 @@
 package dev.memdi.routing;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
@@ -9,17 +8,15 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
-import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Operation;
-import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.ChangeDetail;
+import dev.memdi.api.codec.ControlRequest;
+import dev.memdi.api.codec.NumberedRead;
 import dev.memdi.cluster.transport.MessageSender;
-import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Settings;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.LogPage;
@@ -147,12 +144,9 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   private static final String POLL_NAME = "changes-";
 
   /** A leader answers it in every state of its shard. */
-  private static final Request PROBE =
-      new Request(
-          new ControlRequest.QueryFreeze().operation(),
-          Ack.QUORUM,
-          Consistency.LINEARIZABLE,
-          Duration.ofSeconds(5));
+  private static final Submission PROBE =
+      Submission.of(
+          new ControlRequest.QueryFreeze(), Consistency.LINEARIZABLE, Duration.ofSeconds(5));
 
   private final Peer self;
   private final int shard;
@@ -336,7 +330,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       sender.send(
           refs.replicator(replica),
           new Replicator.ReadLocal(local.get(), answersTo),
-          OperationSize.ofReads(local.get()));
+          NumberedRead.sizeOf(local.get()));
     }
     blocked.sendPolls(refs);
     if (search.leader().isEmpty()) {
@@ -360,7 +354,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
             sender.send(
                 replicator,
                 new Replicator.Read(reads.number(), reads.reads(), answersTo, rejectionsTo),
-                OperationSize.ofReads(reads.reads())));
+                NumberedRead.sizeOf(reads.reads())));
   }
 
   /**
@@ -375,7 +369,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       var _ =
           search.rejected(Optional.empty()); // nothing is in flight, so nothing would end the guess
     } else if (!probing && !core.requests().writes().isEmpty()) {
-      probing = core.add(new Submission(PROBE, this::probed), now).isEmpty();
+      probing = core.add(PROBE.onOutcome(this::probed), now).isEmpty();
     }
     return List.of();
   }

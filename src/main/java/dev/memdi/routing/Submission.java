@@ -1,13 +1,17 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.Ack;
+import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.codec.ControlRequest;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request on its way from an edge to a session, with the options that only this node needs.
@@ -20,6 +24,7 @@ import java.util.function.UnaryOperator;
  */
 public record Submission(
     Request request,
+    @Nullable ControlRequest control,
     int shard,
     Pacing pacing,
     Purpose purpose,
@@ -39,7 +44,13 @@ public record Submission(
 
   /** A submission with the default options. */
   public Submission(Request request, Consumer<Outcome> whenDone) {
-    this(request, ANY_SHARD, Pacing.ORDERED, Purpose.CLIENT, () -> false, () -> {}, whenDone);
+    this(request, null, ANY_SHARD, Pacing.ORDERED, Purpose.CLIENT, () -> false, () -> {}, whenDone);
+  }
+
+  /** A control request without keys. Only {@link #onOutcome} reveals its outcome. */
+  public static Submission of(ControlRequest control, Consistency consistency, Duration timeout) {
+    var request = new Request(control.emptyOperation(), Ack.QUORUM, consistency, timeout);
+    return new Submission(request, _ -> {}).with(control);
   }
 
   public Operation operation() {
@@ -47,37 +58,44 @@ public record Submission(
   }
 
   public Submission inShard(int known) {
-    return new Submission(request, known, pacing, purpose, givesUp, whenBusy, whenDone);
+    return new Submission(request, control, known, pacing, purpose, givesUp, whenBusy, whenDone);
   }
 
+  /** A control request stays only with its own operation. */
   public Submission with(Operation other) {
-    return new Submission(request.of(other), shard, pacing, purpose, givesUp, whenBusy, whenDone);
+    ControlRequest kept = control != null && other.equals(operation()) ? control : null;
+    return new Submission(
+        request.of(other), kept, shard, pacing, purpose, givesUp, whenBusy, whenDone);
+  }
+
+  public Submission with(ControlRequest other) {
+    return new Submission(request, other, shard, pacing, purpose, givesUp, whenBusy, whenDone);
   }
 
   public Submission within(Duration timeout) {
     return new Submission(
-        request.within(timeout), shard, pacing, purpose, givesUp, whenBusy, whenDone);
+        request.within(timeout), control, shard, pacing, purpose, givesUp, whenBusy, whenDone);
   }
 
   public Submission with(Pacing other) {
-    return new Submission(request, shard, other, purpose, givesUp, whenBusy, whenDone);
+    return new Submission(request, control, shard, other, purpose, givesUp, whenBusy, whenDone);
   }
 
   public Submission with(Purpose other) {
-    return new Submission(request, shard, pacing, other, givesUp, whenBusy, whenDone);
+    return new Submission(request, control, shard, pacing, other, givesUp, whenBusy, whenDone);
   }
 
   public Submission abandonedIf(BooleanSupplier hasLeft) {
-    return new Submission(request, shard, pacing, purpose, hasLeft, whenBusy, whenDone);
+    return new Submission(request, control, shard, pacing, purpose, hasLeft, whenBusy, whenDone);
   }
 
   public Submission onBusy(Runnable observer) {
-    return new Submission(request, shard, pacing, purpose, givesUp, observer, whenDone);
+    return new Submission(request, control, shard, pacing, purpose, givesUp, observer, whenDone);
   }
 
   /** Replaces the callback, and keeps every option. */
   public Submission onOutcome(Consumer<Outcome> callback) {
-    return new Submission(request, shard, pacing, purpose, givesUp, whenBusy, callback);
+    return new Submission(request, control, shard, pacing, purpose, givesUp, whenBusy, callback);
   }
 
   public Submission mapOutcome(UnaryOperator<Outcome> mapping) {

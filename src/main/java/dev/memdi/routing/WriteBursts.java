@@ -7,6 +7,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.WriteNumber;
 import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.codec.ControlCodec;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -108,7 +109,9 @@ record WriteBursts(BurstEncoder encoder, int burstBytes, LongSupplier numbers) {
       if (group.session() != PendingOperation.OWN) {
         floor = pending.request().number().map(WriteNumber::loggedFloor).orElse(floor);
       }
-      Operation.Write operation = (Operation.Write) pending.operation();
+      Operation.Write operation =
+          ControlCodec.encode(
+              (Operation.Write) pending.operation(), pending.submission().control());
       if (pending.bytes() > COPIED_ONCE && encoder.count() == 0) {
         Supplier<Burst> later =
             encoder.buildLater(write.getKey(), operation, pending.allowance(allowance), floor);

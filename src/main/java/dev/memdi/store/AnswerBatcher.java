@@ -1,10 +1,10 @@
 package dev.memdi.store;
 
 import dev.memdi.api.Answers;
-import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.api.codec.NumberedRead;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,11 +1,10 @@
 package dev.memdi.store;
 
 import dev.memdi.api.Answers;
-import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.codec.Allowance;
-import dev.memdi.command.control.ControlCodec;
-import dev.memdi.command.control.ControlRequest;
+import dev.memdi.api.codec.ControlRequest;
+import dev.memdi.api.codec.NumberedRead;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
@@ -41,7 +40,7 @@ final class NeedlessReads {
   /** Notes the withdrawals among reads that are queued. It may run beside the other methods. */
   void queued(ActorRef<Answers> edge, List<NumberedRead> reads) {
     for (NumberedRead read : reads) {
-      if (ControlCodec.decode(read.read()) instanceof ControlRequest.CancelRead) {
+      if (read.control() instanceof ControlRequest.CancelRead) {
         withdrawn.add(ReadId.of(edge, read));
       }
     }
@@ -60,7 +59,7 @@ final class NeedlessReads {
       return false;
     }
     ReadId id = ReadId.of(edge, read);
-    if (ControlCodec.decode(read.read()) instanceof ControlRequest.CancelRead) {
+    if (read.control() instanceof ControlRequest.CancelRead) {
       withdrawn.remove(id);
       return false;
     }

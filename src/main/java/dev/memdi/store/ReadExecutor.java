@@ -6,13 +6,14 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
-import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.codec.NumberedRead;
 import dev.memdi.command.registry.FrozenOperations;
 import dev.memdi.engine.EngineException;
 import dev.memdi.search.shard.IndexCodec;
@@ -402,6 +403,9 @@ final class ReadExecutor {
   }
 
   private Outcome outcome(NumberedRead one, long at, Assurance assurance) {
+    if (one.control() instanceof ControlRequest.QueryFreeze) {
+      return new Outcome.Done(state.freeze().answer(at), assurance);
+    }
     long allowed = Allowance.of(one.sequence());
     state.limitMemory(bounds.commandMemory().getAsLong()); // a resharding's loan lowers it
     return TableReader.outcome(

@@ -2,12 +2,12 @@ package dev.memdi.store;
 
 import dev.memdi.api.Answers;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.api.codec.NumberedRead;
 import dev.memdi.search.StoredIndex;
 import dev.memdi.search.shard.IndexAnswer;
 import dev.memdi.search.shard.IndexCodec;

@@ -21,8 +21,6 @@ import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.api.resharding.ShardStatus;
 import dev.memdi.command.PopReceipt;
 import dev.memdi.command.Popped;
-import dev.memdi.command.control.ControlCodec;
-import dev.memdi.command.control.ControlRequest;
 import dev.memdi.command.registry.FrozenOperations;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.history.HistoryRecord;
@@ -428,9 +426,6 @@ public final class StateMachine implements WaitedKeys.Source {
    */
   public Result read(
       Operation.Read read, long shardTime, long pageBytes, long answerBytes, long allowed) {
-    if (ControlCodec.decode(read) instanceof ControlRequest.QueryFreeze) {
-      return freeze().answer(shardTime);
-    }
     if (read instanceof Operation.Fetch && read.equals(ShardStatus.QUERY)) {
       return resharding.answerQuery(appliedIndex, Math.max(shardTime, stamp));
     }

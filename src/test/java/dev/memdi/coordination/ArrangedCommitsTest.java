@@ -18,8 +18,10 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.ControlCodec;
+import dev.memdi.api.codec.ControlForms;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.command.ScriptKeys;
-import dev.memdi.command.control.ControlCodec;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.routing.ShardCopy;
@@ -517,7 +519,7 @@ class ArrangedCommitsTest {
 
   @Test
   void aLateRequestIsRefusedWhileBlindSetsKeepComing() {
-    Operation.Exec blind = ControlCodec.markBlind(sets(A, B).steps().steps());
+    var blind = (Operation.Exec) ControlCodec.encode(sets(A, B), new ControlRequest.BlindSets());
     Stepped home = new Stepped(0);
     home.add(1, blind);
     home.runUntil(sent -> sent.is(CommitMessage.Lock.class));
@@ -738,6 +740,12 @@ class ArrangedCommitsTest {
       while (!wakeUps.isEmpty()) {
         wakeUps.removeFirst().run();
       }
+    }
+
+    @Override
+    public void reportStaleLock(int shard) {
+      Operation drop = ControlForms.of(new ControlRequest.DropStaleLocks());
+      submit(shard, drop, CoordinatorLimits.LOCK_CHECK, _ -> {});
     }
 
     @Override

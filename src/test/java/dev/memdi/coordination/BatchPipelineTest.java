@@ -414,6 +414,11 @@ class BatchPipelineTest implements CoordinatorHost {
   }
 
   @Override
+  public void reportStaleLock(int shard) {
+    throw new AssertionError("this test checks no locks");
+  }
+
+  @Override
   public void submit(int to, Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
     if (operation instanceof Operation.Coordination(Bytes message)
         && TransactionCodec.readMessage(message) instanceof CommitMessage.Commit commit

@@ -15,6 +15,8 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.ControlForms;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.Scripts;
 import dev.memdi.command.registry.DataCommands;
@@ -357,6 +359,12 @@ final class CommitModel implements TransactionClients.Nodes {
         coordinator.checkLock();
       }
       schedule(CoordinatorLimits.LOCK_CHECK, this::watch);
+    }
+
+    @Override
+    public void reportStaleLock(int shard) {
+      Operation drop = ControlForms.of(new ControlRequest.DropStaleLocks());
+      submit(shard, drop, CoordinatorLimits.LOCK_CHECK, _ -> {});
     }
 
     @Override

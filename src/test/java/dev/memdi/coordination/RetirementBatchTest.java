@@ -7,6 +7,8 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.ControlForms;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.resharding.ReshardingMessage;
 import dev.memdi.api.resharding.Retirement;
@@ -16,7 +18,6 @@ import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.api.resharding.ShardStatus;
 import dev.memdi.command.Scripts;
-import dev.memdi.command.control.ControlRequest;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.sim.TransactionClients;
@@ -133,7 +134,8 @@ class RetirementBatchTest {
   @ParameterizedTest
   @EnumSource(names = {"FREEZE", "PAUSE_WRITES"})
   void frozenOrPausedKeyspaceDoesNotRetire(FreezeChange.Kind kind) {
-    first.execute(1, new ControlRequest.ChangeFreeze(new FreezeChange(kind, 1000)).operation());
+    first.execute(
+        1, ControlForms.of(new ControlRequest.ChangeFreeze(new FreezeChange(kind, 1000))));
     first.retire();
     assertAborted(RetirementResult.FROZEN);
     assertThat(hooks).isEmpty();
@@ -172,9 +174,10 @@ class RetirementBatchTest {
 
     assertThat(leader.execute(-8, setIn(home))).isEqualTo(REFUSED);
     assertThat(leader.execute(-9, setIn(home))).isInstanceOf(Outcome.Done.class).isEqualTo(done);
-    assertThat(first.execute(1, new ControlRequest.OpenSnapshots().operation())).isEqualTo(REFUSED);
-    assertThat(first.execute(2, new FreezeChange(FreezeChange.Kind.FREEZE).request()))
+    assertThat(first.execute(1, ControlForms.of(new ControlRequest.OpenSnapshots())))
         .isEqualTo(REFUSED);
+    var freeze = new ControlRequest.ChangeFreeze(new FreezeChange(FreezeChange.Kind.FREEZE));
+    assertThat(first.execute(2, ControlForms.of(freeze))).isEqualTo(REFUSED);
     List<Outcome> status = new ArrayList<>();
     shards.get(home).read(ShardStatus.QUERY, 0, status::add);
     assertThat(ShardStatus.in(status.getFirst()).orElseThrow().marks().open())
@@ -223,6 +226,11 @@ class RetirementBatchTest {
         assertThat(steps).isLessThan(100);
         tasks.removeFirst().run();
       }
+    }
+
+    @Override
+    public void reportStaleLock(int shard) {
+      throw new AssertionError("this test checks no locks");
     }
 
     @Override

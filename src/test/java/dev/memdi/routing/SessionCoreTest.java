@@ -26,13 +26,15 @@ import dev.memdi.api.Step;
 import dev.memdi.api.WriteNumber;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstDecoder;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.api.codec.NumberedRead;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
 import dev.memdi.command.RandomCalls;
-import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.memory.Accounts;
@@ -776,17 +778,58 @@ class SessionCoreTest {
   }
 
   @Test
+  void controlRequestsReachTheirReceivers() {
+    seeCluster(ClusterView.Node.LATEST);
+    List<ControlRequest> writes =
+        List.of(
+            new ControlRequest.ChangeFreeze(new FreezeChange(FreezeChange.Kind.PAUSE_ALL, 9)),
+            new ControlRequest.OpenSnapshots(),
+            new ControlRequest.DropStaleLocks());
+    var query = new ControlRequest.QueryFreeze();
+    for (ControlRequest each : List.of(writes.get(0), writes.get(1), writes.get(2), query)) {
+      assertThat(core.add(Submission.of(each, Consistency.LOCAL, Duration.ofSeconds(1)), 0))
+          .isEmpty();
+    }
+
+    assertThat(commands(core.takeWrites(0).getFirst()))
+        .map(LoggedCommand.Client::control)
+        .isEqualTo(writes);
+    assertThat(core.takeReads(Consistency.LOCAL, 0).orElseThrow().reads())
+        .map(NumberedRead::control)
+        .containsExactly(query);
+  }
+
+  @Test
+  void aReadThatTimesOutAtABusyShardIsCancelledOnce() {
+    var empty = new Operation.GetMany(List.of());
+    var request = new Request(empty, Ack.QUORUM, Consistency.LOCAL, Duration.ofMillis(1));
+    assertThat(core.add(new Submission(request, _ -> {}), 0)).isEmpty();
+    NumberedRead read = core.takeReads(Consistency.LOCAL, 0).orElseThrow().reads().getFirst();
+    assertThat(read.control()).isNull();
+    core.answered(new Answers(0, Answers.Progress.LONG_COMMAND), 0);
+
+    core.expire(MILLI);
+    NumberedRead cancel = core.takeReads(Consistency.LOCAL, MILLI).orElseThrow().reads().getFirst();
+    assertThat(cancel.control()).isEqualTo(new ControlRequest.CancelRead());
+    assertThat(Allowance.without(cancel.sequence())).isEqualTo(Allowance.without(read.sequence()));
+
+    core.expire(2 * MILLI);
+    assertThat(core.isEmpty()).isTrue();
+  }
+
+  @Test
   void backupPassesTheLimitThatPausedWritesFill() {
     seeCluster(ClusterView.Node.LATEST);
     int limit = (int) Settings.from(ConfigFactory.empty()).limits().sessionPendingBytes();
     Request all = setOf(limit - OperationSize.of(setOf(0).operation()));
-    Request backup = all.of(new ControlRequest.OpenSnapshots().operation());
+    var backup =
+        Submission.of(new ControlRequest.OpenSnapshots(), all.consistency(), all.timeout());
     assertThat(core.add(new Submission(all, _ -> {}), 0)).isEmpty();
-    assertThat(core.add(new Submission(backup, _ -> {}), 0)).isPresent();
+    assertThat(core.add(backup, 0)).isPresent();
 
     answer(1, new Outcome.Refused(Freeze.PAUSED));
 
-    assertThat(core.add(new Submission(backup, _ -> {}), 0)).isEmpty();
+    assertThat(core.add(backup, 0)).isEmpty();
     assertThat(core.add(new Submission(setOf(1), _ -> {}), 0)).isPresent();
   }
 

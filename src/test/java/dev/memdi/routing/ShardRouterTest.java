@@ -18,12 +18,14 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
+import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.codec.ControlForms;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.PlainShard;
-import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Settings;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.routing.generation.CreatedRouter;
@@ -198,9 +200,23 @@ class ShardRouterTest {
   }
 
   @Test
+  void blindSetsGoToShardZeroWhereverTheirKeysAre() {
+    Key key = Key.utf8("k");
+    assertThat(router.shardOf(key)).isNotZero();
+    List<Step> sets = List.of(new Step.Make(Operation.Set.of(key, Bytes.EMPTY)));
+    var exec = new Operation.Exec(new Operation.Steps(List.of(), sets), false);
+    var request = new Request(exec, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(1));
+
+    router.submit(new Submission(request, _ -> {}).with(new ControlRequest.BlindSets()));
+
+    var submit = (ShardSession.Submit) sessions.getFirst().receiveMessage();
+    assertThat(submit.submission().control()).isEqualTo(new ControlRequest.BlindSets());
+  }
+
+  @Test
   void noClientCanSendTheScriptOfAFreeze() {
     var change = new FreezeChange(FreezeChange.Kind.FREEZE);
-    var freeze = (Operation.Exec) new ControlRequest.ChangeFreeze(change).operation();
+    var freeze = ControlForms.of(new ControlRequest.ChangeFreeze(change));
     for (Operation form : List.of(freeze, freeze.steps())) {
       assertThat(SizeCheck.refuse(form, Settings.from(ConfigFactory.empty()).limits()))
           .contains(new Refusal.Invalid("a script needs words"));

@@ -299,6 +299,21 @@ class ShardSessionTest {
 
   /** The clock stands still before the first repetition is due. */
   @Test
+  void aReadOfTheOwnReplicaTakesNoReportOfProgressForItsOutcome() {
+    session.tell(new ShardSession.LeaderChanged(new LeaderChange(0, 1, Optional.empty())));
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    var get = new Operation.Get(KEY);
+    session.tell(new ShardSession.ReadOwnReplica(get, Duration.ofMinutes(1), outcome::complete));
+    Replicator.ReadLocal asked = HERE.asked.expectMessageClass(Replicator.ReadHere.class).read();
+    Outcome missing = new Outcome.Done(new Result.Missing(), new Assurance.Linearizable());
+
+    asked.replyTo().tell(new Answers(0, Answers.Progress.LOCK));
+    asked.replyTo().tell(new Answers(0, List.of(new Answers.Answer(1, missing))));
+
+    assertThat(outcome.join()).isEqualTo(missing);
+  }
+
+  @Test
   void aCancelledAttemptIsWithdrawnAtOnce() {
     TestProbe<Outcome> outcomes = HERE.kit.createTestProbe();
     leads(1, SELF);

@@ -13,12 +13,13 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.codec.FreezeChange.Kind;
-import dev.memdi.command.control.ControlCodec;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.Submission;
 import dev.memdi.sim.engine.FaultKind;
 import dev.memdi.sim.engine.FaultPlan;
 import dev.memdi.sim.engine.FaultScript;
@@ -253,8 +254,7 @@ class FreezeSimulationTest {
             case 1 -> runOf(key);
             case 2 ->
                 TransactionClients.script("return redis.call('set', KEYS[1], 1)", List.of(key), "");
-            case 3 -> new Operation.Exec(new Operation.Steps(List.of(), two), false);
-            case 4 -> ControlCodec.markBlind(two);
+            case 3, 4 -> new Operation.Exec(new Operation.Steps(List.of(), two), false);
             default -> set;
           };
       Ack ack = kind == 5 ? Ack.LEADER : Ack.QUORUM;
@@ -272,6 +272,8 @@ class FreezeSimulationTest {
       Router router = anyRouter();
       if (operation instanceof SetRun) {
         router.submit(router.shardOf(key), request, whenDone);
+      } else if (kind == 4) {
+        router.submit(new Submission(request, whenDone).with(new ControlRequest.BlindSets()));
       } else {
         router.submit(request, whenDone);
       }

@@ -11,13 +11,14 @@ import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.ElementQuery;
-import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Operation;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.codec.ControlRequest;
+import dev.memdi.api.codec.NumberedRead;
 import dev.memdi.command.RandomCalls;
 import java.util.ArrayList;
 import java.util.List;
@@ -227,7 +228,8 @@ class LongRunTest {
     TestStore store = filled(StoreRules.SOUND);
     store.read(8, LONG_READ, 0);
     store.read(9, LONG_READ, 0);
-    store.read(9, NumberedRead.WITHDRAWAL, 0);
+    var cancel = new ControlRequest.CancelRead();
+    store.read(new NumberedRead(9, (Operation.Read) cancel.emptyOperation(), cancel), 0);
 
     store.endLongRuns();
 

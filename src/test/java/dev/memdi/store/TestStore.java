@@ -4,13 +4,13 @@ import dev.memdi.api.Answers;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Clock;
-import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.api.codec.NumberedRead;
 import dev.memdi.store.capacity.KeyspaceUse;
 import dev.memdi.store.search.IndexHost;
 import dev.memdi.table.layered.ReplicaStores;
@@ -284,9 +284,11 @@ final class TestStore {
   }
 
   void read(long withSequence, Operation.Read read, long shardTime) {
-    tell(
-        new Store.Read(
-            edge.getRef(), List.of(new NumberedRead(withSequence, read)), shardTime, nanos));
+    read(new NumberedRead(withSequence, read), shardTime);
+  }
+
+  void read(NumberedRead read, long shardTime) {
+    tell(new Store.Read(edge.getRef(), List.of(read), shardTime, nanos));
   }
 
   void readLocal(long withSequence, Operation.Read read, long shardTime, Duration staleness) {

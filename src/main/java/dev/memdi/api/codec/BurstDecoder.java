@@ -171,7 +171,14 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
             long allowance =
                 Allowance.ofExponent(whole ? (int) in.takeUpTo(62, "an allowance") : 0);
             yield new LoggedCommand.Client(
-                incarnation, floor, sequence, write, bounds, whole, allowance);
+                incarnation,
+                floor,
+                sequence,
+                write,
+                bounds,
+                whole,
+                allowance,
+                ControlCodec.decode(write));
           }
         };
     left -= command.indices();

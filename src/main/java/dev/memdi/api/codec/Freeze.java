@@ -1,7 +1,6 @@
 package dev.memdi.api.codec;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.RefusalKind;
@@ -27,9 +26,6 @@ public record Freeze(boolean frozen, long writesPausedUntil, long readsPausedUnt
 
   /** The node of the client retries the request. Only one with its own timeout gets this. */
   public static final Refusal PAUSED = RefusalKind.PAUSED.unavailable();
-
-  /** Asks a shard for its {@link State}. The result is a {@link #answer}. */
-  public static final Operation.Read QUESTION = new Operation.Fetch(Bytes.EMPTY);
 
   /** The effect at one time. */
   public enum State {
@@ -58,12 +54,12 @@ public record Freeze(boolean frozen, long writesPausedUntil, long readsPausedUnt
     }
   }
 
-  /** The result of {@link #QUESTION} at that time. */
+  /** The result of {@link ControlRequest.QueryFreeze} at that time. */
   public Result answer(long shardTime) {
     return new Result.Replied(ReplyValue.text(at(shardTime).name()));
   }
 
-  /** The state in the outcome of {@link #QUESTION}; empty if no replica has answered. */
+  /** The state in the outcome of {@link ControlRequest.QueryFreeze}; empty without an answer. */
   public static Optional<State> stateIn(Outcome outcome) {
     return outcome instanceof Outcome.Done done
             && done.result() instanceof Result.Replied(ReplyValue.Bulk(Bytes name))

@@ -5,6 +5,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A command in a {@link dev.memdi.api.Burst}, applied to a shard's state. */
 public sealed interface LoggedCommand {
@@ -29,12 +30,13 @@ public sealed interface LoggedCommand {
       Operation.Write write,
       WriteBounds bounds,
       boolean whole,
-      long allowance)
+      long allowance,
+      @Nullable ControlRequest control)
       implements LoggedCommand {
     /** Creates a write of a burst of version 1. */
     public Client(
         long incarnation, long floor, long sequence, Operation.Write write, WriteBounds bounds) {
-      this(incarnation, floor, sequence, write, bounds, false, Allowance.ANY);
+      this(incarnation, floor, sequence, write, bounds, false, Allowance.ANY, null);
     }
 
     /** Creates a write without bounds. */

@@ -3,12 +3,14 @@ package dev.memdi.raft.wire;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
-import dev.memdi.api.NumberedRead;
+import dev.memdi.api.Operation;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.ChangeDetail;
+import dev.memdi.api.codec.ControlCodec;
 import dev.memdi.api.codec.FrameReader;
 import dev.memdi.api.codec.FrameWriter;
+import dev.memdi.api.codec.NumberedRead;
 import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.cluster.transport.RefCodec;
 import dev.memdi.raft.Replicator.Read;
@@ -133,7 +135,8 @@ final class RequestCodec {
     long sequence = 0;
     for (int i = 0; i < count; i++) {
       sequence += in.takeSigned();
-      reads.add(new NumberedRead(sequence, OperationCodec.readRead(in)));
+      Operation.Read read = OperationCodec.readRead(in);
+      reads.add(new NumberedRead(sequence, read, ControlCodec.decode(read)));
     }
     return reads;
   }

@@ -13,6 +13,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.routing.ClientMemory;
@@ -308,19 +309,20 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
                 || (group.reads && !hasDeferred && readsSeveralPartitions()));
     boolean coordinated = group.shard == PipelineRounds.COORDINATOR;
     CommandBatch.Options options = batch.options();
-    Operation operation = batch.operation(group.steps(), group.shard, group.reads);
+    List<Step> own = group.steps();
+    Operation operation = batch.operation(own, group.shard, group.reads);
     Consistency read =
         coordinated
             ? Consistency.LINEARIZABLE
             : group.shard < 0 ? options.consistency() : options.consistencyOf(group.shard);
     Request request = new Request(operation, ack(), read, options.timeout()).patiently();
-    batch
-        .router()
-        .submit(
-            new Submission(request, outcome -> onOutcome(group, outcome))
-                .inShard(group.shard < 0 ? Submission.ANY_SHARD : group.shard)
-                .with(divisible ? Pacing.SPLIT : Pacing.WAIT)
-                .abandonedIf(options.givesUp()));
+    Submission submission =
+        new Submission(request, outcome -> onOutcome(group, outcome))
+            .inShard(group.shard < 0 ? Submission.ANY_SHARD : group.shard)
+            .with(divisible ? Pacing.SPLIT : Pacing.WAIT)
+            .abandonedIf(options.givesUp());
+    boolean blind = coordinated && batch.areBlind(own);
+    batch.router().submit(blind ? submission.with(new ControlRequest.BlindSets()) : submission);
   }
 
   /** The next round must not overtake a set that only the leader has. */

@@ -11,8 +11,8 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.command.StepAnswers;
-import dev.memdi.command.control.ControlCodec;
 import dev.memdi.routing.ExecRouting;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
@@ -284,12 +284,15 @@ public final class CommandBatch {
     if ((reads || arePlainReads(all)) && router.hasLeaders()) {
       return readEach(all); // mostly needs no coordinator
     }
+    return options.exec(new Operation.Steps(List.of(), all));
+  }
+
+  /** Whether the coordinator may commit these steps as {@link ControlRequest.BlindSets}. */
+  boolean areBlind(List<Step> all) {
     return hasOrderToKeep()
-            && !options.needsRevisions()
-            && ControlCodec.canBeBlind(all)
-            && router.hasLeaders()
-        ? ControlCodec.markBlind(all)
-        : options.exec(new Operation.Steps(List.of(), all));
+        && !options.needsRevisions()
+        && ControlRequest.BlindSets.allows(all)
+        && router.hasLeaders();
   }
 
   private Operation.Read read(List<Step> reads) {

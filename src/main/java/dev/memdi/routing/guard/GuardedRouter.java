@@ -176,8 +176,7 @@ public final class GuardedRouter implements Router {
   @Override
   public void block(BlockingCall call) {
     Operation operation = call.request().operation();
-    Refusal refusal =
-        checks.refusal(operation, operation, checks.permissions(), limits.get(), true);
+    Refusal refusal = checks.refusal(operation, checks.permissions(), limits.get(), true);
     if (refusal != null) {
       call.complete(new Outcome.Refused(refusal));
       return;
@@ -214,8 +213,7 @@ public final class GuardedRouter implements Router {
             ? asked.with(ScriptGuard.withPermissions(asked.operation(), permissions.allowed()))
             : asked;
     Operation operation = checked.operation();
-    Refusal refusal =
-        checks.refusal(asked.operation(), operation, permissions, limits.get(), false);
+    Refusal refusal = checks.refusal(operation, permissions, limits.get(), false);
     if (refusal != null) {
       asked.refuse(refusal);
       return;
@@ -260,7 +258,7 @@ public final class GuardedRouter implements Router {
     PermittedKeys permissions = checks.permissions();
     Limits inForce = limits.get();
     return read -> {
-      Refusal refusal = checks.refusal(read, read, permissions, inForce, false);
+      Refusal refusal = checks.refusal(read, permissions, inForce, false);
       if (refusal != null) {
         return new Outcome.Refused(refusal);
       }

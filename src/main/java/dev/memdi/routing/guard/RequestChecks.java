@@ -14,8 +14,6 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.control.ControlCodec;
-import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Limits;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.PermittedKeys.Denial;
@@ -68,13 +66,12 @@ public final class RequestChecks {
   /**
    * Runs all checks of an operation, and returns the first refusal; null if there is none.
    *
-   * @param sent differs from {@code asked} if its scripts have received the caller's permissions
+   * @param sent its scripts have the caller's permissions
    * @param blocks whether it is the operation of a blocking command
    */
   @Nullable Refusal refusal(
-      Operation asked, Operation sent, PermittedKeys permissions, Limits inForce, boolean blocks) {
-    Refusal refusal = refuseControl(asked);
-    refusal = refusal != null ? refusal : SizeCheck.operation(sent, inForce);
+      Operation sent, PermittedKeys permissions, Limits inForce, boolean blocks) {
+    Refusal refusal = SizeCheck.operation(sent, inForce);
     // a leaderless keyspace refuses blocking commands of any size
     if (refusal == null
         && !blocks
@@ -100,25 +97,6 @@ public final class RequestChecks {
       return null; // fast path for most reads
     }
     return refusal(permissions, permissions.refuse(operation)).orElse(null);
-  }
-
-  /** Freezes and backups have their own entry points, which check the caller's permissions. */
-  private static @Nullable Refusal refuseControl(Operation operation) {
-    // The router may wrap plain steps in an Exec.
-    ControlRequest control =
-        operation instanceof Operation.Steps steps
-            ? ControlCodec.decodeSteps(steps)
-            : ControlCodec.decode(operation);
-    return switch (control) {
-      case null -> null;
-      case ControlRequest.ChangeFreeze _ ->
-          new Refusal.Invalid("a client may not send a freeze request");
-      case ControlRequest.OpenSnapshots _ ->
-          new Refusal.Invalid("a client may not send a snapshot request");
-      case ControlRequest.QueryFreeze _ -> null; // SizeCheck refuses every Fetch
-      // These equal a client's empty transaction and empty read, and are harmless.
-      case ControlRequest.DropStaleLocks _, ControlRequest.CancelRead _ -> null;
-    };
   }
 
   private @Nullable Refusal refuseDatabase(Operation operation) {

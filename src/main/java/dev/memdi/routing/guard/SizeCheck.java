@@ -94,6 +94,7 @@ public final class SizeCheck {
       case Step.Look look -> key(look.key(), limits);
       case Step.Make make -> change(make.change(), limits);
       case Step.Call(CommandCall call, _) -> call(call, limits);
+      // ControlCodec would decode it as a freeze or a backup
       case Step.Script script when script.words().isEmpty() ->
           new Refusal.Invalid("a script needs words");
       case Step.Script script ->

@@ -4,9 +4,10 @@ import dev.memdi.api.Answers;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
-import dev.memdi.api.NumberedRead;
 import dev.memdi.api.codec.ApiArbitraries;
 import dev.memdi.api.codec.ChangeDetail;
+import dev.memdi.api.codec.ControlCodec;
+import dev.memdi.api.codec.NumberedRead;
 import dev.memdi.raft.ElectionCoordinator;
 import dev.memdi.raft.LogPage;
 import dev.memdi.raft.RejectedBurst;
@@ -170,7 +171,8 @@ final class WireArbitraries {
 
   private Arbitrary<RemoteMessage> requests() {
     Arbitrary<NumberedRead> read =
-        Combinators.combine(numbers(), ApiArbitraries.reads()).as(NumberedRead::new);
+        Combinators.combine(numbers(), ApiArbitraries.reads())
+            .as((number, it) -> new NumberedRead(number, it, ControlCodec.decode(it)));
     Arbitrary<List<NumberedRead>> reads = read.list().ofMaxSize(4);
     Arbitrary<ActorRef<Answers>> replyTo = refs();
     Arbitrary<ActorRef<RejectedBurst>> rejectTo = refs();

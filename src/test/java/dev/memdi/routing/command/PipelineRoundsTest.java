@@ -14,7 +14,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.command.control.ControlCodec;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.routing.PlainRouter;
 import dev.memdi.routing.Submission;
@@ -62,24 +62,19 @@ class PipelineRoundsTest {
         answer("", submission.shard() == failing, request, submission.whenDone());
         return;
       }
-      boolean blind =
-          request.operation() instanceof Operation.Exec exec && ControlCodec.isBlind(exec);
+      boolean blind = submission.control() instanceof ControlRequest.BlindSets;
       boolean reads = request.operation() instanceof Operation.Read;
       List<Key> keys = request.operation().keys();
       answer(
           reads ? "reads " : blind ? "blind " : "exec ",
-          (!reads && failing == 0)
-              || keys.stream().anyMatch(key -> !key.bytes().isEmpty() && shardOf(key) == failing),
+          (!reads && failing == 0) || keys.stream().anyMatch(key -> shardOf(key) == failing),
           request,
           submission.whenDone());
     }
 
     private void answer(String kind, boolean fails, Request request, Consumer<Outcome> whenDone) {
       List<String> keys =
-          request.operation().keys().stream()
-              .map(key -> key.bytes().utf8())
-              .filter(key -> !key.isEmpty())
-              .toList();
+          request.operation().keys().stream().map(key -> key.bytes().utf8()).toList();
       if (!keys.isEmpty()) {
         sent.add(kind + String.join(" ", keys));
         acks.add(request.ack());

@@ -33,9 +33,10 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteNumber;
+import dev.memdi.api.codec.ControlForms;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.command.PlainShard;
-import dev.memdi.command.control.ControlRequest;
 import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.config.FixedLimits;
 import dev.memdi.config.Limits;
@@ -166,20 +167,20 @@ class GuardedRouterTest {
   void freezeAndSnapshotRequestsAreRefusedWhateverThePermissions() {
     for (User each : List.of(user, user("read,write", "operate"))) {
       user = each;
-      assertRefused(new ControlRequest.OpenSnapshots(), "a client may not send a snapshot request");
+      assertRefused(new ControlRequest.OpenSnapshots());
       for (FreezeChange.Kind kind : FreezeChange.Kind.values()) {
         var change = new ControlRequest.ChangeFreeze(new FreezeChange(kind));
-        assertRefused(change, "a client may not send a freeze request");
+        assertRefused(change);
       }
-      assertThat(submit(new ControlRequest.QueryFreeze().operation()))
+      assertThat(submit(new ControlRequest.QueryFreeze().emptyOperation()))
           .isEqualTo(new Outcome.Refused(new Refusal.Invalid("only a coordinator may send this")));
     }
   }
 
-  private void assertRefused(ControlRequest request, String why) {
-    var exec = (Operation.Exec) request.operation();
+  private void assertRefused(ControlRequest request) {
+    var exec = ControlForms.of(request);
     assertThat(List.of(submit(exec), submit(exec.steps())))
-        .containsOnly(new Outcome.Refused(new Refusal.Invalid(why)));
+        .containsOnly(new Outcome.Refused(new Refusal.Invalid("a script needs words")));
   }
 
   @Test

@@ -52,7 +52,8 @@ class HeldWritesTest {
   @Test
   void transactionKeepsItsRulesAndItsAllowance() {
     var whole =
-        new LoggedCommand.Client(1, 3, 7, write(7, Bytes.EMPTY).write(), BOUNDS, true, 1 << 20);
+        new LoggedCommand.Client(
+            1, 3, 7, write(7, Bytes.EMPTY).write(), BOUNDS, true, 1 << 20, null);
     held.add(whole, edge);
 
     assertThat(new BurstDecoder(propose().getFirst()).next()).isEqualTo(whole);

@@ -1,16 +1,16 @@
 package dev.memdi.edge.resp.client;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.resharding.Retirement;
-import dev.memdi.command.control.ControlRequest;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
+import dev.memdi.routing.Submission;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,8 +44,8 @@ public final class PublishPause {
 
   /** The shards of this keyspace have applied a pause. */
   public void begin(String keyspace, Duration timeout) {
-    var query = new ControlRequest.QueryFreeze().operation();
-    var question = new Request(query, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
+    var question =
+        Submission.of(new ControlRequest.QueryFreeze(), Consistency.LINEARIZABLE, timeout);
     Optional<Router> router = Optional.ofNullable(routers).flatMap(all -> all.named(keyspace));
     if (router.isPresent()) {
       Watch watch = new Watch(router.get(), question);
@@ -77,9 +77,9 @@ public final class PublishPause {
 
   private final class Watch {
     private final Router router;
-    private final Request question;
+    private final Submission question;
 
-    Watch(Router router, Request question) {
+    Watch(Router router, Submission question) {
       this.router = router;
       this.question = question;
     }
@@ -87,7 +87,7 @@ public final class PublishPause {
     void ask() {
       if (equals(latest.get())) {
         Router pinned = router.pinned();
-        pinned.submit(0, question, outcome -> answered(pinned, outcome));
+        pinned.submit(question.inShard(0).onOutcome(outcome -> answered(pinned, outcome)));
       }
     }
 
@@ -107,7 +107,7 @@ public final class PublishPause {
 
     /** A retired shard knows nothing of its successor's pause, and only a read reveals that. */
     private void endUnlessRetired(Router pinned) {
-      Request read = question.of(new Operation.Names(Bytes.EMPTY, Optional.empty(), 1));
+      Request read = question.request().of(new Operation.Names(Bytes.EMPTY, Optional.empty(), 1));
       pinned.submit(
           0,
           read,

@@ -1,4 +1,4 @@
-package dev.memdi.command.control;
+package dev.memdi.api.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,11 +9,6 @@ import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
-import dev.memdi.api.codec.Allowance;
-import dev.memdi.api.codec.ByteReader;
-import dev.memdi.api.codec.ByteWriter;
-import dev.memdi.api.codec.FreezeChange;
-import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.command.PopReceipt;
 import dev.memdi.command.Popped;
 import java.util.HexFormat;
@@ -22,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Golden bytes for the forms in docs/internals/control-requests.md. Released nodes send them. */
+/** Golden bytes for the forms in docs/internals/control-requests.md. Nodes of 0.6.0 send them. */
 class ControlCodecTest {
   private static final Key KEY = Key.utf8("k");
   private static final List<Step> SET =
@@ -50,21 +45,19 @@ class ControlCodecTest {
 
   @Test
   void blindSetsKeepTheirBytes() {
-    Operation.Exec blind = ControlCodec.markBlind(SET);
-    assertBytes(blind, "08020000000001030100016b017600");
-    assertThat(ControlCodec.isBlind(blind)).isTrue();
+    assertForm(blind(SET), new ControlRequest.BlindSets(), "08020000000001030100016b017600");
   }
 
   @Test
   void setsAreBlindOnlyWithTheWholeMarkAndWithoutRevisions() {
-    Operation.Steps marked = ControlCodec.markBlind(SET).steps();
+    Operation.Steps marked = blind(SET).steps();
     assertThat(
             List.of(
                 new Operation.Exec(marked, true),
                 new Operation.Exec(new Operation.Steps(marked.checks().subList(0, 1), SET), false),
-                ControlCodec.markBlind(List.of(new Step.Look(KEY))),
-                ControlCodec.markBlind(List.of())))
-        .noneMatch(ControlCodec::isBlind);
+                blind(List.of(new Step.Look(KEY))),
+                blind(List.of())))
+        .allMatch(exec -> ControlCodec.decode(exec) == null);
   }
 
   @Test
@@ -121,8 +114,7 @@ class ControlCodecTest {
             new Operation.Exec(script(List.of(Bytes.utf8("eval")), 1), false),
             new Operation.Exec(script(List.of(), -1), false),
             new Operation.Exec(script(List.of(), 6), false),
-            new Operation.Exec(script(List.of(), 0), true),
-            ControlCodec.markBlind(SET));
+            new Operation.Exec(script(List.of(), 0), true));
     assertThat(similar).allMatch(operation -> ControlCodec.decode(operation) == null);
   }
 
@@ -131,8 +123,21 @@ class ControlCodecTest {
         List.of(), List.of(new Step.Script(arguments, List.of(), 0, 0, seed)));
   }
 
+  private static Operation.Exec blind(List<Step> steps) {
+    var exec = new Operation.Exec(new Operation.Steps(List.of(), steps), false);
+    return (Operation.Exec) ControlCodec.encode(exec, new ControlRequest.BlindSets());
+  }
+
   private static void assertForm(ControlRequest request, String hex) {
-    assertBytes(request.operation(), hex);
+    Operation empty = request.emptyOperation();
+    assertForm(
+        empty instanceof Operation.Write write ? ControlCodec.encode(write, request) : empty,
+        request,
+        hex);
+  }
+
+  private static void assertForm(Operation form, ControlRequest request, String hex) {
+    assertBytes(form, hex);
     assertThat(ControlCodec.decode(read(hex))).isEqualTo(request);
   }
 
