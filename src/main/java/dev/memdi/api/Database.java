@@ -30,7 +30,7 @@ public final class Database {
 
   /** The refusal of a key of database 0 that would be stored like one of another database. */
   public static final Refusal RESERVED =
-      new Refusal.Invalid(
+      RefusalKind.OTHER.with(
           "the first 8 bytes of this key are reserved for another database: SELECT it, and leave them out");
 
   /** The start of all prefixes. */

@@ -124,7 +124,7 @@ public record Keyspace(
     return isForLeaders || isLeaderless()
         ? Optional.empty()
         : Optional.of(
-            new Refusal.Invalid(
+            RefusalKind.OTHER.with(
                 "keyspace %s has leaders: its reads are linearizable or local".formatted(name)));
   }
 

@@ -53,6 +53,7 @@ public enum RefusalKind {
   // Unavailable
   NO_REPLICA("this node has no replica of the shard, or is still receiving it"),
   NO_CATALOG("this node has no replica of the rebuilt catalog yet"),
+  NEEDS_UPGRADE("a node has an earlier version without this command: upgrade all nodes first"),
   PAUSED("clients are paused: wait, or end the pause with CLIENT UNPAUSE"),
   RETIRED("the keyspace was resharded: retry at generation ", ""),
   WAIT_TIMED_OUT("the wait has timed out"),

@@ -2,6 +2,7 @@ package dev.memdi.client;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.client.protocol.ClusterMap;
@@ -184,7 +185,7 @@ public final class NodeSocket {
       try {
         return ClusterMap.of(bulk.bytes());
       } catch (MalformedBytesException e) {
-        throw new NotConnectedException(new Refusal.Invalid(String.valueOf(e.getMessage())));
+        throw new NotConnectedException(RefusalKind.OTHER.with(String.valueOf(e.getMessage())));
       }
     }
     RespMessage.Failure failure =

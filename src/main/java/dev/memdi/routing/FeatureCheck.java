@@ -7,6 +7,7 @@ import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Request;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
@@ -22,9 +23,7 @@ public final class FeatureCheck {
       Refusal.Invalid.needsLeader("replicas can't merge concurrent runs of this command, so it");
 
   /** The refusal of a command whose feature level is above that of the cluster. */
-  public static final Refusal NEEDS_UPGRADE =
-      new Refusal.Unavailable(
-          "a node has an earlier version without this command: upgrade all nodes first");
+  public static final Refusal NEEDS_UPGRADE = RefusalKind.NEEDS_UPGRADE.unavailable();
 
   private FeatureCheck() {}
 
@@ -115,7 +114,7 @@ public final class FeatureCheck {
     }
     if (hasContext(request.operation())) {
       return Optional.of(
-          new Refusal.Invalid(
+          RefusalKind.OTHER.with(
               "keyspace %s has leaders: its keys have one value, and no context"
                   .formatted(keyspace.name())));
     }

@@ -12,6 +12,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
@@ -263,15 +264,15 @@ public final class ShardRouter extends OneGenerationRouter {
           refuseUnlessOfOneShard(operation);
       case Operation.Exec _ -> Optional.of(new Refusal.CrossShard());
       case Operation.Coordination _, Operation.Fetch _ ->
-          Optional.of(new Refusal.Invalid("only a coordinator may send this"));
-      case SetRun _ -> Optional.of(new Refusal.Invalid("only the Redis server may send this"));
+          Optional.of(RefusalKind.OTHER.with("only a coordinator may send this"));
+      case SetRun _ -> Optional.of(RefusalKind.OTHER.with("only the Redis server may send this"));
       case Operation.Read _, Operation.Change _, Operation.SetMany _ -> Optional.empty();
     };
   }
 
   private Optional<Refusal> refuseUnlessOfOneShard(Operation operation) {
     if (operation.keys().isEmpty()) {
-      return Optional.of(new Refusal.Invalid("a batch needs at least one key"));
+      return Optional.of(RefusalKind.OTHER.with("a batch needs at least one key"));
     }
     return switch (KeyUses.find(operation, new KeyUses.BeyondShard(shards()))) {
       case null -> Optional.empty();

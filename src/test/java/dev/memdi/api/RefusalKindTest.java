@@ -89,6 +89,9 @@ class RefusalKindTest {
       case NO_REPLICA ->
           unavailable(kind, "this node has no replica of the shard, or is still receiving it");
       case NO_CATALOG -> unavailable(kind, "this node has no replica of the rebuilt catalog yet");
+      case NEEDS_UPGRADE ->
+          unavailable(
+              kind, "a node has an earlier version without this command: upgrade all nodes first");
       case PAUSED ->
           unavailable(kind, "clients are paused: wait, or end the pause with CLIENT UNPAUSE");
       case RETIRED ->

@@ -16,6 +16,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import dev.memdi.CannotStartException;
+import dev.memdi.api.Refusal;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,6 +56,16 @@ final class TidinessRules {
           .should()
           .callMethodWhere(describe("it uses the common pool", TidinessRules::usesCommonPool))
           .because("an application may block all its threads: pass an executor");
+
+  /** {@code NodeSocket} reads the error of a handshake, which is a text of the Redis protocol. */
+  static final ArchRule ONLY_CODECS_READ_A_KIND_FROM_A_MESSAGE =
+      noClasses()
+          .that()
+          .haveNameNotMatching(
+              "dev\\.memdi\\.(api\\.Refusal\\$Invalid|api\\.codec\\.RefusalCodec|client\\.NodeSocket)")
+          .should()
+          .callConstructor(Refusal.Invalid.class, String.class)
+          .because("a user's text in the message could change the kind: use RefusalKind.with");
 
   /** As words of a camel-case name: an Implicit is no Impl. */
   private static final Pattern EMPTY_WORD =

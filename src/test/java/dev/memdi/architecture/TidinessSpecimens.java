@@ -33,6 +33,10 @@ final class TidinessSpecimens {
             }
             """)
         .breaking(
+            "ONLY_CODECS_READ_A_KIND_FROM_A_MESSAGE",
+            "dev.memdi.store",
+            "Object no = new dev.memdi.api.Refusal.Invalid(\"no\");")
+        .breaking(
             "NOTHING_WAITS_FOR_THE_COMMON_POOL",
             "dev.memdi.edge.resp",
             "Executor later = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);")

@@ -8,6 +8,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
@@ -199,7 +200,7 @@ public final class ConditionalWrites {
           "the heap can't hold the copies of a conditional write with %d bytes of values: raise the"
                   .formatted(bytes)
               + " heap (-Xmx), or use a keyspace with leaders";
-      queue.remove().answer(new Outcome.Refused(new Refusal.Invalid(why)));
+      queue.remove().answer(new Outcome.Refused(RefusalKind.OTHER.with(why)));
     }
   }
 

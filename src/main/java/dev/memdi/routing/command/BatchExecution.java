@@ -17,7 +17,6 @@ import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.routing.ClientMemory;
-import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Submission;
 import java.util.Arrays;
@@ -369,6 +368,6 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
     return outcome instanceof Outcome.Refused(Refusal why)
         && (isTooLarge(why)
             || why instanceof Refusal.Invalid
-            || why.equals(FeatureCheck.NEEDS_UPGRADE));
+            || why.kind() == RefusalKind.NEEDS_UPGRADE);
   }
 }

@@ -5,11 +5,11 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.registry.DataCommands;
-import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.Router;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -168,7 +168,7 @@ final class PipelineRounds {
   synchronized boolean failed(Round round, int place, Outcome outcome) {
     boolean silent =
         outcome instanceof Outcome.Refused(Refusal.Unavailable why)
-            && !why.equals(FeatureCheck.NEEDS_UPGRADE);
+            && why.kind() != RefusalKind.NEEDS_UPGRADE;
     boolean again = round.mixed && outcome instanceof Outcome.Refused;
     if (place == COORDINATOR && !round.reads && (silent || outcome instanceof Outcome.Unknown)) {
       order.coordinatorFailed();

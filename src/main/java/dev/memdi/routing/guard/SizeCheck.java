@@ -61,8 +61,8 @@ public final class SizeCheck {
       case Operation.Call(CommandCall call) -> call(call, limits);
       case Operation.Exec exec -> operation(exec.steps(), limits);
       case Operation.Coordination _, Operation.Fetch _ ->
-          new Refusal.Invalid("only a coordinator may send this");
-      case SetRun _ -> new Refusal.Invalid("only the Redis server may send this");
+          RefusalKind.OTHER.with("only a coordinator may send this");
+      case SetRun _ -> RefusalKind.OTHER.with("only the Redis server may send this");
       case Operation.ReadEach each -> first(each.reads(), limits, SizeCheck::operation);
       case Operation.Read read -> first(read.keys(), limits, SizeCheck::key);
       case Operation.Change change -> change(change, limits);
@@ -96,7 +96,7 @@ public final class SizeCheck {
       case Step.Call(CommandCall call, _) -> call(call, limits);
       // ControlCodec would decode it as a freeze or a backup
       case Step.Script script when script.words().isEmpty() ->
-          new Refusal.Invalid("a script needs words");
+          RefusalKind.OTHER.with("a script needs words");
       case Step.Script script ->
           either(
               first(script.keys(), limits, SizeCheck::key),

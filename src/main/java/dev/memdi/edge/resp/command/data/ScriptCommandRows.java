@@ -84,7 +84,7 @@ public final class ScriptCommandRows {
     try {
       return asReplica(ScriptReport.replyOf(answers.result(0)));
     } catch (CommandException e) { // a script that declares writes is refused before it runs
-      throw e.line().equals(CommandException.noReplicas().line()) ? CommandException.readOnly() : e;
+      throw e.hasCode("NOREPLICAS") ? CommandException.readOnly() : e;
     }
   }
 

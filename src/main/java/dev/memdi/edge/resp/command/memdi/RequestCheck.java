@@ -8,6 +8,7 @@ import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
@@ -65,7 +66,8 @@ record RequestCheck(Limits limits) {
   /** Checks a {@link #rebuilt} operation, in which an {@code Exec} is this node's own. */
   Optional<Refusal> refuse(Operation operation) {
     if (operation instanceof Operation.Steps steps && !isEdit(steps)) {
-      return Optional.of(new Refusal.Invalid("steps are not served over the network: use a batch"));
+      return Optional.of(
+          RefusalKind.OTHER.with("steps are not served over the network: use a batch"));
     }
     int parts =
         switch (operation) {
@@ -75,7 +77,7 @@ record RequestCheck(Limits limits) {
         };
     return parts > limits.batchOperations()
         ? Optional.of(
-            new Refusal.Invalid(
+            RefusalKind.OTHER.with(
                 "the request has %d keys, and may have %d (memdi.limits.batch-operations)"
                     .formatted(parts, limits.batchOperations())))
         : Optional.empty();
