@@ -57,7 +57,12 @@ public final class ConfigFile {
   /** Empty for a pipe, which can be read once only. */
   private static String checkedText(Path file) {
     try {
-      return Files.isRegularFile(file) ? TextFile.read(file) : "";
+      String text = Files.isRegularFile(file) ? TextFile.read(file) : "";
+      if (text.strip().contains("\n") && !Files.readString(file).contains("\n")) {
+        // HOCON's parser would see one line, so a comment would hide all settings after it.
+        throw new IOException(file + " has lines that end with CR only: save the file with LF");
+      }
+      return text;
     } catch (IOException e) {
       throw new ConfigException.Generic("--config " + e.getMessage(), e);
     }
@@ -66,7 +71,7 @@ public final class ConfigFile {
   /** Lists settings that have no effect but were probably meant to have one. */
   public static List<String> warnings(Path file, Config read) {
     ConfigObject root = read.root();
-    List<String> warnings = new ArrayList<>(misread(file));
+    List<String> warnings = new ArrayList<>();
     if (root.isEmpty()) {
       warnings.add(file + " has no settings: all defaults apply");
     }
@@ -83,17 +88,6 @@ public final class ConfigFile {
       }
     }
     return warnings;
-  }
-
-  /** HOCON's parser does not take a lone CR for the end of a line. */
-  private static List<String> misread(Path file) {
-    try {
-      return checkedText(file).contains("\n") && !Files.readString(file).contains("\n")
-          ? List.of(file + ": its lines end with CR only, so a comment hides the rest; use LF")
-          : List.of();
-    } catch (IOException e) {
-      return List.of(String.valueOf(e.getMessage()));
-    }
   }
 
   /** Checks each included file before HOCON's parser reads it, which replaces invalid bytes. */

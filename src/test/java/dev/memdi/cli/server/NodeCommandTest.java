@@ -208,11 +208,10 @@ class NodeCommandTest {
   }
 
   @Test
-  void linesThatEndWithCrCauseAWarning() throws Exception {
-    Path utf8 = Files.writeString(directory.resolve("utf-8.conf"), "memdi {\n# für\n}");
-    assertThat(ConfigFile.warnings(utf8, ConfigFile.read(utf8))).isEmpty();
+  void linesThatEndWithCrAreRefused() throws Exception {
     Path mac = Files.writeString(directory.resolve("cr.conf"), "memdi {}\r# a\rmemdi.b = 1\r");
-    assertThat(ConfigFile.warnings(mac, ConfigFile.read(mac)).getFirst()).contains("CR only");
+
+    assertThat(refuse("--config=" + mac)).contains(mac + " has lines that end with CR only");
   }
 
   private static List<String> warnings(String text) {
