@@ -220,6 +220,10 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.datatype</groupId>
+      <artifactId>jackson-datatype-jdk8</artifactId>
+    </dependency>
     <!-- Not netty-codec-base, the part that is used: it has no 4.1, which an application may pin. -->
     <dependency>
       <groupId>io.netty</groupId>

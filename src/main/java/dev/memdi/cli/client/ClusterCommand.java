@@ -199,7 +199,11 @@ public abstract class ClusterCommand extends Subcommand {
 
   /** Reads a response as one of the records in {@code dev.memdi.admin.json}. */
   public static <T> T parse(String answer, Class<T> type) throws IOException {
-    return RecordJson.read(parse(answer), type);
+    try {
+      return RecordJson.read(answer, type);
+    } catch (JsonProcessingException e) {
+      throw new IOException("this is no answer of a memdi node: " + answer.strip(), e);
+    }
   }
 
   /** Returns the query of a route, with the timeout that a change of the catalog may need. */

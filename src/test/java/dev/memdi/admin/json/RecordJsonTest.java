@@ -1,5 +1,6 @@
 package dev.memdi.admin.json;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -48,7 +49,7 @@ class RecordJsonTest {
   }
 
   private static <T> T read(String json, Class<T> type) throws IOException {
-    return RecordJson.read(MAPPER.readTree(json), type);
+    return RecordJson.read(json, type);
   }
 
   private static void assertJson(Record record, String lines) throws IOException {
@@ -146,7 +147,7 @@ class RecordJsonTest {
   }
 
   @Test
-  void modeStandsBeforeTheFirstShardOnlyIfItIsLeaderless() throws IOException {
+  void keyspaceHasOnlyTheFieldsOfItsMode() throws IOException {
     var orders =
         new Keyspace(
             "orders",
@@ -190,8 +191,7 @@ class RecordJsonTest {
                     Freeze.State.OPEN,
                     false)))
         .startsWith("{\"keyspace\":\"carts\",\"firstShard\":")
-        .endsWith(
-            "\"read\":\"quorum\",\"mode\":\"leaderless\",\"copies\":2,\"merge\":\"last\",\"keys\":1,\"bytes\":2}");
+        .endsWith("\"read\":\"quorum\",\"mode\":\"leaderless\",\"copies\":2,\"merge\":\"last\",\"keys\":1,\"bytes\":2}");
   }
 
   @Test
@@ -209,7 +209,13 @@ class RecordJsonTest {
                 Optional.empty(),
                 List.of(),
                 List.of()));
-    assertThat(read("{}", PlacementJson.Node.class).memory())
-        .isEqualTo(ClusterPlacement.Space.UNKNOWN);
+    assertThatThrownBy(() -> read("{}", PlacementJson.Node.class)).hasMessageContaining("memory");
+  }
+
+  @Test
+  void emptyKeyIsNotLeftOut() throws IOException {
+    var loss = new Status.Loss(0, new Key(Bytes.EMPTY), new Revision(1), 1, 1, 0, true, "w");
+
+    assertThat(written(StatusJson.Loss.of(loss, KEYSPACES))).contains("\"key\":\"\"");
   }
 }
