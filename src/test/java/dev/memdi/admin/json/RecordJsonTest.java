@@ -1,7 +1,7 @@
 package dev.memdi.admin.json;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -191,7 +191,8 @@ class RecordJsonTest {
                     Freeze.State.OPEN,
                     false)))
         .startsWith("{\"keyspace\":\"carts\",\"firstShard\":")
-        .endsWith("\"read\":\"quorum\",\"mode\":\"leaderless\",\"copies\":2,\"merge\":\"last\",\"keys\":1,\"bytes\":2}");
+        .endsWith(
+            "\"read\":\"quorum\",\"mode\":\"leaderless\",\"copies\":2,\"merge\":\"last\",\"keys\":1,\"bytes\":2}");
   }
 
   @Test

@@ -24,6 +24,7 @@ class LeaderChangeTest {
   @BeforeEach
   void start() throws IOException {
     node = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
+    answer(Endpoint.RESHARDINGS.path(), "{}", "{}");
     node.start();
   }
 

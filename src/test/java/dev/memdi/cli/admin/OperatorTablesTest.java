@@ -28,13 +28,16 @@ class OperatorTablesTest {
   private static final String PLACEMENT =
       """
       {"nodes": [
-        {"node": "a", "state": "in", "reachable": true, "memory": {"used": 1}, "holds": 2},
-        {"node": "b", "state": "in", "reachable": true, "memory": {"used": null}, "holds": 2},
-        {"node": "c", "state": "down", "reachable": false, "memory": {"used": null}, "holds": 1},
+        {"node": "a", "state": "in", "reachable": true,
+         "memory": {"used": 1}, "disk": {}, "holds": 2},
+        {"node": "b", "state": "in", "reachable": true,
+         "memory": {"used": null}, "disk": {}, "holds": 2},
+        {"node": "c", "state": "down", "reachable": false,
+         "memory": {"used": null}, "disk": {}, "holds": 1},
         {"node": "d", "state": "draining", "drained": true, "reachable": true,
-         "memory": {"used": 1}, "holds": 1},
+         "memory": {"used": 1}, "disk": {}, "holds": 1},
         {"node": "e", "state": "draining", "drained": true, "reachable": true,
-         "memory": {"used": 1}, "holds": 0}],
+         "memory": {"used": 1}, "disk": {}, "holds": 0}],
        "shards": [
         {"shard": 0, "seats": ["a", "b"], "members": ["a", "b"], "why": "adopted"},
         {"shard": 1, "seats": ["a", "b"], "members": ["a", "c"], "why": "space"}]}
