@@ -81,6 +81,9 @@ public final class LogOnDisk {
           public Bytes chunk(int number) {
             return Bytes.utf8("image");
           }
+
+          @Override
+          public void release() {}
         };
     log.tell(
         new DurableLog.SaveSnapshot<>(

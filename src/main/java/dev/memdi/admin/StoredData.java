@@ -23,12 +23,21 @@ public record StoredData(List<String> used, List<String> unused) {
   /** The data of this node. Neither method blocks. */
   public interface Source {
     /** The source of a node without data on disk. */
-    Source NONE = () -> StoredData.NONE;
+    Source NONE =
+        new Source() {
+          @Override
+          public StoredData stored() {
+            return StoredData.NONE;
+          }
+
+          @Override
+          public void dropUnused(String keyspace) {}
+        };
 
     StoredData stored();
 
     /** Begins to delete the data of a keyspace, if it is unused. */
-    default void dropUnused(String keyspace) {}
+    void dropUnused(String keyspace);
   }
 
   /** For each keyspace with unused data, the names of the nodes that have some. */

@@ -21,7 +21,7 @@ sealed interface PendingCall permits PendingRequest, PendingRead {
   boolean isExpired(long now);
 
   /** The node that has got the call is alive, so it will answer. */
-  default void nodeResponds(long now) {}
+  void nodeResponds(long now);
 
   /** Whether another node may get the call although a silent one may have executed it. */
   boolean mayBeRetried();

@@ -62,7 +62,7 @@ public interface CommandContext {
   }
 
   /** Throws if the command may add data, and a shard of its keys is known to be full. */
-  default void requireCapacity() {}
+  void requireCapacity();
 
   /** Whether a command can use keys of any shards atomically. */
   default boolean allowsAnyKeys() {
@@ -82,6 +82,9 @@ public interface CommandContext {
 
   /** The context within a shard. */
   record InShard(int database, long epochMillis, long seed, int level) implements CommandContext {
+    @Override
+    public void requireCapacity() {}
+
     public InShard(int database, long epochMillis, long seed) {
       this(database, epochMillis, seed, ClusterView.Node.LATEST);
     }

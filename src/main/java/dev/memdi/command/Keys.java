@@ -41,7 +41,7 @@ public interface Keys {
   }
 
   /** Sets what {@link #use} tells of a key that this command writes, if it is recorded. */
-  default void setUse(Key key, boolean frequency, long amount) {}
+  void setUse(Key key, boolean frequency, long amount);
 
   /** A copy of the value; null if the key does not exist. */
   @Nullable Bytes string(Key key);
@@ -97,7 +97,7 @@ public interface Keys {
    * it before they are allocated. Elements and strings count by themselves when they are read or
    * written.
    */
-  default void hold(long count, long bytesEach) {}
+  void hold(long count, long bytesEach);
 
   /** Runs reads of which the command keeps next to nothing, so that they count as work only. */
   default void skim(Runnable reads) {

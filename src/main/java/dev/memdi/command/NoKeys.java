@@ -86,4 +86,10 @@ sealed class NoKeys implements Keys permits ArgumentTrial {
 
   @Override
   public void spend(long units) {}
+
+  @Override
+  public void hold(long count, long bytesEach) {}
+
+  @Override
+  public void setUse(Key key, boolean frequency, long amount) {}
 }

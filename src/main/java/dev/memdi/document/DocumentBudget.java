@@ -2,16 +2,24 @@ package dev.memdi.document;
 
 /** Counts the cost of work on documents. Its methods throw to stop that work. */
 public interface DocumentBudget {
-  DocumentBudget UNLIMITED = new DocumentBudget() {};
+  DocumentBudget UNLIMITED =
+      new DocumentBudget() {
+
+        @Override
+        public void hold(long bytes) {}
+
+        @Override
+        public void work(long steps) {}
+      };
 
   /** The heap for a match, an edit or an entry of a map, without its text. */
   int ITEM_BYTES = 64;
 
   /** Counts work. A step is about as much as scanning one byte. */
-  default void work(long steps) {}
+  void work(long steps);
 
   /** Counts memory before it is allocated. */
-  default void hold(long bytes) {}
+  void hold(long bytes);
 
   /** Counts the growth of the largest temporary copy. */
   default void holdBriefly(long bytes) {

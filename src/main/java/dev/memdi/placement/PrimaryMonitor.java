@@ -137,7 +137,7 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
         .peers()
         .serve(
             PeerNote.Topic.PRIMARY,
-            new Peers.Service() {
+            new Peers.StatefulService() {
               @Override
               public Bytes handle(NodeId from, PeerNote note) {
                 monitor.tell(new Heard(from, PrimaryEntry.read(note)));

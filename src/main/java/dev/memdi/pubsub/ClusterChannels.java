@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * The channels of a node. Each node sends the others its number of subscribers for each name. So a
  * publisher counts without asking, and sends only to the nodes that have a subscriber.
  */
-public final class ClusterChannels implements Channels, Peers.Service {
+public final class ClusterChannels implements Channels, Peers.StatefulService {
   // The kinds of notes. Those of a count are the positions in KINDS.
   private static final List<Subscribed> KINDS =
       List.of(Subscribed.CHANNELS, Subscribed.SHARD_CHANNELS, Subscribed.PATTERNS);

@@ -161,4 +161,9 @@ final class ScriptPages implements KeyPages {
   public void reply(ReplyValue value) {
     reply = value;
   }
+
+  @Override
+  public void reserve(long bytes, Runnable next) {
+    next.run();
+  }
 }

@@ -64,7 +64,15 @@ public final class NodeStatistics implements Extension {
   private final long startedAt = System.nanoTime();
   private volatile KeyCounts keys = new KeyCounts() {};
   private final Instant started = Instant.now();
-  private volatile ScriptCounts scripts = new ScriptCounts() {};
+  private volatile ScriptCounts scripts =
+      new ScriptCounts() {
+
+        @Override
+        public void countErrors(String code, int times) {}
+
+        @Override
+        public void countCalls(String command, int calls, int rejected, int failed) {}
+      };
   private volatile Optional<InfoSource> info = Optional.empty();
 
   /** Answers {@code INFO} for the scripts that this node runs. */
@@ -74,9 +82,9 @@ public final class NodeStatistics implements Extension {
 
   /** Takes the commands and the caught errors of the scripts that this node runs. */
   public interface ScriptCounts {
-    default void countCalls(String command, int calls, int rejected, int failed) {}
+    void countCalls(String command, int calls, int rejected, int failed);
 
-    default void countErrors(String code, int times) {}
+    void countErrors(String code, int times);
   }
 
   /** The figures of the node's replicas. */

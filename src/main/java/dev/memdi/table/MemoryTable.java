@@ -68,6 +68,9 @@ public final class MemoryTable extends Table {
     public Pieces elementPieces(int bytes) {
       return Pieces.of(elements, bytes);
     }
+
+    @Override
+    public void release() {}
   }
 
   private final BPlusTree tree = new BPlusTree();
@@ -126,6 +129,9 @@ public final class MemoryTable extends Table {
       public View build(long index) {
         return new Trees(allKeys.view(), allElements.view(), summary.build());
       }
+
+      @Override
+      public void discard() {}
     };
   }
 

@@ -33,7 +33,7 @@ public abstract class Table implements WritableTable {
     }
 
     /** Ends the reads. Call it once for each view, since an engine keeps old data for it. */
-    default void release() {}
+    void release();
   }
 
   /**

@@ -16,5 +16,5 @@ public interface TableBuilder {
   }
 
   /** Frees what was added or built. No table may have restored it. */
-  default void discard() {}
+  void discard();
 }

@@ -118,6 +118,9 @@ class DurableLogTest {
           public Bytes chunk(int number) {
             return Bytes.utf8("image");
           }
+
+          @Override
+          public void release() {}
         };
     log.tell(
         new DurableLog.SaveSnapshot<>(

@@ -87,6 +87,9 @@ class ReadOnlyLogsTest {
     public Bytes chunk(int number) {
       return Bytes.utf8("keys");
     }
+
+    @Override
+    public void release() {}
   }
 
   private static final Texts TEXTS = new Texts();

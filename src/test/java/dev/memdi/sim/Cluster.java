@@ -11,6 +11,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
+import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
@@ -341,6 +342,12 @@ final class Cluster {
     public void save(CreatedKeyspaces keyspaces) {
       noted = CreatedKeyspaces.parse(keyspaces.toString());
     }
+
+    @Override
+    public void dropped(Keyspace keyspace) {}
+
+    @Override
+    public void starting(Keyspace keyspace) {}
   }
 
   /** These files survive restarts of the node, as long as its disk does. */

@@ -123,7 +123,11 @@ class ForwardedCommandsTest {
 
   private StepPlan plan(String line) {
     record Context(Router router, int database, long epochMillis, long seed)
-        implements EdgeContext {}
+        implements EdgeContext {
+
+      @Override
+      public void requireCapacity() {}
+    }
     List<Bytes> words = SampleRequests.bytes(List.of(line.split(" ")));
     return new Context(oneShard, 0, 1_700_000_000_000L, 1).plan(DataCommands.of(words), words);
   }

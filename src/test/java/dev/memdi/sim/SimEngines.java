@@ -2,6 +2,7 @@ package dev.memdi.sim;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
+import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.engine.SimEngine;
 import dev.memdi.node.parts.KeyspaceEngines;
 import dev.memdi.sim.engine.SimNode;
@@ -65,19 +66,28 @@ final class SimEngines {
 
   /** The engines for a process that starts on that machine. */
   KeyspaceEngines start(SimNode machine) {
-    if (!hasEngine(machine)) {
-      return (_, _) -> Optional.empty();
-    }
-    SimEngine engine = of(machine);
-    engine.setFaults((call, store) -> before(machine, call, store));
-    machine.delayActors(actor -> delay(machine, actor));
-    return (keyspace, number) ->
-        Keyspace.isInternal(keyspace)
-                || keyspaces.named(keyspace).filter(known -> !known.isOnDisk()).isPresent()
-            ? Optional.empty()
-            : Optional.of(
+    Optional<SimEngine> engine = hasEngine(machine) ? Optional.of(of(machine)) : Optional.empty();
+    engine.ifPresent(it -> {
+      it.setFaults((call, store) -> before(machine, call, store));
+      machine.delayActors(actor -> delay(machine, actor));
+    });
+    return new KeyspaceEngines() {
+      @Override
+      public Optional<ReplicaStores> storesOf(String keyspace, int number) {
+        return engine
+            .filter(_ -> !Keyspace.isInternal(keyspace))
+            .filter(_ -> keyspaces.named(keyspace).filter(known -> !known.isOnDisk()).isEmpty())
+            .map(it ->
                 new ReplicaStores(
-                    "sim", engine, "r" + number, random::nextLong, scenario.bug().flushRules()));
+                    "sim", it, "r" + number, random::nextLong, scenario.bug().flushRules()));
+      }
+
+      @Override
+      public void starting(CreatedKeyspace created) {}
+
+      @Override
+      public void dropped(CreatedKeyspace created) {}
+    };
   }
 
   SimEngine of(SimNode machine) {

@@ -16,6 +16,8 @@ import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.command.hash.HashConverter;
 import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.command.registry.ScriptCommand;
+import dev.memdi.rdb.Piece;
+import dev.memdi.rdb.RdbKey;
 import dev.memdi.search.StoredIndex;
 import java.io.IOException;
 import java.util.HashMap;
@@ -226,6 +228,12 @@ final class ImportedKeyspace implements ImportTarget {
         });
     indexes.forEach(name -> changeIndex(arguments("FT.DROPINDEX", name)));
   }
+
+  @Override
+  public void skipModuleData(String module) {}
+
+  @Override
+  public void count(RdbKey key, Piece piece, boolean isFirst) {}
 
   private void deleteIf(String task, Predicate<Key> deleted) {
     keyspace.retry(() -> {

@@ -19,12 +19,29 @@ import java.util.Set;
  * commands that follow may repeat a change. The definitions are equal once all are replayed.
  */
 final class IndexReplay {
-  private final ImportTarget target;
+  interface Target {
+    Target NONE =
+        new Target() {
+          @Override
+          public void changeIndex(List<Bytes> command) {}
+
+          @Override
+          public void skip(String what) {}
+        };
+
+    /** Runs a command on the definition of a search index, after all earlier steps. */
+    void changeIndex(List<Bytes> command);
+
+    /** Notes a key or a command of a type that memdi can't read. Throws to stop the import. */
+    void skip(String what);
+  }
+
+  private final Target target;
   private final KeyScope scope;
   private final Set<Bytes> created = new HashSet<>();
 
-  IndexReplay(ImportTarget target, KeyScope scope) {
-    this.target = scope.hasIndexes() ? target : new ImportTarget() {};
+  IndexReplay(Target target, KeyScope scope) {
+    this.target = scope.hasIndexes() ? target : Target.NONE;
     this.scope = scope;
   }
 

@@ -142,6 +142,15 @@ final class LimitCheck implements ImportTarget {
     lengths.clear();
   }
 
+  @Override
+  public void flush() {}
+
+  @Override
+  public void begin() {}
+
+  @Override
+  public void changeIndex(List<Bytes> command) {}
+
   private long largestValue(Key key, List<Bytes> arguments, long before) {
     return switch (CommandReplay.upper(arguments.getFirst())) {
       case "SET" -> track(key, arguments.get(2).length());

@@ -38,7 +38,7 @@ public final class Peers {
   public interface Network {
     void send(String address, NoteMessage message);
 
-    default void forget(String address) {}
+    void forget(String address);
 
     void schedule(Duration delay, Runnable task);
 
@@ -55,12 +55,15 @@ public final class Peers {
     default boolean delays(PeerNote note) {
       return false;
     }
+  }
 
+  /** A service that keeps state for or from each other node. */
+  public interface StatefulService extends Service {
     /** That node is new, or has missed notes: {@link #sendState} all that it must know. */
-    default void greet(NodeId node) {}
+    void greet(NodeId node);
 
     /** That node is gone. */
-    default void forget(NodeId node) {}
+    void forget(NodeId node);
   }
 
   private static final class Other {
@@ -126,6 +129,9 @@ public final class Peers {
         new NodeId("alone", 0),
         "",
         new Network() {
+          @Override
+          public void forget(String address) {}
+
           @Override
           public void send(String address, NoteMessage message) {}
 
@@ -203,7 +209,10 @@ public final class Peers {
     peers.keySet().forEach(node -> send(node, note));
   }
 
-  /** Sends a note of {@link Service#greet}. It is never dropped: the state has its own limit. */
+  /**
+   * Sends a note of {@link StatefulService#greet}. It is never dropped: the state has its own
+   * limit.
+   */
   public synchronized void sendState(NodeId to, PeerNote note) {
     Other peer = peers.get(to);
     if (peer != null) {
@@ -361,10 +370,9 @@ public final class Peers {
     forEachService(service -> service.greet(node), then);
   }
 
-  private void forEachService(Consumer<Service> action, List<Runnable> then) {
+  private void forEachService(Consumer<StatefulService> action, List<Runnable> then) {
     for (Topic topic : Topic.values()) {
-      Service service = services.get(topic);
-      if (service != null) {
+      if (services.get(topic) instanceof StatefulService service) {
         then.add(() -> action.accept(service));
       }
     }

@@ -41,9 +41,7 @@ public interface KeyPages {
   }
 
   /** Runs {@code next} when a list of that size is paid for. The caller holds none meanwhile. */
-  default void reserve(long bytes, Runnable next) {
-    next.run();
-  }
+  void reserve(long bytes, Runnable next);
 
   /** The first keys of a database whose names have a prefix, in order. */
   void names(

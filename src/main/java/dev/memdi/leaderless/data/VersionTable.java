@@ -2,6 +2,7 @@ package dev.memdi.leaderless.data;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.api.Step;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
@@ -301,6 +302,12 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
   public View view() {
     return rows.view();
   }
+
+  @Override
+  public void endChanges() {}
+
+  @Override
+  public void explain(Step.Alter command) {}
 
   /** A view of a storage engine, and the number of its rows. */
   record Pinned(LayeredStore.View view, long rows) {}

@@ -16,10 +16,10 @@ public interface KeyspaceEngines extends EngineSupport {
   Optional<ReplicaStores> storesOf(String keyspace, int number);
 
   /** The node is about to start the replicas of a keyspace that was created at run time. */
-  default void starting(CreatedKeyspace created) {}
+  void starting(CreatedKeyspace created);
 
   /** The replicas of such a keyspace were dropped, and have ended. */
-  default void dropped(CreatedKeyspace created) {}
+  void dropped(CreatedKeyspace created);
 
   /** The memory that the caches and buffers of all engines take. It never waits for the disk. */
   default long memoryBytes() {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Knows which search indexes have failed for lack of memory: on this node, also before its restart,
  * and on the others. It is a hint, so it is written without a sync. Thread-safe.
  */
-public final class OversizedIndexes implements IndexMemory.Oversized, Peers.Service {
+public final class OversizedIndexes implements IndexMemory.Oversized, Peers.StatefulService {
   private static final Logger LOG = LoggerFactory.getLogger(OversizedIndexes.class);
 
   private final Peers peers;

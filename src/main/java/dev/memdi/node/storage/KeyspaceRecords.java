@@ -8,7 +8,18 @@ import java.io.IOException;
 /** Stores the created keyspaces and the generations of shards, and hears of their start and end. */
 public interface KeyspaceRecords {
   /** Stores nothing. */
-  KeyspaceRecords NONE = new KeyspaceRecords() {};
+  KeyspaceRecords NONE =
+      new KeyspaceRecords() {
+
+        @Override
+        public void dropped(Keyspace keyspace) {}
+
+        @Override
+        public void starting(Keyspace keyspace) {}
+
+        @Override
+        public void save(CreatedKeyspaces keyspaces) {}
+      };
 
   /** The keyspaces that the node had before it was started. */
   default CreatedKeyspaces load() {
@@ -16,7 +27,7 @@ public interface KeyspaceRecords {
   }
 
   /** Stores the keyspaces for {@link #load}. */
-  default void save(CreatedKeyspaces keyspaces) throws IOException {}
+  void save(CreatedKeyspaces keyspaces) throws IOException;
 
   /**
    * False while a database has not confirmed the last {@link #save}, which must then be retried.
@@ -36,8 +47,8 @@ public interface KeyspaceRecords {
   }
 
   /** The node is about to start the shards of that keyspace. */
-  default void starting(Keyspace keyspace) {}
+  void starting(Keyspace keyspace);
 
   /** The node has no data of that keyspace any more. */
-  default void dropped(Keyspace keyspace) {}
+  void dropped(Keyspace keyspace);
 }

@@ -5,9 +5,17 @@ package dev.memdi.raft.environment;
  * every node, so one closed gate prevents it. Agreed initial voters and invited replicas start
  * regardless. Thread-safe.
  */
-@FunctionalInterface
 public interface BootstrapGate {
-  BootstrapGate OPEN = () -> true;
+  BootstrapGate OPEN =
+      new BootstrapGate() {
+        @Override
+        public boolean isOpen() {
+          return true;
+        }
+
+        @Override
+        public void found(int shard, boolean exists) {}
+      };
 
   boolean isOpen();
 
@@ -17,5 +25,5 @@ public interface BootstrapGate {
   }
 
   /** A replica has read its log, or has joined. {@code exists} if it has any trace of the shard. */
-  default void found(int shard, boolean exists) {}
+  void found(int shard, boolean exists);
 }

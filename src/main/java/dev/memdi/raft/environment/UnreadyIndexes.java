@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * Knows which replicas in the cluster have a search index that is being built or has failed. It is
  * a hint for the choice of leaders, and no result depends on it. Thread-safe.
  */
-public final class UnreadyIndexes implements Peers.Service {
+public final class UnreadyIndexes implements Peers.StatefulService {
   private final Map<NodeId, Map<Integer, Integer>> countsByShard = new TreeMap<>();
   private Peers peers = Peers.none();
 

@@ -23,10 +23,10 @@ public interface EntryRetention {
   boolean review(RaftCore core, long now, boolean heartbeat);
 
   /** Call it before the core gets a message. */
-  default void received(Input.Received received) {}
+  void received(Input.Received received);
 
   /** Call it before each heartbeat: whether a large message is in flight to that member. */
-  default void noteTransfer(NodeId member, boolean inTransit) {}
+  void noteTransfer(NodeId member, boolean inTransit);
 
   /** The bytes of writes that may be appended now, apart from those that have waited too long. */
   long room();

@@ -1,6 +1,7 @@
 package dev.memdi.raft.maintenance;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Progress;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
@@ -119,6 +120,12 @@ public final class LogRetention implements EntryRetention {
     reviewedAt = now;
     return keeps;
   }
+
+  @Override
+  public void noteTransfer(NodeId member, boolean inTransit) {}
+
+  @Override
+  public void received(Input.Received received) {}
 
   private boolean reviewSnapshot(RaftCore core, Role.Leader leader, long now) {
     if (!(leader.snapshot() instanceof Role.SnapshotState.Ready ready)) {

@@ -66,6 +66,9 @@ public final class LogWriter {
       snapshot.encodeChunk(number, reused);
       return ByteBuffer.wrap(reused.array(), 0, reused.size());
     }
+
+    @Override
+    public void release() {}
   }
 
   private final ActorRef<DurableLog.Command<LogEvent>> log;

@@ -70,7 +70,7 @@ public final class CopyService implements CopyAttempt.Starter {
     CopyService service = new CopyService(worker, peers, setup);
     peers.serve(
         PeerNote.Topic.RESHARDING_COPY,
-        new Peers.Service() {
+        new Peers.StatefulService() {
           @Override
           public Bytes handle(NodeId sender, PeerNote note) {
             ShardGeneration to = CopyCodec.attemptOf(note);
@@ -84,6 +84,9 @@ public final class CopyService implements CopyAttempt.Starter {
             worker.execute(() ->
                 List.copyOf(service.attempts.values()).forEach(attempt -> attempt.nodeLeft(node)));
           }
+
+          @Override
+          public void greet(NodeId node) {}
         });
     return service;
   }

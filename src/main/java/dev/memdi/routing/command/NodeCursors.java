@@ -42,7 +42,7 @@ public record NodeCursors(Cursors cursors) implements Extension {
     cursors.listen(entry -> peers.sendToAll(note(entry)));
     peers.serve(
         PeerNote.Topic.CURSORS,
-        new Peers.Service() {
+        new Peers.StatefulService() {
           @Override
           public Bytes handle(NodeId from, PeerNote note) {
             cursors.copy(new Cursors.Entry(CACHES.get(note.kind()), note.number(), note.name()));
@@ -53,6 +53,9 @@ public record NodeCursors(Cursors cursors) implements Extension {
           public void greet(NodeId node) {
             cursors.entries().forEach(entry -> peers.sendState(node, note(entry)));
           }
+
+          @Override
+          public void forget(NodeId node) {}
         });
   }
 

@@ -53,7 +53,7 @@ final class GenerationSwitch {
 
     void sendTo(GenerationRouter target);
 
-    default void queued(long now) {}
+    void queued(long now);
 
     boolean hasExpired(long now);
 
@@ -90,6 +90,9 @@ final class GenerationSwitch {
     public void refuse(Refusal refusal) {
       whenRefused.accept(refusal);
     }
+
+    @Override
+    public void queued(long now) {}
   }
 
   private static final Refusal TIMED_OUT =

@@ -145,7 +145,9 @@ public final class Aggregation {
       if (stages.get(at) instanceof GroupStage group) {
         total = group.size();
       }
-      stages.get(at).finish(row -> passWhole(row, next));
+      if (stages.get(at) instanceof RowStage.Buffering stage) {
+        stage.finish(row -> passWhole(row, next));
+      }
     }
     return new Rows(total, results);
   }

@@ -10,7 +10,7 @@ import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 
 /** {@code GROUPBY} with its reducers. Groups are passed on in the order of their keys. */
-final class GroupStage implements RowStage {
+final class GroupStage implements RowStage.Buffering {
   private final List<AggregatePlan.Reduce> reducers;
   private final int[] keyColumns;
   private final int[] reducedColumns;

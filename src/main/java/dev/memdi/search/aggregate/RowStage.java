@@ -8,6 +8,9 @@ interface RowStage {
   /** Takes a row. Like {@code next}, it returns false once further rows can't change the result. */
   boolean add(Datum[] row, Predicate<Datum[]> next);
 
-  /** Passes on the rows that had to wait for the end of the input. */
-  default void finish(Predicate<Datum[]> next) {}
+  /** A stage whose rows wait for the end of the input. */
+  interface Buffering extends RowStage {
+    /** Passes on the rows. */
+    void finish(Predicate<Datum[]> next);
+  }
 }

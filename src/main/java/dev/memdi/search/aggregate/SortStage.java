@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /** {@code SORTBY}: a stable sort that keeps only the first rows. */
-final class SortStage implements RowStage {
+final class SortStage implements RowStage.Buffering {
   private final List<AggregatePlan.SortKey> keys;
   private final int[] columns;
   private final long maxRows;

@@ -181,7 +181,7 @@ class PeersTest {
     int[] greetings = {0};
     a.serve(
         PeerNote.Topic.TRACKING,
-        new Peers.Service() {
+        new Peers.StatefulService() {
           @Override
           public Bytes handle(NodeId from, PeerNote note) {
             return Bytes.EMPTY;
@@ -191,6 +191,9 @@ class PeersTest {
           public void greet(NodeId node) {
             greetings[0] += node.equals(b.self()) ? 1 : 0;
           }
+
+          @Override
+          public void forget(NodeId node) {}
         });
     a.viewChanged(network.view());
     a.send(b.self(), note(0)); // b knows a only from this

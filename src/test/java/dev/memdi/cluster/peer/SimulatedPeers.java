@@ -43,6 +43,9 @@ public final class SimulatedPeers {
             name,
             new Peers.Network() {
               @Override
+              public void forget(String address) {}
+
+              @Override
               public void send(String address, NoteMessage message) {
                 transmit(name, address, message);
               }

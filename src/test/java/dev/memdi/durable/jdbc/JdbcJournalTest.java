@@ -402,6 +402,9 @@ class JdbcJournalTest {
       public Bytes chunk(int number) {
         return chunks.get(number);
       }
+
+      @Override
+      public void release() {}
     };
   }
 

@@ -42,6 +42,9 @@ class ChunkedSerializerTest {
     public Bytes chunk(int number) {
       return all.get(number);
     }
+
+    @Override
+    public void release() {}
   }
 
   @AfterAll

@@ -119,6 +119,9 @@ class SnapshotPluginTest {
             chunksMade.add(answers.isEmpty() ? "before" : "after");
             return Bytes.wrap(new byte[1000]);
           }
+
+          @Override
+          public void release() {}
         };
     save("large", 1, new Chunked("head", large));
     load("small");

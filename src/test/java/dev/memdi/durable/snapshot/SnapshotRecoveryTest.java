@@ -130,6 +130,9 @@ class SnapshotRecoveryTest {
               int to = Math.min(from + CHUNK, numbers.size());
               return Bytes.utf8(numbers.subList(from, to).toString());
             }
+
+            @Override
+            public void release() {}
           });
     }
 

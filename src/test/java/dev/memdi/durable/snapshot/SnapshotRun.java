@@ -74,6 +74,9 @@ final class SnapshotRun {
       return Bytes.wrap(bytes);
     }
 
+    @Override
+    public void release() {}
+
     SnapshotSave save(Disk disk) {
       return save(disk, SETTINGS, new Heard());
     }

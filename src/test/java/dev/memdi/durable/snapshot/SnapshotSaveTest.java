@@ -174,6 +174,9 @@ class SnapshotSaveTest {
           public Bytes chunk(int number) {
             throw new IllegalStateException("no such chunk");
           }
+
+          @Override
+          public void release() {}
         };
     var save =
         new SnapshotSave(
@@ -283,6 +286,9 @@ class SnapshotSaveTest {
           public boolean isAwaited() {
             return true;
           }
+
+          @Override
+          public void release() {}
         };
     var pace = new Pace(new AtomicLong()::incrementAndGet, () -> 0, _ -> fail("a pause"));
 

@@ -41,6 +41,9 @@ class WriteAheadTest {
             public Bytes chunk(int number) {
               return Bytes.utf8("chunk");
             }
+
+            @Override
+            public void release() {}
           });
 
   private final WriteAhead writeAhead = new WriteAhead(0, 0, 0, Optional.empty());

@@ -12,5 +12,5 @@ public interface ResponseSource<R> {
   CompletionStage<Optional<R>> next();
 
   /** Called once when the call ends for any reason, also while {@link #next} is pending. */
-  default void close() {}
+  void close();
 }

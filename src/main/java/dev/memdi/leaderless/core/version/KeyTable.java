@@ -53,10 +53,10 @@ public interface KeyTable {
     }
 
     /** Throws if a scan of all keys has lost some in a storage engine. */
-    default void checkScanned(long keys) {}
+    void checkScanned(long keys);
 
     /** Lets a storage engine free what this view holds. It may wait for the disk. */
-    default void release() {}
+    void release();
   }
 
   /** Receives one key after the other; returns whether to continue. */
@@ -77,10 +77,10 @@ public interface KeyTable {
   void removeElements(Key collection, BiPredicate<Key, Supplier<List<Version>>> which);
 
   /** The next changes come from this command. Only for a table that reports its changes. */
-  default void explain(Step.Alter command) {}
+  void explain(Step.Alter command);
 
   /** A command or a message has made all its changes. Only for a table that reports them. */
-  default void endChanges() {}
+  void endChanges();
 
   /** The time at which the next version expires, or {@link Version#NO_DEADLINE}. */
   long nextDeadline();

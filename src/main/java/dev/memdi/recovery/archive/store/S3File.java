@@ -28,10 +28,19 @@ public final class S3File implements Closeable {
 
   /** Hears how a transfer goes. */
   public interface Progress {
+    Progress NONE =
+        new Progress() {
+          @Override
+          public void transferred(long bytes, long total) {}
+
+          @Override
+          public void retrying(IOException failure) {}
+        };
+
     void transferred(long bytes, long total);
 
     /** A request has failed, and will be retried. */
-    default void retrying(IOException failure) {}
+    void retrying(IOException failure);
   }
 
   private final S3Store store;

@@ -269,7 +269,7 @@ final class S3Store implements ArchiveStore {
 
   @Override
   public void create(String name, Path file) throws IOException {
-    new S3File(this, name).upload(file, false, (_, _) -> {});
+    new S3File(this, name).upload(file, false, S3File.Progress.NONE);
   }
 
   @Override

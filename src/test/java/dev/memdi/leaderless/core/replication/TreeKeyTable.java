@@ -2,6 +2,7 @@ package dev.memdi.leaderless.core.replication;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.api.Step;
 import dev.memdi.leaderless.core.version.KeyTable;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
@@ -128,8 +129,20 @@ public final class TreeKeyTable implements KeyTable {
       scan(keys.tailMap(new Key(from), inclusive).entrySet().stream(), visitor);
     }
 
+    @Override
+    public void release() {}
+
+    @Override
+    public void checkScanned(long keys) {}
+
     private static void scan(Stream<Map.Entry<Key, List<Version>>> entries, Visitor visitor) {
       var _ = entries.allMatch(each -> visitor.visit(each.getKey(), each.getValue()));
     }
   }
+
+  @Override
+  public void explain(Step.Alter command) {}
+
+  @Override
+  public void endChanges() {}
 }

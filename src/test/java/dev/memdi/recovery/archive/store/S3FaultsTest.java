@@ -232,7 +232,7 @@ class S3FaultsTest {
     assertThat(ranges).containsExactly("all", "bytes=4-", "bytes=4-", "bytes=7-");
     ranges.clear();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    S3File.open(TARGET + "/a", environment).download(out, (_, _) -> {});
+    S3File.open(TARGET + "/a", environment).download(out, S3File.Progress.NONE);
     assertThat(out.toString(UTF_8)).isEqualTo("0123456789");
   }
 
@@ -275,7 +275,7 @@ class S3FaultsTest {
         });
     Path file = Files.write(directory.resolve("large"), new byte[S3File.PART_BYTES + 1]);
 
-    S3File.open(TARGET + "/a", environment).upload(file, true, (_, _) -> {});
+    S3File.open(TARGET + "/a", environment).upload(file, true, S3File.Progress.NONE);
 
     assertThat(ends).containsExactly("POST uploadId=1", "DELETE uploadId=1", "POST uploadId=2");
   }

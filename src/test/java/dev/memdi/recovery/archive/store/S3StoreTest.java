@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("programs")
 @Timeout(300)
 class S3StoreTest extends ArchiveStoreContract {
-  private static final S3File.Progress QUIET = (_, _) -> {};
+  private static final S3File.Progress QUIET = S3File.Progress.NONE;
 
   @TempDir private static Path directory;
 
