@@ -16,15 +16,25 @@ import java.util.List;
  * Reads the Redis protocol: the messages of a node, and the replies and append-only files of Redis.
  * As a stream, it gives the raw bytes between messages, such as an RDB file. Not thread-safe.
  */
-public final class RespReader extends InputLines {
+public final class RespReader extends InputStream {
   private static final String CLOSED = "the node has closed the connection";
-
+  private static final int MAX_LINE = 64 << 10;
   private static final int MAX_BULK = 512 << 20;
 
   /** A longer string grows as it arrives, since its length may be damaged. */
   private static final int MAX_PREALLOCATED = 16 << 20;
 
+  /** Fills an array like {@link InputStream#read(byte[], int, int)}. */
+  public interface Source {
+    int read(byte[] into, int offset, int length) throws IOException;
+  }
+
+  private final Source source;
   private final Charset ofLines;
+  private final byte[] buffer = new byte[64 << 10];
+  private int from;
+  private int to;
+  private long fetched;
 
   RespReader(InputStream in) {
     this(in::read, StandardCharsets.UTF_8);
@@ -34,8 +44,41 @@ public final class RespReader extends InputLines {
    * @param ofLines the encoding of simple strings and errors
    */
   public RespReader(Source source, Charset ofLines) {
-    super(source);
+    this.source = source;
     this.ofLines = ofLines;
+  }
+
+  /** The number of bytes that were taken. */
+  public long position() {
+    return fetched - (to - from);
+  }
+
+  /** Returns the next byte without taking it, or -1 at the end. */
+  public int peek() throws IOException {
+    if (from == to) {
+      to = fetch(buffer, 0, buffer.length);
+      from = 0;
+    }
+    return from == to ? -1 : buffer[from] & 0xFF;
+  }
+
+  @Override
+  public int read() throws IOException {
+    return peek() < 0 ? -1 : buffer[from++] & 0xFF;
+  }
+
+  @Override
+  public int read(byte[] into, int offset, int length) throws IOException {
+    if (from == to && length >= buffer.length) { // saves a copy of a large value
+      int count = fetch(into, offset, length);
+      return count == 0 ? -1 : count;
+    } else if (length > 0 && peek() < 0) {
+      return -1;
+    }
+    int count = Math.min(length, to - from);
+    System.arraycopy(buffer, from, into, offset, count);
+    from += count;
+    return count;
   }
 
   /** Waits for the next reply. */
@@ -61,12 +104,12 @@ public final class RespReader extends InputLines {
 
   private int length(char kind, int min, int max) throws IOException {
     String head = head();
-    int length = head.charAt(0) == kind ? number(head.substring(1)) : -1;
+    long length = head.charAt(0) == kind ? integer(head.substring(1)) : -1;
     if (length < min || length > max) {
       throw new ProtocolException(
           "expected %s and a length, not '%s'".formatted(kind, Bytes.utf8(head)));
     }
-    return length;
+    return (int) length;
   }
 
   /** Reads only the first line of a message, with the character for its type. */
@@ -96,8 +139,8 @@ public final class RespReader extends InputLines {
     String line = line();
     return switch (kind) {
       case '-' -> new RespMessage.Failure(line);
-      case '$' -> bulk(number(line));
-      case '>' -> new RespMessage.Push(bulks(number(line), depth));
+      case '$' -> bulk(integer(line));
+      case '>' -> new RespMessage.Push(bulks(integer(line), depth));
       default -> new RespMessage.Other(value(kind, line, depth));
     };
   }
@@ -110,10 +153,10 @@ public final class RespReader extends InputLines {
       case '#' -> new ReplyValue.Bool(line.equals("t"));
       case ',' -> new ReplyValue.Real(Bytes.utf8(line));
       case '(' -> new ReplyValue.BigNumber(Bytes.utf8(line));
-      case '=' -> verbatim(bulk(number(line)));
-      case '*' -> ReplyValue.array(items(number(line), depth));
-      case '~' -> ReplyValue.set(items(number(line), depth));
-      case '%' -> ReplyValue.map(items(2L * number(line), depth));
+      case '=' -> verbatim(bulk(integer(line)));
+      case '*' -> ReplyValue.array(items(integer(line), depth));
+      case '~' -> ReplyValue.set(items(integer(line), depth));
+      case '%' -> ReplyValue.map(items(2 * integer(line), depth));
       default ->
           throw new IOException(
               kind == 'H' && line.startsWith("TTP/")
@@ -138,9 +181,9 @@ public final class RespReader extends InputLines {
   }
 
   /** Reads that many elements, and keeps the bulk strings. */
-  private List<Bytes> bulks(int count, int depth) throws IOException {
+  private List<Bytes> bulks(long count, int depth) throws IOException {
     List<Bytes> words = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
+    for (long i = 0; i < count; i++) {
       if (next(depth + 1) instanceof RespMessage.Bulk bulk) {
         words.add(bulk.bytes());
       }
@@ -148,10 +191,13 @@ public final class RespReader extends InputLines {
     return words;
   }
 
-  private RespMessage bulk(int length) throws IOException {
+  private RespMessage bulk(long length) throws IOException {
+    if (length > Integer.MAX_VALUE) {
+      throw new ProtocolException("a bulk string is too long: " + length);
+    }
     return length < 0
         ? new RespMessage.Other(ReplyValue.NULL)
-        : new RespMessage.Bulk(bytes(length));
+        : new RespMessage.Bulk(bytes((int) length));
   }
 
   private Bytes bytes(int length) throws IOException {
@@ -170,30 +216,35 @@ public final class RespReader extends InputLines {
     return Bytes.wrap(bytes);
   }
 
-  private static int number(String line) throws IOException {
-    try {
-      return Integer.parseInt(line);
-    } catch (NumberFormatException e) {
-      throw new ProtocolException("expected a length, not '" + Bytes.utf8(line) + "'");
-    }
-  }
-
   private static long integer(String line) throws IOException {
     try {
       return Long.parseLong(line);
     } catch (NumberFormatException e) {
-      throw new IOException("expected an integer, not '" + line + "'", e);
+      throw new ProtocolException("expected an integer, not '" + Bytes.utf8(line) + "'");
     }
   }
 
   private String line() throws IOException {
-    String line = lineUpTo('\r', ofLines);
-    if (line == null) {
-      throw new EOFException(CLOSED);
-    } else if (take() != '\n') {
+    String line = lineUpTo('\r');
+    if (take() != '\n') {
       throw new ProtocolException("a line has no end");
     }
     return line;
+  }
+
+  /** Takes a line and its {@code end}, and returns the line. */
+  public String lineUpTo(char end) throws IOException {
+    byte[] bytes = new byte[32];
+    int length = 0;
+    for (int next = take(); next != end; next = take()) {
+      if (length == MAX_LINE) {
+        throw new ProtocolException("a line has no end");
+      } else if (length == bytes.length) {
+        bytes = Arrays.copyOf(bytes, 2 * length);
+      }
+      bytes[length++] = (byte) next;
+    }
+    return new String(bytes, 0, length, ofLines);
   }
 
   private int take() throws IOException {
@@ -202,5 +253,11 @@ public final class RespReader extends InputLines {
       throw new EOFException(CLOSED);
     }
     return next;
+  }
+
+  private int fetch(byte[] into, int offset, int length) throws IOException {
+    int count = Math.max(0, source.read(into, offset, length));
+    fetched += count;
+    return count;
   }
 }

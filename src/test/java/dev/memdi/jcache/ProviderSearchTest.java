@@ -1,12 +1,14 @@
 package dev.memdi.jcache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -93,6 +95,18 @@ class ProviderSearchTest {
     System.setProperty(MemdiCachingProvider.URI_PROPERTY, "memdi://127.0.0.1:1");
 
     assertThat(JCacheProviderAvailableCondition.providers()).hasSize(2);
+  }
+
+  @Test
+  void settingsFileMayHaveAByteOrderMarkButMustBeUtf8() throws IOException {
+    Path file = Files.writeString(jar.resolve("memdi.properties"), "\uFEFFmemdi.jcache.a=b");
+    try (MemdiCaches caches = new MemdiCachingProvider().getCacheManager(file.toUri(), null)) {
+      assertThat(caches.hasFileOfMemdi()).isTrue();
+    }
+
+    Files.writeString(file, "memdi.jcache.a=b", StandardCharsets.UTF_16LE);
+    assertThatThrownBy(() -> new MemdiCachingProvider().getCacheManager(file.toUri(), null))
+        .hasMessageContainingAll("memdi.properties", "is not UTF-8 text");
   }
 
   @Test

@@ -116,9 +116,7 @@ record RedisFiles(List<Path> files) {
     try {
       for (; in.peek() >= 0; complete = in.position()) {
         if (in.peek() == '#') {
-          if (in.lineUpTo('\n', ISO_8859_1) == null) { // a timestamp
-            return complete;
-          }
+          var _ = in.lineUpTo('\n'); // a timestamp
         } else {
           replay.command(in.command());
         }
