@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Step;
 import dev.memdi.client.RespReader;
+import dev.memdi.rdb.Piece;
 import dev.memdi.rdb.PieceCommands;
+import dev.memdi.rdb.RdbKey;
 import dev.memdi.search.IndexDefinition;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -33,6 +36,36 @@ class IndexReplayTest implements ImportTarget {
   @Override
   public void skip(String what) {
     received.add("skipped " + what);
+  }
+
+  @Override
+  public void begin() {
+    received.add("unexpected begin");
+  }
+
+  @Override
+  public void add(Step step) {
+    received.add("unexpected add");
+  }
+
+  @Override
+  public void count(RdbKey key, Piece piece, boolean isFirst) {
+    received.add("unexpected count");
+  }
+
+  @Override
+  public void skipModuleData(String module) {
+    received.add("unexpected skipModuleData");
+  }
+
+  @Override
+  public void flush() {
+    received.add("unexpected flush");
+  }
+
+  @Override
+  public void clear(KeyScope scope) {
+    received.add("unexpected clear");
   }
 
   @Test
