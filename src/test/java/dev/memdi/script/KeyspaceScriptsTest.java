@@ -72,7 +72,7 @@ class KeyspaceScriptsTest implements UnlimitedKeys {
 
   @Override
   public void flush(List<Bytes> prefixes) {
-    throw new AssertionError("the host lacks the feature");
+    throw new AssertionError("no script of this test flushes");
   }
 
   @Override

@@ -327,7 +327,7 @@ class LuaScriptsTest {
   }
 
   @Test
-  void listingsAndFlushesGoOverSeveralPages() {
+  void listingsGoOverSeveralPagesAndAFlushRemovesAll() {
     String script =
         """
         for i = 1, 2500 do redis.call('set', 'k' .. i, 1) end

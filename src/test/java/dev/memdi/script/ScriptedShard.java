@@ -173,7 +173,11 @@ final class ScriptedShard implements UnlimitedKeys, LoneHost {
 
   @Override
   public void flush(List<Bytes> prefixes) {
-    throw new AssertionError("the host lacks the feature");
+    for (Bytes prefix : prefixes) {
+      for (Key key : names(prefix, Optional.empty(), Integer.MAX_VALUE)) {
+        var _ = run(new Step.Make(Operation.Delete.of(key)));
+      }
+    }
   }
 
   @Override
