@@ -75,8 +75,7 @@ public final class BalancerSerializer extends ActorMessageSerializer<Balancer.Re
       out.putList(shard.voters(), out::putText);
       out.putList(shard.answering(), out::putText);
       out.putVarint(shard.idleMillis());
-      // Earlier releases read a node and its percentage of the requests. With 0 percent, they move
-      // leaders only by load. Without a node, they wait.
+      // The format has a node and a percentage. Only whether the node is named has a meaning.
       out.putText(shard.isLoadSteady() ? report.node() : "");
       out.putVarint(0);
     }

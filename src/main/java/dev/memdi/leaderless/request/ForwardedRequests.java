@@ -16,7 +16,7 @@ final class ForwardedRequests {
   /** A duplicate message arrives soon, if at all. */
   private static final int REMEMBERED = 1_000;
 
-  /** Earlier releases know no further field. They return a number as it is, so it has the mark. */
+  /** The messages have no field for it. Replicas return a number as it is, so it has the mark. */
   private static final long UNRESERVED = 0x5A11C3L << 40;
 
   private static final long MARK_BITS = -1L << 40;

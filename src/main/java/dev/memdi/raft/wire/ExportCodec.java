@@ -111,7 +111,7 @@ public final class ExportCodec {
     out.putVarint(piece.from());
     out.putVarint(piece.next());
     Result page = new Result.Page(piece.entries(), !piece.last());
-    // earlier versions read pages only, and have no collections
+    // the wrapper marks a page that has collections
     ResultCodec.write(piece.collections() ? new Result.Many(List.of(page)) : page, out);
   }
 

@@ -57,8 +57,7 @@ public record Version(
   }
 
   /**
-   * The tombstone of this expired value. Its deadline is negative, so it has expired on every node,
-   * also for earlier releases.
+   * The tombstone of this expired value. Its deadline is negative, so it has expired on every node.
    */
   public Version tombstone() {
     return new Version(dot, stamp, -expiresAt(), Bytes.EMPTY);
