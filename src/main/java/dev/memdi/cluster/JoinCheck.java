@@ -3,10 +3,6 @@ package dev.memdi.cluster;
 import com.typesafe.config.Config;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.Done;
-import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.ConfigValidation;
 import org.apache.pekko.cluster.Invalid;
 import org.apache.pekko.cluster.JoinConfigCompatChecker;
@@ -69,26 +65,5 @@ public abstract class JoinCheck extends JoinConfigCompatChecker {
 
   private static Seq<String> seq(String one) {
     return CollectionConverters.asScala(List.of(one)).toSeq();
-  }
-
-  /** Logs why this node stops if it is rejected. */
-  public static void logRejection(ActorSystem<?> system) {
-    CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
-    shutdown.addTask(
-        CoordinatedShutdown.PhaseBeforeServiceUnbind(),
-        "memdi-kept-out",
-        () -> {
-          if (shutdown
-              .getShutdownReason()
-              .filter(CoordinatedShutdown.incompatibleConfigurationDetectedReason()::equals)
-              .isPresent()) {
-            LOG.error(
-                "this node stops, because its settings do not fit the cluster. Its keyspaces are {}."
-                    + " Start it with the same --config as the other nodes, and with --data if they"
-                    + " have it. The cluster itself needs no change",
-                value(system.settings().config(), KeyspacesCheck.KEY));
-          }
-          return CompletableFuture.completedFuture(Done.getInstance());
-        });
   }
 }

@@ -10,7 +10,6 @@ import dev.memdi.cluster.BrokenLinks;
 import dev.memdi.cluster.CrashDetector;
 import dev.memdi.cluster.DownedWhileAlive;
 import dev.memdi.cluster.Downing;
-import dev.memdi.cluster.JoinCheck;
 import dev.memdi.cluster.Members;
 import dev.memdi.cluster.Merging;
 import dev.memdi.cluster.PekkoMembership;
@@ -181,7 +180,6 @@ final class ClusterAdapter implements MembershipActions {
             }),
             "memdi-views",
             Props.empty());
-    JoinCheck.logRejection(system);
     system.systemActorOf(
         DownedWhileAlive.create(membership), "memdi-taken-for-dead", Props.empty());
     system.systemActorOf(Members.create(clock, views), "memdi-members", Props.empty());
