@@ -20,6 +20,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Status;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.raft.Replicator;
@@ -522,7 +523,7 @@ class AdministratorTest {
         new ClusterView(
             List.of(
                 Reports.there("a", true, false),
-                new ClusterView.Node(restarted, "c:1", Optional.empty(), true, false)));
+                ViewNodes.of(restarted, "c:1", true, false)));
     var reports = Map.of(id("a"), node("a", leader(0, 1, "a", "b", "c")), restarted, report);
     return LeadershipTransfer.start(
         0, restarted, view, new ClusterReport(1, view, reports), new Whereabouts());
@@ -757,7 +758,7 @@ class AdministratorTest {
     nextTold();
     nextTold();
     ClusterView.Node next =
-        new ClusterView.Node(new NodeId("c", 999), "c:1", Optional.empty(), true, false);
+        ViewNodes.of(new NodeId("c", 999), "c:1", true, false);
     see(new ClusterView(List.of(there("a", true, false), next)));
 
     assertThat(nextTold()).isEqualTo(new TreeSet<NodeId>());

@@ -7,9 +7,9 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Findings;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
+import dev.memdi.api.ViewNodes;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ class DuplicateNamesTest {
           List.of(
               Reports.there("a", true, false),
               Reports.there("b", true, false),
-              new ClusterView.Node(COPY, "b:2", Optional.empty(), true, false)));
+              ViewNodes.of(COPY, "b:2", true, false)));
 
   private final Findings findings = new Findings();
   private final NodeHealth health =

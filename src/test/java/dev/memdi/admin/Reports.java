@@ -9,6 +9,7 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Status;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.config.ClusterSettings;
 import java.time.Duration;
 import java.util.Arrays;
@@ -68,7 +69,7 @@ public final class Reports {
   }
 
   static ClusterView.Node there(String name, boolean reachable, boolean leaving) {
-    return new ClusterView.Node(id(name), address(name), Optional.empty(), reachable, leaving);
+    return ViewNodes.of(id(name), address(name), reachable, leaving);
   }
 
   public static Status.Node node(String name, Status.Replica... replicas) {

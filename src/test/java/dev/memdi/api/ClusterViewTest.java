@@ -3,7 +3,6 @@ package dev.memdi.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ClusterViewTest {
@@ -14,8 +13,7 @@ class ClusterViewTest {
   private static final ClusterView VIEW = new ClusterView(List.of(LAST, LATER, FIRST, EARLIER));
 
   private static ClusterView.Node node(String name, long incarnation, boolean reachable) {
-    return new ClusterView.Node(
-        new NodeId(name, incarnation), name + ":1", Optional.empty(), reachable, false);
+    return ViewNodes.of(new NodeId(name, incarnation), name + ":1", reachable, false);
   }
 
   @Test

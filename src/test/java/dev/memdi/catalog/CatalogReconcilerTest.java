@@ -9,6 +9,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Revision;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.Departures;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class CatalogReconcilerTest {
   private static final ClusterView ONE_NODE =
       new ClusterView(
-          List.of(new ClusterView.Node(new NodeId("a", 1), "a:1", Optional.empty(), true, false)));
+          List.of(ViewNodes.of(new NodeId("a", 1), "a:1", true, false)));
 
   private static ClusterCatalog withOperations(int count) {
     TreeMap<Key, ClusterCatalog.Stored> entries = new TreeMap<>();
@@ -82,17 +83,7 @@ class CatalogReconcilerTest {
     ClusterView view =
         new ClusterView(
             List.of(
-                new ClusterView.Node(
-                    new NodeId("a", 2),
-                    "a:1",
-                    Optional.empty(),
-                    Optional.empty(),
-                    true,
-                    false,
-                    Optional.empty(),
-                    false,
-                    ClusterView.Node.LATEST,
-                    false)));
+                new ClusterView.Node(new NodeId("a", 2), "a:1", Optional.empty(), Optional.empty(), true, false, Optional.empty(), false, ClusterView.Node.LATEST, false, Optional.empty())));
     ClusterCatalog holds = withOperations(0);
     assertThat(CatalogReconciler.joined(holds, view, "b", 0)).isEmpty();
 

@@ -6,6 +6,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.catalog.command.OneShardRouter;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import java.util.List;
@@ -80,7 +81,7 @@ class CatalogTest {
   private static ClusterView view(NodeId... nodes) {
     return new ClusterView(
         Stream.of(nodes)
-            .map(id -> new ClusterView.Node(id, id.name() + ":1", Optional.empty(), true, false))
+            .map(id -> ViewNodes.of(id, id.name() + ":1", true, false))
             .toList());
   }
 
@@ -155,15 +156,7 @@ class CatalogTest {
             new ClusterView(
                 List.of(
                     view(self).nodes().getFirst(),
-                    new ClusterView.Node(
-                        first,
-                        "b:1",
-                        Optional.empty(),
-                        Optional.empty(),
-                        true,
-                        true,
-                        Optional.empty(),
-                        true)))));
+                    new ClusterView.Node(first, "b:1", Optional.empty(), Optional.empty(), true, true, Optional.empty(), true, ClusterView.Node.LATEST, true, Optional.empty())))));
     a.writer.tell(new CatalogWriter.ViewChanged(view(self)));
     awaitOperations(a, "join a", "join b", "leave b");
     assertThat(a.state("b")).isEqualTo("restarting");

@@ -26,15 +26,7 @@ class CrashesTest {
   private final Crashes crashes = new Crashes();
 
   private static ClusterView.Node node(NodeId id, boolean reachable, boolean stopping) {
-    return new ClusterView.Node(
-        id,
-        "b:1",
-        Optional.empty(),
-        Optional.empty(),
-        reachable,
-        stopping,
-        Optional.empty(),
-        stopping);
+    return new ClusterView.Node(id, "b:1", Optional.empty(), Optional.empty(), reachable, stopping, Optional.empty(), stopping, ClusterView.Node.LATEST, true, Optional.empty());
   }
 
   private void see(long millis, ClusterView.Node... nodes) {

@@ -8,6 +8,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.Departures;
@@ -16,7 +17,6 @@ import dev.memdi.catalog.entry.PartitionEntries;
 import dev.memdi.catalog.entry.TestCatalogs;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RemovalStarterTest {
   private static final NodeId B = new NodeId("b", 1);
   private static final ClusterView THERE =
-      new ClusterView(List.of(new ClusterView.Node(B, "b:1", Optional.empty(), true, false)));
+      new ClusterView(List.of(ViewNodes.of(B, "b:1", true, false)));
 
   private static final CatalogEntry DRAINING =
       NodeEntries.leaving(NodeEntries.joined(CatalogEntry.EMPTY, B, 0), 0);

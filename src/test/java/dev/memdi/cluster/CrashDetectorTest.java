@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.memdi.Ports;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.cluster.transport.ProbeConnection;
 import dev.memdi.testing.LogLines;
 import java.io.Closeable;
@@ -21,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.FishingOutcomes;
@@ -170,7 +170,7 @@ class CrashDetectorTest {
     NodeId id = new NodeId("leaving-" + leaving, 1);
     String address = "127.0.0.1:" + peer.getLocalPort();
     try (LogLines log = new LogLines(CrashDetector.class.getName())) {
-      view(self(), new ClusterView.Node(id, address, Optional.empty(), true, leaving));
+      view(self(), ViewNodes.of(id, address, true, leaving));
       Socket connection = peer.accept();
       peer.close();
       connection.close();
@@ -310,6 +310,6 @@ class CrashDetectorTest {
   }
 
   private static ClusterView.Node node(NodeId id, int port, boolean reachable) {
-    return new ClusterView.Node(id, "127.0.0.1:" + port, Optional.empty(), reachable, false);
+    return ViewNodes.of(id, "127.0.0.1:" + port, reachable, false);
   }
 }

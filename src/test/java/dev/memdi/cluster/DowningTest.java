@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.ViewNodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -68,17 +69,7 @@ class DowningTest {
     BehaviorTestKit<Downing.Command> downing =
         BehaviorTestKit.create(Downing.create(Optional.of(C), node -> downed.add(node.id())));
     ClusterView.Node self =
-        new ClusterView.Node(
-            C,
-            "c:25521",
-            Optional.empty(),
-            Optional.empty(),
-            true,
-            false,
-            Optional.empty(),
-            false,
-            ClusterView.Node.LATEST,
-            false);
+        new ClusterView.Node(C, "c:25521", Optional.empty(), Optional.empty(), true, false, Optional.empty(), false, ClusterView.Node.LATEST, false, Optional.empty());
 
     downing.run(new Downing.ViewChanged(view(self)));
     downing.run(new Downing.ViewChanged(view(silent(A), silent(B), self)));
@@ -95,14 +86,14 @@ class DowningTest {
   }
 
   private static ClusterView.Node node(NodeId id) {
-    return new ClusterView.Node(id, id.name() + ":25521", Optional.empty(), true, false);
+    return ViewNodes.of(id, id.name() + ":25521", true, false);
   }
 
   private static ClusterView.Node silent(NodeId id) {
-    return new ClusterView.Node(id, id.name() + ":25521", Optional.empty(), false, false);
+    return ViewNodes.of(id, id.name() + ":25521", false, false);
   }
 
   private static ClusterView.Node leaving(NodeId id) {
-    return new ClusterView.Node(id, id.name() + ":25521", Optional.empty(), true, true);
+    return ViewNodes.of(id, id.name() + ":25521", true, true);
   }
 }

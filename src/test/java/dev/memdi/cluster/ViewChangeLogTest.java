@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.ViewNodes;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ViewChangeLogTest {
@@ -61,11 +61,6 @@ class ViewChangeLogTest {
 
   private static ClusterView.Node node(
       String name, int incarnation, boolean reachable, boolean leaving) {
-    return new ClusterView.Node(
-        new NodeId(name, incarnation),
-        name + ":" + incarnation,
-        Optional.empty(),
-        reachable,
-        leaving);
+    return ViewNodes.of(new NodeId(name, incarnation), name + ":" + incarnation, reachable, leaving);
   }
 }

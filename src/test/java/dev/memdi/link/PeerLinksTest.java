@@ -13,6 +13,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.config.Address;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.Settings;
@@ -90,12 +91,7 @@ class PeerLinksTest {
 
     ClusterView.Node inView() {
       var address = pekkoAddress();
-      return new ClusterView.Node(
-          id,
-          address.getHost().orElseThrow() + ":" + address.getPort().orElseThrow(),
-          Optional.empty(),
-          true,
-          false);
+      return ViewNodes.of(id, address.getHost().orElseThrow() + ":" + address.getPort().orElseThrow(), true, false);
     }
 
     void sees(Node... nodes) {

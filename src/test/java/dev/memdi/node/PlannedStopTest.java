@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
+import dev.memdi.api.ViewNodes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -36,14 +37,14 @@ class PlannedStopTest {
 
   @Test
   void whoStopsAsWellIsNotWaitedFor() {
-    ClusterView.Node leaving = new ClusterView.Node(B, "b:1", Optional.empty(), true, true);
+    ClusterView.Node leaving = ViewNodes.of(B, "b:1", true, true);
     assertThat(PlannedStop.canTransfer(leads(voter(A), voter(B)), view(there(A), leaving)))
         .isFalse();
   }
 
   @Test
   void whoIsOutOfReachIsNotWaitedFor() {
-    ClusterView.Node away = new ClusterView.Node(B, "b:1", Optional.empty(), false, false);
+    ClusterView.Node away = ViewNodes.of(B, "b:1", false, false);
     assertThat(PlannedStop.canTransfer(leads(voter(A), voter(B)), view(there(A), away))).isFalse();
     assertThat(PlannedStop.canTransfer(leads(voter(A), voter(B)), view(there(A)))).isFalse();
   }
@@ -66,7 +67,7 @@ class PlannedStopTest {
   }
 
   private static ClusterView.Node there(NodeId id) {
-    return new ClusterView.Node(id, id.name() + ":1", Optional.empty(), true, false);
+    return ViewNodes.of(id, id.name() + ":1", true, false);
   }
 
   private static ClusterView view(ClusterView.Node... nodes) {

@@ -3,6 +3,7 @@ package dev.memdi.raft;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
@@ -279,7 +280,7 @@ final class LoneReplica {
         new ClusterView(
             Stream.of(peers)
                 .map(peer ->
-                    new ClusterView.Node(peer.id(), peer.address(), Optional.empty(), true, false))
+                    ViewNodes.of(peer.id(), peer.address(), true, false))
                 .toList()),
         new TreeSet<>());
   }

@@ -15,6 +15,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.codec.NumberedRead;
@@ -147,7 +148,7 @@ class ReplicatorTest {
     ClusterView view =
         new ClusterView(
             List.of(
-                new ClusterView.Node(moved.id(), moved.address(), Optional.empty(), true, false)));
+                ViewNodes.of(moved.id(), moved.address(), true, false)));
 
     List<Object> heard =
         replicator.tell(
@@ -568,12 +569,7 @@ class ReplicatorTest {
         new ClusterView(
             Stream.of(Stage.SELF, Stage.OTHER, Stage.THIRD)
                 .map(peer ->
-                    new ClusterView.Node(
-                        peer.id(),
-                        peer.address(),
-                        Optional.empty(),
-                        true,
-                        List.of(leaving).contains(peer)))
+                    ViewNodes.of(peer.id(), peer.address(), true, List.of(leaving).contains(peer)))
                 .toList()),
         new TreeSet<>());
   }

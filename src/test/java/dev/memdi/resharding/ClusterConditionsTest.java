@@ -46,17 +46,7 @@ class ClusterConditionsTest {
             ? NodeEntries.joined(CatalogEntry.EMPTY, id, 0)
             : NodeEntries.joinedWithoutData(id, 0));
     members.add(
-        new ClusterView.Node(
-            id,
-            name,
-            Optional.empty(),
-            Optional.empty(),
-            true,
-            false,
-            Optional.empty(),
-            false,
-            ClusterView.Node.LATEST,
-            holdsData));
+        new ClusterView.Node(id, name, Optional.empty(), Optional.empty(), true, false, Optional.empty(), false, ClusterView.Node.LATEST, holdsData, Optional.empty()));
     answers.add(
         new NodeSpace(
             name,

@@ -6,6 +6,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Reach;
 import dev.memdi.api.Seats;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.core.log.Peer;
 import java.util.List;
@@ -29,7 +30,7 @@ class LeaderDirectoryTest {
   }
 
   private static ClusterView.Node node(NodeId id, boolean reachable) {
-    return new ClusterView.Node(id, "h:1", Optional.empty(), reachable, false);
+    return ViewNodes.of(id, "h:1", reachable, false);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.core.log.Peer;
 import java.time.Duration;
@@ -28,15 +29,15 @@ class LeaderSearchTest {
   }
 
   private static ClusterView.Node up(Peer peer) {
-    return new ClusterView.Node(peer.id(), peer.address(), Optional.empty(), true, false);
+    return ViewNodes.of(peer.id(), peer.address(), true, false);
   }
 
   private static ClusterView.Node silent(Peer peer) {
-    return new ClusterView.Node(peer.id(), peer.address(), Optional.empty(), false, false);
+    return ViewNodes.of(peer.id(), peer.address(), false, false);
   }
 
   private static ClusterView.Node leaving(Peer peer) {
-    return new ClusterView.Node(peer.id(), peer.address(), Optional.empty(), true, true);
+    return ViewNodes.of(peer.id(), peer.address(), true, true);
   }
 
   private void sees(ClusterView.Node... nodes) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Reach;
+import dev.memdi.api.ViewNodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,7 @@ class PrimaryTest {
     return new ClusterView(
         Stream.of(names)
             .map(name ->
-                new ClusterView.Node(new NodeId(name, 1), name, Optional.empty(), true, false))
+                ViewNodes.of(new NodeId(name, 1), name, true, false))
             .toList());
   }
 

@@ -22,6 +22,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardGeneration;
@@ -95,16 +96,7 @@ class ShardSessionTest {
   }
 
   private static ClusterView.Node node(Peer peer) {
-    return new ClusterView.Node(
-        peer.id(),
-        peer.address(),
-        Optional.empty(),
-        Optional.empty(),
-        true,
-        false,
-        Optional.empty(),
-        false,
-        ClusterView.Node.LATEST);
+    return ViewNodes.of(peer.id(), peer.address(), true, false);
   }
 
   private Clock clock() {

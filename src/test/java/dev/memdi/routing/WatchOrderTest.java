@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.raft.core.log.Peer;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +22,7 @@ class WatchOrderTest {
   }
 
   private static ClusterView.Node node(Peer peer, boolean reachable, boolean leaving) {
-    return new ClusterView.Node(peer.id(), peer.address(), Optional.empty(), reachable, leaving);
+    return ViewNodes.of(peer.id(), peer.address(), reachable, leaving);
   }
 
   private static ClusterView.Node there(Peer peer) {

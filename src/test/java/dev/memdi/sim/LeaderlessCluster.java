@@ -8,6 +8,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.Siblings;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.core.PartitionState;
@@ -123,14 +124,7 @@ final class LeaderlessCluster implements AutoCloseable {
         world.nodes().stream()
             .filter(node -> names.contains(node.name()) && !absent.contains(node.name()))
             .map(node ->
-                new ClusterView.Node(
-                    Optional.ofNullable(running.get(node.name()))
-                        .map(SimReplica::id)
-                        .orElse(new NodeId(node.name(), 1)),
-                    node.address().host().get() + ":" + node.address().port().get(),
-                    Optional.empty(),
-                    true,
-                    false))
+                ViewNodes.of(Optional.ofNullable(running.get(node.name())) .map(SimReplica::id) .orElse(new NodeId(node.name(), 1)), node.address().host().get() + ":" + node.address().port().get(), true, false))
             .toList());
   }
 
@@ -320,7 +314,7 @@ final class LeaderlessCluster implements AutoCloseable {
   }
 
   private static ClusterView.Node withReachable(ClusterView.Node node, boolean reachable) {
-    return new ClusterView.Node(node.id(), node.address(), Optional.empty(), reachable, false);
+    return ViewNodes.of(node.id(), node.address(), reachable, false);
   }
 
   /** All nodes reach each other again. */

@@ -11,6 +11,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Siblings;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.leaderless.Partition;
@@ -34,7 +35,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -177,18 +177,7 @@ final class SequencedCluster implements AutoCloseable {
         new ClusterView(
             world.nodes().stream()
                 .map(node ->
-                    new ClusterView.Node(
-                        running.containsKey(node.name())
-                            ? running.get(node.name()).id()
-                            : new NodeId(node.name(), 1),
-                        node.address().host().get() + ":" + node.address().port().get(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        true,
-                        false,
-                        Optional.empty(),
-                        false,
-                        ClusterView.Node.LATEST))
+                    ViewNodes.of(running.containsKey(node.name()) ? running.get(node.name()).id() : new NodeId(node.name(), 1), node.address().host().get() + ":" + node.address().port().get(), true, false))
                 .toList());
     running
         .values()

@@ -98,14 +98,6 @@ public record ReplicaView(ClusterView view, SortedSet<NodeId> unwanted, List<Pee
   }
 
   private static ClusterView.Node under(NodeId id, ClusterView.Node node) {
-    return new ClusterView.Node(
-        id,
-        node.address(),
-        node.http(),
-        node.resp(),
-        node.reachable(),
-        node.leaving(),
-        node.memory(),
-        node.stopping());
+    return new ClusterView.Node(id, node.address(), node.http(), node.resp(), node.reachable(), node.leaving(), node.memory(), node.stopping(), node.level(), true, node.commandMemory());
   }
 }

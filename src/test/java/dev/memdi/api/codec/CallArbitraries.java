@@ -1,7 +1,6 @@
 package dev.memdi.api.codec;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Database;
 import dev.memdi.api.ReplyValue;
@@ -36,7 +35,7 @@ final class CallArbitraries {
                         database,
                         millis,
                         seed,
-                        ClusterView.Node.COMMANDS)));
+                        5)));
   }
 
   static Arbitrary<ReplyValue> replies() {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -29,7 +28,7 @@ class CallCodecTest {
   void callHasItsBytes() {
     CommandCall call =
         new CommandCall(
-            List.of(Bytes.utf8("LPOP"), A), List.of(1), 2, 300, 7, ClusterView.Node.COMMANDS);
+            List.of(Bytes.utf8("LPOP"), A), List.of(1), 2, 300, 7, 5);
     assertBytes(
         new Operation.Steps(List.of(), List.of(new Step.Call(call, true))),
         "0700010d0502d804000000000000000702044c504f500161010101",

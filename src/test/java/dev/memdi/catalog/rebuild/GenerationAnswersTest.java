@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.ViewNodes;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +18,7 @@ class GenerationAnswersTest {
   }
 
   private static ClusterView.Node node(String name, boolean reachable) {
-    return new ClusterView.Node(id(name), name, Optional.empty(), reachable, false);
+    return ViewNodes.of(id(name), name, reachable, false);
   }
 
   /** What node a has heard in a cluster of these nodes. */

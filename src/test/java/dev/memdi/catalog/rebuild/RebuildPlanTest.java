@@ -8,9 +8,9 @@ import dev.memdi.api.Durability;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.catalog.rebuild.GenerationMessage.State;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +28,7 @@ class RebuildPlanTest {
   private static ClusterView view(String... nodes) {
     return new ClusterView(
         Stream.of(nodes)
-            .map(node -> new ClusterView.Node(id(node), node, Optional.empty(), true, false))
+            .map(node -> ViewNodes.of(id(node), node, true, false))
             .toList());
   }
 

@@ -115,17 +115,7 @@ class AdmissionTest {
     }
 
     ClusterView.Node member(boolean reachable, int shownLevel) {
-      return new ClusterView.Node(
-          admission.own().process(),
-          address,
-          Optional.empty(),
-          Optional.empty(),
-          reachable,
-          false,
-          Optional.empty(),
-          false,
-          shownLevel,
-          holdsData);
+      return new ClusterView.Node(admission.own().process(), address, Optional.empty(), Optional.empty(), reachable, false, Optional.empty(), false, shownLevel, holdsData, Optional.empty());
     }
   }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.ViewNodes;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class SealScopeTest {
@@ -15,19 +15,9 @@ class SealScopeTest {
   private final SealScope scope = new SealScope();
 
   private static ClusterView view() {
-    Optional<String> none = Optional.empty();
     return new ClusterView(
         List.of(
-            new ClusterView.Node(
-                new NodeId("a", 1),
-                "a:1",
-                none,
-                none,
-                true,
-                false,
-                Optional.empty(),
-                false,
-                ClusterView.Node.LATEST)));
+            ViewNodes.of(new NodeId("a", 1), "a:1", true, false)));
   }
 
   @Test

@@ -2,12 +2,12 @@ package dev.memdi.cluster.peer;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.ViewNodes;
 import java.io.NotSerializableException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
@@ -65,9 +65,7 @@ public final class SimulatedPeers {
   }
 
   private static ClusterView.Node member(NodeId id) {
-    Optional<String> none = Optional.empty();
-    return new ClusterView.Node(
-        id, id.name(), none, none, true, false, Optional.empty(), false, ClusterView.Node.LATEST);
+    return ViewNodes.of(id, id.name(), true, false);
   }
 
   public ClusterView view() {

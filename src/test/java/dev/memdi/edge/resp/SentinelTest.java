@@ -64,7 +64,7 @@ class SentinelTest {
   }
 
   private static ClusterView.Node member(NodeId id, String resp, boolean reachable) {
-    return new ClusterView.Node(id, "h:1", Optional.empty(), Optional.of(resp), reachable, false);
+    return new ClusterView.Node(id, "h:1", Optional.empty(), Optional.of(resp), reachable, false, Optional.empty(), false, ClusterView.Node.LATEST, true, Optional.empty());
   }
 
   private static RawRespClient admin(int port) {

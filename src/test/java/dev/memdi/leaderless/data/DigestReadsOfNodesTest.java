@@ -12,6 +12,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.replication.ReadQuorum;
 import dev.memdi.leaderless.core.version.Dot;
@@ -23,7 +24,6 @@ import dev.memdi.leaderless.read.LocalReads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
@@ -54,8 +54,7 @@ class DigestReadsOfNodesTest {
     return new ClusterView(
         Stream.of(names)
             .map(name ->
-                new ClusterView.Node(
-                    new NodeId(name, 1), "at " + name, Optional.empty(), true, false))
+                ViewNodes.of(new NodeId(name, 1), "at " + name, true, false))
             .toList());
   }
 

@@ -6,11 +6,11 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Siblings;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.message.UnansweredWrites;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class PartitionNodesTest {
@@ -19,7 +19,7 @@ class PartitionNodesTest {
   }
 
   private static ClusterView.Node node(String name, boolean reachable) {
-    return new ClusterView.Node(new NodeId(name, 1), name, Optional.empty(), reachable, false);
+    return ViewNodes.of(new NodeId(name, 1), name, reachable, false);
   }
 
   @Test

@@ -11,6 +11,7 @@ import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Siblings;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionPlan;
@@ -103,8 +104,7 @@ class QuorumReadsTest {
         new ClusterView(
             IntStream.rangeClosed(1, 5)
                 .mapToObj(i ->
-                    new ClusterView.Node(
-                        new NodeId("n" + i, i), "n" + i, Optional.empty(), true, false))
+                    ViewNodes.of(new NodeId("n" + i, i), "n" + i, true, false))
                 .toList()));
     nodes.review(clock.nanos());
     nodes.update(replica.others());

@@ -13,6 +13,7 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.OnMajorityLoss;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.durable.disk.RecoveryProgress;
 import dev.memdi.leaderless.core.replication.ReadQuorum;
@@ -33,7 +34,7 @@ class PartitionsReportTest {
     report.viewChanged(
         new ClusterView(
             Stream.of("a", "b", "c")
-                .map(n -> new ClusterView.Node(new NodeId(n, 1), n, Optional.empty(), true, false))
+                .map(n -> ViewNodes.of(new NodeId(n, 1), n, true, false))
                 .toList()));
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.raft.core.MembershipPlan.Action;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Member;
@@ -102,8 +103,7 @@ class AssignedMembershipWalkTest {
             .map(text -> {
               Peer peer = Given.peer(text);
               boolean reachable = isAlive(peer.id());
-              return new ClusterView.Node(
-                  peer.id(), peer.address(), Optional.empty(), reachable, false);
+              return ViewNodes.of(peer.id(), peer.address(), reachable, false);
             })
             .toList();
     Optional<Action> action =

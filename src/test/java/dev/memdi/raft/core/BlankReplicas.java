@@ -2,9 +2,9 @@ package dev.memdi.raft.core;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.ViewNodes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -35,7 +35,7 @@ final class BlankReplicas {
     view =
         new ClusterView(
             nodes.stream()
-                .map(n -> new ClusterView.Node(n, n.name() + ":1", Optional.empty(), true, false))
+                .map(n -> ViewNodes.of(n, n.name() + ":1", true, false))
                 .toList());
   }
 

@@ -2,6 +2,7 @@ package dev.memdi.raft.core;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.raft.core.log.Peer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -176,7 +177,7 @@ final class BootstrapExploration {
     return new ClusterView(
         state.nodes().stream()
             .map(number -> nodes.get(number).bootstrap().self())
-            .map(p -> new ClusterView.Node(p.id(), p.address(), Optional.empty(), true, false))
+            .map(p -> ViewNodes.of(p.id(), p.address(), true, false))
             .toList());
   }
 

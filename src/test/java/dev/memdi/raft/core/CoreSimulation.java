@@ -3,12 +3,12 @@ package dev.memdi.raft.core;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Durability;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.MembershipChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.SortedSet;
@@ -279,8 +279,7 @@ final class CoreSimulation implements Host.World {
     List<ClusterView.Node> nodes = new ArrayList<>();
     for (Host host : hosts.values()) {
       nodes.add(
-          new ClusterView.Node(
-              host.id, Given.peer(host.id).address(), Optional.empty(), true, false));
+          ViewNodes.of(host.id, Given.peer(host.id).address(), true, false));
     }
     return new ClusterView(nodes);
   }

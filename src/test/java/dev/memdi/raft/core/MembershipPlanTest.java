@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.raft.core.MembershipPlan.Action;
 import dev.memdi.raft.core.log.MembershipChange;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ class MembershipPlanTest {
   private void see(String text, boolean reachable, boolean leaving) {
     NodeId id = Given.id(text);
     nodes.add(
-        new ClusterView.Node(id, Given.peer(id).address(), Optional.empty(), reachable, leaving));
+        ViewNodes.of(id, Given.peer(id).address(), reachable, leaving));
   }
 
   private Optional<Action> next() {

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.MembershipChange;
 import dev.memdi.raft.core.log.Peer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ class ReplicaViewTest {
     return new ClusterView(
         Arrays.stream(ids)
             .map(Given::id)
-            .map(id -> new ClusterView.Node(id, id.name() + ":9", Optional.empty(), true, false))
+            .map(id -> ViewNodes.of(id, id.name() + ":9", true, false))
             .toList());
   }
 
@@ -80,7 +80,7 @@ class ReplicaViewTest {
 
   private static ReplicaView see(Configuration members, boolean lasting, NodeId... blank) {
     ClusterView.Node node =
-        new ClusterView.Node(PROCESS, "c:9", Optional.empty(), Optional.empty(), true, false);
+        ViewNodes.of(PROCESS, "c:9", true, false);
     return ReplicaView.of(
         new ClusterView(List.of(node)),
         set(),

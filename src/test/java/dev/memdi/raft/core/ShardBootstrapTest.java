@@ -3,8 +3,8 @@ package dev.memdi.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.ViewNodes;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +46,7 @@ class ShardBootstrapTest {
             Stream.concat(
                     blanks.view.nodes().stream(),
                     Stream.of(
-                        new ClusterView.Node(Given.id("d"), "d:1", Optional.empty(), false, false)))
+                        ViewNodes.of(Given.id("d"), "d:1", false, false)))
                 .toList());
 
     blanks.preVote("a");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Parameters;
@@ -14,7 +15,6 @@ import dev.memdi.raft.core.log.Member;
 import dev.memdi.raft.core.log.Peer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -56,7 +56,7 @@ class DeadSessionsTest {
   }
 
   private static ClusterView.Node node(NodeId id, boolean reachable) {
-    return new ClusterView.Node(id, id.name() + ":1", Optional.empty(), reachable, false);
+    return ViewNodes.of(id, id.name() + ":1", reachable, false);
   }
 
   @Test

@@ -65,16 +65,7 @@ class IndexSkipsTest {
         new ClusterView(
             IntStream.range(0, nodes)
                 .mapToObj(i ->
-                    new ClusterView.Node(
-                        id(i),
-                        "host:" + i,
-                        Optional.empty(),
-                        Optional.empty(),
-                        true,
-                        false,
-                        Optional.of(1L),
-                        false,
-                        ClusterView.Node.LATEST))
+                    new ClusterView.Node(id(i), "host:" + i, Optional.empty(), Optional.empty(), true, false, Optional.of(1L), false, ClusterView.Node.LATEST, true, Optional.empty()))
                 .toList()));
   }
 

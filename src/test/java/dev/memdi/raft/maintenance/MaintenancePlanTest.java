@@ -7,6 +7,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Durability;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.cluster.LeaderPreference;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.Settings;
@@ -67,16 +68,7 @@ class MaintenancePlanTest {
   }
 
   private static ClusterView.Node seen(Peer peer) {
-    return new ClusterView.Node(
-        peer.id(),
-        peer.address(),
-        Optional.empty(),
-        Optional.empty(),
-        true,
-        false,
-        Optional.empty(),
-        false,
-        ClusterView.Node.LATEST);
+    return ViewNodes.of(peer.id(), peer.address(), true, false);
   }
 
   /** The cluster has a third node, and operators have removed {@code unwanted}. */

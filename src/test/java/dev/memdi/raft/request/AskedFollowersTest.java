@@ -7,6 +7,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Subject;
@@ -28,17 +29,7 @@ class AskedFollowersTest {
   }
 
   private static ClusterView.Node node(String name, long incarnation) {
-    return new ClusterView.Node(
-        new NodeId(name, incarnation),
-        name + ":1",
-        Optional.empty(),
-        Optional.empty(),
-        true,
-        false,
-        Optional.empty(),
-        false,
-        ClusterView.Node.LATEST,
-        true);
+    return ViewNodes.of(new NodeId(name, incarnation), name + ":1", true, false);
   }
 
   private Optional<NodeId> asked(long incarnation, long sequence, Operation.Write write) {

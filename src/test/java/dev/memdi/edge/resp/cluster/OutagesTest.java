@@ -7,6 +7,7 @@ import dev.memdi.api.Durability;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.ViewNodes;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.core.log.Peer;
@@ -100,7 +101,7 @@ class OutagesTest {
     leaders.viewChanged(
         new ClusterView(
             Stream.of(SELF, OTHER)
-                .map(id -> new ClusterView.Node(id, "h:1", Optional.empty(), true, false))
+                .map(id -> ViewNodes.of(id, "h:1", true, false))
                 .toList()));
     answer(1, true);
     answer(Outages.FAILURES_WITHOUT_REPLICA - 1, false);
