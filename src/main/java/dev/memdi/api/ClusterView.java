@@ -29,12 +29,12 @@ public record ClusterView(List<Node> nodes, Reach reach) {
    * @param resp {@code host:port} for Redis clients, if it accepts them
    * @param reachable whether it answers, directly or through another node
    * @param leaving whether it is leaving the cluster
-   * @param memory how many bytes its data may take; empty for versions without a limit
+   * @param memory how many bytes its data may take
    * @param stopping whether it is leaving because it is stopped in order; other nodes may have
    *     marked it as down instead
    * @param level its feature level, at most {@link #LATEST}
    * @param holdsData false if it serves requests, but never has a replica
-   * @param commandMemory how many bytes a command may use; empty for versions without that limit
+   * @param commandMemory how many bytes a command may use
    */
   public record Node(
       NodeId id,
@@ -43,11 +43,11 @@ public record ClusterView(List<Node> nodes, Reach reach) {
       Optional<String> resp,
       boolean reachable,
       boolean leaving,
-      Optional<Long> memory,
+      long memory,
       boolean stopping,
       int level,
       boolean holdsData,
-      Optional<Long> commandMemory) {
+      long commandMemory) {
     /** The feature level of this version. */
     public static final int LATEST = 11;
   }

@@ -6,7 +6,6 @@ import dev.memdi.config.Address;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -138,11 +137,11 @@ public final class Members {
                       role.resp(),
                       !unreachable.contains(member),
                       isLeaving(member.status()),
-                      Optional.of(role.memory()),
+                      role.memory(),
                       isStopping(member.status()),
                       role.level(),
                       role.holdsData(),
-                      Optional.of(role.commandMemory()))));
+                      role.commandMemory())));
     }
     Set<String> alive =
         nodes.stream()

@@ -89,7 +89,7 @@ public record Limits(
         ? beforeJoining()
         : within(
             view.holders().nodes().stream()
-                .flatMap(node -> node.commandMemory().stream())
+                .map(ClusterView.Node::commandMemory)
                 .min(Long::compare)
                 .orElse(commandMemory));
   }

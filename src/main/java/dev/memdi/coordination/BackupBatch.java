@@ -145,4 +145,15 @@ final class BackupBatch implements Batch {
   public void abort() {
     // No lock remains: the prepare phase has dropped them, and a rejected commit unlocks the home.
   }
+
+  @Override
+  public void abandon() {}
+
+  @Override
+  public void finish(Runnable next) {
+    next.run();
+  }
+
+  @Override
+  public void released() {}
 }

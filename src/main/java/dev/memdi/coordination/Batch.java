@@ -66,7 +66,7 @@ sealed interface Batch permits ExecBatch, BlindBatch, BackupBatch, FreezeBatch, 
   void committed(CommitMessage.Commit commit, long index);
 
   /** Called when all shards have applied their effects and dropped their locks. */
-  default void released() {}
+  void released();
 
   /** Whether its effects raise the home's epoch, so that the coordinator must begin a new one. */
   default boolean endsEpoch() {
@@ -74,16 +74,14 @@ sealed interface Batch permits ExecBatch, BlindBatch, BackupBatch, FreezeBatch, 
   }
 
   /** Ends a committed batch, and calls {@code next} as soon as another batch may start. */
-  default void finish(Runnable next) {
-    next.run();
-  }
+  void finish(Runnable next);
 
   /** Called when the home has rejected or fenced the commit. */
-  default void commitFailed(CommitReply reply) {}
+  void commitFailed(CommitReply reply);
 
   /** Drops the locks that the batch may still hold. */
   void abort();
 
   /** Frees the thread of a suspended run when the coordinator stops. Any thread may call it. */
-  default void abandon() {}
+  void abandon();
 }

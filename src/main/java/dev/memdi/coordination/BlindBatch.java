@@ -138,4 +138,13 @@ final class BlindBatch implements Batch {
     context.host().count(CoordinatorEvent.ABORT, 1);
     effects.keySet().forEach(shard -> context.messenger().abort(shard, id));
   }
+
+  @Override
+  public void abandon() {}
+
+  @Override
+  public void commitFailed(CommitReply reply) {}
+
+  @Override
+  public void released() {}
 }

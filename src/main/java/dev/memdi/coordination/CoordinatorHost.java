@@ -124,11 +124,11 @@ interface CoordinatorHost {
    * works off the event loop or reports {@link #worksLong}, possibly concurrently with the
    * coordinator.
    */
-  default void keepAlive(Runnable task) {}
+  void keepAlive(Runnable task);
 
   /** Reports a step of long work that occupies no thread, such as one of many fetches. */
-  default void worksLong() {}
+  void worksLong();
 
   /** Reports that a shard has applied part of a long message, so that edges keep waiting. */
-  default void progressed() {}
+  void progressed();
 }

@@ -10,6 +10,7 @@ import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
+import dev.memdi.store.transaction.CommitReply;
 import dev.memdi.store.transaction.ShardEffects;
 import java.util.List;
 import java.util.Map;
@@ -72,5 +73,16 @@ final class FreezeBatch implements Batch {
     for (int shard = 0; shard < context.shards(); shard++) {
       context.messenger().abort(shard, id);
     }
+  }
+
+  @Override
+  public void abandon() {}
+
+  @Override
+  public void commitFailed(CommitReply reply) {}
+
+  @Override
+  public void finish(Runnable next) {
+    next.run();
   }
 }

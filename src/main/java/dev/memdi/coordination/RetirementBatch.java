@@ -149,4 +149,12 @@ final class RetirementBatch implements Batch {
       context.messenger().abort(shard, id);
     }
   }
+
+  @Override
+  public void abandon() {}
+
+  @Override
+  public void finish(Runnable next) {
+    next.run();
+  }
 }

@@ -521,9 +521,7 @@ class AdministratorTest {
         new Status.Node(restarted, "1", Duration.ZERO, true, "", List.of(replicaOfC));
     ClusterView view =
         new ClusterView(
-            List.of(
-                Reports.there("a", true, false),
-                ViewNodes.of(restarted, "c:1", true, false)));
+            List.of(Reports.there("a", true, false), ViewNodes.of(restarted, "c:1", true, false)));
     var reports = Map.of(id("a"), node("a", leader(0, 1, "a", "b", "c")), restarted, report);
     return LeadershipTransfer.start(
         0, restarted, view, new ClusterReport(1, view, reports), new Whereabouts());
@@ -757,8 +755,7 @@ class AdministratorTest {
     result(client.execute(new AdminCommand.RemoveGoneNode("c")));
     nextTold();
     nextTold();
-    ClusterView.Node next =
-        ViewNodes.of(new NodeId("c", 999), "c:1", true, false);
+    ClusterView.Node next = ViewNodes.of(new NodeId("c", 999), "c:1", true, false);
     see(new ClusterView(List.of(there("a", true, false), next)));
 
     assertThat(nextTold()).isEqualTo(new TreeSet<NodeId>());

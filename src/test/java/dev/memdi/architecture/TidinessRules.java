@@ -5,10 +5,13 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
@@ -20,13 +23,15 @@ import dev.memdi.api.Refusal;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
-/** Rules on names and cycles, and against methods that fail on some machines. */
+/** Rules on names, cycles and default methods, and against methods that fail on some machines. */
 final class TidinessRules {
   static final ArchRule NO_CYCLES_BETWEEN_TOP_LEVEL_PACKAGES =
       noCyclesBetween(
@@ -67,6 +72,16 @@ final class TidinessRules {
           .callConstructor(Refusal.Invalid.class, String.class)
           .because("a user's text in the message could change the kind: use RefusalKind.with");
 
+  /** Listeners, and the rules in which tests plant bugs, are told of events and have no task. */
+  static final ArchRule NO_DEFAULT_METHOD_IS_EMPTY =
+      noMethods()
+          .that(describe("are empty default methods", TidinessRules::isEmptyDefault))
+          .should()
+          .beDeclaredInClassesThat()
+          .haveNameNotMatching(".*(Listener|Rules)")
+          .allowEmptyShould(true)
+          .because("an implementation that forgets one seems to succeed: make it abstract");
+
   /** As words of a camel-case name: an Implicit is no Impl. */
   private static final Pattern EMPTY_WORD =
       Pattern.compile("(Manager|Helper|Util(ity|itie)?|Common|Impl|Master|Slave)s?(?![a-z])");
@@ -101,6 +116,14 @@ final class TidinessRules {
         .beFreeOfCycles()
         .ignoreDependency(
             resideInAPackage("dev.memdi.node.."), equivalentTo(CannotStartException.class));
+  }
+
+  private static boolean isEmptyDefault(JavaMethod method) {
+    return method.getOwner().isInterface()
+        && Collections.disjoint(
+            method.getModifiers(), List.of(JavaModifier.ABSTRACT, JavaModifier.SYNTHETIC))
+        && method.getRawReturnType().isEquivalentTo(void.class)
+        && method.getAccessesFromSelf().isEmpty();
   }
 
   private static boolean usesCommonPool(JavaMethodCall call) {

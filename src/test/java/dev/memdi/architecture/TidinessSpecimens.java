@@ -23,6 +23,12 @@ final class TidinessSpecimens {
         .breaking(NAMES, "dev.memdi.raft", "MasterElection", "")
         .breaking(NAMES, "dev.memdi.raft", "Outer", "static class SlaveNode {}")
         .breaking(NAMES, "dev.memdi.raft.util", "Bits", "")
+        .innocent("dev.memdi.raft", "Saves", "interface Listener { default void saved() {} }")
+        .innocent("dev.memdi.raft", "Saver", "interface Disk { default void save() { notify(); } }")
+        .breaking(
+            "NO_DEFAULT_METHOD_IS_EMPTY",
+            "dev.memdi.raft",
+            "interface Disk { default void save() {} }")
         .breaking("EVERY_PACKAGE_IS_NULL_MARKED", UNMARKED_PACKAGE, "")
         .breaking(
             "FREE_SPACE_IS_KNOWN_IN_A_CHROOT",

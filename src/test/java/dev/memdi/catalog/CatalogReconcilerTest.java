@@ -23,8 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class CatalogReconcilerTest {
   private static final ClusterView ONE_NODE =
-      new ClusterView(
-          List.of(ViewNodes.of(new NodeId("a", 1), "a:1", true, false)));
+      new ClusterView(List.of(ViewNodes.of(new NodeId("a", 1), "a:1", true, false)));
 
   private static ClusterCatalog withOperations(int count) {
     TreeMap<Key, ClusterCatalog.Stored> entries = new TreeMap<>();
@@ -83,7 +82,18 @@ class CatalogReconcilerTest {
     ClusterView view =
         new ClusterView(
             List.of(
-                new ClusterView.Node(new NodeId("a", 2), "a:1", Optional.empty(), Optional.empty(), true, false, Optional.empty(), false, ClusterView.Node.LATEST, false, Optional.empty())));
+                new ClusterView.Node(
+                    new NodeId("a", 2),
+                    "a:1",
+                    Optional.empty(),
+                    Optional.empty(),
+                    true,
+                    false,
+                    Long.MAX_VALUE,
+                    false,
+                    ClusterView.Node.LATEST,
+                    false,
+                    Long.MAX_VALUE)));
     ClusterCatalog holds = withOperations(0);
     assertThat(CatalogReconciler.joined(holds, view, "b", 0)).isEmpty();
 

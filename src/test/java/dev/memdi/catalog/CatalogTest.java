@@ -80,9 +80,7 @@ class CatalogTest {
 
   private static ClusterView view(NodeId... nodes) {
     return new ClusterView(
-        Stream.of(nodes)
-            .map(id -> ViewNodes.of(id, id.name() + ":1", true, false))
-            .toList());
+        Stream.of(nodes).map(id -> ViewNodes.of(id, id.name() + ":1", true, false)).toList());
   }
 
   private void awaitOperations(NodeActors node, String... expected) {
@@ -156,7 +154,18 @@ class CatalogTest {
             new ClusterView(
                 List.of(
                     view(self).nodes().getFirst(),
-                    new ClusterView.Node(first, "b:1", Optional.empty(), Optional.empty(), true, true, Optional.empty(), true, ClusterView.Node.LATEST, true, Optional.empty())))));
+                    new ClusterView.Node(
+                        first,
+                        "b:1",
+                        Optional.empty(),
+                        Optional.empty(),
+                        true,
+                        true,
+                        Long.MAX_VALUE,
+                        true,
+                        ClusterView.Node.LATEST,
+                        true,
+                        Long.MAX_VALUE)))));
     a.writer.tell(new CatalogWriter.ViewChanged(view(self)));
     awaitOperations(a, "join a", "join b", "leave b");
     assertThat(a.state("b")).isEqualTo("restarting");

@@ -26,7 +26,18 @@ class CrashesTest {
   private final Crashes crashes = new Crashes();
 
   private static ClusterView.Node node(NodeId id, boolean reachable, boolean stopping) {
-    return new ClusterView.Node(id, "b:1", Optional.empty(), Optional.empty(), reachable, stopping, Optional.empty(), stopping, ClusterView.Node.LATEST, true, Optional.empty());
+    return new ClusterView.Node(
+        id,
+        "b:1",
+        Optional.empty(),
+        Optional.empty(),
+        reachable,
+        stopping,
+        Long.MAX_VALUE,
+        stopping,
+        ClusterView.Node.LATEST,
+        true,
+        Long.MAX_VALUE);
   }
 
   private void see(long millis, ClusterView.Node... nodes) {

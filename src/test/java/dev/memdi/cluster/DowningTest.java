@@ -69,7 +69,18 @@ class DowningTest {
     BehaviorTestKit<Downing.Command> downing =
         BehaviorTestKit.create(Downing.create(Optional.of(C), node -> downed.add(node.id())));
     ClusterView.Node self =
-        new ClusterView.Node(C, "c:25521", Optional.empty(), Optional.empty(), true, false, Optional.empty(), false, ClusterView.Node.LATEST, false, Optional.empty());
+        new ClusterView.Node(
+            C,
+            "c:25521",
+            Optional.empty(),
+            Optional.empty(),
+            true,
+            false,
+            Long.MAX_VALUE,
+            false,
+            ClusterView.Node.LATEST,
+            false,
+            Long.MAX_VALUE);
 
     downing.run(new Downing.ViewChanged(view(self)));
     downing.run(new Downing.ViewChanged(view(silent(A), silent(B), self)));

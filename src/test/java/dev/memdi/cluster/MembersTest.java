@@ -40,11 +40,11 @@ class MembersTest {
                 Optional.empty(),
                 true,
                 leaving,
-                Optional.of(5L),
+                5L,
                 stopping,
                 ClusterView.Node.LATEST,
                 true,
-                Optional.of(9L)));
+                9L));
   }
 
   @Test

@@ -60,11 +60,11 @@ class RealClusterTest {
                 Optional.empty(),
                 true,
                 false,
-                Optional.of(5L),
+                5L,
                 false,
                 ClusterView.Node.LATEST,
                 true,
-                Optional.of(9L)));
+                9L));
   }
 
   @Test

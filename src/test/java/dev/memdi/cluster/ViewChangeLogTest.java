@@ -61,6 +61,7 @@ class ViewChangeLogTest {
 
   private static ClusterView.Node node(
       String name, int incarnation, boolean reachable, boolean leaving) {
-    return ViewNodes.of(new NodeId(name, incarnation), name + ":" + incarnation, reachable, leaving);
+    return ViewNodes.of(
+        new NodeId(name, incarnation), name + ":" + incarnation, reachable, leaving);
   }
 }

@@ -55,11 +55,11 @@ class LimitsTest {
         Optional.empty(),
         true,
         false,
-        Optional.empty(),
+        Long.MAX_VALUE,
         false,
         ClusterView.Node.LATEST,
         holdsData,
-        Optional.of(of(heapMiB, "").commandMemory()));
+        of(heapMiB, "").commandMemory());
   }
 
   @Test

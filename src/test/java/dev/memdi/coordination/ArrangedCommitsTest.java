@@ -22,6 +22,7 @@ import dev.memdi.api.codec.ControlCodec;
 import dev.memdi.api.codec.ControlForms;
 import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.command.ScriptKeys;
+import dev.memdi.command.Scripts;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.routing.ShardCopy;
@@ -692,7 +693,8 @@ class ArrangedCommitsTest {
     Stepped(int home, StoreRules rules) {
       this.home = home;
       this.coordinator =
-          new TransactionCoordinator(home, shards.size(), LIMITS, this::runScript, rules, this);
+          new TransactionCoordinator(
+              home, shards.size(), LIMITS, Scripts.local(this::runScript), rules, this);
       leaders.put(home, this);
     }
 
@@ -809,5 +811,11 @@ class ArrangedCommitsTest {
     public long millis() {
       return millis;
     }
+
+    @Override
+    public void progressed() {}
+
+    @Override
+    public void worksLong() {}
   }
 }

@@ -19,6 +19,7 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.RandomCalls;
 import dev.memdi.command.RandomComparison;
 import dev.memdi.command.ScriptKeys;
+import dev.memdi.command.Scripts;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.routing.ShardCopy;
@@ -59,7 +60,7 @@ class BatchPipelineTest implements CoordinatorHost {
           0,
           1,
           new CoordinatorLimits(32 << 20, Duration.ofSeconds(3)),
-          BatchPipelineTest::runScript,
+          Scripts.local(BatchPipelineTest::runScript),
           StoreRules.SOUND,
           this);
   private final Deque<Sent> inFlight = new ArrayDeque<>();
@@ -472,4 +473,13 @@ class BatchPipelineTest implements CoordinatorHost {
   public long epochMicros() {
     return 0;
   }
+
+  @Override
+  public void progressed() {}
+
+  @Override
+  public void worksLong() {}
+
+  @Override
+  public void keepAlive(Runnable task) {}
 }

@@ -80,7 +80,7 @@ final class CommitModel implements TransactionClients.Nodes {
   }
 
   CommitModel(long seed, StoreRules rules, Checked checked, int shardCount) {
-    this(seed, rules, checked, shardCount, CommitModel::script);
+    this(seed, rules, checked, shardCount, Scripts.local(CommitModel::script));
   }
 
   CommitModel(long seed, StoreRules rules, Checked checked, Scripts scripts) {
@@ -421,5 +421,14 @@ final class CommitModel implements TransactionClients.Nodes {
     public long millis() {
       return now + clockOffset;
     }
+
+    @Override
+    public void progressed() {}
+
+    @Override
+    public void worksLong() {}
+
+    @Override
+    public void keepAlive(Runnable task) {}
   }
 }

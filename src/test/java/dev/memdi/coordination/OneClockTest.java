@@ -16,6 +16,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.command.ScriptKeys;
+import dev.memdi.command.Scripts;
 import dev.memdi.sim.CommitBugs;
 import dev.memdi.sim.TransactionClients;
 import dev.memdi.store.StoreRules;
@@ -104,7 +105,8 @@ class OneClockTest {
 
     Clients(long seed, StoreRules rules, Map<String, Integer> checks) {
       this.model =
-          new CommitModel(seed, rules, TransactionClients.Checked.ALL, OneClockTest::script);
+          new CommitModel(
+              seed, rules, TransactionClients.Checked.ALL, Scripts.local(OneClockTest::script));
       this.random = new SplittableRandom(seed);
       this.checks = checks;
       for (int shard = 0; shard < CommitModel.SHARDS; shard++) {

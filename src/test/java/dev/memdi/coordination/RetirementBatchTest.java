@@ -282,5 +282,14 @@ class RetirementBatchTest {
     public long millis() {
       return 0;
     }
+
+    @Override
+    public void progressed() {}
+
+    @Override
+    public void worksLong() {}
+
+    @Override
+    public void keepAlive(Runnable task) {}
   }
 }

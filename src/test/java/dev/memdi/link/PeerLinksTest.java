@@ -91,7 +91,8 @@ class PeerLinksTest {
 
     ClusterView.Node inView() {
       var address = pekkoAddress();
-      return ViewNodes.of(id, address.getHost().orElseThrow() + ":" + address.getPort().orElseThrow(), true, false);
+      return ViewNodes.of(
+          id, address.getHost().orElseThrow() + ":" + address.getPort().orElseThrow(), true, false);
     }
 
     void sees(Node... nodes) {

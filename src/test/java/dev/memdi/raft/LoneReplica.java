@@ -279,8 +279,7 @@ final class LoneReplica {
     return new ShardReplica.ViewChanged(
         new ClusterView(
             Stream.of(peers)
-                .map(peer ->
-                    ViewNodes.of(peer.id(), peer.address(), true, false))
+                .map(peer -> ViewNodes.of(peer.id(), peer.address(), true, false))
                 .toList()),
         new TreeSet<>());
   }

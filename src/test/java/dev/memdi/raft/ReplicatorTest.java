@@ -146,9 +146,7 @@ class ReplicatorTest {
     LoneReplicator replicator = replicator(BOTH);
     Peer moved = new Peer(Stage.OTHER.id(), "127.0.0.1:99");
     ClusterView view =
-        new ClusterView(
-            List.of(
-                ViewNodes.of(moved.id(), moved.address(), true, false)));
+        new ClusterView(List.of(ViewNodes.of(moved.id(), moved.address(), true, false)));
 
     List<Object> heard =
         replicator.tell(

@@ -46,7 +46,18 @@ class ClusterConditionsTest {
             ? NodeEntries.joined(CatalogEntry.EMPTY, id, 0)
             : NodeEntries.joinedWithoutData(id, 0));
     members.add(
-        new ClusterView.Node(id, name, Optional.empty(), Optional.empty(), true, false, Optional.empty(), false, ClusterView.Node.LATEST, holdsData, Optional.empty()));
+        new ClusterView.Node(
+            id,
+            name,
+            Optional.empty(),
+            Optional.empty(),
+            true,
+            false,
+            Long.MAX_VALUE,
+            false,
+            ClusterView.Node.LATEST,
+            holdsData,
+            Long.MAX_VALUE));
     answers.add(
         new NodeSpace(
             name,

@@ -35,6 +35,17 @@ class ClusterLimitsTest {
   }
 
   static ClusterView.Node node(int level) {
-    return new ClusterView.Node(new NodeId("n" + level, 1), "", Optional.empty(), Optional.empty(), true, false, Optional.of(1L), false, level, true, Optional.empty());
+    return new ClusterView.Node(
+        new NodeId("n" + level, 1),
+        "",
+        Optional.empty(),
+        Optional.empty(),
+        true,
+        false,
+        1L,
+        false,
+        level,
+        true,
+        Long.MAX_VALUE);
   }
 }

@@ -23,8 +23,7 @@ class PrimaryTest {
   private static ClusterView view(String... names) {
     return new ClusterView(
         Stream.of(names)
-            .map(name ->
-                ViewNodes.of(new NodeId(name, 1), name, true, false))
+            .map(name -> ViewNodes.of(new NodeId(name, 1), name, true, false))
             .toList());
   }
 

@@ -478,7 +478,18 @@ final class Cluster {
     members.forEach((id, reachable) -> {
       SimNode machine = machines.get(id);
       nodes.add(
-          new ClusterView.Node(id, machine.address().host().get() + ":" + machine.address().port().get(), Optional.empty(), Optional.empty(), reachable, false, Optional.of(Long.MAX_VALUE), false, levels.get(id), !withoutData.getOrDefault(id.name(), false), Optional.empty()));
+          new ClusterView.Node(
+              id,
+              machine.address().host().get() + ":" + machine.address().port().get(),
+              Optional.empty(),
+              Optional.empty(),
+              reachable,
+              false,
+              Long.MAX_VALUE,
+              false,
+              levels.get(id),
+              !withoutData.getOrDefault(id.name(), false),
+              Long.MAX_VALUE));
     });
     return new ClusterView(nodes);
   }

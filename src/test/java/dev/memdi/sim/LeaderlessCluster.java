@@ -124,7 +124,13 @@ final class LeaderlessCluster implements AutoCloseable {
         world.nodes().stream()
             .filter(node -> names.contains(node.name()) && !absent.contains(node.name()))
             .map(node ->
-                ViewNodes.of(Optional.ofNullable(running.get(node.name())) .map(SimReplica::id) .orElse(new NodeId(node.name(), 1)), node.address().host().get() + ":" + node.address().port().get(), true, false))
+                ViewNodes.of(
+                    Optional.ofNullable(running.get(node.name()))
+                        .map(SimReplica::id)
+                        .orElse(new NodeId(node.name(), 1)),
+                    node.address().host().get() + ":" + node.address().port().get(),
+                    true,
+                    false))
             .toList());
   }
 

@@ -177,7 +177,13 @@ final class SequencedCluster implements AutoCloseable {
         new ClusterView(
             world.nodes().stream()
                 .map(node ->
-                    ViewNodes.of(running.containsKey(node.name()) ? running.get(node.name()).id() : new NodeId(node.name(), 1), node.address().host().get() + ":" + node.address().port().get(), true, false))
+                    ViewNodes.of(
+                        running.containsKey(node.name())
+                            ? running.get(node.name()).id()
+                            : new NodeId(node.name(), 1),
+                        node.address().host().get() + ":" + node.address().port().get(),
+                        true,
+                        false))
                 .toList());
     running
         .values()

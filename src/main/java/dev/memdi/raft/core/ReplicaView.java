@@ -98,6 +98,17 @@ public record ReplicaView(ClusterView view, SortedSet<NodeId> unwanted, List<Pee
   }
 
   private static ClusterView.Node under(NodeId id, ClusterView.Node node) {
-    return new ClusterView.Node(id, node.address(), node.http(), node.resp(), node.reachable(), node.leaving(), node.memory(), node.stopping(), node.level(), true, node.commandMemory());
+    return new ClusterView.Node(
+        id,
+        node.address(),
+        node.http(),
+        node.resp(),
+        node.reachable(),
+        node.leaving(),
+        node.memory(),
+        node.stopping(),
+        node.level(),
+        node.holdsData(),
+        node.commandMemory());
   }
 }

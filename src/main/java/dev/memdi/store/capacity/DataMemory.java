@@ -283,7 +283,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   public void viewChanged(ClusterView view) {
     limits =
         view.holders().nodes().stream()
-            .map(node -> new Limit(node.id().name(), node.memory().orElse(Long.MAX_VALUE)))
+            .map(node -> new Limit(node.id().name(), node.memory()))
             .toList();
     smallest = limits.stream().mapToLong(Limit::bytes).reduce(limit, Math::min);
   }

@@ -30,12 +30,7 @@ final class CallArbitraries {
                     Arbitraries.longs())
                 .as((keys, database, millis, seed) ->
                     new CommandCall(
-                        arguments,
-                        keys.stream().sorted().toList(),
-                        database,
-                        millis,
-                        seed,
-                        5)));
+                        arguments, keys.stream().sorted().toList(), database, millis, seed, 5)));
   }
 
   static Arbitrary<ReplyValue> replies() {

@@ -26,9 +26,7 @@ class CallCodecTest {
 
   @Test
   void callHasItsBytes() {
-    CommandCall call =
-        new CommandCall(
-            List.of(Bytes.utf8("LPOP"), A), List.of(1), 2, 300, 7, 5);
+    CommandCall call = new CommandCall(List.of(Bytes.utf8("LPOP"), A), List.of(1), 2, 300, 7, 5);
     assertBytes(
         new Operation.Steps(List.of(), List.of(new Step.Call(call, true))),
         "0700010d0502d804000000000000000702044c504f500161010101",

@@ -27,9 +27,7 @@ class RebuildPlanTest {
 
   private static ClusterView view(String... nodes) {
     return new ClusterView(
-        Stream.of(nodes)
-            .map(node -> ViewNodes.of(id(node), node, true, false))
-            .toList());
+        Stream.of(nodes).map(node -> ViewNodes.of(id(node), node, true, false)).toList());
   }
 
   @Test

@@ -115,7 +115,18 @@ class AdmissionTest {
     }
 
     ClusterView.Node member(boolean reachable, int shownLevel) {
-      return new ClusterView.Node(admission.own().process(), address, Optional.empty(), Optional.empty(), reachable, false, Optional.empty(), false, shownLevel, holdsData, Optional.empty());
+      return new ClusterView.Node(
+          admission.own().process(),
+          address,
+          Optional.empty(),
+          Optional.empty(),
+          reachable,
+          false,
+          Long.MAX_VALUE,
+          false,
+          shownLevel,
+          holdsData,
+          Long.MAX_VALUE);
     }
   }
 

@@ -15,9 +15,7 @@ class SealScopeTest {
   private final SealScope scope = new SealScope();
 
   private static ClusterView view() {
-    return new ClusterView(
-        List.of(
-            ViewNodes.of(new NodeId("a", 1), "a:1", true, false)));
+    return new ClusterView(List.of(ViewNodes.of(new NodeId("a", 1), "a:1", true, false)));
   }
 
   @Test

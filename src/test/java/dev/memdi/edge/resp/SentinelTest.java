@@ -64,7 +64,18 @@ class SentinelTest {
   }
 
   private static ClusterView.Node member(NodeId id, String resp, boolean reachable) {
-    return new ClusterView.Node(id, "h:1", Optional.empty(), Optional.of(resp), reachable, false, Optional.empty(), false, ClusterView.Node.LATEST, true, Optional.empty());
+    return new ClusterView.Node(
+        id,
+        "h:1",
+        Optional.empty(),
+        Optional.of(resp),
+        reachable,
+        false,
+        Long.MAX_VALUE,
+        false,
+        ClusterView.Node.LATEST,
+        true,
+        Long.MAX_VALUE);
   }
 
   private static RawRespClient admin(int port) {

@@ -53,8 +53,7 @@ class DigestReadsOfNodesTest {
   private static ClusterView view(String... names) {
     return new ClusterView(
         Stream.of(names)
-            .map(name ->
-                ViewNodes.of(new NodeId(name, 1), "at " + name, true, false))
+            .map(name -> ViewNodes.of(new NodeId(name, 1), "at " + name, true, false))
             .toList());
   }
 

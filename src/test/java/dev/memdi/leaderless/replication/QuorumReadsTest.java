@@ -103,8 +103,7 @@ class QuorumReadsTest {
     nodes.changed(
         new ClusterView(
             IntStream.rangeClosed(1, 5)
-                .mapToObj(i ->
-                    ViewNodes.of(new NodeId("n" + i, i), "n" + i, true, false))
+                .mapToObj(i -> ViewNodes.of(new NodeId("n" + i, i), "n" + i, true, false))
                 .toList()));
     nodes.review(clock.nanos());
     nodes.update(replica.others());

@@ -33,7 +33,18 @@ class PrimaryPlanTest {
 
   private static ClusterView.Node node(NodeId id, boolean port, boolean data, boolean leaving) {
     Optional<String> resp = port ? Optional.of(id.name() + ":6379") : Optional.empty();
-    return new ClusterView.Node(id, "", Optional.empty(), resp, true, leaving, Optional.empty(), leaving, 8, data, Optional.empty());
+    return new ClusterView.Node(
+        id,
+        "",
+        Optional.empty(),
+        resp,
+        true,
+        leaving,
+        Long.MAX_VALUE,
+        leaving,
+        8,
+        data,
+        Long.MAX_VALUE);
   }
 
   private void sees(Reach reach) {

@@ -33,8 +33,7 @@ class AssignedMembershipTest {
   private void see(boolean reachable, String... texts) {
     for (String text : texts) {
       NodeId id = Given.id(text);
-      nodes.add(
-          ViewNodes.of(id, Given.peer(id).address(), reachable, false));
+      nodes.add(ViewNodes.of(id, Given.peer(id).address(), reachable, false));
     }
   }
 

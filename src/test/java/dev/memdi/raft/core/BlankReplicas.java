@@ -34,9 +34,7 @@ final class BlankReplicas {
   void see(List<NodeId> nodes) {
     view =
         new ClusterView(
-            nodes.stream()
-                .map(n -> ViewNodes.of(n, n.name() + ":1", true, false))
-                .toList());
+            nodes.stream().map(n -> ViewNodes.of(n, n.name() + ":1", true, false)).toList());
   }
 
   void restart(String old, String young) {

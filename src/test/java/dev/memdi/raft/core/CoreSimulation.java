@@ -278,8 +278,7 @@ final class CoreSimulation implements Host.World {
   private ClusterView view() {
     List<ClusterView.Node> nodes = new ArrayList<>();
     for (Host host : hosts.values()) {
-      nodes.add(
-          ViewNodes.of(host.id, Given.peer(host.id).address(), true, false));
+      nodes.add(ViewNodes.of(host.id, Given.peer(host.id).address(), true, false));
     }
     return new ClusterView(nodes);
   }

@@ -32,8 +32,7 @@ class MembershipPlanTest {
 
   private void see(String text, boolean reachable, boolean leaving) {
     NodeId id = Given.id(text);
-    nodes.add(
-        ViewNodes.of(id, Given.peer(id).address(), reachable, leaving));
+    nodes.add(ViewNodes.of(id, Given.peer(id).address(), reachable, leaving));
   }
 
   private Optional<Action> next() {

@@ -79,8 +79,7 @@ class ReplicaViewTest {
   private static final NodeId SECOND = ReplicaIdentity.next(PROCESS);
 
   private static ReplicaView see(Configuration members, boolean lasting, NodeId... blank) {
-    ClusterView.Node node =
-        ViewNodes.of(PROCESS, "c:9", true, false);
+    ClusterView.Node node = ViewNodes.of(PROCESS, "c:9", true, false);
     return ReplicaView.of(
         new ClusterView(List.of(node)),
         set(),

@@ -45,8 +45,7 @@ class ShardBootstrapTest {
         new ClusterView(
             Stream.concat(
                     blanks.view.nodes().stream(),
-                    Stream.of(
-                        ViewNodes.of(Given.id("d"), "d:1", false, false)))
+                    Stream.of(ViewNodes.of(Given.id("d"), "d:1", false, false)))
                 .toList());
 
     blanks.preVote("a");

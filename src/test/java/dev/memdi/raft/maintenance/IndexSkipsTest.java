@@ -65,7 +65,18 @@ class IndexSkipsTest {
         new ClusterView(
             IntStream.range(0, nodes)
                 .mapToObj(i ->
-                    new ClusterView.Node(id(i), "host:" + i, Optional.empty(), Optional.empty(), true, false, Optional.of(1L), false, ClusterView.Node.LATEST, true, Optional.empty()))
+                    new ClusterView.Node(
+                        id(i),
+                        "host:" + i,
+                        Optional.empty(),
+                        Optional.empty(),
+                        true,
+                        false,
+                        1L,
+                        false,
+                        ClusterView.Node.LATEST,
+                        true,
+                        Long.MAX_VALUE))
                 .toList()));
   }
 

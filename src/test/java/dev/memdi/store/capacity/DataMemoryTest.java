@@ -32,7 +32,18 @@ class DataMemoryTest {
         new ClusterView(
             IntStream.range(0, limits.length)
                 .mapToObj(i ->
-                    new ClusterView.Node(new NodeId("n" + i, 1), "n:" + i, Optional.empty(), Optional.empty(), true, false, Optional.of(limits[i]), false, ClusterView.Node.LATEST, true, Optional.empty()))
+                    new ClusterView.Node(
+                        new NodeId("n" + i, 1),
+                        "n:" + i,
+                        Optional.empty(),
+                        Optional.empty(),
+                        true,
+                        false,
+                        limits[i],
+                        false,
+                        ClusterView.Node.LATEST,
+                        true,
+                        Long.MAX_VALUE))
                 .toList()));
   }
 

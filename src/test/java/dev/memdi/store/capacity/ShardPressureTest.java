@@ -128,7 +128,18 @@ class ShardPressureTest {
   void hotShardSparesItsKeysIfAFullNodeAlsoHasAColdOne() {
     DataMemory memory = new DataMemory(100);
     var full =
-        new ClusterView.Node(new NodeId("full", 1), "full:1", Optional.empty(), Optional.empty(), true, false, Optional.of(100L), false, ClusterView.Node.LATEST, true, Optional.empty());
+        new ClusterView.Node(
+            new NodeId("full", 1),
+            "full:1",
+            Optional.empty(),
+            Optional.empty(),
+            true,
+            false,
+            100L,
+            false,
+            ClusterView.Node.LATEST,
+            true,
+            Long.MAX_VALUE);
     memory.viewChanged(new ClusterView(List.of(full)));
     var _ = memory.share(0);
     KeyspaceUse three = new KeyspaceUse(0, 3, Quota.NONE);

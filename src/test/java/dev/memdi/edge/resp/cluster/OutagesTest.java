@@ -100,9 +100,7 @@ class OutagesTest {
   void nodeWithoutAReplicaWaitsLonger() {
     leaders.viewChanged(
         new ClusterView(
-            Stream.of(SELF, OTHER)
-                .map(id -> ViewNodes.of(id, "h:1", true, false))
-                .toList()));
+            Stream.of(SELF, OTHER).map(id -> ViewNodes.of(id, "h:1", true, false)).toList()));
     answer(1, true);
     answer(Outages.FAILURES_WITHOUT_REPLICA - 1, false);
     assertThat(outages.isInTouch()).isTrue();
