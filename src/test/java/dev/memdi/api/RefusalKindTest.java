@@ -67,6 +67,12 @@ class RefusalKindTest {
               "a write of key 'k' needs a context, which a read of the key returns");
       case NOT_A_DECIMAL -> invalid(kind.with("k"), "the value of key 'k' is not a decimal number");
       case TOO_MANY_COLLECTIONS -> invalid(kind.with(""), "one write creates too many collections");
+      default -> sampleOfOtherCase(kind);
+    };
+  }
+
+  private static Sample sampleOfOtherCase(RefusalKind kind) {
+    return switch (kind) {
       case LARGE_KEY -> tooLarge(kind, "the key");
       case LARGE_PREFIX -> tooLarge(kind, "the prefix");
       case LARGE_VALUE -> tooLarge(kind, "the value");
@@ -102,6 +108,7 @@ class RefusalKindTest {
       case WAIT_TIMED_OUT -> unavailable(kind, "the wait has timed out");
       case WAIT_CANCELLED -> unavailable(kind, "the wait was cancelled");
       case CANCELLED_BY_APPLICATION -> unavailable(kind, "the application has cancelled the wait");
+      default -> throw new AssertionError("add a sample of " + kind);
     };
   }
 
