@@ -124,21 +124,14 @@ public final class NodeSocket {
   }
 
   /**
-   * Checks the reply to {@code HELLO}, which names no version before release 0.4.0. This is no
-   * denial: another node may have been upgraded already.
+   * Checks the reply to {@code HELLO}, in which a node with this client's protocol names its version. This is no denial, since another address may be right.
    */
   private static void requireSupported(RespMessage hello) throws IOException {
     List<ReplyValue> fields =
         hello.value() instanceof ReplyValue.Aggregate map ? map.items() : List.of();
-    int at = fields.indexOf(ReplyValue.bulk(Bytes.utf8("memdi_version")));
-    boolean isSupported =
-        at >= 0
-            && at + 1 < fields.size()
-            && fields.get(at + 1) instanceof ReplyValue.Bulk(Bytes version)
-            && !version.utf8().matches("0\\.[45]\\.0(-SNAPSHOT)?");
-    if (!isSupported) {
+    if (!fields.contains(ReplyValue.bulk(Bytes.utf8("memdi_version")))) {
       throw new IOException(
-          "this is no node of memdi 0.6.0 or later: upgrade the cluster, or use the client of its release");
+          "this is no node of memdi 0.6.0 or later: check the address, or upgrade the cluster");
     }
   }
 

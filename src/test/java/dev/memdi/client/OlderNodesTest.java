@@ -7,27 +7,28 @@ import dev.memdi.RefusedException;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import java.io.IOException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The client uses only nodes of release 0.6.0 or later. */
+/** The client skips servers that lack its protocol, such as the nodes of the first releases. */
 @Timeout(30)
 class OlderNodesTest {
-  @ParameterizedTest
-  @ValueSource(strings = {"", "0.4.0", "0.5.0", "0.5.0-SNAPSHOT"})
-  void errorSaysWhatToDo(String version) throws IOException {
-    try (FixedAnswerNode old = node("old", version)) {
+  @Test
+  void errorSaysWhatToDo() throws IOException {
+    try (FixedAnswerNode old = node("old", "")) {
       assertThatThrownBy(() -> MemdiClient.connect("memdi://127.0.0.1:" + old.port()))
           .isInstanceOf(RefusedException.class)
           .hasMessageContainingAll(":" + old.port(), "0.6.0 or later", "upgrade the cluster");
     }
   }
 
+  /** A node in an application's fat jar reports the application's version. */
   @ParameterizedTest
-  @ValueSource(strings = {"0.6.0", "0.6.0-SNAPSHOT", "0.10.0", "0.40.0", "1.0.0", "development"})
+  @ValueSource(strings = {"0.6.0", "0.5.0", "development"})
   void newerNodeServesBesideAnOlderOne(String version) throws IOException {
-    try (FixedAnswerNode old = node("old", "0.5.0");
+    try (FixedAnswerNode old = node("old", "");
         FixedAnswerNode newer = node("newer", version);
         MemdiClient client =
             MemdiClient.connect(
