@@ -124,7 +124,8 @@ public final class NodeSocket {
   }
 
   /**
-   * Checks the reply to {@code HELLO}, in which a node with this client's protocol names its version. This is no denial, since another address may be right.
+   * Checks the reply to {@code HELLO}, in which a node with this client's protocol names its
+   * version. This is no denial, since another address may be right.
    */
   private static void requireSupported(RespMessage hello) throws IOException {
     List<ReplyValue> fields =

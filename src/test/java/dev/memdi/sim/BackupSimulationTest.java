@@ -1,7 +1,6 @@
 package dev.memdi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Refusal;
 import dev.memdi.routing.Router;
@@ -10,6 +9,7 @@ import dev.memdi.sim.engine.Nemesis;
 import dev.memdi.sim.engine.RunTrace;
 import dev.memdi.sim.engine.World;
 import dev.memdi.store.StoreRules;
+import dev.memdi.testing.PlantedBug;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +44,7 @@ class BackupSimulationTest {
 
   @Test
   void aLeaderThatOpensItsSnapshotLateHasNoLaterWrite() {
-    runWithSlowLink(SCENARIO);
+    runWithSlowLink(SCENARIO, 1);
   }
 
   @Test
@@ -56,12 +56,13 @@ class BackupSimulationTest {
             return false;
           }
         };
-    assertThatThrownBy(() -> runWithSlowLink(SCENARIO.with(Bug.of("no pause for backups", bent))))
-        .hasStackTraceContaining("is from one point in time");
+    Bug bug = Bug.of("no pause for backups", bent);
+    new PlantedBug("no pause for backups", "is from one point in time", 1)
+        .assertCaught(40, seed -> runWithSlowLink(SCENARIO.with(bug), seed));
   }
 
-  private static void runWithSlowLink(Scenario scenario) {
-    try (World world = new World(1, RunTrace.ofHash())) {
+  private static void runWithSlowLink(Scenario scenario, long seed) {
+    try (World world = new World(seed, RunTrace.ofHash())) {
       Bank bank = new Bank(world, scenario);
       bank.slowDownCoordinator();
       bank.play(bank::backUp);
