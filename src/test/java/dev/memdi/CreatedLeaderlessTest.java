@@ -8,6 +8,7 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.EngineNames;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.LeaderlessKeyspace;
@@ -33,7 +34,8 @@ class CreatedLeaderlessTest extends OperatedCluster {
                 cluster
                     .node(node)
                     .clusterAdministration()
-                    .execute(new AdminCommand.CreateLeaderlessKeyspace(wanted))))
+                    .execute(
+                        new AdminCommand.CreateLeaderlessKeyspace(wanted, EngineNames.MEMORY))))
         .isEqualTo(new Verdict.Accepted("keyspace %s is created".formatted(wanted.name())));
   }
 

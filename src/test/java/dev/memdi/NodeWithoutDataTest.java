@@ -13,6 +13,7 @@ import dev.memdi.api.ClusterPlacement;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
+import dev.memdi.api.EngineNames;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
@@ -110,7 +111,8 @@ class NodeWithoutDataTest {
                               Ack.QUORUM,
                               Consistency.QUORUM,
                               Siblings.HIDDEN,
-                              LeaderlessKeyspace.EVERYWHERE)))))
+                              LeaderlessKeyspace.EVERYWHERE),
+                          EngineNames.MEMORY))))
           .isInstanceOf(Verdict.Accepted.class);
       awaitWell(admin);
 

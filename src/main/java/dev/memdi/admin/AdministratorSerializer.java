@@ -206,8 +206,9 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
 
   private static void writeShortage(SpaceReport report, ByteWriter out) {
     SpaceReport.Loan loan = report.loan();
-    Map<Integer, Long> bytes =
-        new TreeMap<>(Map.of(LOAN_EXCESS, loan.excess(), LOAN_BLOCKED, loan.blocked()));
+    Map<Integer, Long> bytes = new TreeMap<>();
+    bytes.put(LOAN_EXCESS, loan.excess());
+    bytes.put(LOAN_BLOCKED, loan.blocked());
     bytes.values().removeIf(count -> count == 0);
     bytes.putAll(report.heap());
     out.putList(

@@ -43,36 +43,7 @@ public record ClusterPlacement(
       int holds,
       int leads,
       boolean drained,
-      boolean holdsData) {
-    /** A node that holds data. */
-    public Node(
-        String name,
-        String zone,
-        String state,
-        Optional<Long> since,
-        boolean reachable,
-        Space memory,
-        Space disk,
-        int holds,
-        int leads,
-        boolean drained) {
-      this(name, zone, state, since, reachable, memory, disk, holds, leads, drained, true);
-    }
-
-    /** A node that is not drained. */
-    public Node(
-        String name,
-        String zone,
-        String state,
-        Optional<Long> since,
-        boolean reachable,
-        Space memory,
-        Space disk,
-        int holds,
-        int leads) {
-      this(name, zone, state, since, reachable, memory, disk, holds, leads, false);
-    }
-  }
+      boolean holdsData) {}
 
   /** How many bytes are used, and how many there are, each if it is known. */
   public record Space(Optional<Long> used, Optional<Long> capacity) {

@@ -28,9 +28,4 @@ public record ReplicaMove(
     from = List.copyOf(from);
     to = List.copyOf(to);
   }
-
-  /** A move of which no more is known. */
-  public ReplicaMove(int shard, List<String> from, List<String> to, Optional<Long> lag) {
-    this(shard, from, to, lag, "", Optional.empty(), Optional.empty(), "");
-  }
 }

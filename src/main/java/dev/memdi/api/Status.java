@@ -148,13 +148,7 @@ public final class Status {
       Optional<String> http,
       String state,
       boolean reachable,
-      boolean holdsData) {
-    /** A node that holds data. */
-    public Member(
-        NodeId id, String address, Optional<String> http, String state, boolean reachable) {
-      this(id, address, http, state, reachable, true);
-    }
-  }
+      boolean holdsData) {}
 
   /** A shard as its leader reports it; {@code leader} is empty if there is none. */
   public record Shard(

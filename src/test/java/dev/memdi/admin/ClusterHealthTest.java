@@ -249,7 +249,7 @@ class ClusterHealthTest {
   private static String problemWith(Status.Peer third) {
     List<Status.Member> nodes =
         Stream.of("a", "b", "c")
-            .map(name -> new Status.Member(id(name), "", Optional.empty(), "up", true))
+            .map(name -> new Status.Member(id(name), "", Optional.empty(), "up", true, true))
             .toList();
     Status.Shard shard =
         new Status.Shard(

@@ -156,11 +156,7 @@ public sealed interface AdminCommand {
 
   /** Creates a leaderless keyspace. The cluster chooses its number. */
   record CreateLeaderlessKeyspace(LeaderlessKeyspace keyspace, String engine)
-      implements AdminCommand {
-    public CreateLeaderlessKeyspace(LeaderlessKeyspace keyspace) {
-      this(keyspace, EngineNames.MEMORY);
-    }
-  }
+      implements AdminCommand {}
 
   /**
    * Gives a storage engine to a keyspace that was created at run time without one. Each node moves

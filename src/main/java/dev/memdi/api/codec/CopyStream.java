@@ -52,11 +52,6 @@ public final class CopyStream {
       entries = List.copyOf(entries);
     }
 
-    /** A page of values. */
-    public Page(List<Result.Entry> entries) {
-      this(entries, false);
-    }
-
     /** The number of keys that begin in this page. */
     public long keys() {
       return collections ? CollectionPart.firstOf(entries).size() : entries.size();

@@ -38,11 +38,6 @@ public sealed interface LoggedCommand {
         long incarnation, long floor, long sequence, Operation.Write write, WriteBounds bounds) {
       this(incarnation, floor, sequence, write, bounds, false, Allowance.ANY, null);
     }
-
-    /** Creates a write without bounds. */
-    public Client(long incarnation, long floor, long sequence, Operation.Write write) {
-      this(incarnation, floor, sequence, write, WriteBounds.WIDEST);
-    }
   }
 
   /**

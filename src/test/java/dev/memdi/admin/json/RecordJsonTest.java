@@ -104,7 +104,8 @@ class RecordJsonTest {
   void placementHasNullForUnknownValues() throws IOException {
     var space = ClusterPlacement.Space.UNKNOWN;
     var node =
-        new ClusterPlacement.Node("a", "", "draining", Optional.of(0L), true, space, space, 1, 0);
+        new ClusterPlacement.Node(
+            "a", "", "draining", Optional.of(0L), true, space, space, 1, 0, false, true);
     var shard =
         new ClusterPlacement.Shard(
             0, List.of("a"), List.of(), Optional.empty(), "", Optional.empty(), Optional.empty());
@@ -138,7 +139,16 @@ class RecordJsonTest {
 
   @Test
   void moveLeavesOutUnknownProgress() throws IOException {
-    var move = new ReplicaMove(0, List.of("a"), List.of(), Optional.of(0L));
+    var move =
+        new ReplicaMove(
+            0,
+            List.of("a"),
+            List.of(),
+            Optional.of(0L),
+            "",
+            Optional.empty(),
+            Optional.empty(),
+            "");
     assertJson(
         MovesJson.of(List.of(move), KEYSPACES),
 """

@@ -50,7 +50,9 @@ class BurstTest {
       List<LoggedCommand> expected = new ArrayList<>();
       for (int i = 0; i < writes.size(); i++) {
         encoder.add(sequences.get(i), writes.get(i));
-        expected.add(new LoggedCommand.Client(incarnation, floor, sequences.get(i), writes.get(i)));
+        expected.add(
+            new LoggedCommand.Client(
+                incarnation, floor, sequences.get(i), writes.get(i), WriteBounds.WIDEST));
       }
       int size = encoder.sizeInBytes();
       Burst burst = encoder.build(floor);

@@ -42,7 +42,7 @@ class CopyStreamTest {
   @Property(tries = 100)
   void whatIsWrittenIsRead(@ForAll("pages") List<List<Result.Entry>> pages) throws IOException {
     List<CopyStream.Part> parts = new ArrayList<>(List.of(HEAD));
-    pages.forEach(page -> parts.add(new CopyStream.Page(page)));
+    pages.forEach(page -> parts.add(new CopyStream.Page(page, false)));
     parts.add(new CopyStream.End(7));
     CopyStream.Decoder decoder = decoder(stream(parts.toArray(CopyStream.Part[]::new)));
     for (CopyStream.Part part : parts) {

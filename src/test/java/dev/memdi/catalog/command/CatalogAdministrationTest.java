@@ -272,7 +272,7 @@ class CatalogAdministrationTest {
       return CompletableFuture.completedFuture(
           new Status.Cluster(
               Stream.of(a, new NodeId("b", 1))
-                  .map(id -> new Status.Member(id, "", Optional.empty(), "up", true))
+                  .map(id -> new Status.Member(id, "", Optional.empty(), "up", true, true))
                   .toList(),
               List.of(
                   new Status.Shard(

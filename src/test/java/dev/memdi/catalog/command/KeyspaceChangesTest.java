@@ -551,7 +551,8 @@ class KeyspaceChangesTest {
                           name + ":1",
                           Optional.empty(),
                           "up",
-                          names.indexOf(name) < answering))
+                          names.indexOf(name) < answering,
+                          true))
                   .toList(),
               Stream.concat(IntStream.of(0).boxed(), IntStream.range(1024, 1040).boxed())
                   .map(shard ->

@@ -38,7 +38,7 @@ class MoveProgressTest {
   private ReplicaMove move() {
     Status.Shard shard = new Status.Shard(3, leader, 1, commitIndex, members);
     Status.Member receiver =
-        new Status.Member(RECEIVER, "", Optional.empty(), "up", isReceiverThere);
+        new Status.Member(RECEIVER, "", Optional.empty(), "up", isReceiverThere, true);
     Status.Cluster cluster = new Status.Cluster(List.of(receiver), List.of(shard));
     return new MoveProgress(cluster, usage).of(shard, List.of("b"), to, "drain");
   }

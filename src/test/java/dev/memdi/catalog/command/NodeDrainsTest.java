@@ -167,7 +167,8 @@ class NodeDrainsTest {
     NodeId a = new NodeId("a", 1);
     Status.Peer replica = new Status.Peer(a, true, Optional.empty());
     return new Status.Cluster(
-        List.of(new Status.Member(new NodeId("c", 1), "", Optional.empty(), "removing", true)),
+        List.of(
+            new Status.Member(new NodeId("c", 1), "", Optional.empty(), "removing", true, true)),
         List.of(new Status.Shard(0, Optional.of(a), 1, 1, List.of(replica))));
   }
 

@@ -54,7 +54,7 @@ class NodeRemovalsTest {
               nodes.stream()
                   .map(name ->
                       new Status.Member(
-                          id(name), "", Optional.empty(), "up", !silent.contains(name)))
+                          id(name), "", Optional.empty(), "up", !silent.contains(name), true))
                   .toList(),
               List.of(
                   new Status.Shard(

@@ -25,8 +25,8 @@ class PlacementViewTest {
   private static final Status.Cluster CLUSTER =
       new Status.Cluster(
           Stream.of("a", "b")
-              .map(
-                  name -> new Status.Member(id(name), "", Optional.empty(), "up", name.equals("a")))
+              .map(name ->
+                  new Status.Member(id(name), "", Optional.empty(), "up", name.equals("a"), true))
               .toList(),
           List.of(
               new Status.Shard(
@@ -149,7 +149,9 @@ class PlacementViewTest {
                 new ClusterPlacement.Space(Optional.of(10L), Optional.of(20L)),
                 new ClusterPlacement.Space(Optional.of(30L), Optional.of(40L)),
                 1,
-                1));
+                1,
+                false,
+                true));
     assertThat(placement.nodes())
         .extracting(ClusterPlacement.Node::name)
         .containsExactly("a", "b", "c");
@@ -184,7 +186,9 @@ class PlacementViewTest {
                 ClusterPlacement.Space.UNKNOWN,
                 ClusterPlacement.Space.UNKNOWN,
                 1,
-                0));
+                0,
+                false,
+                true));
     assertThat(placement.shards().getFirst().seats()).isEmpty();
     assertThat(placement.shards().getFirst().size()).isEmpty();
     assertThat(placement.balancer()).isEmpty();

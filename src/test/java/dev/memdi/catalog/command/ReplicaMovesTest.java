@@ -39,7 +39,8 @@ class ReplicaMovesTest {
     return new Status.Cluster(
         Stream.of("a", "b", "c", "d")
             .map(name ->
-                new Status.Member(new NodeId(name, 1), name + ":1", Optional.empty(), "up", true))
+                new Status.Member(
+                    new NodeId(name, 1), name + ":1", Optional.empty(), "up", true, true))
             .toList(),
         List.of(
             new Status.Shard(

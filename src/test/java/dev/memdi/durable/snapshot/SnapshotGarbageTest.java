@@ -97,7 +97,7 @@ class SnapshotGarbageTest {
           long next = 0;
           do {
             page = snapshot.page(next, CHUNK_BYTES, 0);
-            encoder.encode(new CopyStream.Page(page.entries()));
+            encoder.encode(new CopyStream.Page(page.entries(), false));
             next = page.next();
           } while (!page.last());
         };

@@ -100,8 +100,9 @@ public final class FakeAdministration extends StandInAdministration {
     return done(
         new Status.Cluster(
             List.of(
-                new Status.Member(N1, "127.0.0.1:25521", Optional.of("127.0.0.1:3001"), "up", true),
-                new Status.Member(N2, "127.0.0.1:25522", Optional.empty(), "leaving", false)),
+                new Status.Member(
+                    N1, "127.0.0.1:25521", Optional.of("127.0.0.1:3001"), "up", true, true),
+                new Status.Member(N2, "127.0.0.1:25522", Optional.empty(), "leaving", false, true)),
             List.of(new Status.Shard(0, Optional.of(N1), 3, 41, List.of(peer())))));
   }
 
@@ -252,7 +253,9 @@ public final class FakeAdministration extends StandInAdministration {
                     new ClusterPlacement.Space(Optional.of(1200L), Optional.of(5000L)),
                     new ClusterPlacement.Space(Optional.of(900L), Optional.of(80_000L)),
                     1,
-                    1),
+                    1,
+                    false,
+                    true),
                 new ClusterPlacement.Node(
                     "n2:25521",
                     "",
@@ -262,7 +265,9 @@ public final class FakeAdministration extends StandInAdministration {
                     ClusterPlacement.Space.UNKNOWN,
                     ClusterPlacement.Space.UNKNOWN,
                     1,
-                    0)),
+                    0,
+                    false,
+                    true)),
             List.of(
                 new ClusterPlacement.Shard(
                     0,

@@ -21,6 +21,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.edge.http.data.ManualClock;
+import dev.memdi.raft.LogPage;
 import dev.memdi.raft.SnapshotExporter;
 import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.routing.FakeRouter;
@@ -142,6 +143,12 @@ public final class InMemoryRouter extends FakeRouter {
       int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
     shards[shard].raise(floor);
     whenDone.accept(Optional.empty());
+  }
+
+  @Override
+  public void readLog(
+      int shard, long reader, LogPosition after, int maxBytes, Consumer<LogPage> whenDone) {
+    whenDone.accept(LogPage.of(LogPage.Status.SILENT));
   }
 
   @Override

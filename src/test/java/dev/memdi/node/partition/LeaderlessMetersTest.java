@@ -7,6 +7,7 @@ import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.EngineNames;
 import dev.memdi.api.Key;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Siblings;
@@ -57,7 +58,10 @@ class LeaderlessMetersTest {
       meters.refresh();
       assertThat(values(registry, "memdi.leaderless.keys")).isEqualTo(Map.of("presence", 0.0));
 
-      assertThat(now(administration.execute(new AdminCommand.CreateLeaderlessKeyspace(CARTS))))
+      assertThat(
+              now(
+                  administration.execute(
+                      new AdminCommand.CreateLeaderlessKeyspace(CARTS, EngineNames.MEMORY))))
           .isInstanceOf(Verdict.Accepted.class);
       meters.refresh();
       now(cluster.node(0).keyspace("carts").set(Key.utf8("k"), Bytes.utf8("12")));
