@@ -88,6 +88,17 @@ public final class FeatureCheck {
     };
   }
 
+  /**
+   * Whether an operation depends on the feature level or the limits of the cluster. The limits of a
+   * node that has not joined may refuse a long value, or allow more memory than a replica has.
+   */
+  static boolean needsClusterView(Operation operation) {
+    return needsLeader(operation)
+        || mayMeetLimit(operation)
+        || (operation instanceof Operation.Steps all
+            && !all.steps().stream().allMatch(Step.Make.class::isInstance));
+  }
+
   /** Whether one step may exceed a limit, so that it matters whether the others are applied. */
   static boolean mayMeetLimit(Operation operation) {
     if (operation instanceof Operation.Steps all

@@ -139,15 +139,14 @@ final class SessionCore {
     return Optional.empty();
   }
 
-  /** Chooses the encoding, and holds commands and transactions until this node has joined. */
+  /** Chooses the encoding, and holds all but plain writes and reads until this node has joined. */
   private void prepare(PendingOperation pending) {
-    boolean mayMeetLimit = FeatureCheck.mayMeetLimit(pending.operation());
     if (pending.mayWait()) {
       pending.encodeAs(Encoding.PACED);
-    } else if (mayMeetLimit) {
+    } else if (FeatureCheck.mayMeetLimit(pending.operation())) {
       pending.encodeAs(Encoding.WHOLE);
     }
-    if (!window.hasJoined() && (mayMeetLimit || FeatureCheck.needsLeader(pending.operation()))) {
+    if (!window.hasJoined() && FeatureCheck.needsClusterView(pending.operation())) {
       requests.hold(pending, Hold.CLUSTER_VIEW);
     }
   }

@@ -504,6 +504,17 @@ class SessionCoreTest {
   }
 
   @Test
+  void singleStepWaitsForTheLimitsOfTheSmallestNode() {
+    Step append = new Step.OnStrings(new Step.Splice(Key.utf8("k"), Step.Splice.END, Bytes.utf8("a")));
+    assertThat(add(new Operation.Steps(List.of(), List.of(append)))).isEmpty();
+    assertThat(core.takeWrites(0)).isEmpty();
+
+    seeCluster(ClusterView.Node.LATEST);
+
+    assertThat(onlySentWrite().write()).isEqualTo(new Operation.Steps(List.of(), List.of(append)));
+  }
+
+  @Test
   void commandAboveTheLevelOfTheClusterIsRefusedAlsoIfItHasWaitedForThatLevel() {
     List<Bytes> words = List.of(Bytes.utf8("next"), Bytes.utf8("k"));
     DataCommand.Action ofNextRelease =

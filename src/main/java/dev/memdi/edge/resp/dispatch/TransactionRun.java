@@ -39,7 +39,7 @@ import java.util.function.Supplier;
 /**
  * One {@code EXEC}. The steps of all commands are one atomic write. Commands without steps run in
  * order after it has succeeded. A read of all keys, such as {@code DBSIZE}, has no step in a
- * leaderless keyspace . It then runs first if it was queued before the writes. One of {@link
+ * leaderless keyspace. It then runs first if it was queued before the writes. One of {@link
  * OwnRefusals} discards the whole transaction. Runs on the connection's thread.
  */
 public final class TransactionRun {
