@@ -35,6 +35,10 @@ class ClusterLimitsTest {
   }
 
   static ClusterView.Node node(int level) {
+    return node(level, Long.MAX_VALUE);
+  }
+
+  static ClusterView.Node node(int level, long commandMemory) {
     return new ClusterView.Node(
         new NodeId("n" + level, 1),
         "",
@@ -46,6 +50,6 @@ class ClusterLimitsTest {
         false,
         level,
         true,
-        Long.MAX_VALUE);
+        commandMemory);
   }
 }

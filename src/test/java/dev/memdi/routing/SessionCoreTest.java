@@ -482,7 +482,9 @@ class SessionCoreTest {
   }
 
   private void seeCluster(int level) {
-    var _ = core.viewChanged(new ClusterView(List.of(ClusterLimitsTest.node(level))));
+    long commandMemory = Settings.from(ConfigFactory.empty()).limits().commandMemory();
+    var _ =
+        core.viewChanged(new ClusterView(List.of(ClusterLimitsTest.node(level, commandMemory))));
   }
 
   private LoggedCommand.Client onlySentWrite() {
@@ -505,7 +507,8 @@ class SessionCoreTest {
 
   @Test
   void singleStepWaitsForTheLimitsOfTheSmallestNode() {
-    Step append = new Step.OnStrings(new Step.Splice(Key.utf8("k"), Step.Splice.END, Bytes.utf8("a")));
+    Step append =
+        new Step.OnStrings(new Step.Splice(Key.utf8("k"), Step.Splice.END, Bytes.utf8("a")));
     assertThat(add(new Operation.Steps(List.of(), List.of(append)))).isEmpty();
     assertThat(core.takeWrites(0)).isEmpty();
 
@@ -627,9 +630,7 @@ class SessionCoreTest {
         Settings.from(ConfigFactory.parseString("memdi.limits.command-memory = 64MiB"));
     var session =
         new SessionCore(0, 1, small::limits, 1 << 20, new Latencies(), memory, granted::add);
-    var _ =
-        session.viewChanged(
-            new ClusterView(List.of(ClusterLimitsTest.node(ClusterView.Node.LATEST))));
+    var _ = session.viewChanged(clusterOf(1, small));
     assertThat(session.add(new Submission(setOf(5 << 20), _ -> {}).with(Pacing.WAIT), 0)).isEmpty();
     return session;
   }
@@ -676,9 +677,13 @@ class SessionCoreTest {
             ConfigFactory.parseString("memdi.limits { command-memory = 110MiB, value = 24MiB }"));
     var session =
         new SessionCore(0, 1, small::limits, 1 << 20, new Latencies(), memory, granted::add);
-    ClusterView.Node node = ClusterLimitsTest.node(ClusterView.Node.LATEST);
-    var _ = session.viewChanged(new ClusterView(Collections.nCopies(nodes, node)));
+    var _ = session.viewChanged(clusterOf(nodes, small));
     return session;
+  }
+
+  private static ClusterView clusterOf(int nodes, Settings settings) {
+    var node = ClusterLimitsTest.node(ClusterView.Node.LATEST, settings.limits().commandMemory());
+    return new ClusterView(Collections.nCopies(nodes, node));
   }
 
   private void assertRefusalForCopies(int nodes, Request request, boolean refused) {
@@ -883,18 +888,10 @@ class SessionCoreTest {
   void oversizedWritesTakeTurnsAndAreJudgedByTheHeapAtTheirTurn() {
     String limits =
         "memdi.limits { session-pending-bytes = 2MiB, value = 1MiB, message = 8MiB, command-memory = 16MiB }";
+    Settings small = Settings.from(ConfigFactory.parseString(limits));
     var session =
-        new SessionCore(
-            0,
-            1,
-            Settings.from(ConfigFactory.parseString(limits))::limits,
-            1 << 20,
-            new Latencies(),
-            memory,
-            granted::add);
-    var _ =
-        session.viewChanged(
-            new ClusterView(List.of(ClusterLimitsTest.node(ClusterView.Node.LATEST))));
+        new SessionCore(0, 1, small::limits, 1 << 20, new Latencies(), memory, granted::add);
+    var _ = session.viewChanged(clusterOf(1, small));
     memory.besideData(() -> 16 << 20);
     Request large = pop().of(Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[3 << 20])));
     List<Outcome> outcomes = new ArrayList<>();
