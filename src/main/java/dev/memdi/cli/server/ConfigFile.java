@@ -10,7 +10,6 @@ import com.typesafe.config.ConfigIncluder;
 import com.typesafe.config.ConfigIncluderFile;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
-import com.typesafe.config.ConfigParseable;
 import com.typesafe.config.ConfigValue;
 import dev.memdi.api.TextFile;
 import dev.memdi.config.RedisConfText;
@@ -21,11 +20,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the configuration file of {@code --config}, and checks it for likely mistakes. */
 public final class ConfigFile {
   private static final String SECTION = "memdi";
+  private static final List<String> EXTENSIONS = List.of(".conf", ".json", ".properties");
+  private static final int MAX_INCLUDE_DEPTH = 50;
 
   private ConfigFile() {}
 
@@ -46,26 +49,28 @@ public final class ConfigFile {
       throw new ConfigException.Generic(
           "--config %s: user %s cannot read it".formatted(file, System.getProperty("user.name")));
     }
-    String text = checkedText(file);
-    if (RedisConfText.matches(text)) {
-      throw new ConfigException.Generic("--config " + file + ": " + RedisConfText.advice(file));
-    }
-    var options = ConfigParseOptions.defaults().setAllowMissing(false);
-    return ConfigFactory.parseFile(file.toFile(), options.setIncluder(new CheckedIncludes(null)));
+    return parse(file, 0);
   }
 
-  /** Empty for a pipe, which can be read once only. */
-  private static String checkedText(Path file) {
+  /** HOCON's own reader would replace invalid bytes, and not end a comment at a lone CR. */
+  private static Config parse(Path file, int depth) {
+    String text;
     try {
-      String text = Files.isRegularFile(file) ? TextFile.read(file) : "";
-      if (text.strip().contains("\n") && !Files.readString(file).contains("\n")) {
-        // HOCON's parser would see one line, so a comment would hide all settings after it.
-        throw new IOException(file + " has lines that end with CR only: save the file with LF");
-      }
-      return text;
+      text = TextFile.read(file);
     } catch (IOException e) {
       throw new ConfigException.Generic("--config " + e.getMessage(), e);
     }
+    if (depth == 0 && RedisConfText.matches(text)) {
+      throw new ConfigException.Generic("--config " + file + ": " + RedisConfText.advice(file));
+    } else if (depth > MAX_INCLUDE_DEPTH) {
+      throw new ConfigException.Generic("--config " + file + ": its includes form a cycle");
+    }
+    return ConfigFactory.parseString(
+        text,
+        ConfigParseOptions.defaults()
+            .setOriginDescription(file.toString())
+            .setSyntaxFromFilename(file.toString())
+            .setIncluder(new Includes(file, depth + 1, null)));
   }
 
   /** Lists settings that have no effect but were probably meant to have one. */
@@ -90,31 +95,35 @@ public final class ConfigFile {
     return warnings;
   }
 
-  /** Checks each included file before HOCON's parser reads it, which replaces invalid bytes. */
-  private record CheckedIncludes(@Nullable ConfigIncluder standard)
+  /** Reads the files that {@code parent} includes, and leaves all else to HOCON's includer. */
+  private record Includes(Path parent, int depth, @Nullable ConfigIncluder standard)
       implements ConfigIncluder, ConfigIncluderFile {
     @Override
     public ConfigIncluder withFallback(ConfigIncluder fallback) {
-      return new CheckedIncludes(fallback);
+      return new Includes(parent, depth, fallback);
     }
 
     @Override
     public ConfigObject include(ConfigIncludeContext context, String name) {
-      ConfigParseable found = context.relativeTo(withExtension(name));
-      if (found != null && found.origin().filename() != null) {
-        var _ = checkedText(Path.of(found.origin().filename()));
-      }
-      return requireNonNull(standard).include(context, name);
+      return read(parent.resolveSibling(name).toString())
+          .orElseGet(() -> requireNonNull(standard).include(context, name));
     }
 
     @Override
     public ConfigObject includeFile(ConfigIncludeContext context, File file) {
-      var _ = checkedText(Path.of(withExtension(file.getPath())));
-      return ((ConfigIncluderFile) requireNonNull(standard)).includeFile(context, file);
+      return read(file.getPath())
+          .orElseGet(() -> ((ConfigIncluderFile) requireNonNull(standard)).includeFile(context, file));
     }
 
-    private static String withExtension(String name) {
-      return name.matches(".*\\.(conf|json|properties)") ? name : name + ".conf";
+    /** In HOCON, a name without an extension stands for the files of all three formats. */
+    private Optional<ConfigObject> read(String name) {
+      return (EXTENSIONS.stream().anyMatch(name::endsWith)
+              ? Stream.of(name)
+              : EXTENSIONS.stream().map(name::concat))
+          .map(Path::of)
+          .filter(Files::exists)
+          .map(file -> parse(file, depth).root())
+          .reduce(ConfigObject::withFallback);
     }
   }
 }

@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -208,10 +210,46 @@ class NodeCommandTest {
   }
 
   @Test
-  void linesThatEndWithCrAreRefused() throws Exception {
-    Path mac = Files.writeString(directory.resolve("cr.conf"), "memdi {}\r# a\rmemdi.b = 1\r");
+  void loneCrEndsAComment() throws Exception {
+    Path mixed = Files.writeString(directory.resolve("cr.conf"), "memdi {}\n# a\rmemdi.b = 1\r");
 
-    assertThat(refuse("--config=" + mac)).contains(mac + " has lines that end with CR only");
+    assertThat(ConfigFile.read(mixed).getInt("memdi.b")).isEqualTo(1);
+  }
+
+  @Test
+  void includeWithoutAnExtensionMergesAllFormats() throws Exception {
+    Path outer = Files.writeString(directory.resolve("outer.conf"), "memdi { include \"in\" }");
+    Files.writeString(directory.resolve("in.conf"), "a = conf, d = ${c}");
+    Files.writeString(directory.resolve("in.json"), "{\"a\": \"json\", \"b\": \"json\"}");
+    Files.writeString(directory.resolve("in.properties"), "\ufeffc=x:y\nb=properties");
+
+    assertThat(ConfigFile.read(outer).resolve().getObject("memdi").unwrapped())
+        .isEqualTo(Map.of("a", "conf", "b", "json", "c", "x:y", "d", "x:y"));
+  }
+
+  @Test
+  void missingOrCyclicIncludeIsRefused() throws Exception {
+    Path file = Files.writeString(directory.resolve("a.conf"), "include required(\"absent.conf\")");
+    assertThat(refuse("--config=" + file)).contains("absent.conf");
+
+    Files.writeString(file, "include \"a.conf\"");
+    assertThat(refuse("--config=" + file)).contains(file + ": its includes form a cycle");
+  }
+
+  @Test
+  void pipeIsReadLikeAFile() throws Exception {
+    Path pipe = directory.resolve("pipe");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+
+    writeWhenOpened(pipe, "memdi.a = für".getBytes(StandardCharsets.UTF_8));
+    assertThat(start("--seeds=x", "--config=" + pipe).getString("memdi.a")).isEqualTo("für");
+
+    writeWhenOpened(pipe, "memdi.a = für".getBytes(StandardCharsets.ISO_8859_1));
+    assertThat(refuse("--config=" + pipe)).contains(pipe + " is not UTF-8 text");
+  }
+
+  private static void writeWhenOpened(Path pipe, byte[] bytes) {
+    Thread.ofPlatform().daemon().start(new FutureTask<>(() -> Files.write(pipe, bytes)));
   }
 
   private static List<String> warnings(String text) {
