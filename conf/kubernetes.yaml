@@ -6,10 +6,6 @@
 #   kubectl apply -f conf/kubernetes.yaml
 #   kubectl rollout status statefulset/memdi
 #
-# If the nodes run from the manifest of 0.2.0 or older, first apply only the rules that make updates safe:
-#
-#   kubectl apply -f conf/kubernetes.yaml -l memdi.dev/guard
-#
 # Clients in the cluster use http://memdi-client:3001, memdi-client:6379 for the Redis protocol, or
 # memdi-client:50051 for gRPC. They authenticate as the user admin with that secret. Sentinel clients ask
 # memdi-client:26379 for the master mymaster.

@@ -3267,7 +3267,7 @@ components:
                 description: The nodes that should hold the replicas; empty if nothing was decided
               members: {type: array, items: {type: string}, description: The nodes that hold them}
               leader: {type: [string, 'null']}
-              why: {type: [string, 'null'], description: 'Why the replica assignment or the leader changed last: as for moves, or adopted, leaders, requests (only from earlier releases)'}
+              why: {type: [string, 'null'], description: 'Why the replica assignment or the leader changed last: as for moves, or adopted, leaders, requests (only if an earlier release has stored it)'}
               since: {type: [string, 'null'], format: date-time}
               keys: {type: [integer, 'null'], format: int64}
               bytes: {type: [integer, 'null'], format: int64, description: The size of keys and values}

@@ -98,11 +98,6 @@ final class Node {
     arguments.addAll(List.of("--data", folder.toString()));
   }
 
-  /** Adds a configuration file, from the node's next start on. */
-  void configure(Path file) {
-    arguments.addAll(List.of("--config", file.toAbsolutePath().toString()));
-  }
-
   /** Changes a setting, from the node's next start on. */
   void set(String key, Object value) {
     arguments.addAll(List.of("--set", key + "=" + value));

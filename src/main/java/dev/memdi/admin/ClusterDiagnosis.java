@@ -75,19 +75,7 @@ public final class ClusterDiagnosis {
       List<String> leaderless,
       boolean startsAlone,
       boolean isNew,
-      Duration uptime) {
-    static final Evidence NONE =
-        new Evidence(
-            _ -> true,
-            (_, _) -> true,
-            Map.of(),
-            _ -> Optional.empty(),
-            List.of(),
-            List.of(),
-            false,
-            false,
-            Duration.ZERO);
-  }
+      Duration uptime) {}
 
   private final Status.Cluster cluster;
   private final Evidence evidence;

@@ -1,7 +1,6 @@
 package dev.memdi.admin;
 
 import dev.memdi.api.EngineUsage;
-import dev.memdi.api.Status;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -39,15 +38,6 @@ public record ClusterHealth(
 
   public boolean isWell() {
     return problems.isEmpty();
-  }
-
-  /**
-   * Judges a cluster by its members and shards alone.
-   *
-   * @param replicas how many replicas each shard should have
-   */
-  public static ClusterHealth of(Status.Cluster cluster, int replicas) {
-    return new ClusterDiagnosis(cluster, ClusterDiagnosis.Evidence.NONE, replicas).health();
   }
 
   public ClusterHealth withWarning(String warning) {

@@ -83,11 +83,6 @@ public final class SetRun implements Operation.Write {
     return from;
   }
 
-  /** The position behind the last set. */
-  public int end() {
-    return to;
-  }
-
   public int sizeInBytes() {
     return to - from;
   }

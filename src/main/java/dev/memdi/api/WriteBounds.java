@@ -6,8 +6,8 @@ package dev.memdi.api;
  *
  * @param value the longest value in bytes that an append may produce
  * @param operation the total bytes of all values that a batch may write
- * @param memory the heap in bytes that the write may use while it runs; {@link #BY_WORK} if a node
- *     of memdi 0.2 or before may apply it
+ * @param memory the heap in bytes that the write may use while it runs; {@link #BY_WORK} in the
+ *     logs of memdi 0.2 and before
  * @param room whether there is capacity for more data; if not, no write may add to it
  * @param nearlyFull whether so little memory is left that a write may add only {@code operation}
  */

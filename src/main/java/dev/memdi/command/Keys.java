@@ -67,8 +67,8 @@ public interface Keys {
   void checkLength(Key key, long length);
 
   /**
-   * False for a write that a node of memdi 0.2 or before may apply, or has applied. Such a command
-   * must stop at the limits of that release, and do the same work.
+   * False for a write that has the fixed limits of memdi 0.2, as in its logs. Such a command must
+   * stop at the limits of that release, and do the same work.
    */
   default boolean allowsLargeData() {
     return true;

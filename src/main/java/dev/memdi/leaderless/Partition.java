@@ -172,7 +172,6 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
     this.conditional =
         new ConditionalWrites(
             replica,
-            nodes,
             fanOut,
             operations,
             reads,

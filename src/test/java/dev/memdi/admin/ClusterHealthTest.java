@@ -254,7 +254,7 @@ class ClusterHealthTest {
     Status.Shard shard =
         new Status.Shard(
             0, Optional.of(id("a")), 1, 1, List.of(voter("a", 0), voter("b", 7), third));
-    return ClusterHealth.of(new Status.Cluster(nodes, List.of(shard)), 3).problems().getFirst();
+    return PlainHealth.of(new Status.Cluster(nodes, List.of(shard)), 3).problems().getFirst();
   }
 
   private static Status.Peer voter(String name, long lag) {

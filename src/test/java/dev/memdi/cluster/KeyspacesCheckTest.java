@@ -53,14 +53,14 @@ class KeyspacesCheckTest {
   }
 
   @Test
-  void nodesOfEarlierReleasesHaveNoClusterName() {
+  void missingKeyCountsAsNoClusterName() {
     ClusterNameCheck names = new ClusterNameCheck();
-    Config earlier = ConfigFactory.empty();
+    Config keyless = ConfigFactory.empty();
 
-    assertThat(names.check(earlier, named(""))).isEqualTo(Valid.getInstance());
-    assertThat(names.check(earlier, joins(named("")))).isEqualTo(Valid.getInstance());
-    assertThat(names.check(earlier, named("shop"))).isInstanceOf(Invalid.class);
-    assertThat(names.check(earlier, joins(named("shop")))).isInstanceOf(Invalid.class);
+    assertThat(names.check(keyless, named(""))).isEqualTo(Valid.getInstance());
+    assertThat(names.check(keyless, joins(named("")))).isEqualTo(Valid.getInstance());
+    assertThat(names.check(keyless, named("shop"))).isInstanceOf(Invalid.class);
+    assertThat(names.check(keyless, joins(named("shop")))).isInstanceOf(Invalid.class);
     assertThat(names.check(named("shop"), joins(named("")))).isInstanceOf(Invalid.class);
   }
 

@@ -49,7 +49,7 @@ class BalancerSerializerTest {
   }
 
   @Test
-  void reportEndsWithANodeAndAPercentageAsInEarlierReleases() throws NotSerializableException {
+  void reportEndsWithANodeAndAPercentageThatTheLastReleaseReads() throws NotSerializableException {
     byte[] bytes = serializer.toBinary(described(true));
     assertThat(bytes).endsWith(12, 1, 'a', 0);
 

@@ -15,11 +15,6 @@ public final class AppliedReplicas {
   }
 
   /** It leads, and has a lease at the time of a new {@link Subject}. */
-  public static void lead(DirectReads replica, long index) {
-    lead(replica, StateMachines.emptyAt(index));
-  }
-
-  /** The same, with a table in that state. */
   public static void lead(DirectReads replica, StateMachine state) {
     replica.open(StateMachines.published(state));
     Subject leader = Subject.leader("b", "c");

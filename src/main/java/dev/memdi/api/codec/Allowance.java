@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * answer is refused without any effect. The allowance travels as the exponent of a power of two; 0
  * allows any answer.
  *
- * <p>A write has it in its burst. A read has it in bits 55 to 60 of its number, which nodes of
- * earlier releases return as it is.
+ * <p>A write has it in its burst. A read has it in bits 55 to 60 of its number, which its answer
+ * repeats.
  */
 public final class Allowance {
   public static final long ANY = Long.MAX_VALUE;

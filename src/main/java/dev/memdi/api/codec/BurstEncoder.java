@@ -99,7 +99,7 @@ public final class BurstEncoder {
     count += SetRun.indicesOf(write);
   }
 
-  /** Gives the next burst, which is empty so far, version 2. memdi 0.2 and before can't read it. */
+  /** Gives the next burst, which is empty so far, version 2. */
   public void markWhole() {
     if (count > 0) {
       throw new IllegalStateException("the burst has writes of version 1");

@@ -30,7 +30,7 @@ public record CollectionPart(CollectionType type, int part, boolean first, List<
     return type.needsCommands() || part != 0;
   }
 
-  /** The edit that writes these elements. Earlier versions can read it if they know the part. */
+  /** The edit that writes these elements. */
   public ElementEdit toEdit() {
     return needsCommands()
         ? new ElementEdit.Restore(part, first, elements)

@@ -145,7 +145,7 @@ final class ElementCodec {
     };
   }
 
-  /** Earlier versions know only part 0, and read the first byte as a boolean. */
+  /** For part 0, the first byte is just {@code first}, as stored data have it. */
   static void putPiece(int part, boolean first, List<Element> elements, ByteWriter out) {
     out.putByte(first ? 1 : 2 * part);
     putElements(elements, out);

@@ -9,8 +9,7 @@ import dev.memdi.api.Result;
 
 /**
  * The hidden keys that {@code memdi import} keeps in each shard until it ends. A resharding waits
- * for them: after a switch, each batch of the import would be a transaction over several shards,
- * and the command of an earlier release would read only some of the shards.
+ * for them: after a switch, each batch of the import would be a transaction over several shards.
  */
 public final class ImportMarkers {
   /** The start of their names. */

@@ -82,10 +82,6 @@ final class NodeHoldings {
     return partitions;
   }
 
-  boolean isEmpty() {
-    return shards.isEmpty();
-  }
-
   /** Whether another node could have one of its replicas. */
   boolean canMove() {
     return partitions.canMove()

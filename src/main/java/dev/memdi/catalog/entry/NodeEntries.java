@@ -79,7 +79,7 @@ public final class NodeEntries {
     return before.with(CRASHED, before.field(INCARNATION));
   }
 
-  /** Compares the incarnations, because memdi 0.3 keeps the field when it records a restart. */
+  /** Compares the incarnations, because memdi 0.3 has stored the field beyond a restart. */
   public static boolean hasCrashed(CatalogEntry node) {
     return !node.field(CRASHED).isEmpty() && node.field(CRASHED).equals(node.field(INCARNATION));
   }

@@ -112,7 +112,8 @@ public final class ConfigFile {
     @Override
     public ConfigObject includeFile(ConfigIncludeContext context, File file) {
       return read(file.getPath())
-          .orElseGet(() -> ((ConfigIncluderFile) requireNonNull(standard)).includeFile(context, file));
+          .orElseGet(
+              () -> ((ConfigIncluderFile) requireNonNull(standard)).includeFile(context, file));
     }
 
     /** In HOCON, a name without an extension stands for the files of all three formats. */

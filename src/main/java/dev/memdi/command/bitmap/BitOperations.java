@@ -14,10 +14,10 @@ final class BitOperations {
 
   private BitOperations() {}
 
-  /** A node of memdi 0.2 knows only those of Redis 7, and all replicas must answer alike. */
-  static boolean exists(String name, boolean allAreUpgraded) {
+  /** A write in the logs of memdi 0.2 knows only those of Redis 7. */
+  static boolean exists(String name, boolean knowsRedis8) {
     return OF_REDIS_7.contains(name)
-        || (allAreUpgraded && (WITH_OTHERS.contains(name) || name.equals("ONE")));
+        || (knowsRedis8 && (WITH_OTHERS.contains(name) || name.equals("ONE")));
   }
 
   static void checkSources(String name, int sources) {

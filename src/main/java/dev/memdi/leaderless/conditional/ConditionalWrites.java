@@ -23,7 +23,6 @@ import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.data.KeyOperations;
 import dev.memdi.leaderless.log.LocalReplica;
 import dev.memdi.leaderless.replication.AwaitedWrites;
-import dev.memdi.leaderless.replication.PartitionNodes;
 import dev.memdi.leaderless.replication.QuorumReads;
 import dev.memdi.leaderless.replication.WaitingWrites;
 import dev.memdi.leaderless.replication.WriteFanOut;
@@ -102,7 +101,6 @@ public final class ConditionalWrites {
    */
   public ConditionalWrites(
       LocalReplica replica,
-      PartitionNodes nodes,
       WriteFanOut fanOut,
       KeyOperations operations,
       QuorumReads reads,

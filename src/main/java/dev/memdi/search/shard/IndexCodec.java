@@ -43,7 +43,7 @@ public final class IndexCodec {
   private static final int BY_FIELD = 1;
   private static final int BY_KEY = 2;
 
-  /** By their codes. memdi 0.4 sends the second for {@code BM25}, and scores it as the first. */
+  /** By their codes. {@code BM25STD} has two, and is sent as 0. */
   private static final List<Scoring> SCORINGS =
       Stream.concat(Stream.of(Scoring.BM25STD), Stream.of(Scoring.values())).toList();
 
@@ -156,7 +156,7 @@ public final class IndexCodec {
         in.takeOptional(() -> takeCounts(in)));
   }
 
-  /** These follow what memdi 0.4 reads. */
+  /** The optional end of a search. */
   private static void putNewOptions(Search search, ByteWriter out) {
     QueryModifiers modifiers = search.query().modifiers();
     out.putLong(Double.doubleToLongBits(search.query().scoreDivisor()));

@@ -51,7 +51,7 @@ public record IndexRequest(Bytes index, Duration timeout, long maxBytes, Body bo
       return new Search(other, order, limit, content, counts);
     }
 
-    /** Whether it has options that a node of memdi 0.4 would ignore. */
+    /** Whether it needs the optional end of its encoding. */
     public boolean hasNewOptions() {
       return query.hasNewOptions() || content.highlight().isPresent();
     }
@@ -102,7 +102,7 @@ public record IndexRequest(Bytes index, Duration timeout, long maxBytes, Body bo
     }
   }
 
-  /** The values of {@code SCORER}. memdi 0.4 has those up to {@code DOCSCORE}. */
+  /** The values of {@code SCORER}. */
   public enum Scoring {
     BM25STD,
     TFIDF,

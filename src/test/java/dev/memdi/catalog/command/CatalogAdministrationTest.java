@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.MachineClock;
 import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.ClusterHealth;
+import dev.memdi.admin.PlainHealth;
 import dev.memdi.admin.StandInAdministration;
 import dev.memdi.admin.StoredData;
 import dev.memdi.api.Ack;
@@ -248,7 +249,7 @@ class CatalogAdministrationTest {
   private static final class OneReplica extends StandInAdministration {
     @Override
     public CompletionStage<ClusterHealth> health(int replicas) {
-      return cluster().thenApply(cluster -> ClusterHealth.of(cluster, replicas));
+      return cluster().thenApply(cluster -> PlainHealth.of(cluster, replicas));
     }
 
     @Override

@@ -24,7 +24,7 @@ class SettingEntriesTest {
 
   @Test
   void filesOfUsersAreEqualIfEitherDigestIs() {
-    node("a-copy", "1", ""); // of 0.5.0, or without the password in its environment
+    node("a-copy", "1", ""); // without the password in its environment
     node("b", "1", "horse");
     node("c", "2", "horse");
     node("d", "3", "staple");

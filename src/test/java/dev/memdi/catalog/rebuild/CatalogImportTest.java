@@ -2,14 +2,9 @@ package dev.memdi.catalog.rebuild;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.api.Ack;
-import dev.memdi.api.Consistency;
-import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
-import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
-import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Revision;
 import dev.memdi.catalog.entry.CatalogEntry;
@@ -132,17 +127,6 @@ class CatalogImportTest {
     assertThat(NodeEntries.isLeaving(rebuilt.nodes().get("d"))).isFalse();
     assertThat(NodeEntries.isIn(rebuilt.nodes().get("d"))).isTrue();
     assertThat(rebuilt.nodes().get("e")).isEqualTo(drained);
-  }
-
-  private static Keyspace carts(int first) {
-    return new Keyspace(
-        "carts",
-        first,
-        1,
-        Durability.SYNC,
-        OnMajorityLoss.WAIT,
-        Ack.QUORUM,
-        Consistency.LINEARIZABLE);
   }
 
   @Test

@@ -308,7 +308,7 @@ class ImportFilesTest {
     assertThat(memdi.call("EXISTS", "mine")).isEqualTo(":1");
   }
 
-  /** Without the permission for INFO, releases since 0.3.0 look for this field in HELLO. */
+  /** Without the permission for INFO, an import looks for this field in HELLO. */
   @Test
   void helloNamesMemdiBeforeTheModulesEndItsPairs() {
     assertThat(memdi.call("HELLO", "2")).containsPattern(", memdi_version, [^,]+, modules, ");

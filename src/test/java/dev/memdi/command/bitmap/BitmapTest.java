@@ -38,7 +38,7 @@ class BitmapTest {
   }
 
   @Test
-  void newOperationsNeedTwoSourcesAndUpgradedNodes() {
+  void newOperationsNeedTwoSourcesAndFailInOldLogs() {
     assertThat(shard.run("BITOP DIFF1 out a"))
         .isEqualTo("ERR BITOP DIFF1 must be called with at least two source keys.");
     shard.useOldLimits();

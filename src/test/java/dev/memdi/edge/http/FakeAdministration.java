@@ -2,6 +2,7 @@ package dev.memdi.edge.http;
 
 import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.ClusterHealth;
+import dev.memdi.admin.PlainHealth;
 import dev.memdi.admin.Probe;
 import dev.memdi.admin.StandInAdministration;
 import dev.memdi.admin.StoredData;
@@ -391,7 +392,7 @@ public final class FakeAdministration extends StandInAdministration {
 
   @Override
   public CompletionStage<ClusterHealth> health(int replicas) {
-    return cluster().thenApply(cluster -> ClusterHealth.of(cluster, replicas));
+    return cluster().thenApply(cluster -> PlainHealth.of(cluster, replicas));
   }
 
   @Override

@@ -73,7 +73,7 @@ class IndexCodecTest {
         "HIGHLIGHT FIELDS 1 f TAGS [ ]",
         "SCORER BM25STD.TANH BM25STD_TANH_FACTOR 9"
       })
-  void optionThatAnEarlierNodeWouldIgnoreIsSentAndKnownAsNew(String option) {
+  void optionInTheOptionalEndIsSent(String option) {
     Search search = search("* " + option);
     IndexRequest request = new IndexRequest(A, Duration.ofSeconds(1), 1, search);
 

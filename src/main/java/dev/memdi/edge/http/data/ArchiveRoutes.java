@@ -114,12 +114,10 @@ public final class ArchiveRoutes {
 
   /** Returns the cluster's ID, once this node has joined. */
   private static String cluster(RequestContext context) {
-    Router router = context.router();
-
     return AdmissionStatus.of(context.backend().system())
         .seals()
         .cluster()
-        .filter(_ -> router.knowsCluster())
+        .filter(_ -> context.router().knowsCluster())
         .orElseThrow(() ->
             new Rejection(ProblemType.UNAVAILABLE, "this node does not know its cluster yet"));
   }

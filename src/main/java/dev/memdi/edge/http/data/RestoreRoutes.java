@@ -163,7 +163,7 @@ final class RestoreRoutes {
     Conditions conditions = Conditions.of(context);
     return withPage(
         context,
-        Integer.MAX_VALUE, // earlier releases send whole pages of a backup
+        Integer.MAX_VALUE, // a restore limits the keys of a page, but not their parts
         (page, budget) -> {
           List<Key> keys = page.stream().map(Result.Entry::key).distinct().toList();
           if (sending.router().keyspace().isLeaderless() || keys.size() > 1) {
@@ -209,7 +209,7 @@ final class RestoreRoutes {
             .toArray(CompletableFuture[]::new));
   }
 
-  /** An empty body is a page without keys. A restore sends one to learn if the route exists. */
+  /** An empty body is a page without keys. A restore of 0.6.0 begins with one. */
   private static CompletionStage<HttpResponse> withPage(
       RequestContext context,
       int maxEntries,

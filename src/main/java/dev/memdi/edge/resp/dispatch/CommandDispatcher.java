@@ -198,7 +198,7 @@ public final class CommandDispatcher {
     }
   }
 
-  /** Without users, {@code AUTH} has no effect, and memdi 0.1 allowed it in transactions. */
+  /** Without users, {@code AUTH} has no effect, so a transaction may have it. */
   private static boolean isQueuedAuth(Call call) {
     return call.command().name().equals("auth") && call.backend().users().isEmpty();
   }

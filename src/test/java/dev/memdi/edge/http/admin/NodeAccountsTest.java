@@ -35,11 +35,11 @@ class NodeAccountsTest extends HttpEdgeFixture {
   }
 
   @Test
-  void silentNodesAndThoseOfEarlierReleasesAreOmitted() {
+  void silentAndStartingNodesAreOmitted() {
     SimulatedPeers cluster = new SimulatedPeers(1);
     NodeAccounts.share(system(), cluster.start("other"));
     NodeAccounts.share(system(), cluster.start("silent"));
-    var _ = cluster.start("earlier"); // has no service for the question
+    var _ = cluster.start("starting"); // has no service for the question yet
     Peers own = cluster.start("own");
     NodeAccounts.share(system(), own);
     cluster.showAll();
