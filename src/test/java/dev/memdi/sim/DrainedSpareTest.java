@@ -16,14 +16,18 @@ import org.junit.jupiter.api.Test;
 class DrainedSpareTest {
   private static final Scenario SCENARIO = Scenario.withSpares().ofOneShard().withoutClients();
   private static final Duration WITHIN = Duration.ofSeconds(30);
+  private static final Duration VIEWS_ARRIVE = Duration.ofSeconds(1);
 
   @Test
   void replicaOfTheRemovedNodeGoesToTheSpareThatIsNotDrained() {
     try (World world = new World(1, RunTrace.ofHash())) {
       var watchers = new Watchers(world, new Coverage(), SCENARIO.bug().lossRules());
       Cluster cluster = new Cluster(world, SCENARIO, watchers);
+      cluster.keepViewsInOrder();
       cluster.remind();
       assertThat(world.runUntil(() -> cluster.isWhole(SCENARIO.replicas()), WITHIN)).isTrue();
+      // A leader takes the drained spare if its view still lacks the other one.
+      world.run(VIEWS_ARRIVE);
       List<String> spares =
           world.nodes().stream()
               .map(SimNode::name)
