@@ -2,6 +2,9 @@ package dev.memdi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.Key;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +37,23 @@ class EarlierReleasesLongTest {
   void directoriesOfFormat3AreOpened(String sample) throws Exception {
     try (SampleCluster cluster = new SampleCluster(folder)) {
       CollectionSamples.assertOpensWhole(cluster, sample);
+    }
+  }
+
+  /** These directories have no cluster ID, and get none until all nodes are there. */
+  @Test
+  void javaClientWritesWhileANodeIsMissingAfterAnUpgrade() throws IOException {
+    try (SampleCluster cluster = new SampleCluster(folder)) {
+      cluster.unpack("0.1.0/stopped.tar.zst");
+      Config resp = ConfigFactory.parseString("memdi.node.resp { enabled = on, port = 0 }");
+      cluster.launch(2, 3, resp.withFallback(CollectionSamples.SETTINGS));
+      Key counter = Key.utf8("counter");
+      SampleCluster.await(cluster.node(0).keyValues().get(counter));
+
+      int port = cluster.node(0).serveResp().orElseThrow().getPort();
+      try (MemdiClient client = MemdiClient.connect("memdi://127.0.0.1:" + port)) {
+        assertThat(SampleCluster.await(client.keyValues().increment(counter, 1))).isEqualTo(4201);
+      }
     }
   }
 

@@ -54,6 +54,12 @@ final class SampleCluster implements AutoCloseable {
 
   /** Starts the nodes {@code n0}, {@code n1} and so on, and returns when they are ready. */
   void start(int count, Config settings) {
+    launch(count, count, settings);
+    nodes.forEach(node -> await(node.whenReady()));
+  }
+
+  /** Starts the first {@code count} of the expected nodes, and returns at once. */
+  void launch(int count, int expect, Config settings) {
     for (int i = 0; i < count; i++) {
       List<String> seeds = nodes.stream().map(Memdi::address).toList();
       Config own =
@@ -64,13 +70,12 @@ final class SampleCluster implements AutoCloseable {
                   "memdi.node.data",
                   folder.resolve("n" + i).toString(),
                   "memdi.cluster.expect",
-                  count,
+                  expect,
                   "memdi.cluster.seeds",
                   seeds));
       Config config = Memdi.configure(own.withFallback(settings).withFallback(DEFAULTS));
       nodes.add(Memdi.get(ActorSystem.create(Behaviors.<Void>empty(), "memdi", config)));
     }
-    nodes.forEach(node -> await(node.whenReady()));
   }
 
   Memdi node(int number) {

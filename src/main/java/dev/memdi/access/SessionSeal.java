@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * An HMAC that proves to every node which user a client's session was issued to. Otherwise a user
  * could write in the session of another, whose writes would then count as duplicates. It also names
- * the cluster. With an empty cluster ID, it equals the seal of releases up to 0.2.0.
+ * the cluster.
  *
  * <p>The key is the stored hash of the user's secret. All nodes know it, and no other user does.
  * Users with all permissions share one key: they need no protection from each other.

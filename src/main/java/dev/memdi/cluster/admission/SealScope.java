@@ -17,12 +17,12 @@ public final class SealScope {
   /** Takes the present identity and view; the view is empty until the node has joined. */
   void update(Identity own, ClusterView view) {
     cluster = own.cluster();
-    if (!view.nodes().isEmpty() && own.hasCluster()) {
+    if (!view.nodes().isEmpty() && (own.hasCluster() || own.inherited())) {
       known.complete(true);
     }
   }
 
-  /** Whether this node has joined its cluster and knows its ID, so that it can issue seals. */
+  /** Whether this node has joined its cluster and can issue seals. */
   public boolean isKnown() {
     return known.isDone();
   }
@@ -37,8 +37,8 @@ public final class SealScope {
     return Optional.of(cluster).filter(id -> !id.isEmpty());
   }
 
-  /** The ID for a new seal; empty until {@link #isKnown} holds. */
-  public Optional<String> forNewSeal() {
-    return isKnown() ? cluster() : Optional.empty();
+  /** The ID in seals, once {@link #isKnown}. Inherited data has "" until all nodes have met. */
+  public Optional<String> forSeals() {
+    return isKnown() ? Optional.of(cluster) : Optional.empty();
   }
 }

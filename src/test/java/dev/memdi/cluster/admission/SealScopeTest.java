@@ -20,18 +20,28 @@ class SealScopeTest {
 
   @Test
   void nodeIssuesNoSealBeforeItKnowsTheIdOfItsCluster() {
-    scope.update(Identity.INHERITED, JOINED);
-    assertThat(scope.forNewSeal()).isEmpty();
+    scope.update(Identity.NONE, JOINED);
+    assertThat(scope.forSeals()).isEmpty();
     assertThat(scope.cluster()).isEmpty();
 
     scope.update(OWN, JOINED);
-    assertThat(scope.forNewSeal()).contains("own");
+    assertThat(scope.forSeals()).contains("own");
+  }
+
+  @Test
+  void upgradedClusterHasSessionsWhileItHasNoId() {
+    scope.update(Identity.INHERITED, JOINED);
+    assertThat(scope.forSeals()).contains("");
+    assertThat(scope.cluster()).isEmpty();
+
+    scope.update(OWN, JOINED);
+    assertThat(scope.forSeals()).contains("own");
   }
 
   @Test
   void restartedNodeIssuesNoSealBeforeItHasJoined() {
     scope.update(OWN, ClusterView.EMPTY);
-    assertThat(scope.forNewSeal()).isEmpty();
+    assertThat(scope.forSeals()).isEmpty();
     assertThat(scope.cluster()).contains("own");
   }
 }

@@ -188,7 +188,7 @@ public final class GuardedNode {
       return Optional.empty();
     }
     long session = numbers.next();
-    return numbers.seals().forNewSeal().map(id -> new SessionTicket(session, seal.on(id, session)));
+    return numbers.seals().forSeals().map(id -> new SessionTicket(session, seal.on(id, session)));
   }
 
   /**
@@ -205,7 +205,7 @@ public final class GuardedNode {
     boolean fits =
         numbers
                 .seals()
-                .cluster()
+                .forSeals()
                 .filter(id -> user.seal().fits(id, ticket.session(), ticket.seal()))
                 .isPresent()
             && numbers.admit(clock.nanos());
