@@ -31,8 +31,8 @@ public final class ControlCodec {
     return switch (control) {
       case ChangeFreeze(FreezeChange change) ->
           scriptWithoutWords(change.millis(), FreezeChange.KINDS.indexOf(change.kind()) + 1L);
-      case OpenSnapshots _ -> OPEN_SNAPSHOTS;
-      case BlindSets _ -> exec(BLIND_MARK, ((Operation.Exec) write).steps().steps());
+      case OpenSnapshots open -> OPEN_SNAPSHOTS;
+      case BlindSets sets -> exec(BLIND_MARK, ((Operation.Exec) write).steps().steps());
       case null, default -> write;
     };
   }

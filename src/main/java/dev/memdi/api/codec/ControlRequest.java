@@ -51,9 +51,9 @@ public sealed interface ControlRequest {
   /** An operation without keys that reaches the receiver, and passes the right locks and pauses. */
   default Operation emptyOperation() {
     return switch (this) {
-      case QueryFreeze _ -> new Operation.Fetch(Bytes.EMPTY);
-      case CancelRead _ -> new Operation.GetMany(List.of());
-      case ChangeFreeze _, OpenSnapshots _, DropStaleLocks _, BlindSets _ ->
+      case QueryFreeze query -> new Operation.Fetch(Bytes.EMPTY);
+      case CancelRead cancel -> new Operation.GetMany(List.of());
+      default ->
           new Operation.Exec(new Operation.Steps(List.of(), List.of()), false);
     };
   }
