@@ -56,8 +56,9 @@ public final class NearCache<V> extends TypedMap<V> implements AutoCloseable {
     } catch (RefusedException e) {
       String why =
           "a near cache needs a keyspace with leaders, and the permission to read its prefix: ";
+      RefusalKind kind = e.refusal().kind() == RefusalKind.NEEDS_LEADER ? RefusalKind.NEEDS_LEADER : RefusalKind.OTHER;
       throw e.refusal() instanceof Refusal.Invalid
-          ? new RefusedException(RefusalKind.OTHER.with(why + e.getMessage()))
+          ? new RefusedException(new Refusal.Invalid(why + e.getMessage(), kind, Optional.empty(), ""))
           : e;
     }
     checks.start();

@@ -40,6 +40,7 @@ class NearCacheTest {
     long revision = 1;
     int reads;
     Runnable beforeAnswer = () -> {};
+    boolean hasLeaders = true;
 
     @Override
     public Request withDefaults(Operation operation) {
@@ -69,7 +70,9 @@ class NearCacheTest {
         Consumer<Changes> answer,
         Consumer<Continuation> whenContinued,
         Consumer<Refusal> refuse) {
-      if (question.from() == 0) {
+      if (!hasLeaders) {
+        refuse.accept(Refusal.Invalid.needsLeader("a watch"));
+      } else if (question.from() == 0) {
         answer.accept(new Changes(0, 2, 2, false, List.of()));
       } else {
         polls.add(new Poll(answer, refuse));
@@ -116,6 +119,16 @@ class NearCacheTest {
     keyspace.report(false);
     assertThat(List.of(cache.get("a"), cache.get("a"))).containsOnly("new");
     assertThat(keyspace.reads).isEqualTo(2);
+  }
+
+  @Test
+  void refusalWithAdviceStillTellsALackOfLeaders() {
+    Keyspace leaderless = new Keyspace();
+    leaderless.hasLeaders = false;
+
+    assertThatThrownBy(() -> new NearCache<>(new KeyValues(leaderless), "p:", Codec.TEXT, 2, nanos::get))
+        .hasMessageStartingWith("a near cache needs")
+        .isInstanceOfSatisfying(RefusedException.class, e -> assertThat(((Refusal.Invalid) e.refusal()).isLackOfLeaders()).isTrue());
   }
 
   @Test

@@ -37,6 +37,9 @@ public final class OwnRefusals {
   /** The end of the error of a script that is over a limit. */
   public static final String SCRIPT_LIMIT = ". It changed nothing";
 
+  public static final String NOT_IN_SCRIPTS = "ERR the script calls '";
+  public static final String RAISE = ", or raise memdi.";
+
   /** The end of the error of a script that the scripts before it have left no steps. */
   public static final String NO_STEPS_LEFT = " steps: send this one on its own" + SCRIPT_LIMIT;
 

@@ -84,7 +84,8 @@ public sealed interface Refusal {
       return setting(RefusalDecoder.kind(RefusalDecoder.TOO_LARGE, what));
     }
 
-    private static String setting(RefusalKind kind) {
+    @Internal
+    public static String setting(RefusalKind kind) {
       return switch (kind) {
         case LARGE_LEADERLESS_WRITE -> "memdi.limits.session-pending-bytes";
         case LARGE_KEY, LARGE_PREFIX -> "memdi.limits.key";
@@ -182,14 +183,15 @@ public sealed interface Refusal {
    *
    * @param heldType the collection that the key holds, if this is about a wrong type. Empty for a
    *     string.
+   * @param shownKey that key as {@link Key#toString} shows it, or empty
    */
-  record Invalid(String message, @Internal RefusalKind kind, Optional<CollectionType> heldType)
+  record Invalid(String message, @Internal RefusalKind kind, Optional<CollectionType> heldType, @Internal String shownKey)
       implements Refusal {
     public Invalid(String message) {
       this(
           message,
           RefusalDecoder.kind(RefusalDecoder.INVALID, message),
-          RefusalDecoder.heldType(message));
+          RefusalDecoder.heldType(message), RefusalDecoder.shownKey(message));
     }
 
     /** The user may not do this. */
@@ -209,13 +211,14 @@ public sealed interface Refusal {
 
     private static Invalid wrongType(
         Key key, String holds, String reader, Optional<CollectionType> type) {
-      String words = ": the key '%s' holds a %s%s".formatted(key, holds, readBy(reader));
-      return new Invalid(RefusalKind.WRONG_TYPE.start + words, RefusalKind.WRONG_TYPE, type);
+      String shown = key.toString();
+      String message = RefusalDecoder.BEFORE_KEY + shown + RefusalDecoder.AFTER_KEY + holds;
+      return new Invalid(message + readBy(reader), RefusalKind.WRONG_TYPE, type, shown);
     }
 
     /** Like the start of the message, this end is fixed. */
     static String readBy(String reader) {
-      return "; the Redis command %s reads it".formatted(reader);
+      return "; the Redis command " + reader + " reads it";
     }
 
     /** A Redis command has failed with this error, which starts with a code such as {@code ERR}. */
@@ -226,7 +229,7 @@ public sealed interface Refusal {
     /** The error of a Redis command, if this is one. */
     public Optional<String> commandError() {
       return switch (kind) {
-        case COMMAND_ERROR, OWN_ERROR, SHARED_LIMIT_ERROR, NO_SUCH_INDEX, LARGE_SEARCH ->
+        case COMMAND_ERROR, OWN_ERROR, LIMIT_ERROR, SHARED_LIMIT_ERROR, NO_SUCH_INDEX, LARGE_SEARCH ->
             Optional.of(message.substring(RefusalKind.COMMAND_ERROR.start.length()));
         default -> Optional.empty();
       };

@@ -20,6 +20,9 @@ final class RefusalDecoder {
   static final Set<RefusalKind> UNAVAILABLE =
       EnumSet.range(RefusalKind.NO_REPLICA, RefusalKind.CANCELLED_BY_APPLICATION);
 
+  static final String BEFORE_KEY = RefusalKind.WRONG_TYPE.start + ": the key '";
+  static final String AFTER_KEY = "' holds a ";
+
   private static final List<String> OWN_ENDINGS =
       List.of(
           OwnRefusals.TOO_MUCH_WORK,
@@ -57,7 +60,8 @@ final class RefusalDecoder {
     if (line.contains(OwnRefusals.INTERNAL)
         || line.startsWith(OwnRefusals.UNREADABLE_DUMP)
         || OWN_ENDINGS.stream().anyMatch(line::endsWith)) {
-      return RefusalKind.OWN_ERROR;
+      return Stream.of(OwnRefusals.TOO_MUCH_WORK, OwnRefusals.NOT_IN_SCRIPTS, OwnRefusals.RAISE).anyMatch(line::contains)
+          ? RefusalKind.LIMIT_ERROR : RefusalKind.OWN_ERROR;
     }
     return Stream.of(RefusalKind.LARGE_SEARCH, RefusalKind.NO_SUCH_INDEX)
         .filter(kind -> matches(kind, text))
@@ -71,6 +75,11 @@ final class RefusalDecoder {
             message.startsWith(RefusalKind.WRONG_TYPE.start)
                 && message.endsWith(Refusal.Invalid.readBy(type.reader())))
         .findFirst();
+  }
+
+  static String shownKey(String message) {
+    int end = message.startsWith(BEFORE_KEY) ? message.lastIndexOf(AFTER_KEY) : -1;
+    return end < BEFORE_KEY.length() ? "" : message.substring(BEFORE_KEY.length(), end);
   }
 
   static String successor(String why) {

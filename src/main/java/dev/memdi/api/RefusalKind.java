@@ -16,6 +16,8 @@ public enum RefusalKind {
   COMMAND_ERROR("the command failed: ", ""),
   /** See {@link OwnRefusals}. */
   OWN_ERROR(COMMAND_ERROR.start, ""),
+  /** An own error for too much work, a setting that limits scripts, or a command they lack. */
+  LIMIT_ERROR(COMMAND_ERROR.start, ""),
   /** An own error for a limit that the commands of a pipeline share. */
   SHARED_LIMIT_ERROR(COMMAND_ERROR.start, ""),
   NO_SUCH_INDEX(COMMAND_ERROR.start, ": no such index"),
@@ -76,7 +78,7 @@ public enum RefusalKind {
 
   /** A refusal of this kind, with these words between its start and its end. */
   public Refusal.Invalid with(String words) {
-    return new Refusal.Invalid(start + words + (end == null ? "" : end), this, Optional.empty());
+    return new Refusal.Invalid(start + words + (end == null ? "" : end), this, Optional.empty(), "");
   }
 
   public Refusal.TooLarge tooLarge(long size, long limit) {

@@ -30,7 +30,13 @@ public sealed interface ReplyValue {
   record Bulk(Bytes bytes) implements ReplyValue {}
 
   /** The error of a script, which starts with a code. The script's earlier writes are done. */
-  record Failure(String line) implements ReplyValue {}
+  record Failure(String line) implements ReplyValue {
+    /** The code of any error in the Redis protocol: its first word, if more follow. */
+    @Internal
+    public static String codeOf(String line) {
+      return line.substring(0, Math.max(0, line.indexOf(' ')));
+    }
+  }
 
   /** RESP2 has it as 1 or 0. */
   record Bool(boolean value) implements ReplyValue {}

@@ -261,7 +261,7 @@ final class CommandQueue {
 
   private static Outcome outcome(RespMessage reply) {
     if (reply instanceof RespMessage.Failure failure) {
-      return failure.line().startsWith("UNKNOWN ")
+      return failure.code().equals("UNKNOWN")
           ? new Outcome.Unknown(failure.line().substring("UNKNOWN ".length()))
           : new Outcome.Refused(failure.refusal());
     }

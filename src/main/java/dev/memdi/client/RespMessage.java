@@ -5,6 +5,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.RefusalKind;
 import dev.memdi.api.ReplyValue;
 import java.util.List;
+import java.util.Set;
 
 /** A message of a node in version 3 of the Redis protocol. */
 sealed interface RespMessage {
@@ -17,23 +18,25 @@ sealed interface RespMessage {
       return new ReplyValue.Failure(line);
     }
 
+    String code() {
+      return ReplyValue.Failure.codeOf(line);
+    }
+
     /** Whether the user may not do this, at any node. */
     boolean isDenial() {
-      return line.startsWith("WRONGPASS ")
-          || line.startsWith("NOAUTH ")
-          || line.startsWith("NOPERM ");
+      return Set.of("WRONGPASS", "NOAUTH", "NOPERM").contains(code());
     }
 
     /** Whether this node can't serve at the moment, while another one may. */
     boolean isOfNode() {
-      return line.startsWith("LOADING ") || line.startsWith("CLUSTERDOWN ");
+      return code().equals("LOADING") || code().equals("CLUSTERDOWN");
     }
 
     Refusal refusal() {
       if (isDenial()) {
         return Refusal.Invalid.denied(line.replaceFirst("^NOPERM access denied: ", ""));
       }
-      return line.startsWith("WRONGTYPE ")
+      return code().equals("WRONGTYPE")
           ? RefusalKind.WRONG_TYPE.with(": " + line)
           : Refusal.Invalid.ofCommand(line);
     }

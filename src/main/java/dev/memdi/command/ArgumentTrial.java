@@ -9,7 +9,6 @@ import dev.memdi.api.Key;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,14 +16,8 @@ import org.jspecify.annotations.Nullable;
  * this runs one on keys that do not exist, and stops it at its first write.
  */
 public final class ArgumentTrial extends NoKeys {
-  private static final String STOP = "ERR the dry run has ended";
+  private static final CommandException STOP = new CommandException("ERR the dry run has ended");
   private static final Absent ABSENT = new Absent();
-
-  /** The errors that only report a missing key. */
-  private static final Pattern OF_MISSING_KEY =
-      Pattern.compile(
-          "NOGROUP |ERR (no such key|The XGROUP subcommand requires|new objects must be created"
-              + "|could not perform this operation on a key)");
 
   private ArgumentTrial() {}
 
@@ -34,14 +27,13 @@ public final class ArgumentTrial extends NoKeys {
       var _ = command.run(call, new ArgumentTrial());
       return Optional.empty();
     } catch (CommandException e) {
-      return Optional.of(e.line())
-          .filter(line -> !line.equals(STOP) && !OF_MISSING_KEY.matcher(line).lookingAt());
+      return e.equals(STOP) || e.isOfMissingKey() ? Optional.empty() : Optional.of(e.line());
     }
   }
 
   @Override
   CommandException stop() {
-    return new CommandException(STOP);
+    return STOP;
   }
 
   @Override
@@ -83,27 +75,27 @@ public final class ArgumentTrial extends NoKeys {
 
     @Override
     public long deadline(Bytes field) {
-      throw new CommandException(STOP);
+      throw STOP;
     }
 
     @Override
     public void setDeadline(Bytes field, long deadline) {
-      throw new CommandException(STOP);
+      throw STOP;
     }
 
     @Override
     public void changed(Cause cause) {
-      throw new CommandException(STOP);
+      throw STOP;
     }
 
     @Override
     public long rank(Bytes name) {
-      throw new CommandException(STOP);
+      throw STOP;
     }
 
     @Override
     public Element at(long rank) {
-      throw new CommandException(STOP);
+      throw STOP;
     }
 
     @Override
@@ -116,22 +108,22 @@ public final class ArgumentTrial extends NoKeys {
 
     @Override
     public List<Element> sample(long seed, long count, boolean distinct) {
-      throw new CommandException(STOP);
+      throw STOP;
     }
 
     @Override
     public @Nullable Bytes put(Bytes name, Bytes value) {
-      throw new CommandException(STOP);
+      throw STOP;
     }
 
     @Override
     public @Nullable Bytes remove(Bytes name) {
-      throw new CommandException(STOP);
+      throw STOP;
     }
 
     @Override
     public long removeRange(@Nullable Bytes from, @Nullable Bytes to) {
-      throw new CommandException(STOP);
+      throw STOP;
     }
 
     @Override

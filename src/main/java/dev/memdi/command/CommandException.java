@@ -4,6 +4,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.RefusalKind;
+import dev.memdi.api.ReplyValue;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -11,27 +12,26 @@ import org.jspecify.annotations.Nullable;
 public final class CommandException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** The start of the error for a write that may have been done. */
-  public static final String UNKNOWN = "UNKNOWN ";
-
   private final transient @Nullable Refusal refusal;
+  private final boolean isOfMissingKey;
 
   /** The line starts with the error code, such as {@code ERR}. */
   public CommandException(String line) {
-    this(line, null);
+    this(line, null, false);
   }
 
   public CommandException(Refusal refusal) {
-    this(line(refusal), refusal);
+    this(line(refusal), refusal, false);
   }
 
   public CommandException(Outcome.Unknown unknown) {
-    this(UNKNOWN + "the write may have been done: " + unknown.why());
+    this("UNKNOWN the write may have been done: " + unknown.why());
   }
 
-  private CommandException(String line, @Nullable Refusal refusal) {
+  private CommandException(String line, @Nullable Refusal refusal, boolean isOfMissingKey) {
     super(line, null, false, false); // no stack trace: this is a reply, not a bug
     this.refusal = refusal;
+    this.isOfMissingKey = isOfMissingKey;
   }
 
   /** An {@code ERR} where Redis may run the command: one of {@link OwnRefusals}. */
@@ -54,7 +54,15 @@ public final class CommandException extends RuntimeException {
   }
 
   public static CommandException noSuchKey() {
-    return new CommandException("ERR no such key");
+    return missingKey("ERR no such key");
+  }
+
+  public static CommandException missingKey(String line) {
+    return new CommandException(line, null, true);
+  }
+
+  boolean isOfMissingKey() {
+    return isOfMissingKey || hasCode("NOGROUP");
   }
 
   public static CommandException readOnly() {
@@ -90,9 +98,8 @@ public final class CommandException extends RuntimeException {
     return hasCode("NOPERM");
   }
 
-  /** Whether the error has this code, which is its first word in the Redis protocol. */
   public boolean hasCode(String code) {
-    return line().startsWith(code + " ");
+    return ReplyValue.Failure.codeOf(line()).equals(code);
   }
 
   public String line() {
@@ -105,8 +112,8 @@ public final class CommandException extends RuntimeException {
 
   /** The outcome of the command. It is unknown if some of its steps may have been done. */
   public Outcome outcome() {
-    return line().startsWith(UNKNOWN)
-        ? new Outcome.Unknown(line().substring(UNKNOWN.length()))
+    return hasCode("UNKNOWN")
+        ? new Outcome.Unknown(line().substring("UNKNOWN ".length()))
         : new Outcome.Refused(refusal());
   }
 

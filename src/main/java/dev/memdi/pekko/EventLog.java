@@ -2,7 +2,7 @@ package dev.memdi.pekko;
 
 import dev.memdi.RefusedException;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.jdk.Failures;
 import java.util.ArrayList;
@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -130,13 +129,14 @@ final class EventLog {
     boolean isPlain = events.size() == 1 && first.tags.isEmpty() && first.sequenceNr > 1;
     return (isPlain ? appendPlain(persistenceId, first) : appendByScript(persistenceId, events))
         .exceptionally(failure -> {
-          if (errorOf(failure).equals(Optional.of("GONE"))) {
+          Fault fault = faultOf(failure);
+          if (fault == Fault.GONE) {
             throw new IllegalStateException(
                 "the events of %s before number %d are gone: they were erased or flushed"
                     .formatted(persistenceId, first.sequenceNr),
                 failure);
           }
-          throw errorOf(failure).filter(line -> line.contains(ID_NOT_NEWER)).isPresent()
+          throw fault == Fault.NUMBER_TAKEN
               ? new NumberTakenException(
                   "another incarnation of %s has stored event %d or a later one"
                       .formatted(persistenceId, first.sequenceNr),
@@ -239,8 +239,7 @@ final class EventLog {
           return numberOf(StoreCommands.bytes(pairs.get(name + 1)).utf8());
         })
         .exceptionallyCompose(failure ->
-            // Also as an unknown outcome, which the client reports if it has retried the command.
-            String.valueOf(failure.getMessage()).endsWith("ERR no such key")
+            faultOf(failure) == Fault.NO_STREAM
                 ? CompletableFuture.completedStage(0L)
                 : CompletableFuture.failedStage(failure));
   }
@@ -258,13 +257,17 @@ final class EventLog {
     return Long.parseLong(entryId.substring(entryId.indexOf('-') + 1));
   }
 
-  private static Optional<String> errorOf(Throwable failure) {
-    if (Failures.causeOf(failure) instanceof StoreCommands.CommandFailedException script) {
-      return Optional.ofNullable(script.getMessage());
+  private enum Fault { GONE, NUMBER_TAKEN, NO_STREAM, OTHER }
+
+  /** Decodes the errors of {@link #APPEND}, and those to which Redis gives no code of their own. */
+  private static Fault faultOf(Throwable failure) {
+    Throwable cause = Failures.causeOf(failure);
+    String text = String.valueOf(cause.getMessage());
+    if (text.endsWith("ERR no such key")) { // also an unknown outcome, after the client's retry
+      return Fault.NO_STREAM;
     }
-    return Failures.causeOf(failure) instanceof RefusedException refused
-            && refused.refusal() instanceof Refusal.Invalid invalid
-        ? invalid.commandError()
-        : Optional.empty();
+    boolean isReply = cause instanceof StoreCommands.CommandFailedException
+        || (cause instanceof RefusedException refused && refused.refusal().kind() == RefusalKind.COMMAND_ERROR);
+    return isReply && text.contains(ID_NOT_NEWER) ? Fault.NUMBER_TAKEN : text.equals("GONE") ? Fault.GONE : Fault.OTHER;
   }
 }

@@ -54,8 +54,6 @@ record OffsetStore(StoreCommands commands, Bytes key) {
           .formatted(IntStream.range(-100, 0).mapToObj(i -> "a[i" + i + "]").collect(joining(",")));
 
   private static final Pattern FAILED = Pattern.compile("ERR command (\\d+): (.*)", Pattern.DOTALL);
-  private static final Pattern REFUSED =
-      Pattern.compile("the script calls '|too much work at once|, or raise memdi\\.");
 
   /**
    * The handler's commands were undone, and would fail again. Full memory, a lost connection or
@@ -117,7 +115,7 @@ record OffsetStore(StoreCommands commands, Bytes key) {
       return new BadCommandException("%s failed: %s".formatted(shown(command), failed.group(2)));
     } else if (refused.refusal() instanceof Refusal.TooLarge large
         ? large.kind() == RefusalKind.LARGE_GROWTH
-        : !REFUSED.matcher(why).find()) {
+        : refused.refusal().kind() != RefusalKind.LIMIT_ERROR) {
       return cause;
     }
     return new BadCommandException(

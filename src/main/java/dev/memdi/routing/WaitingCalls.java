@@ -2,7 +2,6 @@ package dev.memdi.routing;
 
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Clock;
-import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -26,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -524,9 +522,7 @@ final class WaitingCalls {
   }
 
   private static boolean isOtherType(Refusal refusal, Key key) {
-    return refusal.equals(Refusal.Invalid.notCollection(key))
-        || Stream.of(CollectionType.values())
-            .anyMatch(type -> refusal.equals(Refusal.Invalid.wrongType(key, type)));
+    return refusal instanceof Refusal.Invalid invalid && invalid.isWrongType() && invalid.shownKey().equals(key.toString());
   }
 
   private void giveUp(Waiter waiter) {

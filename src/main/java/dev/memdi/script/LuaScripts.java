@@ -232,8 +232,8 @@ public final class LuaScripts {
   static String advice(LuaLimitException e) {
     return e.getMessage()
         + switch (e.kind()) {
-          case STEPS -> ", or raise memdi.scripts.max-steps";
-          case MEMORY -> ", or raise memdi.limits.command-memory";
+          case STEPS -> OwnRefusals.RAISE + "scripts.max-steps";
+          case MEMORY -> OwnRefusals.RAISE + "limits.command-memory";
           case UNPAID, SIZE, DEPTH -> "";
         };
   }

@@ -197,7 +197,7 @@ final class ScriptCommands {
         || (row != null && !row.isNoScript() && row.takes(arguments.size()))) {
       return new ScriptAbort(
           Refusal.Invalid.ofCommand(
-              "ERR the script calls '%s', which memdi does not run in scripts%s"
+              OwnRefusals.NOT_IN_SCRIPTS + "%s', which memdi does not run in scripts%s"
                   .formatted(first, OwnRefusals.SCRIPT_LIMIT)));
     }
     if (row == null ? FORBIDDEN_IN_REDIS.contains(first) : row.isNoScript()) {

@@ -39,7 +39,7 @@ final class ScriptTally {
 
   void error(String line) {
     lastError = line;
-    errors.merge(code(line), 1, Integer::sum);
+    errors.merge(ReplyValue.Failure.codeOf(line), 1, Integer::sum);
   }
 
   /** The requesting node counts an error that the script passes on as its reply. */
@@ -47,7 +47,7 @@ final class ScriptTally {
     if (lastError != null
         && reply instanceof ReplyValue.Failure(String line)
         && line.startsWith(lastError)) {
-      errors.computeIfPresent(code(lastError), (_, times) -> times == 1 ? null : times - 1);
+      errors.computeIfPresent(ReplyValue.Failure.codeOf(lastError), (_, times) -> times == 1 ? null : times - 1);
     }
     lastError = null;
   }
@@ -58,9 +58,5 @@ final class ScriptTally {
           each.command, each.started, each.tried - each.started, each.started - each.done);
     }
     errors.forEach(host::countErrors);
-  }
-
-  private static String code(String line) {
-    return line.substring(0, Math.max(0, line.indexOf(' ')));
   }
 }

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** These bytes are those of 0.6.0. Snapshots have them, and its nodes and clients read them. */
 class RefusalKindTest {
@@ -39,6 +40,10 @@ class RefusalKindTest {
           invalid(
               Invalid.ofCommand("ERR no" + OwnRefusals.SCRIPT_LIMIT),
               "the command failed: ERR no. It changed nothing");
+      case LIMIT_ERROR ->
+          invalid(
+              Invalid.ofCommand(OwnRefusals.NOT_IN_SCRIPTS + "a'" + OwnRefusals.SCRIPT_LIMIT),
+              "the command failed: ERR the script calls 'a'. It changed nothing");
       case SHARED_LIMIT_ERROR ->
           invalid(
               Invalid.ofCommand("ERR 5" + OwnRefusals.NO_STEPS_LEFT),
@@ -144,6 +149,19 @@ class RefusalKindTest {
     assertThat(arrived.heldType()).contains(type);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "k", "a' holds a set"})
+  void keyOfAWrongTypeArrives(String name) {
+    Invalid arrived = (Invalid) sent(Invalid.notCollection(Key.utf8(name)));
+
+    assertThat(arrived.shownKey()).isEqualTo(Key.utf8(name).toString());
+  }
+
+  @Test
+  void programsFindTheSettingByTheText() {
+    assertThat(TooLarge.setting("the key")).isEqualTo("memdi.limits.key");
+  }
+
   @Test
   void successorArrives() {
     assertThat(Retirement.successorIn(sent(Retirement.refusal(SUCCESSOR)))).contains(SUCCESSOR);
@@ -156,7 +174,7 @@ class RefusalKindTest {
       textBlock =
           """
           COMMAND_ERROR      | ERR syntax error
-          OWN_ERROR          | ERR this command needs too much work at once, and changed nothing: use smaller ranges or counts, of at most 50000 elements
+          LIMIT_ERROR        | ERR this command needs too much work at once, and changed nothing: use smaller ranges or counts, of at most 50000 elements
           OWN_ERROR          | ERR this key has too many elements to be copied at once: copy it in ranges
           OWN_ERROR          | ERR the use of keys can't be read in a script or with a write
           OWN_ERROR          | ERR this list has no position left at this end: move its elements to a new list
@@ -165,6 +183,7 @@ class RefusalKindTest {
           OWN_ERROR          | ERR … libraries: delete or merge some
           OWN_ERROR          | ERR …: start again with 0
           OWN_ERROR          | ERR …. It changed nothing
+          LIMIT_ERROR        | ERR …, or raise memdi.scripts.max-steps. It changed nothing
           SHARED_LIMIT_ERROR | ERR one write creates too many collections
           SHARED_LIMIT_ERROR | ERR … steps: send this one on its own. It changed nothing
           """)

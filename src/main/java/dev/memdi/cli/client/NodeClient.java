@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.memdi.admin.json.Endpoint;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -101,6 +102,11 @@ public final class NodeClient {
     /** Whether the problem has this type, as in {@code not-found}. */
     public boolean is(String name) {
       return type.equals("urn:memdi:" + name);
+    }
+
+    /** Whether a resharding has borrowed the memory. Only the detail of the problem tells that. */
+    boolean isLent() {
+      return String.valueOf(getMessage()).contains(RefusalKind.LENT.busy().message());
     }
 
     /** The revision of the key whose condition has failed, or 0. */
@@ -331,7 +337,7 @@ public final class NodeClient {
           .formatted(problem, reached().getAuthority(), ClusterCa.VARIABLE);
     }
     String detail = field(problem, "detail").orElse(status + " " + problem);
-    return problem.contains("urn:memdi:denied")
+    return field(problem, "type").equals(Optional.of("urn:memdi:denied"))
         ? detail + "; authenticate as another user, or give this one the permission"
         : detail;
   }

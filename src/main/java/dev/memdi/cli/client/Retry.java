@@ -1,7 +1,6 @@
 package dev.memdi.cli.client;
 
 import dev.memdi.admin.json.Endpoint;
-import dev.memdi.memory.MemoryAccount;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -34,6 +33,11 @@ public final class Retry {
     return answer[0];
   }
 
+  /** The request needs memory that a resharding has borrowed. */
+  public static final class LoanException extends IOException {
+    private static final long serialVersionUID = 1L;
+  }
+
   /** The request to retry. It must be idempotent. */
   public interface Attempt {
     void run() throws IOException;
@@ -49,7 +53,7 @@ public final class Retry {
         return;
       } catch (IOException e) {
         boolean isPermanent = e instanceof NodeClient.RefusedException no && !no.isTransient();
-        if (String.valueOf(e.getMessage()).contains(MemoryAccount.LENT.message())) {
+        if (e instanceof LoanException || (e instanceof NodeClient.RefusedException refused && refused.isLent())) {
           begun = System.nanoTime(); // a resharding may take hours, but it ends by itself
           if (!hasWaitedForLoan.getAndSet(true)) {
             notices.accept(

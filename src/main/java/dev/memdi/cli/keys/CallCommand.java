@@ -2,6 +2,7 @@ package dev.memdi.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.memdi.api.ReplyValue.Failure;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.IOException;
@@ -129,7 +130,7 @@ final class CallCommand extends KeyWriteCommand {
         JsonNode reply = replies.next();
         if (reply.has("error")) {
           String error = reply.path("error").asText();
-          throw new NodeClient.RefusedException(200, error.startsWith("UNKNOWN"), error);
+          throw new NodeClient.RefusedException(200, Failure.codeOf(error).equals("UNKNOWN"), error);
         }
         printReply(reply);
         if (!queued.isEmpty() && reply.valueStream().anyMatch(one -> one.has("error"))) {

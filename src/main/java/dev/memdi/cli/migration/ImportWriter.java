@@ -10,6 +10,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
@@ -19,6 +20,7 @@ import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
 import dev.memdi.cli.client.NodeClient;
+import dev.memdi.cli.client.Retry;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.KeyUses;
 import java.io.IOException;
@@ -264,7 +266,7 @@ final class ImportWriter {
       case Outcome.Unknown(String why) -> new IOException(why);
       case Outcome.Refused(Refusal.Unavailable why) -> new IOException(why.message());
       case Outcome.Refused(Refusal.Busy why) when !why.isLackOfRoom() ->
-          new IOException(why.message());
+          why.kind() == RefusalKind.LENT ? new Retry.LoanException() : new IOException(why.message());
       case Outcome.Refused(Refusal.Busy why) ->
           throw new ImportException(
               "the keys do not fit into %s: free up space, and run the import again"

@@ -45,9 +45,13 @@ final class RedisConnection implements Closeable {
       super(line);
     }
 
+    boolean hasCode(String... codes) {
+      return List.of(codes).contains(ReplyValue.Failure.codeOf(String.valueOf(getMessage())));
+    }
+
     /** Whether the server lacks or forbids the command, and a later try would not help. */
     boolean isRefusal() {
-      return !String.valueOf(getMessage()).matches("(LOADING|BUSY|NOAUTH|DENIED) .*");
+      return !hasCode("LOADING", "BUSY", "NOAUTH", "DENIED");
     }
   }
 
@@ -81,7 +85,7 @@ final class RedisConnection implements Closeable {
       String why = String.valueOf(e.getMessage());
       if (e instanceof SSLException) {
         why = "no secure connection: " + why + "; see --redis-ca, --redis-cert and --redis-name";
-      } else if (why.matches("(NOAUTH|WRONGPASS) .*")) {
+      } else if (e instanceof ErrorReply reply && reply.hasCode("NOAUTH", "WRONGPASS")) {
         why += " Set REDISCLI_AUTH to the password, or SENTINEL_AUTH to that of a Sentinel";
       } else {
         why = NodeUrl.reason(e);
@@ -238,7 +242,7 @@ final class RedisConnection implements Closeable {
       }
       return answer.split(" ", -1);
     } catch (ErrorReply e) {
-      throw String.valueOf(e.getMessage()).startsWith("NOMASTERLINK ")
+      throw e.hasCode("NOMASTERLINK")
           ? new IOException(NO_PRIMARY, e)
           : e;
     }

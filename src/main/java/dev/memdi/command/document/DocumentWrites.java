@@ -69,7 +69,7 @@ final class DocumentWrites {
       document.replace(json, cause);
       return true;
     } else if (!document.exists()) {
-      throw new CommandException("ERR new objects must be created at the root");
+      throw CommandException.missingKey("ERR new objects must be created at the root");
     } else if (!path.isSingular()) {
       throw new CommandException(
           "ERR wrong static path: nothing matches, and a new member needs a path of names and indexes");

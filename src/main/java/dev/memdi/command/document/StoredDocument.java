@@ -136,7 +136,7 @@ public final class StoredDocument {
   private PieceTree tree() {
     if (tree == null) {
       if (!exists()) {
-        throw new CommandException(
+        throw CommandException.missingKey(
             "ERR could not perform this operation on a key that doesn't exist");
       }
       tree = new PieceTree(this::skim, () -> collection.part(0).size(), budget);

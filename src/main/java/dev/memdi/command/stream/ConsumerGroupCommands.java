@@ -133,7 +133,7 @@ final class ConsumerGroupCommands {
   private static StreamView stream(Arguments in, Keys keys) {
     StreamView stream = new StreamView(keys, in.key(2));
     if (!stream.exists()) {
-      throw new CommandException(
+      throw CommandException.missingKey(
           "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want"
               + " to use the MKSTREAM option to create an empty stream automatically.");
     }

@@ -19,7 +19,7 @@ class RetryTest {
     Iterator<IOException> failures =
         List.of(
                 new RefusedException(429, false, lent),
-                new IOException(lent),
+                new Retry.LoanException(),
                 new IOException("no answer"))
             .iterator();
     List<String> notices = new ArrayList<>();

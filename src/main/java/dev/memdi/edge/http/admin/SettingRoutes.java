@@ -38,7 +38,7 @@ public final class SettingRoutes {
   private static CompletionStage<HttpResponse> put(RequestContext context) {
     return context
         .body()
-        .read("the value", MAX_VALUE)
+        .readValue(MAX_VALUE)
         .thenApply(body -> Optional.of(value(context.path().text(), body, context)))
         .thenCompose(value -> AdminRoute.respond(context, _ -> change(context, value)));
   }

@@ -137,7 +137,7 @@ public final class KeyRoutes {
     Sending sending = context.sending();
     return context
         .body()
-        .read("the value", context.limits().value())
+        .readValue(context.limits().value())
         .thenCompose(value -> {
           Function<Condition, Operation> write =
               condition -> new Operation.Set(key, value, expiry, condition);
@@ -189,7 +189,7 @@ public final class KeyRoutes {
     Sending sending = context.sending();
     return context
         .body()
-        .read("the value", context.limits().value())
+        .readValue(context.limits().value())
         .thenCompose(suffix -> sending.submit(new Operation.Append(key, suffix)))
         .thenApply(KeyRoutes::updated);
   }

@@ -49,13 +49,13 @@ final class Gzip {
    * Decompresses {@code packed}; rejects the request if the result is longer than {@code limit} or
    * if {@code reserve} has no memory left for it.
    */
-  static Bytes unpack(Bytes packed, String what, long limit, IntPredicate reserve) {
+  static Bytes unpack(Bytes packed, BodyLimit limit, IntPredicate reserve) {
     BodyBuffer bytes = new BodyBuffer();
     byte[] piece = new byte[PIECE];
     try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(packed.array()), PIECE)) {
       for (int read = in.read(piece); read >= 0; read = in.read(piece)) {
-        if (bytes.size() + (long) read > limit) {
-          throw new Rejection(Problem.tooLong(what, limit));
+        if (bytes.size() + (long) read > limit.bytes()) {
+          throw new Rejection(limit.exceeded());
         }
         if (!reserve.test(read)) {
           throw new Rejection(Problem.noCapacity());
@@ -63,9 +63,9 @@ final class Gzip {
         bytes.write(piece, read);
       }
     } catch (EOFException e) {
-      throw Rejection.invalid(what + " is not gzip, or is incomplete");
+      throw Rejection.invalid(limit.what() + " is not gzip, or is incomplete");
     } catch (IOException e) {
-      throw Rejection.invalid(what + " is not gzip: " + e.getMessage());
+      throw Rejection.invalid(limit.what() + " is not gzip: " + e.getMessage());
     }
     return bytes.toBytes();
   }

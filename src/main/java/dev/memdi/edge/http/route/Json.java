@@ -200,7 +200,7 @@ public final class Json {
         if (token == JsonToken.VALUE_STRING
             && body.length() > longest
             && length(body, parser.currentTokenLocation().getByteOffset()) > longest) {
-          throw new Rejection(Problem.tooLong("the value", limits.value()));
+          throw new Rejection(BodyLimit.ofValue(limits.value()).exceeded());
         }
         if (!token.isStructEnd()) {
           budget.charge(token.isScalarValue() ? DecodeBudget.STRING : STRUCTURE_BYTES);

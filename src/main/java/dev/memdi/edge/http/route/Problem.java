@@ -48,14 +48,6 @@ public record Problem(
     return of(ProblemType.UNKNOWN, unknown.why());
   }
 
-  /** For a body whose length was not known in advance. */
-  static Problem tooLong(String what, long limit) {
-    return of(
-        ProblemType.TOO_LARGE,
-        "%s is over the limit of %d bytes (%s)"
-            .formatted(what, limit, Refusal.TooLarge.setting(what)));
-  }
-
   static Problem noCapacity() {
     return of(new Refusal.Busy("the memory for request bodies"));
   }

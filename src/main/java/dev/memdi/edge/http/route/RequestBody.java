@@ -2,6 +2,7 @@ package dev.memdi.edge.http.route;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.codec.DecodeBudget;
 import dev.memdi.api.jdk.Failures;
 import dev.memdi.config.RequestDefaults;
@@ -62,18 +63,26 @@ public final class RequestBody {
    * body in error messages.
    */
   public CompletionStage<Bytes> read(String what, long limit) {
-    if (request.getHeader("Content-Range").isPresent()) {
-      throw Rejection.invalid("%s must be sent whole, without Content-Range".formatted(what));
-    }
-    return Gzip.isUsed(request)
-        ? bytes(what, limit, Gzip.overhead(limit))
-            .thenApplyAsync(packed -> unpacked(packed, what, limit), backend.executor())
-        : bytes(what, limit, 0);
+    return read(new BodyLimit(what, RefusalKind.OTHER, limit));
   }
 
-  private Bytes unpacked(Bytes packed, String what, long limit) {
+  public CompletionStage<Bytes> readValue(long limit) {
+    return read(BodyLimit.ofValue(limit));
+  }
+
+  private CompletionStage<Bytes> read(BodyLimit limit) {
+    if (request.getHeader("Content-Range").isPresent()) {
+      throw Rejection.invalid(limit.what() + " must be sent whole, without Content-Range");
+    }
+    return Gzip.isUsed(request)
+        ? bytes(limit, Gzip.overhead(limit.bytes()))
+            .thenApplyAsync(packed -> unpacked(packed, limit), backend.executor())
+        : bytes(limit, 0);
+  }
+
+  private Bytes unpacked(Bytes packed, BodyLimit limit) {
     giveBack(); // the decompressed body replaces it
-    return Gzip.unpack(packed, what, limit, this::take);
+    return Gzip.unpack(packed, limit, this::take);
   }
 
   /** Limits the items of the body. They count as an upload, if they take more than the body. */
@@ -132,15 +141,15 @@ public final class RequestBody {
   }
 
   /** The body as received; it may be {@code more} bytes longer than the limit. */
-  private CompletionStage<Bytes> bytes(String what, long limit, long more) {
-    if (length() > limit + more) {
-      throw new Rejection(Problem.of(new Refusal.TooLarge(what, length(), limit)));
+  private CompletionStage<Bytes> bytes(BodyLimit limit, long more) {
+    if (length() > limit.bytes() + more) {
+      throw new Rejection(Problem.of(new Refusal.TooLarge(limit.what(), length(), limit.bytes(), limit.kind())));
     }
     consumed = true;
     if (entity instanceof HttpEntity.Strict strict) { // arrived together with the headers
       return CompletableFuture.completedFuture(Bytes.wrap(strict.getData().toArrayUnsafe()));
     }
-    Gathered gathered = new Gathered(what, limit, more);
+    Gathered gathered = new Gathered(limit, more);
     expect(length());
     CompletableFuture<Bytes> whole =
         gather(gathered)
@@ -228,15 +237,13 @@ public final class RequestBody {
 
   /** The part of a body that has arrived. */
   private final class Gathered {
-    private final String what;
-    private final long limit;
+    private final BodyLimit limit;
     private final long more;
     private BodyBuffer bytes = new BodyBuffer();
     private Optional<Problem> problem = Optional.empty();
     private long dropped;
 
-    Gathered(String what, long limit, long more) {
-      this.what = what;
+    Gathered(BodyLimit limit, long more) {
       this.limit = limit;
       this.more = more;
     }
@@ -264,8 +271,8 @@ public final class RequestBody {
     }
 
     private Optional<Problem> whyNot(ByteString chunk) {
-      if (bytes.size() + (long) chunk.size() > limit + more) {
-        return Optional.of(Problem.tooLong(what, limit));
+      if (bytes.size() + (long) chunk.size() > limit.bytes() + more) {
+        return Optional.of(limit.exceeded());
       }
       return takeArrived(chunk.size()) ? Optional.empty() : Optional.of(noCapacity());
     }

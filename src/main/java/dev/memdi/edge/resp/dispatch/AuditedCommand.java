@@ -2,6 +2,7 @@ package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.access.AuditLog.Outcome;
 import dev.memdi.access.Need;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -94,7 +95,7 @@ public final class AuditedCommand {
   }
 
   private static Outcome outcomeOf(String error) {
-    return error.startsWith(CommandException.UNKNOWN) || error.contains(NOT_CONFIRMED)
+    return ReplyValue.Failure.codeOf(error).equals("UNKNOWN") || error.contains(NOT_CONFIRMED)
         ? Outcome.UNKNOWN
         : Outcome.FAILED;
   }

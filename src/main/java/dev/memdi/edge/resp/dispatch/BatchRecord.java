@@ -25,8 +25,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.IntUnaryOperator;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,9 +39,9 @@ public final class BatchRecord {
   private static final List<ReplyValue> NO_STRING =
       List.of(ReplyValue.integer(0), ReplyValue.bulk(Bytes.EMPTY), ReplyValue.NULL);
 
-  /** The errors of commands that were refused before they began. */
-  private static final Pattern REJECTION =
-      Pattern.compile("(NOAUTH|NOPERM|NOREPLICAS|READONLY|OOM|MOVED|CROSSSLOT) ");
+  /** The error codes of commands that were refused before they began. */
+  private static final Set<String> REJECTIONS =
+      Set.of("NOAUTH", "NOPERM", "NOREPLICAS", "READONLY", "OOM", "MOVED", "CROSSSLOT");
 
   private static final WireRequest[] NO_REQUESTS = {};
 
@@ -166,16 +166,16 @@ public final class BatchRecord {
     if (reply == Reply.QUEUED) {
       set(at, null); // EXEC counts it
     } else if (reply instanceof Reply.Failure failure) {
-      failed(at, failure.line());
+      failed(at, ReplyValue.Failure.codeOf(failure.line()));
     }
   }
 
-  private void failed(int at, String line) {
+  private void failed(int at, String code) {
     Command command = command(at);
     if (command != null) {
       // a script can return any error, and must not hide from monitors that way
       if (!command.takes(request(at).words().size())
-          || (REJECTION.matcher(line).lookingAt() && !command.isIn(Category.SCRIPTING))) {
+          || (REJECTIONS.contains(code) && !command.isIn(Category.SCRIPTING))) {
         backend.statistics().of(command).rejected().increment();
         set(at, null);
       } else {

@@ -180,7 +180,7 @@ public final class TransactionRun {
   private void discardIfOwnFailure(Reply reply, Call read) {
     if (reply instanceof Reply.Failure(String line)
         && ((read.keys().isEmpty() && !read.command().readsIndex())
-            || line.startsWith("CLUSTERDOWN "))
+            || ReplyValue.Failure.codeOf(line).equals("CLUSTERDOWN"))
         && !calls.stream().allMatch(call -> call.command().readsAllKeys())) {
       throw discarded(Refusal.Invalid.ofCommand(line));
     }
@@ -305,9 +305,8 @@ public final class TransactionRun {
 
   /** Keeps a code on which clients act, such as {@code CLUSTERDOWN}. */
   private static CommandException discarded(Refusal refusal) {
-    return CommandException.line(refusal).startsWith("ERR ")
-        ? Errors.aborted(refusal)
-        : new CommandException(refusal);
+    CommandException error = new CommandException(refusal);
+    return error.hasCode("ERR") ? Errors.aborted(refusal) : error;
   }
 
   private void answerSteps(Outcome.Done done) {

@@ -35,7 +35,7 @@ class JsonTest {
         .isInstanceOfSatisfying(
             Rejection.class,
             rejection ->
-                assertThat(rejection.problem()).isEqualTo(Problem.tooLong("the value", 1024)));
+                assertThat(rejection.problem()).isEqualTo(BodyLimit.ofValue(1024).exceeded()));
   }
 
   @Test
