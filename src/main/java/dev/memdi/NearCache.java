@@ -56,9 +56,13 @@ public final class NearCache<V> extends TypedMap<V> implements AutoCloseable {
     } catch (RefusedException e) {
       String why =
           "a near cache needs a keyspace with leaders, and the permission to read its prefix: ";
-      RefusalKind kind = e.refusal().kind() == RefusalKind.NEEDS_LEADER ? RefusalKind.NEEDS_LEADER : RefusalKind.OTHER;
+      RefusalKind kind =
+          e.refusal().kind() == RefusalKind.NEEDS_LEADER
+              ? RefusalKind.NEEDS_LEADER
+              : RefusalKind.OTHER;
       throw e.refusal() instanceof Refusal.Invalid
-          ? new RefusedException(new Refusal.Invalid(why + e.getMessage(), kind, Optional.empty(), ""))
+          ? new RefusedException(
+              new Refusal.Invalid(why + e.getMessage(), kind, Optional.empty(), ""))
           : e;
     }
     checks.start();

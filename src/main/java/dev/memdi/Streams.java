@@ -88,7 +88,8 @@ public final class Streams {
         .exceptionallyCompose(failure ->
             failure.getCause() instanceof RefusedException refused
                     && refused.refusal() instanceof Refusal.Invalid invalid
-                    && ReplyValue.Failure.codeOf(invalid.commandError().orElse("")).equals("BUSYGROUP")
+                    && ReplyValue.Failure.codeOf(invalid.commandError().orElse(""))
+                        .equals("BUSYGROUP")
                 ? CompletableFuture.completedStage(false)
                 : CompletableFuture.failedStage(failure));
   }

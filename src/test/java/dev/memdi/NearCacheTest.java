@@ -126,9 +126,12 @@ class NearCacheTest {
     Keyspace leaderless = new Keyspace();
     leaderless.hasLeaders = false;
 
-    assertThatThrownBy(() -> new NearCache<>(new KeyValues(leaderless), "p:", Codec.TEXT, 2, nanos::get))
+    assertThatThrownBy(
+            () -> new NearCache<>(new KeyValues(leaderless), "p:", Codec.TEXT, 2, nanos::get))
         .hasMessageStartingWith("a near cache needs")
-        .isInstanceOfSatisfying(RefusedException.class, e -> assertThat(((Refusal.Invalid) e.refusal()).isLackOfLeaders()).isTrue());
+        .isInstanceOfSatisfying(
+            RefusedException.class,
+            e -> assertThat(((Refusal.Invalid) e.refusal()).isLackOfLeaders()).isTrue());
   }
 
   @Test

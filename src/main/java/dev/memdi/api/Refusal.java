@@ -185,13 +185,18 @@ public sealed interface Refusal {
    *     string.
    * @param shownKey that key as {@link Key#toString} shows it, or empty
    */
-  record Invalid(String message, @Internal RefusalKind kind, Optional<CollectionType> heldType, @Internal String shownKey)
+  record Invalid(
+      String message,
+      @Internal RefusalKind kind,
+      Optional<CollectionType> heldType,
+      @Internal String shownKey)
       implements Refusal {
     public Invalid(String message) {
       this(
           message,
           RefusalDecoder.kind(RefusalDecoder.INVALID, message),
-          RefusalDecoder.heldType(message), RefusalDecoder.shownKey(message));
+          RefusalDecoder.heldType(message),
+          RefusalDecoder.shownKey(message));
     }
 
     /** The user may not do this. */
@@ -229,7 +234,12 @@ public sealed interface Refusal {
     /** The error of a Redis command, if this is one. */
     public Optional<String> commandError() {
       return switch (kind) {
-        case COMMAND_ERROR, OWN_ERROR, LIMIT_ERROR, SHARED_LIMIT_ERROR, NO_SUCH_INDEX, LARGE_SEARCH ->
+        case COMMAND_ERROR,
+            OWN_ERROR,
+            LIMIT_ERROR,
+            SHARED_LIMIT_ERROR,
+            NO_SUCH_INDEX,
+            LARGE_SEARCH ->
             Optional.of(message.substring(RefusalKind.COMMAND_ERROR.start.length()));
         default -> Optional.empty();
       };

@@ -60,8 +60,10 @@ final class RefusalDecoder {
     if (line.contains(OwnRefusals.INTERNAL)
         || line.startsWith(OwnRefusals.UNREADABLE_DUMP)
         || OWN_ENDINGS.stream().anyMatch(line::endsWith)) {
-      return Stream.of(OwnRefusals.TOO_MUCH_WORK, OwnRefusals.NOT_IN_SCRIPTS, OwnRefusals.RAISE).anyMatch(line::contains)
-          ? RefusalKind.LIMIT_ERROR : RefusalKind.OWN_ERROR;
+      return Stream.of(OwnRefusals.TOO_MUCH_WORK, OwnRefusals.NOT_IN_SCRIPTS, OwnRefusals.RAISE)
+              .anyMatch(line::contains)
+          ? RefusalKind.LIMIT_ERROR
+          : RefusalKind.OWN_ERROR;
     }
     return Stream.of(RefusalKind.LARGE_SEARCH, RefusalKind.NO_SUCH_INDEX)
         .filter(kind -> matches(kind, text))

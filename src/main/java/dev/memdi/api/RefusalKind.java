@@ -78,7 +78,8 @@ public enum RefusalKind {
 
   /** A refusal of this kind, with these words between its start and its end. */
   public Refusal.Invalid with(String words) {
-    return new Refusal.Invalid(start + words + (end == null ? "" : end), this, Optional.empty(), "");
+    return new Refusal.Invalid(
+        start + words + (end == null ? "" : end), this, Optional.empty(), "");
   }
 
   public Refusal.TooLarge tooLarge(long size, long limit) {

@@ -46,6 +46,9 @@ abstract sealed class PendingRead<T> implements PendingCall
   }
 
   @Override
+  public void nodeResponds(long now) {}
+
+  @Override
   public final boolean mayBeRetried() {
     return true;
   }

@@ -257,7 +257,12 @@ final class EventLog {
     return Long.parseLong(entryId.substring(entryId.indexOf('-') + 1));
   }
 
-  private enum Fault { GONE, NUMBER_TAKEN, NO_STREAM, OTHER }
+  private enum Fault {
+    GONE,
+    NUMBER_TAKEN,
+    NO_STREAM,
+    OTHER
+  }
 
   /** Decodes the errors of {@link #APPEND}, and those to which Redis gives no code of their own. */
   private static Fault faultOf(Throwable failure) {
@@ -266,8 +271,12 @@ final class EventLog {
     if (text.endsWith("ERR no such key")) { // also an unknown outcome, after the client's retry
       return Fault.NO_STREAM;
     }
-    boolean isReply = cause instanceof StoreCommands.CommandFailedException
-        || (cause instanceof RefusedException refused && refused.refusal().kind() == RefusalKind.COMMAND_ERROR);
-    return isReply && text.contains(ID_NOT_NEWER) ? Fault.NUMBER_TAKEN : text.equals("GONE") ? Fault.GONE : Fault.OTHER;
+    boolean isReply =
+        cause instanceof StoreCommands.CommandFailedException
+            || (cause instanceof RefusedException refused
+                && refused.refusal().kind() == RefusalKind.COMMAND_ERROR);
+    return isReply && text.contains(ID_NOT_NEWER)
+        ? Fault.NUMBER_TAKEN
+        : text.equals("GONE") ? Fault.GONE : Fault.OTHER;
   }
 }

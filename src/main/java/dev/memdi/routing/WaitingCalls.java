@@ -522,7 +522,9 @@ final class WaitingCalls {
   }
 
   private static boolean isOtherType(Refusal refusal, Key key) {
-    return refusal instanceof Refusal.Invalid invalid && invalid.isWrongType() && invalid.shownKey().equals(key.toString());
+    return refusal instanceof Refusal.Invalid invalid
+        && invalid.isWrongType()
+        && invalid.shownKey().equals(key.toString());
   }
 
   private void giveUp(Waiter waiter) {

@@ -197,8 +197,9 @@ final class ScriptCommands {
         || (row != null && !row.isNoScript() && row.takes(arguments.size()))) {
       return new ScriptAbort(
           Refusal.Invalid.ofCommand(
-              OwnRefusals.NOT_IN_SCRIPTS + "%s', which memdi does not run in scripts%s"
-                  .formatted(first, OwnRefusals.SCRIPT_LIMIT)));
+              OwnRefusals.NOT_IN_SCRIPTS
+                  + "%s', which memdi does not run in scripts%s"
+                      .formatted(first, OwnRefusals.SCRIPT_LIMIT)));
     }
     if (row == null ? FORBIDDEN_IN_REDIS.contains(first) : row.isNoScript()) {
       return new CommandException("ERR This Redis command is not allowed from script");

@@ -47,7 +47,8 @@ final class ScriptTally {
     if (lastError != null
         && reply instanceof ReplyValue.Failure(String line)
         && line.startsWith(lastError)) {
-      errors.computeIfPresent(ReplyValue.Failure.codeOf(lastError), (_, times) -> times == 1 ? null : times - 1);
+      errors.computeIfPresent(
+          ReplyValue.Failure.codeOf(lastError), (_, times) -> times == 1 ? null : times - 1);
     }
     lastError = null;
   }

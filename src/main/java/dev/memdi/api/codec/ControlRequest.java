@@ -53,8 +53,7 @@ public sealed interface ControlRequest {
     return switch (this) {
       case QueryFreeze query -> new Operation.Fetch(Bytes.EMPTY);
       case CancelRead cancel -> new Operation.GetMany(List.of());
-      default ->
-          new Operation.Exec(new Operation.Steps(List.of(), List.of()), false);
+      default -> new Operation.Exec(new Operation.Steps(List.of(), List.of()), false);
     };
   }
 }

@@ -53,7 +53,8 @@ public final class Retry {
         return;
       } catch (IOException e) {
         boolean isPermanent = e instanceof NodeClient.RefusedException no && !no.isTransient();
-        if (e instanceof LoanException || (e instanceof NodeClient.RefusedException refused && refused.isLent())) {
+        if (e instanceof LoanException
+            || (e instanceof NodeClient.RefusedException refused && refused.isLent())) {
           begun = System.nanoTime(); // a resharding may take hours, but it ends by itself
           if (!hasWaitedForLoan.getAndSet(true)) {
             notices.accept(

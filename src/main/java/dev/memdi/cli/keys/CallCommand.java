@@ -130,7 +130,8 @@ final class CallCommand extends KeyWriteCommand {
         JsonNode reply = replies.next();
         if (reply.has("error")) {
           String error = reply.path("error").asText();
-          throw new NodeClient.RefusedException(200, Failure.codeOf(error).equals("UNKNOWN"), error);
+          throw new NodeClient.RefusedException(
+              200, Failure.codeOf(error).equals("UNKNOWN"), error);
         }
         printReply(reply);
         if (!queued.isEmpty() && reply.valueStream().anyMatch(one -> one.has("error"))) {

@@ -266,7 +266,9 @@ final class ImportWriter {
       case Outcome.Unknown(String why) -> new IOException(why);
       case Outcome.Refused(Refusal.Unavailable why) -> new IOException(why.message());
       case Outcome.Refused(Refusal.Busy why) when !why.isLackOfRoom() ->
-          why.kind() == RefusalKind.LENT ? new Retry.LoanException() : new IOException(why.message());
+          why.kind() == RefusalKind.LENT
+              ? new Retry.LoanException()
+              : new IOException(why.message());
       case Outcome.Refused(Refusal.Busy why) ->
           throw new ImportException(
               "the keys do not fit into %s: free up space, and run the import again"

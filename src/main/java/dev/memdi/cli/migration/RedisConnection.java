@@ -242,9 +242,7 @@ final class RedisConnection implements Closeable {
       }
       return answer.split(" ", -1);
     } catch (ErrorReply e) {
-      throw e.hasCode("NOMASTERLINK")
-          ? new IOException(NO_PRIMARY, e)
-          : e;
+      throw e.hasCode("NOMASTERLINK") ? new IOException(NO_PRIMARY, e) : e;
     }
   }
 

@@ -13,6 +13,7 @@ record BodyLimit(String what, RefusalKind kind, long bytes) {
   Problem exceeded() {
     return Problem.of(
         ProblemType.TOO_LARGE,
-        "%s is over the limit of %d bytes (%s)".formatted(what, bytes, Refusal.TooLarge.setting(kind)));
+        "%s is over the limit of %d bytes (%s)"
+            .formatted(what, bytes, Refusal.TooLarge.setting(kind)));
   }
 }

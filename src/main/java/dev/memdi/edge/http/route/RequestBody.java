@@ -143,7 +143,8 @@ public final class RequestBody {
   /** The body as received; it may be {@code more} bytes longer than the limit. */
   private CompletionStage<Bytes> bytes(BodyLimit limit, long more) {
     if (length() > limit.bytes() + more) {
-      throw new Rejection(Problem.of(new Refusal.TooLarge(limit.what(), length(), limit.bytes(), limit.kind())));
+      throw new Rejection(
+          Problem.of(new Refusal.TooLarge(limit.what(), length(), limit.bytes(), limit.kind())));
     }
     consumed = true;
     if (entity instanceof HttpEntity.Strict strict) { // arrived together with the headers
