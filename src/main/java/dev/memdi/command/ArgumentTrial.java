@@ -16,24 +16,25 @@ import org.jspecify.annotations.Nullable;
  * this runs one on keys that do not exist, and stops it at its first write.
  */
 public final class ArgumentTrial extends NoKeys {
-  private static final CommandException STOP = new CommandException("ERR the dry run has ended");
-  private static final Absent ABSENT = new Absent();
+  private final CommandException stop = new CommandException("ERR the dry run has ended");
+  private final Absent absent = new Absent();
 
   private ArgumentTrial() {}
 
   /** The error that the call would get whatever its keys hold. */
   public static Optional<String> errorOf(DataCommand command, CommandCall call) {
+    ArgumentTrial trial = new ArgumentTrial();
     try {
-      var _ = command.run(call, new ArgumentTrial());
+      var _ = command.run(call, trial);
       return Optional.empty();
     } catch (CommandException e) {
-      return e.equals(STOP) || e.isOfMissingKey() ? Optional.empty() : Optional.of(e.line());
+      return e.equals(trial.stop) || e.isOfMissingKey() ? Optional.empty() : Optional.of(e.line());
     }
   }
 
   @Override
   CommandException stop() {
-    return STOP;
+    return stop;
   }
 
   @Override
@@ -48,11 +49,11 @@ public final class ArgumentTrial extends NoKeys {
 
   @Override
   public CollectionView collection(Key key, CollectionType type) {
-    return ABSENT;
+    return absent;
   }
 
   /** A collection that does not exist, and each of its parts. */
-  private static final class Absent implements CollectionView, CollectionView.Part {
+  private final class Absent implements CollectionView, CollectionView.Part {
     @Override
     public boolean exists() {
       return false;
@@ -75,27 +76,27 @@ public final class ArgumentTrial extends NoKeys {
 
     @Override
     public long deadline(Bytes field) {
-      throw STOP;
+      throw stop;
     }
 
     @Override
     public void setDeadline(Bytes field, long deadline) {
-      throw STOP;
+      throw stop;
     }
 
     @Override
     public void changed(Cause cause) {
-      throw STOP;
+      throw stop;
     }
 
     @Override
     public long rank(Bytes name) {
-      throw STOP;
+      throw stop;
     }
 
     @Override
     public Element at(long rank) {
-      throw STOP;
+      throw stop;
     }
 
     @Override
@@ -108,22 +109,22 @@ public final class ArgumentTrial extends NoKeys {
 
     @Override
     public List<Element> sample(long seed, long count, boolean distinct) {
-      throw STOP;
+      throw stop;
     }
 
     @Override
     public @Nullable Bytes put(Bytes name, Bytes value) {
-      throw STOP;
+      throw stop;
     }
 
     @Override
     public @Nullable Bytes remove(Bytes name) {
-      throw STOP;
+      throw stop;
     }
 
     @Override
     public long removeRange(@Nullable Bytes from, @Nullable Bytes to) {
-      throw STOP;
+      throw stop;
     }
 
     @Override
