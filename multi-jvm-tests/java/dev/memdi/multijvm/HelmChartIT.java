@@ -176,7 +176,9 @@ class HelmChartIT {
     cluster.run(apply + all);
     Files.writeString(all, cluster.run(TEMPLATE + JOBS + " -f " + HelmValuesIT.ALL_OPTIONS));
     cluster.run(apply + all);
-    assertThat(cluster.refusal(apply + RELEASED.formatted("0.2.0"))).contains("PodSecurity");
+    Files.writeString(
+        all, Files.readString(all).replace("runAsNonRoot: true", "runAsNonRoot: false"));
+    assertThat(cluster.refusal(apply + all)).contains("PodSecurity");
   }
 
   @Test

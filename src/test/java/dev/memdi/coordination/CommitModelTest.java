@@ -52,9 +52,9 @@ class CommitModelTest {
   private static final String CAUGHT_WITH_ONE_SHARD =
       """
       a discarded batch replies | StrictSerializability | 0
-      a batch commits behind a rejected one | ConstantSum | 0
+      a batch commits behind a rejected one | ConstantSum | 1
       a deposed coordinator continues its pipeline | NoCommitAfterLaterBegin | 0
-      a write between two pipelined batches is missed | ConstantSum | 0
+      a write between two pipelined batches is missed | ConstantSum | 28
       """;
 
   static Stream<PlantedBug> bugsOfPipelines() {

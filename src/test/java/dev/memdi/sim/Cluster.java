@@ -489,7 +489,7 @@ final class Cluster {
               false,
               levels.get(id),
               !withoutData.getOrDefault(id.name(), false),
-              Long.MAX_VALUE));
+              settingsOf(id.name()).limits().commandMemory()));
     });
     return new ClusterView(nodes);
   }

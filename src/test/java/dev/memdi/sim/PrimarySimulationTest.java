@@ -259,6 +259,14 @@ class PrimarySimulationTest {
       IntStream.range(0, 3)
           .forEach(shard -> run.assign(shard, seats.subList(0, 3), seats.get(shard)));
 
+      run.await(
+          "the replicas move",
+          () ->
+              IntStream.range(0, 3)
+                  .allMatch(shard ->
+                      run.cluster.voters(shard).size() == 3
+                          && seats.subList(0, 3).containsAll(run.cluster.voters(shard))),
+          Duration.ofSeconds(30));
       run.await("one node leads", () -> run.leadsAll(seats.getFirst()), Duration.ofSeconds(30));
       assertThat(run.world.runUntil(() -> !run.leadsAll(seats.getFirst()), SETTLED)).isFalse();
     }

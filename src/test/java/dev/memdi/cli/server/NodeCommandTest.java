@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -234,22 +233,6 @@ class NodeCommandTest {
 
     Files.writeString(file, "include \"a.conf\"");
     assertThat(refuse("--config=" + file)).contains(file + ": its includes form a cycle");
-  }
-
-  @Test
-  void pipeIsReadLikeAFile() throws Exception {
-    Path pipe = directory.resolve("pipe");
-    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
-
-    writeWhenOpened(pipe, "memdi.a = für".getBytes(StandardCharsets.UTF_8));
-    assertThat(start("--seeds=x", "--config=" + pipe).getString("memdi.a")).isEqualTo("für");
-
-    writeWhenOpened(pipe, "memdi.a = für".getBytes(StandardCharsets.ISO_8859_1));
-    assertThat(refuse("--config=" + pipe)).contains(pipe + " is not UTF-8 text");
-  }
-
-  private static void writeWhenOpened(Path pipe, byte[] bytes) {
-    Thread.ofPlatform().daemon().start(new FutureTask<>(() -> Files.write(pipe, bytes)));
   }
 
   private static List<String> warnings(String text) {

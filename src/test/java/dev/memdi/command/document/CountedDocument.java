@@ -74,7 +74,7 @@ final class CountedDocument {
       case "collectionType" -> CollectionType.JSON;
       case "exists" -> !elements.isEmpty();
       case "size" -> (long) elements.size();
-      case "changed", "checkLength" -> null;
+      case "changed", "checkLength", "hold" -> null;
       case "spend" -> workUnits += (Long) arguments[0];
       case "get" -> {
         readNodes.add((Bytes) arguments[0]);
