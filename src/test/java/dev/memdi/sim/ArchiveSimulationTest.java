@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowingConsumer;
@@ -278,6 +279,17 @@ class ArchiveSimulationTest {
   @CsvSource({"5, 0", "40, 1"})
   void leadersKeepTheEntriesOfAnArchiverThatRestartsSoon(int seconds, int gaps) throws IOException {
     try (ArchiveRun run = new ArchiveRun(1, SCENARIO, "")) {
+      BooleanSupplier balanced =
+          () ->
+              IntStream.range(0, Bank.SHARDS)
+                  .allMatch(shard ->
+                      run.bank
+                          .cluster
+                          .leaderOf(shard)
+                          .equals(Optional.of(run.world.nodes().get(shard))));
+      assertThat(run.world.runUntil(balanced, Duration.ofMinutes(1)))
+          .as("the leaders are where they stay, since a new one would not know the archiver")
+          .isTrue();
       SimArchiver first = run.startArchiver();
       run.awaitCover(first);
       assertThat(run.world.runUntil(() -> first.logReads > 0, Duration.ofSeconds(10)))
