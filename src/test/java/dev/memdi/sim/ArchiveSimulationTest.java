@@ -370,7 +370,7 @@ class ArchiveSimulationTest {
   @Test
   void anObjectThatIsOverwrittenIsNoticed() {
     assertCaught(
-        new PlantedBug("an object is overwritten", "does not continue the segment before it", 0),
+        new PlantedBug("an object is overwritten", "does not continue the segment before it", 1),
         seed -> runTwoArchivers(seed, true));
   }
 }

@@ -57,7 +57,7 @@ class BackupSimulationTest {
           }
         };
     Bug bug = Bug.of("no pause for backups", bent);
-    new PlantedBug("no pause for backups", "is from one point in time", 1)
+    new PlantedBug("no pause for backups", "is from one point in time", 0)
         .assertCaught(40, seed -> runWithSlowLink(SCENARIO.with(bug), seed));
   }
 

@@ -73,7 +73,7 @@ class DeletedHashesTest {
             return DotSet.NONE;
           }
         };
-    new PlantedBug("forgets what the deletion of a hash has seen", "TableIsItsHistory", 1)
+    new PlantedBug("forgets what the deletion of a hash has seen", "TableIsItsHistory", 2)
         .assertCaught(30, seed -> play(run(seed).rules(broken)));
   }
 }

@@ -30,18 +30,18 @@ class DeliberateBugsTest {
       truncates entries that match the leader's | is told to replace committed index | 1
       votes although it has just answered a leader with a lease | LeasesNeverOverlap | 17
       trusts its lease while leadership is transferred | LeasesNeverOverlap | 4
-      trusts its lease for longer than its voters withhold their votes | LeasesNeverOverlap | 34
+      trusts its lease for longer than its voters withhold their votes | LeasesNeverOverlap | 3
       answers reads without confirming that it is still the leader | Linearizability | 10
-      answers reads before the term's first commit | Linearizability | 54
+      answers reads before the term's first commit | Linearizability | 40
       serves direct reads from a table that lags behind the commit index | Linearizability | 1
       leaves the members out of snapshots | MembersAgree | 1
       rejoins empty under its old identity | NoIdentityTwice | 0
-      does not record the writes that it removes from its log | LostWritesAreReported | 9
-      reports a write as lost that was retried and done | LostWritesAreReported | 9
+      does not record the writes that it removes from its log | LostWritesAreReported | 5
+      reports a write as lost that was retried and done | LostWritesAreReported | 5
       does a repeated operation twice | Linearizability | 1
       renumbers a write that a client retries through another node | Linearizability | 1
-      leaves kept outcomes out of snapshots | AppliedPrefixesAgree | 4
-      forgets outcomes that are still waited for | Linearizability | 1
+      leaves kept outcomes out of snapshots | AppliedPrefixesAgree | 0
+      forgets outcomes that are still waited for | Linearizability | 0
       expires keys too early | Linearizability | 2
       does half of a batch | Linearizability | 13
       runs other writes between the steps of one write | Linearizability | 1
@@ -49,18 +49,18 @@ class DeliberateBugsTest {
       does repeated steps twice | Linearizability | 0
       does half of a batch among its steps | Linearizability | 1
       answers reads while it replays its log | Linearizability | 2
-      sends its vote before the vote is durable | NoIdentityTwice | 3
+      sends its vote before the vote is durable | NoIdentityTwice | 0
       does not persist its vote | NoIdentityTwice | 1
-      acknowledges entries before they are on its disk | CommittedNeverLost | 11
-      does not persist that entries were replaced | the cluster does not recover | 14
+      acknowledges entries before they are on its disk | CommittedNeverLost | 15
+      does not persist that entries were replaced | the cluster does not recover | 25
       keeps a snapshot without its term and its vote | NoIdentityTwice | 1
       keeps a snapshot without its members | the cluster does not recover | 1
-      votes although it may have forgotten what it acknowledged | NoVoteAfterAmnesia | 44
+      votes although it may have forgotten what it acknowledged | NoVoteAfterAmnesia | 0
       flushes a delta before its snapshot is saved | StoresStayIntact | 1
       drops flushed cells without a sync | StoresStayIntact | 0
       drops a cell that is newer than the flushed one | AppliedPrefixesAgree | 0
-      flushes no tombstones | StoresStayIntact | 1
-      deletes a store before a saved snapshot names its successor | StoresStayIntact | 0
+      flushes no tombstones | StoresStayIntact | 2
+      deletes a store before a saved snapshot names its successor | StoresStayIntact | 2
       """;
 
   private static Stream<PlantedBug> table() {

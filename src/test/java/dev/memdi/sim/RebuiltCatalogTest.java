@@ -82,7 +82,7 @@ class RebuiltCatalogTest {
   @Test
   @Tag("long")
   void nodeThatGoesBackIsNoticed() {
-    assertCaught(FOLLOWS_ANY, "NoIdentityTwice", 7);
+    assertCaught(FOLLOWS_ANY, "NoIdentityTwice", 8);
   }
 
   private static void assertCaught(Bug bug, String check, long notedSeed) {

@@ -249,7 +249,7 @@ class SequencedCollectionsTest {
   @Test
   @Tag("long")
   void whoDoesNotWaitForAQuorumHandsOutAMemberTwice() {
-    new PlantedBug("hands out members without a quorum", "TakenOnce", 38)
+    new PlantedBug("hands out members without a quorum", "TakenOnce", 45)
         .assertCaught(
             500,
             seed ->
