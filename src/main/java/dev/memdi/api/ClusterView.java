@@ -49,7 +49,7 @@ public record ClusterView(List<Node> nodes, Reach reach) {
       boolean holdsData,
       long commandMemory) {
     /** The feature level of this version. */
-    public static final int LATEST = 11;
+    public static final int LATEST = 12;
   }
 
   /** This view with only the nodes that may hold replicas. */

@@ -24,7 +24,9 @@ public enum Feature {
   /** Commands have the newer options of Redis 8 and Valkey. */
   COMMAND_OPTIONS(11),
   /** {@code XPENDING} skips consumers without entries. */
-  PENDING_OWNERS(11);
+  PENDING_OWNERS(11),
+  /** Popped elements return with the deadline of their key. */
+  RETURN_DEADLINES(12);
 
   private final int level;
 

@@ -15,7 +15,8 @@ class FeatureTest {
     "PATH_FILTERS, 10",
     "PATH_PATTERNS, 11",
     "COMMAND_OPTIONS, 11",
-    "PENDING_OWNERS, 11"
+    "PENDING_OWNERS, 11",
+    "RETURN_DEADLINES, 12"
   })
   void featuresKeepTheLevelsThatLogsHave(Feature feature, int level) {
     assertThat(feature.level()).isEqualTo(level);
