@@ -151,8 +151,12 @@ final class Node {
   void start() throws IOException {
     stopped = false;
     lives++;
+    List<String> arguments = new ArrayList<>(this.arguments);
+    if (data.isEmpty() && arguments.stream().noneMatch(it -> it.contains("cluster.durability"))) {
+      arguments.addAll(List.of("--durability", "memory"));
+    }
     if (launcher.isPresent()) {
-      process = Optional.of(launcher.get().start(List.copyOf(arguments), log()));
+      process = Optional.of(launcher.get().start(arguments, log()));
       return;
     }
     NodeStarts.add();

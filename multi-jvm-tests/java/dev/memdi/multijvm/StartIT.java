@@ -52,6 +52,7 @@ class StartIT {
     List<String> arguments = new ArrayList<>(List.of("node", "--stop-with-parent", "--name", "a"));
     arguments.addAll(List.of("--http", "127.0.0.1:" + http));
     arguments.addAll(List.of("--cluster", "127.0.0.1:" + cluster));
+    arguments.addAll(List.of("--durability", "memory"));
     arguments.addAll(List.of(more));
     Process process = MemdiProcess.of(List.of(), arguments).start();
     try {

@@ -88,7 +88,7 @@ class ClusterIdentityTest {
 
     isRefused(
         start("blog", "c", Ports.free(), "unused", "memdi.cluster.durability = memory"),
-        "the cluster: default:1:sync\n  this node:   default:1:memory\n.*add --data");
+        "the cluster: default:1:sync\n  this node:   default:1:memory\n.*durability = sync");
     Memdi back = start("blog", "b", 3, "blog-b");
     back.whenReady().toCompletableFuture().join();
     assertThat(carts(back).get(KEY).toCompletableFuture().join()).isEmpty();

@@ -46,7 +46,9 @@ class LeaderlessLocksTest {
         MemdiTestKit.start(
             nodes,
             node ->
-                ConfigFactory.parseString("memdi.keyspaces = [%s]".formatted(keyspaces))
+                ConfigFactory.parseString(
+                        "memdi { cluster.durability = memory, keyspaces = [%s] }"
+                            .formatted(keyspaces))
                     .withValue(
                         "memdi.node.data",
                         ConfigValueFactory.fromAnyRef(data.resolve("node-" + node).toString())));

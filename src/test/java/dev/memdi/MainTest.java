@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.Durability;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.FileDisk;
@@ -21,6 +22,7 @@ import java.net.Socket;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
@@ -212,6 +214,45 @@ class MainTest {
         .anyMatch(line -> line.endsWith("got \"x\" (--http)"))
         .anyMatch(line -> line.endsWith("got [\"a\"] (--seeds)"))
         .anyMatch(line -> line.endsWith("did you mean memdi.raft.lease? (--set memdi.raft.leese)"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          --name=a                                              | data/a              | SYNC
+          --cluster=127.0.0.1:7                                 | data/127.0.0.1:7    | SYNC
+          --name=a --durability=async                           | data/a              | ASYNC
+          --name=a --durability=memory                          | ''                  | MEMORY
+          --set=memdi.node.data=elsewhere                       | elsewhere           | SYNC
+          --data=given --set=memdi.cluster.durability=async     | given               | ASYNC
+          --set=memdi.keyspaces=[{name=default,durability=memory}] | ''               | MEMORY
+          --set=memdi.node={journal=j,snapshot-store=s}         | ''                  | SYNC
+          --name=a --set=memdi.node.holds-data=off --seeds=b:1  | data/a              | SYNC
+          --name=a --durability=memory --set=memdi.keyspaces=[{name=default},{name=b,durability=sync}] | data/a | MEMORY
+          """)
+  void nodeKeepsItsDataOnDiskUnlessMemoryIsChosen(
+      String options, String directory, Durability durability) {
+    List<Settings> started = new ArrayList<>();
+
+    int exitCode =
+        run(config -> started.add(Settings.from(config)), ("node " + options).split(" "));
+
+    assertThat(exitCode).as(err.toString()).isZero();
+    assertThat(started.getFirst().node().storage().data()).isEqualTo(directory);
+    assertThat(started.getFirst().cluster().keyspaces().byDefault().durability())
+        .isEqualTo(durability);
+  }
+
+  @Test
+  void directoryThatCannotBeCreatedNamesBothChoices(@TempDir Path directory) throws Exception {
+    Path data = Files.createFile(directory.resolve("data")).resolve("a");
+
+    assertThat(check("--http=127.0.0.1:0", "--cluster=127.0.0.1:0", "--name=a", "--data=" + data))
+        .isEqualTo(1);
+
+    assertThat(err.toString()).contains("(--data)", "set memdi.cluster.durability = memory");
   }
 
   @Test

@@ -62,7 +62,21 @@ public record KeyspaceLayout(List<Part> parts) {
                 Optional.of(
                     "keyspace %s is %s and missing %s"
                         .formatted(earlier.parts.get(parts.size()), then, now)))
-        : conflict(earlier, then, now);
+        : conflict(earlier, then, now)
+            .map(why -> why + durabilityToMatch(earlier).map(". "::concat).orElse(""));
+  }
+
+  /** Names the setting to add, if a keyspace has another durability than in {@code other}. */
+  public Optional<String> durabilityToMatch(KeyspaceLayout other) {
+    for (int i = 0; i < Math.min(parts.size(), other.parts.size()); i++) {
+      Part wanted = other.parts.get(i);
+      if (wanted.name.equals(parts.get(i).name) && wanted.durability != parts.get(i).durability) {
+        return Optional.of(
+            "Set memdi.cluster.durability = %s, or that durability for keyspace %s"
+                .formatted(wanted.durability.name().toLowerCase(Locale.ROOT), wanted.name));
+      }
+    }
+    return Optional.empty();
   }
 
   /**

@@ -1,6 +1,5 @@
 package dev.memdi.cluster;
 
-import dev.memdi.api.Durability;
 import dev.memdi.api.KeyspaceLayout;
 import java.util.Optional;
 
@@ -28,15 +27,14 @@ public final class KeyspacesCheck extends JoinCheck {
   @Override
   String advice(String cluster, String own) {
     String data =
-        isOnDisk(cluster) == isOnDisk(own)
-            ? ""
-            : isOnDisk(cluster)
-                ? "The cluster is on disk: add --data DIRECTORY. "
-                : "The cluster is in memory: leave out --data. ";
+        KeyspaceLayout.parse(cluster)
+            .flatMap(other -> KeyspaceLayout.parse(own).flatMap(it -> it.durabilityToMatch(other)))
+            .map(setting -> setting + ".\n  ")
+            .orElse("");
     return ("its keyspaces are different (name:shards:durability).\n"
             + "  the cluster: %s\n"
             + "  this node:   %s\n"
-            + "  %sGive it the --config of the other nodes, with the same memdi.keyspaces,"
+            + "  %sGive this node the --config of the other nodes, with the same memdi.keyspaces,"
             + " memdi.cluster.shards and memdi.cluster.durability%s")
         .formatted(
             cluster,
@@ -45,11 +43,5 @@ public final class KeyspacesCheck extends JoinCheck {
             cluster.contains(":8:") && own.contains(":1:")
                 ? ". If a keyspace began with shards = auto, a new node needs that too. To end its growth, run memdi keyspace reshard NAME --shards 1"
                 : "");
-  }
-
-  private static boolean isOnDisk(String layout) {
-    return KeyspaceLayout.parse(layout).stream()
-        .flatMap(parsed -> parsed.parts().stream())
-        .anyMatch(part -> part.durability() != Durability.MEMORY);
   }
 }

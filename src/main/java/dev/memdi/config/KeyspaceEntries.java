@@ -34,7 +34,7 @@ final class KeyspaceEntries {
   static final String KEY = "memdi.keyspaces";
 
   private static final String SHARDS = "memdi.cluster.shards";
-  private static final String DURABILITY = "memdi.cluster.durability";
+  private static final String DURABILITY = Durabilities.KEY;
   private static final String ENGINE = "memdi.cluster.engine";
   static final String EVICTION = "memdi.cluster.eviction";
   static final String REDELIVER = "memdi.cluster.redeliver";
@@ -65,7 +65,7 @@ final class KeyspaceEntries {
     this.problems = problems;
     this.requests = requests;
     this.shards = reader.integerOrAuto(SHARDS, SHARDS_OF_AUTO);
-    this.durability = reader.choice(DURABILITY, Durability.class);
+    this.durability = Durabilities.ofCluster(reader);
     this.engine = engineName(ENGINE);
     this.onMajorityLoss = reader.choice("memdi.cluster.on-majority-loss", OnMajorityLoss.class);
     this.eviction = reader.choice(EVICTION, EvictionPolicy.class);
@@ -145,7 +145,7 @@ final class KeyspaceEntries {
           engine.equals(EngineNames.MEMORY) || areOnDisk || !engines.isEmpty(),
           ENGINE,
           engine,
-          "needs a keyspace on disk: set memdi.node.data, and memdi.cluster.durability to sync or async",
+          "needs a keyspace on disk: set memdi.node.data, and a durability other than memory",
           DURABILITY);
       return new Keyspaces(keyspaces);
     } catch (IllegalArgumentException e) {
@@ -165,9 +165,9 @@ final class KeyspaceEntries {
       problems.expect(
           areOnDisk,
           at + "durability",
-          ConfigReader.lower(reader.choice(at + "durability", Durability.class)),
+          ConfigReader.lower(reader.choiceOr(at + "durability", durability)),
           "needs a keyspace with leaders that is on disk too, because copies is set: the cluster"
-              + " has to remember where the replicas are",
+              + " has to remember where the replicas are. Else give this one durability = memory",
           at + "copies",
           DURABILITY);
     }
@@ -196,7 +196,7 @@ final class KeyspaceEntries {
         at + "eviction",
         evicting.text(),
         "needs a keyspace with leaders: a leaderless one can't evict, so give its keys a TTL");
-    Durability kept = reader.choiceOr(at + "durability", Durability.MEMORY);
+    Durability kept = reader.choiceOr(at + "durability", durability);
     readEngine(at, name, kept);
     Ack ack = reader.choiceOr(at + "ack", Ack.QUORUM);
     problems.expect(
@@ -206,7 +206,8 @@ final class KeyspaceEntries {
         ack == Ack.DISK
             ? "needs durability = async or sync"
             : "needs a leader: use one, quorum or all",
-        at + "durability");
+        at + "durability",
+        DURABILITY);
     Consistency read = reader.choiceOr(at + "read", Consistency.ONE);
     problems.expect(
         LeaderlessKeyspace.takes(read),

@@ -91,6 +91,11 @@ public record Settings(
     return node.holdsData() && cluster.areOnDisk();
   }
 
+  /** Whether the nodes with data keep some of it in {@code memdi.node.data}. */
+  public boolean usesDirectory() {
+    return cluster.areOnDisk() && (node.storage().isEmbedded() || !engines.ofKeyspaces().isEmpty());
+  }
+
   /** Adds the defaults. The keyspaces are numbered sections then. */
   static Config whole(Config config) {
     try {

@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Sandbox implements AutoCloseable {
   private static final String DEFAULTS = "testkit-sandbox.conf";
   private static final String DATA = "memdi.node.data";
+  private static final String DURABILITY = "memdi.cluster.durability";
   private static final List<String> PLUGIN_DIRECTORIES =
       List.of("memdi-journal.directory", "memdi-snapshot-store.directory");
   private static final List<String> LISTENERS =
@@ -56,10 +57,7 @@ final class Sandbox implements AutoCloseable {
    */
   Config configure(Config given, boolean fullyEquipped) {
     Config application = ConfigFactory.load();
-    boolean hasData =
-        fullyEquipped
-            || !application.getString(DATA).isBlank()
-            || !application.getString("memdi.node.journal").equals("memdi-journal");
+    boolean hasData = fullyEquipped || namesStorage(application);
     Map<String, Object> defaults = new HashMap<>();
     defaults.put("memdi-testkit.directory", directory.toString());
     defaults.put(DATA, hasData ? directory.resolve("data").toString() : "");
@@ -77,7 +75,17 @@ final class Sandbox implements AutoCloseable {
       boolean enabled = fullyEquipped || isExplicit(config, key("http", "port"));
       config = config.withValue(key("http", "enabled"), fromAnyRef(enabled));
     }
+    // A test's data is temporary on purpose, and the sandbox's own directory asks for no fsyncs.
+    boolean isNamed = namesStorage(isDefault(config, DATA) ? application : config);
+    if (!isNamed && config.getString(DURABILITY).equals("auto")) {
+      config = config.withValue(DURABILITY, fromAnyRef("memory", DEFAULTS));
+    }
     return withPorts(withPluginsInData(config));
+  }
+
+  private static boolean namesStorage(Config config) {
+    return !config.getString(DATA).isBlank()
+        || !config.getString("memdi.node.journal").equals("memdi-journal");
   }
 
   private static Config withPluginsInData(Config config) {

@@ -49,7 +49,14 @@ class KeyspacesCheckTest {
     assertThat(check(joining, member)).isEqualTo(Valid.getInstance());
     assertThat(check(member, joins(joining))).isInstanceOf(Invalid.class);
     assertThat(new KeyspacesCheck().advice("default:8:sync", "default:8:memory"))
-        .contains("the cluster: default:8:sync", "this node:   default:8:memory", "add --data");
+        .contains(
+            "the cluster: default:8:sync",
+            "this node:   default:8:memory",
+            "Set memdi.cluster.durability = sync,");
+    assertThat(new KeyspacesCheck().advice("default:8:memory,b:1:sync", "default:8:sync,b:1:sync"))
+        .contains("Set memdi.cluster.durability = memory, or that durability for keyspace default");
+    assertThat(new KeyspacesCheck().advice("default:8:sync", "default:4:sync"))
+        .doesNotContain("Set ");
   }
 
   @Test

@@ -55,6 +55,53 @@ class KeyspaceEntriesTest {
                 Consistency.LOCAL));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          node.data = /data                              | SYNC   | false
+          node { journal = j, snapshot-store = s }       | SYNC   | false
+          node.data = /data, cluster.durability = async  | ASYNC  | false
+          node.data = /data, cluster.durability = memory | MEMORY | false
+          cluster.durability = memory                    | MEMORY | false
+          node.name = a                                  | MEMORY | true
+          """)
+  void placeForDataImpliesSyncForKeyspacesOfBothModes(
+      String given, Durability expected, boolean isByDefault) {
+    String config =
+        """
+        memdi { %s }
+        memdi.keyspaces = [
+          { name = default }, { name = cache, durability = memory }, { name = carts, mode = leaderless }
+        ]
+        """
+            .formatted(given);
+    ClusterSettings cluster = settings(config).cluster();
+
+    assertThat(cluster.keyspaces().byDefault().durability()).isEqualTo(expected);
+    assertThat(cluster.leaderless().getFirst().durability()).isEqualTo(expected);
+    var parsed = ConfigFactory.parseString(config);
+    assertThat(Durabilities.isInMemoryByDefault(parsed, "default")).isEqualTo(isByDefault);
+    assertThat(Durabilities.isInMemoryByDefault(parsed, "cache")).isFalse();
+  }
+
+  @Test
+  void inheritedDurabilityOfCopiesNeedsACatalogOnDiskToo() {
+    assertThat(
+            problems(
+                """
+                memdi.node.data = /data
+                memdi.keyspaces = [
+                  { name = default, durability = memory }, { name = b, mode = leaderless, copies = 3 }
+                ]
+                """))
+        .singleElement()
+        .asString()
+        .startsWith("memdi.keyspaces.1.durability = sync: needs a keyspace with leaders")
+        .contains("durability = memory");
+  }
+
   @Test
   void anEntryHasItsOwnPolicy() {
     Keyspaces keyspaces =
@@ -124,7 +171,10 @@ class KeyspaceEntriesTest {
         .asString()
         .startsWith("memdi.node.data = \"\": must be the directory for this node's data");
     ClusterSettings settings =
-        settings("memdi { node.data = /data, keyspaces = %s }".formatted(entries)).cluster();
+        settings(
+                "memdi { node.data = /data, cluster.durability = memory, keyspaces = %s }"
+                    .formatted(entries))
+            .cluster();
     assertThat(settings.keyspaces().areOnDisk()).isFalse();
     assertThat(settings.areOnDisk()).isTrue();
     assertThat(settings.leaderless().getFirst().view().refuseMode(Ack.DISK)).isEmpty();

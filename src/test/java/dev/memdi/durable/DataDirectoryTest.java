@@ -123,7 +123,9 @@ class DataDirectoryTest {
 
     assertThat(claim(parent, "n1", layout("default:8:sync,cache:4:async")))
         .hasValue(
-            "keyspace 2 is cache:4:memory in " + parent + " and cache:4:async in memdi.keyspaces");
+            "keyspace 2 is cache:4:memory in "
+                + parent
+                + " and cache:4:async in memdi.keyspaces. Set memdi.cluster.durability = memory, or that durability for keyspace cache");
   }
 
   @Test

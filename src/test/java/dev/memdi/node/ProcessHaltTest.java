@@ -126,7 +126,12 @@ class ProcessHaltTest {
     /** The HTTP server itself only closes a connection whose read fails. */
     private static void exhaustDirectMemory(int http, String cluster) throws IOException {
       Main.main(
-          new String[] {"node", "--http=127.0.0.1:" + http, "--cluster=127.0.0.1:" + cluster});
+          new String[] {
+            "node",
+            "--durability=memory",
+            "--http=127.0.0.1:" + http,
+            "--cluster=127.0.0.1:" + cluster
+          });
       List<Object> held = new ArrayList<>();
       for (int size = 1 << 24; size > 0; ) {
         try {

@@ -301,6 +301,8 @@ public final class LocalCommand extends Subcommand {
       options.addAll(List.of("--data", data.resolve(name).toString()));
       durability.ifPresent(
           chosen -> options.addAll(List.of("--durability", NodeOptions.DurabilityWord.of(chosen))));
+    } else {
+      options.addAll(List.of("--durability", "memory"));
     }
     if (redeliver) {
       options.add("--redeliver");

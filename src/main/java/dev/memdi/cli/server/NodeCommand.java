@@ -4,6 +4,8 @@ import com.typesafe.config.Config;
 import dev.memdi.access.OpenPorts;
 import dev.memdi.api.Durability;
 import dev.memdi.cli.client.Subcommand;
+import dev.memdi.config.InvalidConfigException;
+import dev.memdi.config.Settings;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,6 +53,7 @@ public final class NodeCommand extends Subcommand {
 
   private static final String NAME = "memdi.node.name";
   private static final String DURABILITY = "memdi.cluster.durability";
+  private static final String DATA = "memdi.node.data";
 
   private final Start start;
   private final Check check;
@@ -139,9 +142,8 @@ public final class NodeCommand extends Subcommand {
       names = "--data",
       paramLabel = "DIR",
       description =
-          "Keep all data on disk in this directory, which is created if it does not exist"
-              + " (memdi.node.data). Also sets memdi.cluster.durability = sync, unless the file"
-              + " sets it.")
+          "The directory for the data, which is created if it does not exist. The default is"
+              + " data/NAME (memdi.node.data).")
   private Optional<Path> data = Optional.empty();
 
   @Option(
@@ -150,15 +152,15 @@ public final class NodeCommand extends Subcommand {
       converter = NodeOptions.DurabilityWord.class,
       description =
           "When a replica acknowledges a write: memory (in memory only), async (in memory, and on"
-              + " disk soon after) or sync (on disk). The same on every node; async and sync need"
-              + " --data (memdi.cluster.durability).")
+              + " disk soon after) or sync (on disk, the default). The same on every node"
+              + " (memdi.cluster.durability).")
   private Optional<Durability> durability = Optional.empty();
 
   @Option(
       names = "--engine",
       paramLabel = "ENGINE",
       description =
-          "The storage engine of the configured keyspaces on disk: memory, rocksdb or the name of a class. Needs --data (memdi.cluster.engine).")
+          "The storage engine of the configured keyspaces on disk: memory, rocksdb or the name of a class (memdi.cluster.engine).")
   private Optional<String> engine = Optional.empty();
 
   @Option(
@@ -266,7 +268,7 @@ public final class NodeCommand extends Subcommand {
       flags.with("memdi.cluster.registries", registries, "--registry");
     }
     dns.ifPresent(name -> flags.with("memdi.cluster.dns", name, "--dns"));
-    data.ifPresent(directory -> keepIn(directory, flags, file));
+    data.ifPresent(directory -> flags.with(DATA, directory.toString(), "--data"));
     durability.ifPresent(
         chosen -> flags.with(DURABILITY, NodeOptions.DurabilityWord.of(chosen), "--durability"));
     engine.ifPresent(name -> flags.with("memdi.cluster.engine", name, "--engine"));
@@ -276,16 +278,23 @@ public final class NodeCommand extends Subcommand {
     warmUp.ifPresent(time -> flags.with("memdi.node.warm-up", time, "--warm-up"));
     settings.forEach(flags::set);
     Config whole = flags.read(file);
-    return OwnAddress.of(whole, !checkOnly)
-        .map(host -> flags.with(OwnAddress.HOST, host, "this machine's address").read(file))
-        .orElse(whole);
+    Config located =
+        OwnAddress.of(whole, !checkOnly)
+            .map(host -> flags.with(OwnAddress.HOST, host, "this machine's address").read(file))
+            .orElse(whole);
+    if (!located.getString(DATA).isBlank()) {
+      return located;
+    }
+    Config onDisk = flags.with(DATA, "data/" + name(located), "the default").read(file);
+    return usesDirectory(onDisk) ? onDisk : located;
   }
 
-  private void keepIn(Path directory, NodeOptions flags, Optional<Config> file) {
-    flags.with("memdi.node.data", directory.toString(), "--data");
-    boolean chosen = file.map(read -> read.hasPath(DURABILITY)).orElse(false);
-    if (!chosen && durability.isEmpty()) {
-      flags.with(DURABILITY, "sync", "--data");
+  /** False if all data is in memory by choice, or in a database. */
+  private static boolean usesDirectory(Config config) {
+    try {
+      return Settings.from(config).usesDirectory();
+    } catch (InvalidConfigException e) {
+      return true; // the start reports the problems, after the warnings that may explain them
     }
   }
 

@@ -50,7 +50,7 @@ public final class StartupLog {
     NodeSettings own = settings.node();
     this.log = log;
     this.node = "memdi %s, node %s,".formatted(version, name);
-    String data = own.storage().data();
+    String data = settings.storesOnDisk() ? own.storage().data() : "";
     this.clusterAndData =
         "cluster %s; %s"
             .formatted(

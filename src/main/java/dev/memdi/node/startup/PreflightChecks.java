@@ -187,11 +187,17 @@ public final class PreflightChecks {
 
   private void checkData() {
     NodeSettings.Storage storage = settings.node().storage();
-    if (settings.storesOnDisk()
-        && (storage.isEmbedded() || !settings.engines().ofKeyspaces().isEmpty())) {
-      dataProblem(Path.of(storage.data()).toAbsolutePath())
+    if (settings.node().holdsData() && settings.usesDirectory()) {
+      Path directory = Path.of(storage.data()).toAbsolutePath();
+      String orInMemory =
+          Files.exists(directory)
+              ? ""
+              : ". To keep the data only in memory, set memdi.cluster.durability = memory";
+      dataProblem(directory)
           .ifPresent(why ->
-              problems.add("memdi.node.data = %s: %s (--data)".formatted(storage.data(), why)));
+              problems.add(
+                  "memdi.node.data = %s: %s (--data)%s"
+                      .formatted(storage.data(), why, orInMemory)));
     }
   }
 

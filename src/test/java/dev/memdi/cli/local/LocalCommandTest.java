@@ -89,7 +89,9 @@ class LocalCommandTest {
 
   @Test
   void inMemoryClusterHasNoDataDirectory() {
-    assertThat(plan("--in-memory").getFirst().options()).doesNotContain("--data");
+    assertThat(plan("--in-memory").getFirst().options())
+        .doesNotContain("--data")
+        .containsSequence("--durability", "memory");
   }
 
   @Test
@@ -97,7 +99,8 @@ class LocalCommandTest {
     assertThat(plan("--durability=async").getLast().options())
         .contains("--data", "--durability", "async");
     assertThat(plan("--durability=memory").getFirst().options())
-        .doesNotContain("--data", "--durability");
+        .doesNotContain("--data")
+        .containsSequence("--durability", "memory");
     assertThat(refuse(2, "--durability=fast")).contains("'fast' is not memory or async or sync");
     assertThat(refuse(2, "--durability=async", "--in-memory")).contains("choose one");
   }

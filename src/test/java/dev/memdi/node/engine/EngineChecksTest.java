@@ -96,7 +96,7 @@ class EngineChecksTest {
             keyspaces = [
               { name = default }, { name = cache, durability = memory }
               { name = hot, engine = memory }, { name = own, engine = com.example.MyEngine }
-              { name = presence, mode = leaderless }
+              { name = presence, mode = leaderless, durability = memory }
               { name = carts, mode = leaderless, durability = async } ]
             """);
     assertThat(settings.engines().ofKeyspaces())

@@ -244,7 +244,10 @@ public final class KeyspaceRoutes {
     return name;
   }
 
-  /** Settings that are not given have the same defaults as in the configuration. */
+  /**
+   * Settings that are not given have the same defaults as in the configuration. The durability is
+   * that of the default keyspace, or the stored one, so that a repeated command still succeeds.
+   */
   private static LeaderlessKeyspace leaderless(RequestContext context) {
     for (String limit : List.of(BYTES, KEYS, WRITES)) {
       if (context.text(limit).isPresent()) {
@@ -257,7 +260,10 @@ public final class KeyspaceRoutes {
     Map<String, String> given = new TreeMap<>();
     context.text(EVICTION).ifPresent(policy -> given.put(EVICTION, policy));
     context.text(REDELIVER).ifPresent(value -> given.put(REDELIVER, value));
-    given.put("durability", RequestContext.word(durabilityOr(Durability.MEMORY, context)));
+    var routers = context.node().routers();
+    Durability usual =
+        routers.named(name(context)).orElseGet(routers::byDefault).keyspace().durability();
+    given.put("durability", RequestContext.word(durabilityOr(usual, context)));
     for (String setting : SETTINGS) {
       context.text(setting).ifPresent(value -> given.put(setting, value));
     }
