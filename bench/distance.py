@@ -109,7 +109,8 @@ def measure():
 def node(i, folder):
     host, seeds = HOSTS[i], ",".join(f"{seed}:25521" for seed in HOSTS)
     return [os.path.join(ROOT, "memdi"), "node", "--name", f"n{i}", "--http", f"{host}:3001", "--resp", f"{host}:6379",
-            "--cluster", f"{host}:25521", "--seeds", seeds, "--data", f"{folder}/{i}", "--durability", "sync", *args.node]
+            "--cluster", f"{host}:25521", "--seeds", seeds, "--data", f"{folder}/{i}", "--durability", "sync",
+            "--set=memdi.access.anonymous=admin", *args.node]
 
 
 def main():

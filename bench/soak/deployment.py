@@ -124,7 +124,7 @@ class Node(Process):
             "--sentinel", "%s:%d" % (self.host, SENTINEL), "--cluster", "%s:%d" % (self.host, CLUSTER),
             "--seeds", ",".join("%s:%d" % (host, CLUSTER) for host in HOSTS[:3]),
             "--set=memdi.tls.cert-file=%s.crt" % certificate, "--set=memdi.tls.key-file=%s.key" % certificate,
-            "--set=memdi.tls.ca-file=" + deployment.ca])
+            "--set=memdi.tls.ca-file=" + deployment.ca, "--set=memdi.access.anonymous=admin"])
 
     def get(self, path):
         connection = http.client.HTTPSConnection(self.host, HTTP, timeout=10, context=self.deployment.tls)

@@ -320,7 +320,13 @@ class MainTest {
   @Test
   void aHostThatIsNotThisMachinesIsALine() {
     String noName = "x".repeat(64); // too long to be asked for
-    assertThat(check("--http=" + noName + ":0", "--cluster=192.0.2.1:0", "--name=a")).isEqualTo(1);
+    assertThat(
+            check(
+                "--http=" + noName + ":0",
+                "--cluster=192.0.2.1:0",
+                "--name=a",
+                "--set=memdi.access.anonymous=none"))
+        .isEqualTo(1);
     assertThat(err.toString().lines())
         .containsExactly(
             "memdi: cannot listen at "
@@ -359,24 +365,30 @@ class MainTest {
   }
 
   @Test
-  void aPortThatOthersReachNeedsUsersIfTheyAreRequired(@TempDir Path directory) throws Exception {
-    String required = "--set=memdi.access.required=on";
-    assertThat(check("--cluster=127.0.0.1:0", "--name=a", "--http=127.0.0.1:0", required)).isZero();
-    assertThat(check("--cluster=127.0.0.1:0", "--name=a", required, "--http=0.0.0.0:0"))
-        .isEqualTo(1);
+  void aPortThatOthersReachNeedsUsersOrTheLineThatTheErrorNames(@TempDir Path directory)
+      throws Exception {
+    String cluster = "--cluster=127.0.0.1:0";
+    assertThat(check(cluster, "--name=a", "--http=127.0.0.1:0")).isZero();
+    assertThat(check(cluster, "--name=a", "--http=0.0.0.0:0")).isEqualTo(1);
     assertThat(err.toString())
         .startsWith("memdi: memdi.node.http.host = 0.0.0.0: ")
-        .endsWith("memdi user add admin --role admin (memdi.access.required = on)\n");
+        .contains("memdi.access.anonymous = admin", "memdi.access.anonymous = none");
 
     Path users = Files.writeString(directory.resolve("users.conf"), "users.ada.roles = [admin]");
-    assertThat(
-            check(
-                "--cluster=127.0.0.1:0",
-                "--name=a",
-                required,
-                "--http=0.0.0.0:0",
-                "--set=memdi.access.file=" + users))
-        .isZero();
+    for (String line : List.of("file=" + users, "anonymous=admin", "anonymous=none")) {
+      assertThat(check(cluster, "--name=a", "--http=0.0.0.0:0", "--set=memdi.access." + line))
+          .isZero();
+    }
+  }
+
+  @Test
+  void theSettingThatOnceRequiredUsersStillLoadsAndOpensNothing() {
+    String cluster = "--cluster=127.0.0.1:0";
+    for (String old :
+        List.of("--set=memdi.access.required=on", "--set=memdi.access.required=off")) {
+      assertThat(check(cluster, "--name=a", "--http=127.0.0.1:0", old)).isZero();
+      assertThat(check(cluster, "--name=a", "--http=0.0.0.0:0", old)).isEqualTo(1);
+    }
   }
 
   @Test

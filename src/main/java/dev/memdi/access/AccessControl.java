@@ -63,6 +63,7 @@ public final class AccessControl implements Access, AutoCloseable {
   }
 
   private final Cluster cluster;
+  private final boolean isProtected;
   private final UserSource file;
   private final FileDigests digests;
   private final JoinedUsers users;
@@ -101,6 +102,7 @@ public final class AccessControl implements Access, AutoCloseable {
       UserList.Hashing hashing,
       AddressLimits.Timer timer) {
     this.cluster = cluster;
+    this.isProtected = settings.anonymous().isEmpty();
     this.file = UserSource.open(settings);
     this.users = new JoinedUsers(file::current, cluster.feed()::users, cluster.commands());
     cluster.feed().listen(users::join);
@@ -137,7 +139,13 @@ public final class AccessControl implements Access, AutoCloseable {
 
   @Override
   public Caller anonymous(Origin origin) {
-    return new Caller(origin, () -> users.current().anonymous());
+    return new Caller(
+        origin, needsUser(origin) ? () -> User.NOBODY : () -> users.current().anonymous());
+  }
+
+  /** As in Redis' protected mode, only the configuration admits strangers of other machines. */
+  private boolean needsUser(Origin origin) {
+    return isProtected && origin.isRemote();
   }
 
   @Override
@@ -241,7 +249,8 @@ public final class AccessControl implements Access, AutoCloseable {
     Optional<Caller> caller =
         match
             .map(found ->
-                new Authenticated(users, found.account().user().name(), Optional.of(found)))
+                new Authenticated(
+                    users, found.account().user().name(), Optional.of(found), () -> User.NOBODY))
             .map(user -> new Caller(origin, user))
             .filter(found -> !found.user().isAnonymous()); // the file may have changed meanwhile
     if (caller.isPresent()) {
@@ -258,14 +267,18 @@ public final class AccessControl implements Access, AutoCloseable {
   /** Anonymous while there is no such user: it may be added while the connection lives. */
   @Override
   public Caller callerOf(Origin origin, Optional<String> certifiedUser) {
+    Caller stranger = anonymous(origin);
     return certifiedUser
-        .map(name -> new Caller(origin, new Authenticated(users, name, Optional.empty())))
-        .orElseGet(() -> anonymous(origin));
+        .map(name -> new Authenticated(users, name, Optional.empty(), stranger.current()))
+        .map(user -> new Caller(origin, user))
+        .orElse(stranger);
   }
 
   @Override
   public Caller authenticateByDefault(Caller caller) {
-    return new Caller(caller.origin(), users.authenticateByDefault(caller.current()));
+    return needsUser(caller.origin())
+        ? caller
+        : new Caller(caller.origin(), users.authenticateByDefault(caller.current()));
   }
 
   /**
@@ -276,13 +289,15 @@ public final class AccessControl implements Access, AutoCloseable {
     private final JoinedUsers users;
     private final String name;
     private final Optional<Match> match; // empty with a certificate
+    private final Supplier<User> stranger; // while there is no such user
     private volatile boolean wasOfCluster;
     private volatile Known known;
 
     private record Known(UserList list, User user) {}
 
-    Authenticated(JoinedUsers users, String name, Optional<Match> match) {
+    Authenticated(JoinedUsers users, String name, Optional<Match> match, Supplier<User> stranger) {
       this.users = users;
+      this.stranger = stranger;
       this.name = name;
       this.match = match;
       this.known = in(users.current());
@@ -304,7 +319,7 @@ public final class AccessControl implements Access, AutoCloseable {
 
     private User withoutAccount(UserList list) {
       if (!wasOfCluster) {
-        return match.isPresent() ? User.NOBODY : list.anonymous();
+        return stranger.get();
       }
       // without a password, default is no account any more
       boolean isOpenDefault = name.equals(UserRules.DEFAULT) && list.account(name).isEmpty();

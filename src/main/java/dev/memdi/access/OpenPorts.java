@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The ports for clients that other machines can connect to.
+ * The ports that other machines can connect to.
  *
  * @param settings each address as its setting and its value
  */
 public record OpenPorts(List<String> settings) {
-  private static final Origin ANYWHERE = new Origin("", "");
+  private static final Origin ANYWHERE = new Origin("", "0.0.0.0");
 
   public OpenPorts {
     settings = List.copyOf(settings);
@@ -48,7 +48,7 @@ public record OpenPorts(List<String> settings) {
     return of("memdi.node.grpc.host", node.grpc().enabled(), node.grpc().host());
   }
 
-  private static OpenPorts of(String key, boolean enabled, String host) {
+  public static OpenPorts of(String key, boolean enabled, String host) {
     return new OpenPorts(enabled && !isLoopback(host) ? List.of(key + " = " + host) : List.of());
   }
 
@@ -61,20 +61,38 @@ public record OpenPorts(List<String> settings) {
     }
   }
 
-  /**
-   * A warning for each port, with what to do. Empty as soon as there are users, or if clients that
-   * have not authenticated may do nothing.
-   */
-  public List<String> warnings(Access access) {
-    boolean isOpen =
-        !access.expectsAuthentication()
-            && !access.anonymous(ANYWHERE).user().grants().list().isEmpty();
-    return isOpen ? settings.stream().map(OpenPorts::warning).toList() : List.of();
+  /** Why a node without users can't start with these ports, and the lines that let it start. */
+  public List<String> refusals() {
+    return settings.isEmpty()
+        ? List.of()
+        : List.of(
+            String.join(", ", settings)
+                + """
+                : other machines can connect, and this node has no users. Add one of these lines:
+                  memdi.access.file = users.conf  # after: memdi user add admin --role admin --file users.conf
+                  memdi.access.anonymous = none   # to join a cluster that has users or a password
+                  memdi.access.anonymous = admin  # to let anyone read and change everything\
+                """);
   }
 
-  private static String warning(String setting) {
-    return setting
-        + ": other machines can connect, and there are no users, so nobody has to authenticate."
-        + " Create one with: memdi user add admin --role admin";
+  /**
+   * A warning for each port, with what to do. Empty as soon as there are users, or if anonymous
+   * clients are meant to do nothing.
+   */
+  public List<String> warnings(Access access) {
+    if (access.expectsAuthentication() || !isAdmitted(new Origin("", ""), access)) {
+      return List.of();
+    }
+    String advice =
+        isAdmitted(ANYWHERE, access)
+            ? ": other machines can connect, and there are no users, so nobody has to authenticate."
+                + " Create one with: memdi user add admin --role admin"
+            : ": the user default has no password, so anonymous clients of other machines are"
+                + " denied. Give it one from this machine, or set memdi.access.anonymous";
+    return settings.stream().map(setting -> setting + advice).toList();
+  }
+
+  private static boolean isAdmitted(Origin origin, Access access) {
+    return !access.anonymous(origin).user().grants().list().isEmpty();
   }
 }

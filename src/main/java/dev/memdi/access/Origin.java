@@ -1,5 +1,6 @@
 package dev.memdi.access;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,15 @@ public record Origin(String protocol, String address, boolean isScript) {
         remote instanceof InetSocketAddress client && !client.isUnresolved()
             ? client.getAddress().getHostAddress()
             : "unknown");
+  }
+
+  /** Whether the client is on another machine. One within this process has no IP address. */
+  boolean isRemote() {
+    try {
+      return !InetAddress.ofLiteral(address.replaceFirst("%.*", "")).isLoopbackAddress();
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
   }
 
   Origin ofScript() {

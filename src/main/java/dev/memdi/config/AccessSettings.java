@@ -8,14 +8,16 @@ import java.util.regex.Pattern;
  * @param file the file with users and roles; empty if there are no users
  * @param createAdmin whether a new node makes the file, if it is missing, with a first user
  * @param anonymous the role of clients that have not authenticated, or {@link #NO_ROLE}; empty for
- *     everything without users, and nothing with them
- * @param required whether a port that others reach needs users
+ *     nothing, except for clients of this machine while there are no users
  * @param auditWrites whether the audit log includes writes
  */
 public record AccessSettings(
-    String file, boolean createAdmin, String anonymous, boolean required, boolean auditWrites) {
+    String file, boolean createAdmin, String anonymous, boolean auditWrites) {
   /** Clients have to authenticate. */
   public static final String NO_ROLE = "none";
+
+  /** As the role of anonymous clients, it leaves their permissions to the user default. */
+  public static final String ADMIN = "admin";
 
   private static final Pattern ROLE = Pattern.compile("[A-Za-z0-9._-]{0,128}");
 
@@ -31,7 +33,6 @@ public record AccessSettings(
         reader.text(
             "memdi.access.anonymous",
             SettingRange.matching(ROLE, "must be the name of a role, or none")),
-        reader.flag("memdi.access.required"),
         reader.flag("memdi.access.audit-writes"));
   }
 

@@ -24,6 +24,9 @@ final class UnknownKeys {
   /** The origin of settings that were given as {@code -Dkey=value}. */
   static final String SYSTEM_PROPERTIES = "system properties";
 
+  /** Configurations of 0.6.0 may have this key. What it turned on is now the rule. */
+  private static final String RETIRED = "memdi.access.required";
+
   private final Set<String> known;
   private final Problems problems;
 
@@ -34,7 +37,7 @@ final class UnknownKeys {
   }
 
   void report(Config config) {
-    if (config.root().get("memdi") instanceof ConfigObject memdi) {
+    if (config.withoutPath(RETIRED).root().get("memdi") instanceof ConfigObject memdi) {
       descend("memdi", memdi);
     }
   }

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The users of the cluster, alone and beside those of a file. */
 class JoinedUsersTest {
-  private static final Origin HOME = new Origin("resp", "192.0.2.1");
+  private static final Origin HOME = new Origin("resp", "127.0.0.1");
+  private static final Origin AFAR = new Origin("resp", "192.0.2.1");
   private static final List<RuledCommand> COMMANDS =
       List.of(new RuledCommand("get", Set.of("read"), Need.READ));
 
@@ -33,8 +34,12 @@ class JoinedUsersTest {
   private AccessControl access = open("");
 
   private AccessControl open(String file) {
+    return open(file, "");
+  }
+
+  private AccessControl open(String file, String anonymous) {
     return new AccessControl(
-        new AccessSettings(file, false, "", false, false),
+        new AccessSettings(file, false, anonymous, false),
         "a",
         new ManualClock(),
         new SimpleMeterRegistry(),
@@ -222,5 +227,37 @@ class JoinedUsersTest {
         .containsExactly("on", "role=reader", "-get");
     assertThatThrownBy(() -> access.check("default", List.of("-gte")))
         .hasMessageContaining("Unknown command");
+  }
+
+  @Test
+  void otherMachinesAreDeniedWhenTheLastPasswordIsRemoved() {
+    store("default", "on >one ~* +@all");
+    Caller waiting = access.anonymous(AFAR);
+    Caller certified = access.callerOf(AFAR, Optional.of("unknown"));
+
+    delete("default");
+
+    assertThat(List.of(waiting, certified, access.authenticateByDefault(access.anonymous(AFAR))))
+        .noneMatch(JoinedUsersTest::reads);
+    assertThat(reads(access.anonymous(new Origin("resp", "fe80:0:0:0:0:0:0:1%nic")))).isFalse();
+    assertThat(reads(access.anonymous(HOME))).isTrue();
+    assertThat(reads(access.anonymous(new Origin("resp", "0:0:0:0:0:0:0:1")))).isTrue();
+    assertThat(new OpenPorts(List.of("port")).warnings(access))
+        .singleElement()
+        .asString()
+        .contains("other machines are denied");
+  }
+
+  @Test
+  void anonymousAdminAdmitsOtherMachinesUntilDefaultHasAPassword() {
+    access.close();
+    access = open("", "admin");
+    delete("default");
+    Caller early = access.authenticateByDefault(access.anonymous(AFAR));
+
+    store("default", "on >one ~* +@all");
+
+    assertThat(reads(early)).isTrue();
+    assertThat(reads(access.anonymous(AFAR))).isFalse();
   }
 }

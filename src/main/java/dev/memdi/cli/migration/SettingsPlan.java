@@ -246,6 +246,9 @@ final class SettingsPlan {
           is("port", "0") ? "port 0" : "no password is known, so only this machine can connect",
           "memdi.node.resp.host = \"127.0.0.1\"");
     } else if (addHost("memdi.node.resp.host")) {
+      addLine(
+          isOpen ? "protected-mode no" : "delete this line once the cluster has its users",
+          "memdi.access.anonymous = admin");
       attention.add(
           isOpen
               ? "other machines can connect, and need no password. If Redis gets --requirepass on"

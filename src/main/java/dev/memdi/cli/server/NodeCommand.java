@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
       "  memdi node --name c --http 127.0.0.1:3003 --cluster 127.0.0.1:25523 --seeds …",
       "",
       "A node on a machine of its own that finds the others through a registry:",
-      "  memdi node --registry 10.0.0.9:3100"
+      "  memdi node --registry 10.0.0.9:3100 --config memdi.conf"
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.Access;
 import dev.memdi.access.OpenPorts;
+import dev.memdi.config.AccessSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.http.HttpEdge;
 import dev.memdi.link.LoopExecutor;
@@ -22,11 +23,18 @@ import org.slf4j.LoggerFactory;
 public final class RegistryServer {
   private static final Logger LOG = LoggerFactory.getLogger(RegistryServer.class);
 
+  /** A registry has only the addresses of nodes, so it may run without users. */
+  private static final String OPEN = "memdi.access.anonymous = " + AccessSettings.ADMIN;
+
   private RegistryServer() {}
 
   /** Serves until the process ends. */
   public static void start(Config config) {
-    Settings settings = Settings.from(config);
+    Settings settings =
+        Settings.from(
+            Settings.from(config).access().isLimited()
+                ? config
+                : ConfigFactory.parseString(OPEN).withFallback(config));
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.<Void>empty(),

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates the first user of a new node, if {@code memdi.access.create-admin} is on. A node that has
- * served without users continues without them: its clients have no secret.
+ * served without users gets none, since its clients have no secret. So it needs {@code
+ * memdi.access.anonymous} or a password of the cluster to serve other machines.
  */
 public final class InitialAccess {
   /** The environment variable with the secret of the first user. */
@@ -85,7 +86,10 @@ public final class InitialAccess {
         "this node has data from a time without users, so it still has none. Create one with:"
             + " memdi user add admin --role admin --file %s, and restart the node"
                 .formatted(users));
-    return Optional.of(config.withValue(FILE, ConfigValueFactory.fromAnyRef("")));
+    return Optional.of(
+        config
+            .withValue(FILE, ConfigValueFactory.fromAnyRef(""))
+            .withValue("memdi.access.create-admin", ConfigValueFactory.fromAnyRef(false)));
   }
 
   static Optional<String> secret(Map<String, String> environment) {

@@ -90,7 +90,8 @@ public final class NodeAccess {
   /**
    * Warns of ports that everyone can use.
    *
-   * @throws CannotStartException if {@code memdi.access.required} is on
+   * @throws CannotStartException if there are no users, and the configuration does not say what
+   *     anonymous clients may do
    */
   public static void check(OpenPorts ports, Access access, Settings settings) {
     List<String> refusals = refusals(ports, access, settings);
@@ -100,12 +101,9 @@ public final class NodeAccess {
     ports.warnings(access).forEach(LOG::warn);
   }
 
-  /** The ports that everyone can use, if {@code memdi.access.required} forbids that. */
   static List<String> refusals(OpenPorts ports, Access access, Settings settings) {
-    return settings.access().required()
-        ? ports.warnings(access).stream()
-            .map(warning -> warning + " (memdi.access.required = on)")
-            .toList()
-        : List.of();
+    return settings.access().isLimited() || access.expectsAuthentication()
+        ? List.of()
+        : ports.refusals();
   }
 }

@@ -4,9 +4,13 @@ import com.typesafe.config.Config;
 import dev.memdi.CannotStartException;
 import dev.memdi.access.AccessControl;
 import dev.memdi.access.OpenPorts;
+import dev.memdi.catalog.entry.UserEntries;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.config.UserFeed;
+import dev.memdi.edge.resp.StandardCommands;
 import dev.memdi.node.parts.SystemClock;
+import dev.memdi.node.storage.CatalogFiles;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,6 +20,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -168,20 +173,35 @@ public final class PreflightChecks {
   }
 
   /**
-   * Reads the file of users, and returns the open ports that forbid a start.
+   * Reads the file of users and the cached ones, and returns the open ports that forbid a start.
    *
    * @param warnings gets all ports that everyone can use
    */
   static List<String> ofUsers(Settings settings, Consumer<String> warnings) {
+    UserFeed cached = new UserFeed();
+    OpenPorts ports = OpenPorts.of(settings.node());
+    // a cached catalog in a database can't be read yet: the node checks each port as it opens it
+    boolean isInDatabase = settings.storesOnDisk() && !settings.node().storage().isEmbedded();
+    List<String> all = new ArrayList<>(isInDatabase ? List.of() : ports.settings());
+    boolean isTrusting = settings.tls().certFile().isEmpty(); // a node that joins reads all keys
+    all.addAll(
+        OpenPorts.of("memdi.cluster.host", isTrusting, settings.cluster().host()).settings());
+    cached.follow(UserEntries.all(CatalogFiles.peek(settings)));
+    var cluster =
+        new AccessControl.Cluster(
+            cached, () -> StandardCommands.table().ruled(), Duration.ZERO, Optional::empty);
     try (AccessControl access =
         new AccessControl(
             settings.access(),
             settings.node().name(),
             new SystemClock(),
-            new SimpleMeterRegistry())) {
-      OpenPorts ports = OpenPorts.of(settings.node());
-      ports.warnings(access).forEach(warnings);
-      return NodeAccess.refusals(ports, access, settings);
+            new SimpleMeterRegistry(),
+            cluster)) {
+      List<String> refusals = NodeAccess.refusals(new OpenPorts(all), access, settings);
+      if (refusals.isEmpty()) {
+        ports.warnings(access).forEach(warnings);
+      }
+      return refusals;
     }
   }
 

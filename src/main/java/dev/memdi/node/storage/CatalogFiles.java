@@ -1,12 +1,17 @@
 package dev.memdi.node.storage;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.catalog.CatalogFileWriter;
 import dev.memdi.catalog.entry.CatalogFile;
+import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.Note;
+import dev.memdi.durable.disk.Disk;
+import dev.memdi.durable.disk.ReadOnlyDisk;
 import dev.memdi.durable.disk.SmallFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -37,6 +42,22 @@ public record CatalogFiles(CatalogFile cached, CatalogFile generation) {
                   new InJournal(storage.inJournal("generation"))));
     } catch (IOException e) {
       throw new UncheckedIOException("can't open the node's cached catalog", e);
+    }
+  }
+
+  /**
+   * Reads the cached catalog in the data directory without a lock, before the node starts. {@link
+   * ClusterCatalog#NONE} if there is none.
+   */
+  public static ClusterCatalog peek(Settings settings) {
+    if (!settings.cluster().keyspaces().areOnDisk() || !DataClaim.isClaimed(settings)) {
+      return ClusterCatalog.NONE;
+    }
+    try (Disk disk = ReadOnlyDisk.open(Path.of(settings.node().storage().data()))) {
+      return CatalogFileWriter.read(new OnDisk(new SmallFile(disk, CACHED)))
+          .orElse(ClusterCatalog.NONE);
+    } catch (IOException e) {
+      throw DataClaim.refusal(String.valueOf(e.getMessage()));
     }
   }
 

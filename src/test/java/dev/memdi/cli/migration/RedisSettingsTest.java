@@ -102,6 +102,7 @@ class RedisSettingsTest {
     }
     SettingsPlan open = plan("protected-mode no");
     assertThat(load(open).node().resp().host()).isEqualTo("0.0.0.0");
+    assertThat(load(open).access().anonymous()).isEqualTo("admin");
     assertThat(report(open)).contains("need no password", "--requirepass");
   }
 

@@ -105,13 +105,22 @@ class InitialAccessTest {
   }
 
   @Test
-  void aNodeThatHasServedWithoutUsersContinuesWithoutThem() throws IOException {
+  void aNodeThatHasServedWithoutUsersGetsNoneAndServesOnlyItsOwnMachine() throws IOException {
     Files.writeString(directory.resolve("memdi.properties"), "node=a\nformat=2\n");
 
     Config whole = InitialAccess.prepare(config(""), Map.of("MEMDI_ADMIN_SECRET", "correct"));
 
     assertThat(whole.getString("memdi.access.file")).isEmpty();
     assertThat(users()).doesNotExist();
+    assertThat(refusals("", whole)).isEmpty();
+    for (String host : List.of("node.http.host = 0.0.0.0", "cluster.host = 192.0.2.1")) {
+      assertThat(refusals("memdi." + host, whole)).singleElement().asString().contains(host);
+    }
+  }
+
+  private static List<String> refusals(String line, Config config) {
+    return PreflightChecks.ofUsers(
+        Settings.from(ConfigFactory.parseString(line).withFallback(config)), _ -> {});
   }
 
   @Test

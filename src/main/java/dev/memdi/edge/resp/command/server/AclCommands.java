@@ -16,6 +16,7 @@ import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.api.admin.AdminCommand.ChangeUser;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
+import dev.memdi.config.AccessSettings;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.client.ConnectionMemory;
@@ -171,7 +172,11 @@ public final class AclCommands {
 
   private static AclRules rules(Call call, User user) {
     Access access = call.backend().access();
-    boolean isConfigured = user.isAnonymous() && call.backend().settings().access().isLimited();
+    AccessSettings settings = call.backend().settings().access();
+    boolean isConfigured =
+        user.isAnonymous()
+            && settings.isLimited()
+            && !settings.anonymous().equals(AccessSettings.ADMIN);
     return new AclRules(
         user,
         call.client().router().keyspace().name(),
