@@ -20,7 +20,7 @@ import java.util.Set;
  * the users, because each change replaces the latter. That file stays: a process that deleted it
  * could delete it under another one.
  */
-final class UserFileLock implements AutoCloseable {
+public final class UserFileLock implements AutoCloseable {
   private static final long RETRY_MILLIS = 20;
 
   private final FileChannel file;
@@ -30,7 +30,7 @@ final class UserFileLock implements AutoCloseable {
   }
 
   /** Waits for other processes, but no longer than {@code timeout}. */
-  static UserFileLock of(Path users, Duration timeout) throws IOException {
+  public static UserFileLock of(Path users, Duration timeout) throws IOException {
     UserFileLock lock = new UserFileLock(open(fileOf(users)));
     try {
       giveToOwner(users);

@@ -23,6 +23,7 @@ public record Settings(
     RequestDefaults requests,
     AccessSettings access,
     TlsSettings tls,
+    SecretSettings secret,
     PlacementConfig placement) {
 
   /** The dispatcher that runs the actors of the data path. */
@@ -118,6 +119,7 @@ public record Settings(
     ScriptSettings scripts = ScriptSettings.read(reader);
     AccessSettings access = AccessSettings.read(reader);
     TlsSettings tls = TlsSettings.read(reader);
+    SecretSettings secret = SecretSettings.read(reader);
     PlacementConfig placement = PlacementConfig.read(reader);
 
     node.check(problems, cluster, limits);
@@ -134,6 +136,7 @@ public record Settings(
     new UnknownKeys(reader.known(), problems).report(whole);
     problems.throwIfAny();
     return new Settings(
-        node, cluster, raft, store, engines, limits, scripts, requests, access, tls, placement);
+        node, cluster, raft, store, engines, limits, scripts, requests, access, tls, secret,
+        placement);
   }
 }

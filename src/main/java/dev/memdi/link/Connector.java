@@ -47,11 +47,11 @@ final class Connector {
   }
 
   /** Starts to listen. Reports the port, or the reason why it can't. */
-  void listen(String host, int port, Bytes token) {
-    resolving.execute(() -> listen(new InetSocketAddress(host, port), token));
+  void listen(String host, int port, Bytes token, Bytes answer) {
+    resolving.execute(() -> listen(new InetSocketAddress(host, port), token, answer));
   }
 
-  private void listen(InetSocketAddress address, Bytes token) {
+  private void listen(InetSocketAddress address, Bytes token, Bytes answer) {
 
     var _ =
         new ServerBootstrap()
@@ -67,7 +67,7 @@ final class Connector {
                     gate.addTo(channel);
                     channel
                         .pipeline()
-                        .addLast(new LinkHandshake.Server(Connector.this, self, token));
+                        .addLast(new LinkHandshake.Server(Connector.this, self, token, answer));
                   }
                 })
             .bind(address)
@@ -110,7 +110,9 @@ final class Connector {
                   protected void initChannel(Channel channel) {
                     tls.protectConnecting(channel);
                     gate.addTo(channel);
-                    channel.pipeline().addLast(new LinkHandshake.Client(Connector.this, hello));
+                    channel
+                        .pipeline()
+                        .addLast(new LinkHandshake.Client(Connector.this, hello, offer.answer()));
                   }
                 })
             .connect(address)

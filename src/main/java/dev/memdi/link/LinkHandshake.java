@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   client:  'M' 'L' '0' '1' | length (int) | {@link Hello}
- *   server:  'M' 'L' '0' '1', if it knows the token; otherwise it closes the connection
+ *   server:  'M' 'L' '0' '1' | the offer's answer, if it knows the token; otherwise it closes
  * </pre>
  */
 final class LinkHandshake {
@@ -50,11 +50,13 @@ final class LinkHandshake {
     private final Connector connector;
     private final NodeId self;
     private final Bytes token;
+    private final Bytes answer;
 
-    Server(Connector connector, NodeId self, Bytes token) {
+    Server(Connector connector, NodeId self, Bytes token, Bytes answer) {
       this.connector = connector;
       this.self = self;
       this.token = token;
+      this.answer = answer;
     }
 
     @Override
@@ -90,8 +92,8 @@ final class LinkHandshake {
         var _ = context.close();
         return;
       }
-      var _ =
-          context.writeAndFlush(context.alloc().buffer(4).writeInt(MAGIC), context.voidPromise());
+      ByteBuf out = context.alloc().buffer().writeInt(MAGIC).writeBytes(answer.array());
+      var _ = context.writeAndFlush(out, context.voidPromise());
       Link link = connector.begin(hello.from(), context.channel());
       context.pipeline().replace(this, "link", link);
     }
@@ -113,11 +115,13 @@ final class LinkHandshake {
   static final class Client extends ChannelInboundHandlerAdapter {
     private final Connector connector;
     private final Hello hello;
+    private final Bytes answer;
     private boolean known;
 
-    Client(Connector connector, Hello hello) {
+    Client(Connector connector, Hello hello, Bytes answer) {
       this.connector = connector;
       this.hello = hello;
+      this.answer = answer;
     }
 
     @Override
@@ -132,7 +136,7 @@ final class LinkHandshake {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
       ByteBuf in = (ByteBuf) message;
-      if (in.readableBytes() < 4 || in.readInt() != MAGIC) {
+      if (in.readableBytes() < 4 + answer.length() || in.readInt() != MAGIC || !takeAnswer(in)) {
         in.release();
         var _ = context.close();
         return;
@@ -145,6 +149,12 @@ final class LinkHandshake {
       } else {
         in.release();
       }
+    }
+
+    private boolean takeAnswer(ByteBuf in) {
+      byte[] given = new byte[answer.length()];
+      in.readBytes(given);
+      return MessageDigest.isEqual(given, answer.array());
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.memdi.cluster.transport.Relays;
 import dev.memdi.config.Address;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.tls.Tls;
 import io.netty.channel.Channel;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -52,8 +53,15 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
   /** A message between nodes: {@link PeerLinksSerializer} has its codec. */
   public sealed interface Remote extends Command {}
 
-  /** Informs one incarnation of a node where to connect for a link to this one. */
-  public record Offer(NodeId from, NodeId to, int port, Bytes token) implements Remote {}
+  /**
+   * Informs one incarnation of a node where to connect for a link to this one.
+   *
+   * @param token identifies the node that connects
+   * @param answer identifies the node that listens, whose port anybody can take once it is dead.
+   *     Empty unless the nodes have a secret
+   */
+  public record Offer(NodeId from, NodeId to, int port, Bytes token, Bytes answer)
+      implements Remote {}
 
   /** The sender's links, and the nodes that it can't reach directly. Sent only over a link. */
   record Report(NodeId from, List<NodeId> linked, List<NodeId> cutOff) implements Remote {}
@@ -84,7 +92,8 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
   private final LinkRegistry linkRegistry;
   private final Connector connector;
   private final TimerScheduler<Command> timers;
-  private final Bytes token;
+  private final Bytes token = randomToken();
+  private final Bytes answer;
   private final Map<NodeId, Peer> peers = new TreeMap<>();
   private final LinkStates states;
   private LinksChanged published = LinksChanged.NONE;
@@ -115,12 +124,16 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
     this.timers = timers;
     this.states = new LinkStates(self);
     this.linkRegistry = linkRegistry;
-    byte[] random = new byte[TOKEN_BYTES];
-    new SecureRandom().nextBytes(random);
-    this.token = Bytes.wrap(random);
+    this.answer = Tls.of(context.getSystem()).hasSecret() ? randomToken() : Bytes.EMPTY;
     this.connector =
         new Connector(context.getSystem(), loops, self, settings.pendingBytes(), context.getSelf());
-    connector.listen(listenAt, settings.port(), token);
+    connector.listen(listenAt, settings.port(), token, answer);
+  }
+
+  private static Bytes randomToken() {
+    byte[] random = new byte[TOKEN_BYTES];
+    new SecureRandom().nextBytes(random);
+    return Bytes.wrap(random);
   }
 
   /**
@@ -259,7 +272,7 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
       return;
     }
     if (isDialledBy(id)) {
-      listening.ifPresent(now -> remote(peer).tell(new Offer(self, id, now.port(), token)));
+      listening.ifPresent(now -> remote(peer).tell(new Offer(self, id, now.port(), token, answer)));
     } else if (peer.offer.isPresent()) {
       peer.connecting = true;
       connector.connect(peer.address.host(), peer.offer.get());

@@ -1,5 +1,6 @@
 package dev.memdi.link;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
@@ -13,6 +14,7 @@ import java.util.List;
 public final class PeerLinksSerializer extends ActorMessageSerializer<PeerLinks.Remote> {
   private static final int IDENTIFIER = 4105;
   private static final String OFFER = "o1";
+  private static final String OFFER_WITH_ANSWER = "o2"; // only nodes with a secret get it
   private static final String REPORT = "r1";
   private static final String UNLINKED = "u1";
 
@@ -23,7 +25,7 @@ public final class PeerLinksSerializer extends ActorMessageSerializer<PeerLinks.
   @Override
   protected String nameOf(PeerLinks.Remote message) {
     return switch (message) {
-      case PeerLinks.Offer _ -> OFFER;
+      case PeerLinks.Offer offer -> offer.answer().length() == 0 ? OFFER : OFFER_WITH_ANSWER;
       case PeerLinks.Report _ -> REPORT;
       case PeerLinks.Unlinked _ -> UNLINKED;
     };
@@ -37,6 +39,9 @@ public final class PeerLinksSerializer extends ActorMessageSerializer<PeerLinks.
         StatusCodec.writeNodeId(offer.to(), out);
         out.putInt(offer.port());
         out.putBytes(offer.token());
+        if (offer.answer().length() > 0) {
+          out.putBytes(offer.answer());
+        }
       }
       case PeerLinks.Report report -> {
         StatusCodec.writeNodeId(report.from(), out);
@@ -55,9 +60,13 @@ public final class PeerLinksSerializer extends ActorMessageSerializer<PeerLinks.
   @Override
   protected PeerLinks.Remote read(String name, ByteReader in) throws NotSerializableException {
     return switch (name) {
-      case OFFER ->
+      case OFFER, OFFER_WITH_ANSWER ->
           new PeerLinks.Offer(
-              StatusCodec.readNodeId(in), StatusCodec.readNodeId(in), in.takeInt(), in.takeBytes());
+              StatusCodec.readNodeId(in),
+              StatusCodec.readNodeId(in),
+              in.takeInt(),
+              in.takeBytes(),
+              name.equals(OFFER) ? Bytes.EMPTY : in.takeBytes());
       case REPORT -> new PeerLinks.Report(StatusCodec.readNodeId(in), readNodes(in), readNodes(in));
       case UNLINKED -> new PeerLinks.Unlinked(StatusCodec.readNodeId(in));
       default -> throw unknown(name);

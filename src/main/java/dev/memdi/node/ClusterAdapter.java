@@ -249,7 +249,7 @@ final class ClusterAdapter implements MembershipActions {
    */
   private Behavior<PeerLinks.Command> links() {
     Config artery = system.settings().config().getConfig("pekko.remote.artery");
-    String transport = Tls.of(system).isOn() ? "tls-tcp" : "tcp";
+    String transport = Tls.of(system).isOn() || Tls.of(system).hasSecret() ? "tls-tcp" : "tcp";
     if (!settings.link().enabled() || !artery.getString("transport").equals(transport)) {
       return Behaviors.ignore();
     }

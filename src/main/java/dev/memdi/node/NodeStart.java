@@ -17,6 +17,7 @@ import dev.memdi.node.storage.CursorCounter;
 import dev.memdi.node.storage.IdentityOnDisk;
 import dev.memdi.node.storage.KeyspaceRecords;
 import dev.memdi.node.storage.RememberedCluster;
+import dev.memdi.node.storage.SecretMark;
 import dev.memdi.placement.NodeDescription;
 import dev.memdi.placement.core.PlacementReport;
 import dev.memdi.placement.core.Space;
@@ -24,6 +25,7 @@ import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.routing.command.NodeCursors;
 import dev.memdi.store.StoreRules;
+import dev.memdi.tls.Tls;
 import java.io.File;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -52,6 +54,7 @@ public record NodeStart(
       StoreRules storeRules,
       KeyspaceRecords keyspaceRecords,
       KeyspaceEngines engines) {
+    SecretMark.write(settings, Tls.of(system).hasSecret());
     SystemClock clock = new SystemClock();
     ClusterAdapter cluster = new ClusterAdapter(system, self.id(), clock, settings);
     ActorRef<AdmissionController.Command> admission =

@@ -9,9 +9,9 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import scala.Option;
 
 /**
- * Gives Pekko's remoting the certificates of the node. Pekko creates it by its name in the
- * configuration. Pekko's own provider that follows files knows one CA only, so that a CA could not
- * be replaced while the cluster runs.
+ * Gives Pekko's remoting the certificates of the node, or its secret. Pekko creates it by its name
+ * in the configuration. Pekko's own provider that follows files knows one CA only, so that a CA
+ * could not be replaced while the cluster runs.
  */
 public final class RemotingTls implements SSLEngineProvider {
   private final ActorSystem system;
@@ -28,7 +28,7 @@ public final class RemotingTls implements SSLEngineProvider {
     if (used.compareAndSet(false, true)) { // not earlier: the system must have started
       RemotingEnd.watch((ExtendedActorSystem) system);
     }
-    SSLEngine engine = tls.certificates().current().remoting().createSSLEngine();
+    SSLEngine engine = tls.remoting().orElseThrow().createSSLEngine();
     engine.setEnabledProtocols(new String[] {TlsContexts.NEWEST}); // the context allows older ones
     return engine;
   }
@@ -48,7 +48,7 @@ public final class RemotingTls implements SSLEngineProvider {
     return engine;
   }
 
-  /** {@link NodeTrust} has checked the certificate during the handshake. */
+  /** {@link NodeTrust} or {@link SecretTls} has checked the certificate during the handshake. */
   @Override
   public Option<Throwable> verifyClientSession(String host, SSLSession session) {
     return Option.empty();

@@ -24,7 +24,10 @@ import org.apache.pekko.dispatch.Dispatchers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** TLS of one actor system, if its settings have certificates. All its connections share it. */
+/**
+ * TLS of one actor system. Certificates protect all its connections. Without them, a {@link
+ * ClusterSecret} protects Pekko's remoting.
+ */
 public final class Tls implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
 
@@ -41,6 +44,7 @@ public final class Tls implements Extension {
 
   private final TlsSettings settings;
   private final Optional<Certificates> certificates;
+  private final Optional<SSLContext> ofSecret;
   private final Executor handshakes = handshakes();
 
   private Tls(ExtendedActorSystem system) {
@@ -50,6 +54,7 @@ public final class Tls implements Extension {
         settings.isOn()
             ? Optional.of(Certificates.read(all, InstantSource.system()))
             : Optional.empty();
+    this.ofSecret = ClusterSecret.of(system.settings().config()).map(SecretTls::context);
     certificates.ifPresent(files -> scheduleReload(system, files, settings.reloadEvery()));
     if (isOn()) {
       BoringSsl.UNAVAILABLE.ifPresent(why ->
@@ -120,9 +125,14 @@ public final class Tls implements Extension {
     return certificates.isPresent();
   }
 
-  Certificates certificates() {
-    return certificates.orElseThrow(
-        () -> new IllegalStateException("memdi.tls has no certificates"));
+  /** Whether this node proves the cluster's secret, in place of a certificate. */
+  public boolean hasSecret() {
+    return ofSecret.isPresent();
+  }
+
+  /** For both sides of Pekko's remoting; empty if memdi does not protect it. */
+  Optional<SSLContext> remoting() {
+    return toNodes().or(() -> ofSecret);
   }
 
   /** How the connections of clients begin. */

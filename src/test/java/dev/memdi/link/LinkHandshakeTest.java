@@ -17,6 +17,8 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How a link begins, and what it accepts, without a network. */
 class LinkHandshakeTest {
@@ -54,7 +56,7 @@ class LinkHandshakeTest {
   }
 
   private LinkHandshake.Client said() {
-    return new LinkHandshake.Client(connector(), new Hello(a, b, Bytes.EMPTY));
+    return new LinkHandshake.Client(connector(), new Hello(a, b, Bytes.EMPTY), Bytes.EMPTY);
   }
 
   /** The answer to the handshake, and a message behind it. */
@@ -101,6 +103,21 @@ class LinkHandshakeTest {
     answer(message);
     move(listening, connecting);
     assertThat(receiver.receiveMessage()).isEqualTo(message);
+  }
+
+  /** Anybody can listen at the port of a dead node, and gets the token from the next attempt. */
+  @ParameterizedTest
+  @CsvSource({"right, true", "wrong, false", "'', false"})
+  void onlyTheAnswerOfTheOfferOpensALink(String answer, boolean opens) {
+    Hello hello = new Hello(a, b, Bytes.utf8("token"));
+    connecting
+        .pipeline()
+        .addLast(new LinkHandshake.Client(connector(), hello, Bytes.utf8("right")));
+    connecting.writeInbound(
+        Unpooled.buffer().writeInt(MAGIC).writeBytes(Bytes.utf8(answer).array()));
+    assertThat(links.receiveMessage())
+        .isInstanceOf(opens ? PeerLinks.Opened.class : PeerLinks.Closed.class);
+    assertThat(connecting.isOpen()).isEqualTo(opens);
   }
 
   /** Otherwise the node would take a closed link for an open one. */

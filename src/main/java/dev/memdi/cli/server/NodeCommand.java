@@ -139,6 +139,14 @@ public final class NodeCommand extends Subcommand {
   private Optional<String> dns = Optional.empty();
 
   @Option(
+      names = "--secret-file",
+      paramLabel = "FILE",
+      description =
+          "A file with the secret that nodes prove to each other, the same on every node"
+              + " (memdi.cluster.secret-file).")
+  private Optional<Path> secretFile = Optional.empty();
+
+  @Option(
       names = "--data",
       paramLabel = "DIR",
       description =
@@ -267,6 +275,8 @@ public final class NodeCommand extends Subcommand {
     if (!registries.isEmpty()) {
       flags.with("memdi.cluster.registries", registries, "--registry");
     }
+    secretFile.ifPresent(
+        path -> flags.with("memdi.cluster.secret-file", path.toString(), "--secret-file"));
     dns.ifPresent(name -> flags.with("memdi.cluster.dns", name, "--dns"));
     data.ifPresent(directory -> flags.with(DATA, directory.toString(), "--data"));
     durability.ifPresent(

@@ -40,7 +40,7 @@ public final class ConfigurationCheck {
     check.checkSeeds();
     check.collect(check::checkMachine);
     check.collect(() -> NodeEngines.check(check.settings));
-    check.collect(() -> NodeConfig.of(config)); // reads the certificates
+    check.collect(() -> NodeConfig.check(config, environment)); // reads certificates and secrets
     check.collect(() -> check.checkUsers(environment));
     if (!check.problems.isEmpty()) {
       throw new CannotStartException(check.problems);

@@ -37,6 +37,8 @@ import java.util.Optional;
 /** Builds the configuration of an actor system for memdi. */
 public final class NodeConfig {
   private static final String SERVER = "memdi-server.conf";
+  private static final String TRANSPORT = "pekko.remote.artery.transport";
+  private static final String TLS = "tls-tcp";
 
   /** Settings for a process that runs nothing but memdi, not for an application that embeds it. */
   private static final List<String> OF_A_PROCESS =
@@ -51,6 +53,15 @@ public final class NodeConfig {
 
   /** Implements {@code Memdi.configure}. */
   public static Config of(Config config) {
+    return of(config, System.getenv(), true);
+  }
+
+  /** Throws as {@link #of} would, but creates no file. */
+  static void check(Config config, Map<String, String> environment) {
+    var _ = of(config, environment, false);
+  }
+
+  private static Config of(Config config, Map<String, String> environment, boolean creates) {
     PekkoVersion.require();
     Config given =
         UnusedInitialShards.keep(
@@ -59,7 +70,16 @@ public final class NodeConfig {
     Config whole = withData(given, settings.node().storage());
     whole = withFlush(whole, settings.raft().flush());
     whole = withNameOfTheSeeds(whole, settings.cluster());
-    whole = withTls(whole, settings);
+    if (settings.tls().isOn()) {
+      Tls.check(settings);
+      whole = withTls(whole);
+    } else if (!whole.getString(TRANSPORT).equals(TLS)) { // else the application has its own keys
+      whole =
+          new SecretChoice(settings, environment)
+              .apply(whole, creates)
+              .map(NodeConfig::withTls)
+              .orElse(whole);
+    }
     NodeId id = new NodeId(settings.node().name(), ClientSession.other(new SecureRandom()));
     List<String> roles = new ArrayList<>(whole.getStringList("pekko.cluster.roles"));
     roles.add(NodeRole.of(id, settings).encode());
@@ -98,13 +118,9 @@ public final class NodeConfig {
   }
 
   /** Other nodes are reached by TLS only, whatever the application has chosen for remoting. */
-  private static Config withTls(Config given, Settings settings) {
-    if (!settings.tls().isOn()) {
-      return given;
-    }
-    Tls.check(settings);
+  private static Config withTls(Config given) {
     return given
-        .withValue("pekko.remote.artery.transport", fromAnyRef("tls-tcp"))
+        .withValue(TRANSPORT, fromAnyRef(TLS))
         .withValue(
             "pekko.remote.artery.ssl.ssl-engine-provider", fromAnyRef(RemotingTls.class.getName()));
   }
