@@ -5,6 +5,7 @@ import dev.memdi.pekko.MemdiProjection;
 import dev.memdi.pekko.MemdiReadJournal;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Scanner;
 import java.util.Set;
@@ -35,8 +36,8 @@ import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
 /**
  * The application of persistence.py. For each line "plain|tagged|delay SECONDS" it prints a figure:
  * the events per second of 100 entities, or the median milliseconds from a command to the reader
- * of its event's tag. For "projection SECONDS" it prints the events per second of one projection,
- * and those of the entities whose tag it reads.
+ * of its event's tag. For "write-only|projection SECONDS" it prints the events per second of one
+ * projection, with that declaration or without, and those of the entities whose tag it reads.
  */
 public final class Persist {
   private static final int ENTITIES = 100;
@@ -76,6 +77,7 @@ public final class Persist {
   private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "bench");
   private final List<ActorRef<Write>> entities = new ArrayList<>();
   private final BlockingQueue<Long> delays = new LinkedBlockingQueue<>();
+  private final Set<String> projectedTags = new HashSet<>();
   private boolean reading;
   private KeyValues store;
 
@@ -89,7 +91,8 @@ public final class Persist {
       System.out.println(
           switch (what) {
             case "delay" -> delay(end);
-            case "projection" -> projection(end);
+            case "write-only" -> projection("w", true, end);
+            case "projection" -> projection("p", false, end);
             default -> rate(what.equals("tagged") ? "t" : "-", end);
           });
     }
@@ -122,39 +125,41 @@ public final class Persist {
     entity.tell(new Write(event, next));
   }
 
-  /** Only events that the projection commits within the round count. Then it may catch up. */
-  private String projection(long end) throws InterruptedException {
-    if (store == null) {
+  /** Only events that it commits within the round count. Then a write-only one may catch up. */
+  private String projection(String tag, boolean isWriteOnly, long end) throws InterruptedException {
+    if (projectedTags.add(tag)) {
       String url = system.settings().config().getString("memdi-adapters.url");
-      store = MemdiClient.connect(url).keyspace("default");
+      store = store != null ? store : MemdiClient.connect(url).keyspace("default");
       var projection =
           MemdiProjection.exactlyOnce(
-              ProjectionId.of("bench", "p"),
-              EventSourcedProvider.<String>eventsByTag(system, MemdiReadJournal.ID, "p"),
+              ProjectionId.of("bench", tag),
+              EventSourcedProvider.<String>eventsByTag(system, MemdiReadJournal.ID, tag),
               (envelope, writes) -> {
                 writes.add("HINCRBY", "by-entity", envelope.persistenceId(), 1);
-                writes.add("INCR", "projected");
+                writes.add("INCR", "projected:" + tag);
                 return CompletableFuture.completedStage(Done.done());
               },
               system);
-      system.systemActorOf(ProjectionBehavior.create(projection), "projection", Props.empty());
+      var behavior =
+          ProjectionBehavior.create(isWriteOnly ? projection.withWriteOnlyHandler() : projection);
+      system.systemActorOf(behavior, "projection-" + tag, Props.empty());
     }
-    long before = projected();
+    long before = projected(tag);
     long nanos = end - System.nanoTime();
     var atEnd =
         CompletableFuture.supplyAsync(
-            this::projected, CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS));
-    double journal = rate("p", end);
+            () -> projected(tag), CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS));
+    double journal = rate(tag, end);
     double projection = (atEnd.join() - before) * 1e9 / nanos;
-    var stored = (ReplyValue.Int) store.call("XLEN", "pekko:tag:p").toCompletableFuture().join();
-    while (projected() < stored.value() && System.nanoTime() - end < PATIENCE) {
+    var stored = (ReplyValue.Int) store.call("XLEN", "pekko:tag:" + tag).toCompletableFuture().join();
+    while (isWriteOnly && projected(tag) < stored.value() && System.nanoTime() - end < PATIENCE) {
       Thread.sleep(50);
     }
     return projection + " " + journal;
   }
 
-  private long projected() {
-    return Long.parseLong(store.texts().get("projected").orElse("0"));
+  private long projected(String tag) {
+    return Long.parseLong(store.texts().get("projected:" + tag).orElse("0"));
   }
 
   /** The pauses are random, so that the events meet each phase of a reader that polls. */

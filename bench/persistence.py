@@ -4,9 +4,10 @@
 Both have their default settings, and confirm a write when two disks have it. The application is a JVM of its own for
 each, and the systems take turns. It needs a built memdi, Maven, and PostgreSQL's server programs.
 
-  bench/persistence.py [--rounds 5] [--warm-up 10] [--seconds 6] [--only plain tagged delay projection]
+  bench/persistence.py [--rounds 5] [--warm-up 10] [--seconds 6] [--only plain tagged delay write-only projection]
 
-"projection" needs no PostgreSQL: it compares one exactly-once projection with the journal whose events it reads.
+"write-only" and "projection" need no PostgreSQL: they compare one exactly-once projection, with a write-only handler or
+with any, with the journal whose events it reads. "projection" leaves a backlog, so measure it last.
 
 The rounds go to stderr, and the one with the median ratio to stdout. Use enough warm-up that the rates have stopped rising.
 """
@@ -18,7 +19,8 @@ from systems import Memdi, end
 
 PORT = 5491
 BEGUN = time.monotonic()
-UNITS = {"plain": "events/s", "tagged": "events/s", "delay": "ms", "projection": "events/s"}
+UNITS = {"plain": "events/s", "tagged": "events/s", "delay": "ms", "write-only": "events/s", "projection": "events/s"}
+PROJECTIONS = {"write-only", "projection"}
 LIBRARIES = ("pekko-persistence-jdbc_2.13,slick_2.13,slick-hikaricp_2.13,HikariCP,postgresql,scala-reflect,"
              "pekko-projection-core_2.13,pekko-projection-eventsourced_2.13")
 MEMDI = """
@@ -106,8 +108,8 @@ class Application:
 def compare(applications, arguments):
     for what in arguments.only or UNITS:
         unit, rounds = UNITS[what], []
-        pair = "projection %.1f, journal %.1f" if what == "projection" else "memdi %.1f, PostgreSQL %.1f"
-        measured = applications[:1] if what == "projection" else applications
+        pair = "projection %.1f, journal %.1f" if what in PROJECTIONS else "memdi %.1f, PostgreSQL %.1f"
+        measured = applications[:1] if what in PROJECTIONS else applications
         for number in range(-arguments.warm_up if what != "delay" else -1, arguments.rounds):
             figures = tuple(figure for one in measured for figure in one.measure(what, arguments.seconds))
             progress("%s, %s: %s %s" % (
@@ -135,7 +137,7 @@ def main():
                         "-DoutputDirectory=" + libraries, "-DincludeArtifactIds=" + LIBRARIES], cwd=ROOT, check=True)
     plugin = zipfile.ZipFile(glob.glob(libraries + "/pekko-persistence-jdbc*.jar")[0])
     with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as cleanup:
-        needs_postgres = arguments.only != ["projection"]
+        needs_postgres = not PROJECTIONS.issuperset(arguments.only or UNITS)
         if needs_postgres:
             progress("starting PostgreSQL")
             Postgres(folder, plugin.read("schema/postgres/postgres-create-schema.sql").decode(), cleanup)

@@ -22,7 +22,6 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
-import dev.memdi.api.jdk.RequestProbe;
 import dev.memdi.client.Backend;
 import dev.memdi.client.CommandTarget;
 import dev.memdi.client.RedisConnections;
@@ -183,7 +182,6 @@ public final class KeyValues {
   }
 
   <T> Wait<T> begin(List<Bytes> arguments, boolean reads, Function<ReplyValue, T> reader) {
-    RequestProbe.requested();
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     Runnable cancel = () -> {};
     Optional<String> error = CommandTarget.error(arguments);
@@ -398,7 +396,6 @@ public final class KeyValues {
 
   /** Executes any operation and returns its outcome. The stage never fails. */
   public CompletionStage<Outcome> execute(Operation operation) {
-    RequestProbe.requested();
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     backend.submit(request(operation), outcome::complete);
     return outcome;

@@ -26,13 +26,15 @@ final class Sales {
   static void init(ActorSystem<?> system) {
     var projection =
         MemdiProjection.exactlyOnce(
-            ProjectionId.of("sales", "all"),
-            EventSourcedProvider.<Cart.CheckedOut>eventsByTag(system, MemdiReadJournal.ID, Cart.SALES_TAG),
-            (envelope, writes) -> {
-              envelope.event().items().forEach((item, n) -> writes.add("HINCRBY", COUNTS, item, n));
-              return CompletableFuture.completedStage(Done.done());
-            },
-            system);
+                ProjectionId.of("sales", "all"),
+                EventSourcedProvider.<Cart.CheckedOut>eventsByTag(
+                    system, MemdiReadJournal.ID, Cart.SALES_TAG),
+                (envelope, writes) -> {
+                  envelope.event().items().forEach((item, n) -> writes.add("HINCRBY", COUNTS, item, n));
+                  return CompletableFuture.completedStage(Done.done());
+                },
+                system)
+            .withWriteOnlyHandler(); // it never reads the counts, so waiting events share a commit
     ClusterSingleton.get(system)
         .init(
             SingletonActor.of(ProjectionBehavior.create(projection), "sales")

@@ -14,19 +14,14 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads a range of one stream of the {@link EventLog}. */
 final class EventCursor extends StreamCursor {
-  private static final Logger LOG = LoggerFactory.getLogger(EventCursor.class);
-
   /**
    * Where entries may be missing. Anywhere else, that fails the stream, unless they were erased.
    */
   enum Gaps {
     ANYWHERE,
-    AT_START,
     NOWHERE
   }
 
@@ -71,8 +66,8 @@ final class EventCursor extends StreamCursor {
   private final KeyspaceConnection connection;
   private final Key stream;
   private final long last;
+  private final Gaps gaps;
   private long after;
-  private Gaps gaps;
   private Streams.@Nullable Entry latest; // that it has read
   private boolean doubtsOffset;
 
@@ -83,7 +78,7 @@ final class EventCursor extends StreamCursor {
     this.after = Math.max(0, range.after);
     this.last = last;
     this.gaps = range.gaps;
-    this.doubtsOffset = gaps == Gaps.NOWHERE && after > 0;
+    this.doubtsOffset = gaps == Gaps.NOWHERE;
   }
 
   @Override
@@ -92,8 +87,6 @@ final class EventCursor extends StreamCursor {
       return checkOffset().thenApply(checked -> Optional.of(List.of()));
     } else if (after >= last) {
       return CompletableFuture.completedStage(Optional.empty());
-    } else if (gaps == Gaps.AT_START) {
-      return findStart().thenApply(found -> Optional.of(List.of()));
     }
     return connection
         .store()
@@ -109,40 +102,31 @@ final class EventCursor extends StreamCursor {
         : store.streams().range(stream, EventLog.entryId(after + 1), EventLog.entryId(last), limit);
   }
 
-  /** Moves to the oldest entry. What a reader builds from there lacks the trimmed events. */
-  private CompletionStage<Void> findStart() {
-    return new EventLog(connection, connection.keys)
-        .highest(stream.bytes())
-        .thenCompose(highest ->
-            connection
-                .store()
-                .thenCompose(store -> store.streams().range(stream, "-", "+", 1))
-                .thenApply(first -> first.isEmpty() ? highest : numberOf(first.getFirst()) - 1))
-        .thenCompose(missing ->
-            areErased(1, missing)
-                .thenAccept(areErased -> {
-                  if (!areErased) {
-                    LOG.warn(
-                        "a reader without an offset starts after event {} of {}, since the tag was"
-                            + " trimmed. A projection that is built from there is incomplete",
-                        missing,
-                        stream);
-                  }
-                  after = missing;
-                  gaps = Gaps.NOWHERE;
-                }));
-  }
-
   /** A stream's last ID never falls, unless the stream was deleted. */
   private CompletionStage<Void> checkOffset() {
     return new EventLog(connection, connection.keys)
         .highest(stream.bytes())
-        .thenAccept(highest -> {
+        .thenCompose(highest -> {
           if (highest < after) {
             throw gone();
           }
-          doubtsOffset = false;
-        });
+          return checkRest(highest);
+        })
+        .thenRun(() -> doubtsOffset = false);
+  }
+
+  /** If a trim has left no entry, a live reader would notice the gap only at the next event. */
+  private CompletionStage<Void> checkRest(long highest) {
+    if (gaps == Gaps.ANYWHERE || highest == after) {
+      return CompletableFuture.completedStage(null);
+    }
+    return connection
+        .store()
+        .thenCompose(store -> store.streams().range(stream, EventLog.entryId(after + 1), "+", 1))
+        .thenCompose(rest ->
+            rest.isEmpty()
+                ? checkErased(after + 1, highest)
+                : CompletableFuture.completedStage(null));
   }
 
   /** A stream that was deleted may have grown beyond the offset again, with other entries. */
@@ -196,22 +180,16 @@ final class EventCursor extends StreamCursor {
 
   /** A reader skips the events of an erased entity, and no others. */
   private CompletionStage<Void> checkErased(long from, long to) {
-    return areErased(from, to)
-        .thenAccept(areErased -> {
-          if (!areErased) {
+    return connection
+        .call("ZCOUNT", connection.keys.erased(stream.bytes()), from, to)
+        .thenAccept(erased -> {
+          if (!erased.equals(ReplyValue.integer(to - from + 1))) {
             throw new EventsTrimmedException(
-                "the events %d to %d of %s were deleted: to skip them, continue from offset %2$d"
-                    .formatted(from, to, stream));
+                ("the events %d to %d of %s were deleted, and the next has offset %d: to skip them,"
+                        + " continue from offset %2$d")
+                    .formatted(from, to, stream, to + 1));
           }
         });
-  }
-
-  private CompletionStage<Boolean> areErased(long from, long to) {
-    return from > to
-        ? CompletableFuture.completedStage(true)
-        : connection
-            .call("ZCOUNT", connection.keys.erased(stream.bytes()), from, to)
-            .thenApply(ReplyValue.integer(to - from + 1)::equals);
   }
 
   static long numberOf(Streams.Entry entry) {

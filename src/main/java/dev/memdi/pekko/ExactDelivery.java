@@ -2,17 +2,16 @@ package dev.memdi.pekko;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.jdk.Failures;
-import dev.memdi.api.jdk.RequestProbe;
 import dev.memdi.pekko.ProjectionAttempt.Step;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.apache.pekko.Done;
@@ -23,12 +22,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Commits a handler's writes exactly once. A <i>group</i> is what the handler gets in one call.
  *
- * <p>Waiting groups share a commit, so the handler is called before the writes of earlier groups
- * are visible. That is wrong for a handler that reads them. Such a call therefore counts only if it
- * was <i>fast</i>: it returned too soon for a round trip of any client. Otherwise it is repeated
- * after their commit. Once a call has used the Java API or returned an incomplete stage, each call
- * waits for all earlier commits. If a shared commit fails, its halves are tried, so the recovery
- * strategy applies only to the group at fault. Calls of {@link #deliver} never overlap.
+ * <p>Without a failure, the handler gets each group once, and calls never overlap. A call waits
+ * until all earlier writes have committed, unless the handler is write-only: then waiting groups
+ * share a commit. If a shared commit fails, its halves are tried with the same writes, so the
+ * recovery strategy applies only to the group at fault. Calls of {@link #deliver} never overlap.
  */
 final class ExactDelivery<E> {
   private static final Logger LOG = LoggerFactory.getLogger(ExactDelivery.class);
@@ -37,31 +34,29 @@ final class ExactDelivery<E> {
   /** A commit with more bytes of commands takes no further group. */
   private static final int MAX_BYTES = 256 << 10;
 
-  /** After this many repeated calls, none runs ahead of a commit until one is fast again. */
-  private static final int MAX_REPEATS = 3;
+  /** Nor does one that has waited this long, so that a slow handler's writes become visible. */
+  private static final long MAX_NANOS = Duration.ofMillis(100).toNanos();
 
   /** A call of the handler. Its writes are complete when its result is. */
   private record Call<E>(
-      List<Step<E>> group,
-      CompletableFuture<Done> result,
-      List<List<Bytes>> writes,
-      boolean isFast) {}
+      List<Step<E>> group, CompletableFuture<Done> result, HandlerWrites writes) {}
 
   private final ProjectionAttempt<E> attempt;
   private final MemdiProjection.WritingHandler<List<E>> handler;
-  private final long fastNanos;
+  private final boolean isWriteOnly;
   private final LongSupplier nanoTime;
-  private boolean mayRead;
-  private int repeatsLeft;
+  private final List<Call<E>> ready = new ArrayList<>(); // for the next commit
+  private long readyBytes;
+  private long readySince;
 
   ExactDelivery(
       ProjectionAttempt<E> attempt,
       MemdiProjection.WritingHandler<List<E>> handler,
-      Duration fastTime,
+      boolean isWriteOnly,
       LongSupplier nanoTime) {
     this.attempt = attempt;
     this.handler = handler;
-    this.fastNanos = fastTime.toNanos();
+    this.isWriteOnly = isWriteOnly;
     this.nanoTime = nanoTime;
   }
 
@@ -73,62 +68,54 @@ final class ExactDelivery<E> {
       waiting.addFirst(first.subList(1, first.size()));
       waiting.addFirst(first.subList(0, 1));
     }
-    return deliverRest(waiting, false);
+    return deliverRest(waiting);
   }
 
-  /** The first call follows all commits, so it may be slow, as it often is after a wake-up. */
-  private CompletionStage<Done> deliverRest(Deque<List<Step<E>>> waiting, boolean isRepeat) {
-    List<Call<E>> ready = new ArrayList<>();
-    long bytes = 0;
-    while (isRepeat || (!waiting.isEmpty() && !attempt.isStopped.getAsBoolean())) {
+  private CompletionStage<Done> deliverRest(Deque<List<Step<E>>> waiting) {
+    while (!waiting.isEmpty() && !attempt.isStopped.getAsBoolean()) {
       List<Step<E>> group = waiting.removeFirst();
-      if (!isRepeat) {
-        group.forEach(step -> attempt.observer.beforeProcess(attempt.id, step.envelope()));
-      }
-      isRepeat = false;
+      group.forEach(step -> attempt.observer.beforeProcess(attempt.id, step.envelope()));
+      readySince = ready.isEmpty() ? nanoTime.getAsLong() : readySince;
       Call<E> call = call(group);
-      if (!call.isFast && !ready.isEmpty()) {
-        repeatsLeft--;
-        waiting.addFirst(group);
-        return commit(ready)
-            .thenCompose(done -> call.result.handle((result, failure) -> done))
-            .thenCompose(done -> deliverRest(waiting, true));
-      } else if (mayRead || call.result.isCompletedExceptionally() || attempt.stored().done() > 0) {
-        return commit(ready)
-            .thenCompose(done -> commitAlone(call))
-            .thenCompose(done -> deliverRest(waiting, false));
-      }
-      ready.add(call);
-      bytes += call.writes.stream().flatMap(List::stream).mapToLong(Bytes::length).sum();
-      if (bytes >= MAX_BYTES || repeatsLeft == 0) {
-        break;
+      // the next call must not run on the thread that completes this one, such as an event loop
+      CompletionStage<Done> next =
+          call.result.isDone()
+              ? accept(call)
+              : call.result
+                  .handleAsync((done, failure) -> call, attempt.executor())
+                  .thenCompose(this::accept);
+      if (next.toCompletableFuture().state() != Future.State.SUCCESS) {
+        return next.thenCompose(done -> deliverRest(waiting));
       }
     }
-    return ready.isEmpty() ? DONE : commit(ready).thenCompose(done -> deliverRest(waiting, false));
+    return commitReady();
+  }
+
+  /** Takes a call that has ended. The stage completes when the next may follow. */
+  private CompletionStage<Done> accept(Call<E> call) {
+    if (call.result.isCompletedExceptionally() || attempt.stored().done() > 0) {
+      return commitReady().thenCompose(done -> commitAlone(call));
+    }
+    List<List<Bytes>> writes = call.writes.commands();
+    ready.add(call);
+    readyBytes += writes.stream().flatMap(List::stream).mapToLong(Bytes::length).sum();
+    boolean isFull = readyBytes >= MAX_BYTES || nanoTime.getAsLong() - readySince >= MAX_NANOS;
+    return isFull || (!isWriteOnly && !writes.isEmpty()) ? commitReady() : DONE;
   }
 
   private Call<E> call(List<Step<E>> group) {
-    List<List<Bytes>> writes = Collections.synchronizedList(new ArrayList<>());
+    HandlerWrites writes = new HandlerWrites(attempt.offsetKey());
     List<E> envelopes = group.stream().map(Step::envelope).toList();
-    try (RequestProbe probe = RequestProbe.open()) {
-      MemdiProjection.Writes collector = command -> writes.add(wordsOf(command));
-      long start = nanoTime.getAsLong();
-      CompletableFuture<Done> result =
-          HandlerRecovery.call(() -> handler.process(envelopes, collector).toCompletableFuture())
-              .toCompletableFuture();
-      mayRead |= probe.sawRequest() || !result.isDone();
-      boolean isFast = !mayRead && nanoTime.getAsLong() - start < fastNanos;
-      repeatsLeft = isFast ? MAX_REPEATS : repeatsLeft;
-      return new Call<>(group, result, writes, isFast);
-    }
+    CompletionStage<Done> result =
+        HandlerRecovery.call(() -> handler.process(envelopes, writes).toCompletableFuture());
+    return new Call<>(group, result.toCompletableFuture(), writes);
   }
 
-  private static List<Bytes> wordsOf(Object[] command) {
-    List<Bytes> words = StoreCommands.words(command);
-    if (words.isEmpty()) {
-      throw new IllegalArgumentException("a command needs at least its name");
-    }
-    return words;
+  private CompletionStage<Done> commitReady() {
+    List<Call<E>> calls = List.copyOf(ready);
+    ready.clear();
+    readyBytes = 0;
+    return commit(calls);
   }
 
   private CompletionStage<Done> commit(List<Call<E>> calls) {
@@ -137,7 +124,7 @@ final class ExactDelivery<E> {
     }
     List<Step<E>> steps = calls.stream().flatMap(call -> call.group.stream()).toList();
     return attempt
-        .commit(steps, calls.stream().flatMap(call -> call.writes.stream()).toList())
+        .commit(steps, calls.stream().flatMap(call -> call.writes.commands().stream()).toList())
         .handle((done, failure) -> {
           if (failure == null) {
             calls.forEach(call -> report(call.group));
@@ -162,7 +149,7 @@ final class ExactDelivery<E> {
               Call<E> call =
                   Objects.requireNonNullElseGet(unused.getAndSet(null), () -> call(group));
               return call.result.thenCompose(
-                  done -> attempt.commit(group, withoutDone(group, List.copyOf(call.writes))));
+                  done -> attempt.commit(group, withoutDone(group, call.writes.commands())));
             })
         .thenCompose(isDone -> isDone ? DONE : attempt.commit(group, List.of()))
         .thenApply(done -> {

@@ -46,12 +46,14 @@ public final class MemdiProjection<E> implements Projection<E> {
   public interface Writes {
     /**
      * Each argument is text, a number, {@code Bytes} or a {@code byte[]}, or a collection or an
-     * array of these, which is spread. Throws {@link IllegalArgumentException} for a map.
+     * array of these, which is spread. A {@code SELECT} lasts until the end of the handler's call.
+     * Throws {@link IllegalArgumentException} for a map, for the key of the projection's offset,
+     * and for a flush of database 0.
      */
     void add(Object... command);
   }
 
-  /** A handler whose only effect is its writes. It may be called again for the same envelope. */
+  /** Its calls never overlap. Only after a failure is it called again for the same envelope. */
   @FunctionalInterface
   public interface WritingHandler<E> {
     /**
@@ -82,16 +84,26 @@ public final class MemdiProjection<E> implements Projection<E> {
   }
 
   /**
-   * For a handler that writes to the keyspace of the offsets. It sees all its earlier writes. Calls
-   * within {@code memdi-projection.fast-handler-time}, which is too short for a read, share a
-   * commit. Any other call that came before the earlier commits is repeated after them.
+   * For a handler that writes to the keyspace of the offsets. Each call sees the writes of all
+   * earlier ones, so each envelope with writes has its own commit: see {@link
+   * #withWriteOnlyHandler}. A restart keeps this handler, so pass a supplier if it has a state.
    */
   public static <O, E> MemdiProjection<E> exactlyOnce(
       ProjectionId id,
       SourceProvider<O, E> source,
       WritingHandler<E> handler,
       ActorSystem<?> system) {
-    return of(new ProjectionPlan<>(id, source, new ProjectionPlan.ExactlyOnce<>(handler)), system);
+    return exactlyOnce(id, source, () -> handler, system);
+  }
+
+  /** Each start and restart gets a new handler, whose state has no envelope that was undone. */
+  public static <O, E> MemdiProjection<E> exactlyOnce(
+      ProjectionId id,
+      SourceProvider<O, E> source,
+      Supplier<WritingHandler<E>> handlers,
+      ActorSystem<?> system) {
+    var delivery = new ProjectionPlan.ExactlyOnce<>(handlers, /* isWriteOnly= */ false);
+    return of(new ProjectionPlan<>(id, source, delivery), system);
   }
 
   /**
@@ -104,10 +116,19 @@ public final class MemdiProjection<E> implements Projection<E> {
       SourceProvider<O, E> source,
       WritingHandler<List<E>> handler,
       ActorSystem<?> system) {
+    return groupedWithin(id, source, () -> handler, system);
+  }
+
+  /** Each start and restart gets a new handler, whose state has no group that was undone. */
+  public static <O, E> MemdiProjection<E> groupedWithin(
+      ProjectionId id,
+      SourceProvider<O, E> source,
+      Supplier<WritingHandler<List<E>>> handlers,
+      ActorSystem<?> system) {
     Config config = system.settings().config().getConfig("pekko.projection.grouped");
     var delivery =
         new ProjectionPlan.Grouped<>(
-            handler,
+            handlers,
             config.getInt("group-after-envelopes"),
             config.getDuration("group-after-duration"));
     return of(new ProjectionPlan<>(id, source, delivery), system);
@@ -120,7 +141,22 @@ public final class MemdiProjection<E> implements Projection<E> {
     } else if (envelopes < 1 || !within.isPositive()) {
       throw new IllegalArgumentException("the size and the duration of a group must be positive");
     }
-    var delivery = new ProjectionPlan.Grouped<>(grouped.handler(), envelopes, within);
+    return with(new ProjectionPlan.Grouped<>(grouped.handlers(), envelopes, within));
+  }
+
+  /**
+   * Declares that the handler of {@link #exactlyOnce} does not read what it has written, with any
+   * client. Waiting envelopes then share a commit, which is much faster. It still gets each
+   * envelope once, but a retry of a failed command may follow its calls for later envelopes.
+   */
+  public MemdiProjection<E> withWriteOnlyHandler() {
+    if (!(plan.delivery() instanceof ProjectionPlan.ExactlyOnce<E> exact)) {
+      throw new IllegalStateException("only a projection of exactlyOnce has a write-only handler");
+    }
+    return with(new ProjectionPlan.ExactlyOnce<>(exact.handlers(), /* isWriteOnly= */ true));
+  }
+
+  private MemdiProjection<E> with(ProjectionPlan.Delivery<E> delivery) {
     return new MemdiProjection<>(
         new ProjectionPlan<>(plan.id(), plan.source(), delivery), backoff, observer);
   }

@@ -115,14 +115,12 @@ public final class MemdiReadJournal
     return new Range(connection, keys.events(id), Math.max(1, from) - 1, to, Gaps.ANYWHERE);
   }
 
-  /**
-   * Without an offset, a reader starts at the oldest event, and warns if a trim has deleted any.
-   */
+  /** A reader without an offset expects all events, so it fails after a trim. */
   private Range tagged(String tag, Offset offset) {
     if (offset instanceof Sequence sequence) {
       return new Range(connection, keys.tag(tag), sequence.value(), ALL, Gaps.NOWHERE);
     } else if (offset.equals(Offset.noOffset())) {
-      return new Range(connection, keys.tag(tag), 0, ALL, Gaps.AT_START);
+      return new Range(connection, keys.tag(tag), 0, ALL, Gaps.NOWHERE);
     }
     throw new IllegalArgumentException("the offset must be a Sequence or NoOffset: " + offset);
   }

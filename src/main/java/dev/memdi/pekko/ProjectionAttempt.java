@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.projection.ProjectionId;
@@ -51,6 +52,14 @@ final class ProjectionAttempt<E> {
 
   OffsetStore.State stored() {
     return stored;
+  }
+
+  Bytes offsetKey() {
+    return offsets.key();
+  }
+
+  Executor executor() {
+    return recovery.executor();
   }
 
   /** Applies the recovery strategy to the work for a group. Returns false if it was skipped. */

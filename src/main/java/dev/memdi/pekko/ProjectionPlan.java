@@ -1,5 +1,6 @@
 package dev.memdi.pekko;
 
+import dev.memdi.pekko.MemdiProjection.WritingHandler;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -9,13 +10,14 @@ import org.apache.pekko.projection.javadsl.SourceProvider;
 
 /** What a {@link MemdiProjection} reads, and how it delivers that. */
 record ProjectionPlan<O, E>(ProjectionId id, SourceProvider<O, E> source, Delivery<E> delivery) {
+  /** Each restart asks for a new handler. */
   sealed interface Delivery<E> {}
 
-  /** Each restart gets a new handler. */
   record AtLeastOnce<E>(Supplier<Handler<E>> handlers) implements Delivery<E> {}
 
-  record ExactlyOnce<E>(MemdiProjection.WritingHandler<E> handler) implements Delivery<E> {}
+  record ExactlyOnce<E>(Supplier<WritingHandler<E>> handlers, boolean isWriteOnly)
+      implements Delivery<E> {}
 
-  record Grouped<E>(MemdiProjection.WritingHandler<List<E>> handler, int size, Duration within)
+  record Grouped<E>(Supplier<WritingHandler<List<E>>> handlers, int size, Duration within)
       implements Delivery<E> {}
 }

@@ -55,7 +55,6 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
   private final StatusObserver<E> observer;
   private final ActorSystem<?> system;
   private final Config settings;
-  private final Duration fastTime;
   private final StoredFormat format;
   private final OffsetStore offsets;
   private final HandlerRecovery recovery;
@@ -72,7 +71,6 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
     this.observer = observer;
     this.system = system;
     this.settings = system.settings().config().getConfig("pekko.projection");
-    this.fastTime = system.settings().config().getDuration("memdi-projection.fast-handler-time");
     this.format = StoredFormat.of(system);
     this.offsets = new OffsetStore(connection, connection.keys.projection(id.name(), id.key()));
     this.recovery =
@@ -134,13 +132,20 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
                 .via(input.flow())
                 .flatMapConcat(started -> atLeastOnce(attempt, steps, handler));
           }
-          case ProjectionPlan.ExactlyOnce<E>(var handler) ->
+          case ProjectionPlan.ExactlyOnce<E>(var handlers, boolean isWriteOnly) -> {
+            MemdiProjection.WritingHandler<E> handler = handlers.get();
+            yield exactlyOnce(
+                attempt,
+                (group, writes) -> handler.process(group.getFirst(), writes),
+                isWriteOnly,
+                batches(steps.map(List::of)));
+          }
+          case ProjectionPlan.Grouped<E>(var handlers, int size, Duration within) ->
               exactlyOnce(
                   attempt,
-                  (group, writes) -> handler.process(group.getFirst(), writes),
-                  batches(steps.map(List::of)));
-          case ProjectionPlan.Grouped<E>(var handler, int size, Duration within) ->
-              exactlyOnce(attempt, handler, steps.groupedWithin(size, within).map(List::of));
+                  handlers.get(),
+                  /* isWriteOnly= */ false,
+                  steps.groupedWithin(size, within).map(List::of));
         };
     return progress.concatLazy(
         Source.lazySource(() -> {
@@ -187,8 +192,9 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
   private Source<Done, NotUsed> exactlyOnce(
       ProjectionAttempt<E> attempt,
       MemdiProjection.WritingHandler<List<E>> handler,
+      boolean isWriteOnly,
       Source<List<List<Step<E>>>, NotUsed> batches) {
-    var delivery = new ExactDelivery<>(attempt, handler, fastTime, System::nanoTime);
+    var delivery = new ExactDelivery<>(attempt, handler, isWriteOnly, System::nanoTime);
     return batches
         .mapAsync(1, groups -> delivery.deliver(groups).thenApply(done -> groups.size()))
         .mapConcat(groups -> Collections.nCopies(groups, Done.done()));

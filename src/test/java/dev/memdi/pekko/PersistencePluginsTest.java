@@ -177,11 +177,17 @@ class PersistencePluginsTest {
     assertThatThrownBy(() -> await(all(queries.eventsByTag("a", Offset.sequence(0)))))
         .hasMessageContaining("events 1 to 3 of pekko:tag:a were deleted");
     assertThat(await(all(queries.currentEventsByTag("a", Offset.sequence(3))))).hasSize(1);
-    assertThat(await(all(queries.currentEventsByTag("a", Offset.noOffset())))).hasSize(1);
+    assertThatThrownBy(() -> await(all(queries.currentEventsByTag("a", Offset.noOffset()))))
+        .hasMessageContainingAll("the next has offset 4", "continue from offset 3");
     await(store.call("XTRIM", "pekko:tag:a", "MAXLEN", "0"));
     assertThatThrownBy(() -> await(all(queries.currentEventsByTag("a", Offset.sequence(3)))))
         .hasMessageContaining("continue from offset 4");
-    assertThat(await(all(queries.currentEventsByTag("a", Offset.noOffset())))).isEmpty();
+    assertThatThrownBy(() -> await(all(queries.eventsByTag("a", Offset.noOffset()))))
+        .as("a live reader does not wait for a further event")
+        .hasMessageContaining("continue from offset 4");
+    assertThat(await(all(queries.currentEventsByTag("a", Offset.sequence(4))))).isEmpty();
+    await(store.call("XTRIM", "pekko:events:n", "MINID", "0-4")); // as deleteMessages does
+    assertThat(await(all(queries.currentEventsByPersistenceId("n", 0, 9)))).hasSize(1);
   }
 
   @Test

@@ -14,6 +14,7 @@ import dev.memdi.testing.LogLines;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +23,11 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -63,9 +66,7 @@ class ProjectionCommitTest {
   private static final String AT_8 = "1701000000000000000000000012000808000000000000000000000100";
 
   private static int port;
-  private static ActorSystem<Void> defaults;
   private static ActorSystem<Void> failing;
-  private static ActorSystem<Void> single;
   private static ActorSystem<Void> skipping;
   private static KeyspaceConnection store;
 
@@ -145,13 +146,11 @@ class ProjectionCommitTest {
   static void start() {
     port = SharedClusters.oneNode().node(0).serveResp().orElseThrow().getPort();
     String url = "memdi-adapters.url = \"memdi://127.0.0.1:%d\"\n".formatted(port);
-    String sharing = url + "memdi-projection.fast-handler-time = 1h\n";
-    defaults = Applications.start(url);
-    failing = Applications.start(sharing);
-    single = Applications.start(url + "memdi-projection.fast-handler-time = 0");
+    failing = Applications.start(url);
     skipping =
         Applications.start(
-            sharing
+            url
+                + "memdi-projection.fast-handler-time = 1h\n" // of 0.6.0, and without effect
                 + "pekko.projection.recovery-strategy"
                 + " { strategy = retry-and-skip, retries = 1, retry-delay = 1ms }");
     store = KeyspaceConnection.of(failing, "memdi-projection");
@@ -159,14 +158,16 @@ class ProjectionCommitTest {
 
   @AfterAll
   static void stop() {
-    Applications.stop(defaults);
     Applications.stop(failing);
-    Applications.stop(single);
     Applications.stop(skipping);
   }
 
   private void run(Numbers source, WritingHandler<Long> handler) {
-    run(MemdiProjection.exactlyOnce(id, source, handler, failing), failing);
+    run(MemdiProjection.exactlyOnce(id, source, handler, failing).withWriteOnlyHandler(), failing);
+  }
+
+  private static MemdiProjection<Long> declared(MemdiProjection<Long> it, boolean isWriteOnly) {
+    return isWriteOnly ? it.withWriteOnlyHandler() : it;
   }
 
   private static void run(MemdiProjection<Long> projection, ActorSystem<?> system) {
@@ -220,6 +221,7 @@ class ProjectionCommitTest {
 
     run(
         MemdiProjection.exactlyOnce(id, amounts, this::addWithWholeFee, skipping)
+            .withWriteOnlyHandler()
             .withStatusObserver(observer),
         skipping);
 
@@ -241,7 +243,9 @@ class ProjectionCommitTest {
           return DONE;
         };
 
-    run(MemdiProjection.exactlyOnce(id, Numbers.upTo(4), handler, skipping), skipping);
+    var projection = MemdiProjection.exactlyOnce(id, Numbers.upTo(4), handler, skipping);
+
+    run(projection.withWriteOnlyHandler(), skipping);
 
     assertThat(text("GET", sum)).isEqualTo("7");
   }
@@ -283,7 +287,7 @@ class ProjectionCommitTest {
   }
 
   @Test
-  void waitingEnvelopesShareCommits() {
+  void waitingEnvelopesOfAWriteOnlyHandlerShareCommits() {
     Observer observer = new Observer();
     WritingHandler<Long> push =
         (number, writes) -> {
@@ -292,21 +296,128 @@ class ProjectionCommitTest {
         };
     var projection = MemdiProjection.exactlyOnce(id, Numbers.upTo(300), push, failing);
 
-    run(projection.withStatusObserver(observer), failing);
+    run(projection.withWriteOnlyHandler().withStatusObserver(observer), failing);
 
     assertThat(list(sum)).isEqualTo(LongStream.rangeClosed(1, 300).boxed().toList());
     String order = String.join(", ", observer.events);
     assertThat(order.split("before \\d+, after")).as("the commits").hasSizeLessThan(100);
   }
 
+  @ParameterizedTest(name = "write-only: {0}")
+  @CsvSource({"false, 200", "true, 2000"})
+  void handlerWithAStateIsCalledOnceForEachEnvelope(boolean isWriteOnly, int envelopes) {
+    countWithPauses(isWriteOnly, envelopes);
+  }
+
+  @ParameterizedTest(name = "write-only: {0}")
+  @ValueSource(booleans = {false, true})
+  @Tag("long")
+  void handlerWithAStateCountsManyEnvelopes(boolean isWriteOnly) {
+    countWithPauses(isWriteOnly, 20_000);
+  }
+
+  private void countWithPauses(boolean isWriteOnly, int envelopes) {
+    Set<Long> seen = ConcurrentHashMap.newKeySet();
+    AtomicLong calls = new AtomicLong();
+    WritingHandler<Long> handler =
+        (number, writes) -> {
+          LockSupport.parkNanos(number % 50 == 0 ? 100_000 : 0); // as a collection would
+          if (seen.add(number)) {
+            writes.add("INCR", sum);
+          }
+          writes.add("SET", fees, calls.incrementAndGet());
+          return number % 70 == 0 ? DONE.thenApplyAsync(done -> done) : DONE;
+        };
+    Numbers source = Numbers.upTo(envelopes);
+    var projection =
+        declared(MemdiProjection.exactlyOnce(id, source, handler, failing), isWriteOnly);
+
+    projection.mappedSource(failing).asJava().run(failing).toCompletableFuture().join();
+
+    assertThat(List.of(text("GET", sum), text("GET", fees))).containsOnly("" + envelopes);
+  }
+
+  @ParameterizedTest(name = "in groups: {0}")
+  @ValueSource(booleans = {false, true})
+  void restartGetsAHandlerWithoutTheStateOfUndoneEnvelopes(boolean inGroups) {
+    AtomicLong handlers = new AtomicLong();
+    Supplier<WritingHandler<List<Long>>> totals =
+        () -> {
+          boolean isFirst = handlers.incrementAndGet() == 1;
+          AtomicLong total = new AtomicLong(Long.parseLong("0" + text("GET", sum)));
+          return (group, writes) -> {
+            group.forEach(number -> writes.add("SET", sum, total.addAndGet(number)));
+            writes.add(isFirst && group.contains(4L) ? "NOSUCH" : "PING");
+            return DONE;
+          };
+        };
+    Supplier<WritingHandler<Long>> singles =
+        () -> {
+          WritingHandler<List<Long>> handler = totals.get();
+          return (number, writes) -> handler.process(List.of(number), writes);
+        };
+    var projection =
+        inGroups
+            ? MemdiProjection.groupedWithin(id, Numbers.upTo(6), totals, failing)
+                .withGroup(2, Duration.ofHours(1))
+            : MemdiProjection.exactlyOnce(id, Numbers.upTo(6), singles, failing);
+    assertThatThrownBy(() -> run(projection, failing)).hasMessageContaining("NOSUCH");
+
+    run(projection, failing);
+
+    assertThat(text("GET", sum)).isEqualTo("21");
+    assertThat(handlers).hasValue(2);
+  }
+
+  @ParameterizedTest(name = "write-only: {0}")
+  @ValueSource(booleans = {false, true})
+  void selectReachesNeitherTheOffsetNorTheNextEnvelope(boolean isWriteOnly) {
+    WritingHandler<Long> handler =
+        (_, writes) -> {
+          writes.add("INCR", fees);
+          writes.add("select", 1);
+          writes.add("INCR", sum);
+          return DONE;
+        };
+
+    var projection = MemdiProjection.exactlyOnce(id, Numbers.upTo(5), handler, failing);
+
+    run(declared(projection, isWriteOnly), failing);
+
+    assertThat(List.of(text("HGET", hash(), "position"), text("GET", fees))).containsOnly("5");
+    try (Jedis jedis = new Jedis("127.0.0.1", port)) {
+      jedis.select(1);
+      assertThat(jedis.get(sum)).isEqualTo("5");
+      assertThat(jedis.keys("*" + id.key())).containsExactly(sum);
+    }
+  }
+
   @Test
-  void settingGivesEachEnvelopeACommitOfItsOwn() {
-    Observer observer = new Observer();
-    var projection = MemdiProjection.exactlyOnce(id, Numbers.upTo(9), (_, _) -> DONE, single);
+  void handlerMayFlushOnlyOtherDatabasesThanThatOfTheOffsets() {
+    HandlerWrites writes = new HandlerWrites(hash());
+    assertThatThrownBy(() -> writes.add("flushdb")).hasMessageContaining("offsets");
+    writes.add("SELECT", 1);
+    writes.add("FLUSHDB");
+    assertThatThrownBy(() -> writes.add("FLUSHALL")).hasMessageContaining("offsets");
+    writes.add("SELECT", 0);
+    assertThatThrownBy(() -> writes.add("FLUSHDB")).hasMessageContaining("offsets");
+    assertThat(writes.commands()).hasSize(3);
+  }
 
-    run(projection.withStatusObserver(observer), single);
+  @ParameterizedTest
+  @ValueSource(strings = {"PEXPIRE OFFSET 1", "RENAME OFFSET x", "HSET OFFSET paused true"})
+  void commandOnTheOffsetIsRefusedBeforeAnyWrite(String command) {
+    WritingHandler<Long> handler =
+        (number, writes) -> {
+          writes.add("INCR", sum);
+          String line = number == 2 ? command.replace("OFFSET", hash().utf8()) : "PING";
+          writes.add(List.of(line.split(" ")));
+          return DONE;
+        };
 
-    assertThat(observer.events).containsSequence("stored 7", "before 8", "after 8");
+    assertThatThrownBy(() -> run(Numbers.upTo(3), handler)).hasMessageContaining("offset");
+
+    assertThat(List.of(text("HGET", hash(), "position"), text("GET", sum))).containsOnly("1");
   }
 
   @Test
@@ -415,10 +526,7 @@ class ProjectionCommitTest {
     assertThat(await(store.call("EXISTS", sum, fees, hash()))).isEqualTo(ReplyValue.integer(0));
   }
 
-  /**
-   * The first envelopes read nothing, so their writes are still waiting at the first read. An
-   * asynchronous read runs on another thread, and its result arrives after the previous commit.
-   */
+  /** The first envelopes read nothing. An asynchronous read runs on another thread. */
   @ParameterizedTest(name = "blocking: {0}")
   @ValueSource(booleans = {false, true})
   void handlerThatReadsSeesAllEarlierWrites(boolean blocks) {
@@ -460,38 +568,53 @@ class ProjectionCommitTest {
           };
       jedis.set(sum, "0");
 
-      run(MemdiProjection.exactlyOnce(id, Numbers.upTo(50), handler, defaults), defaults);
+      run(MemdiProjection.exactlyOnce(id, Numbers.upTo(50), handler, failing), failing);
     }
 
     assertThat(text("GET", sum)).isEqualTo("50");
     assertThat(calls).hasSize(50);
   }
 
-  /** Each letter is an envelope whose calls are fast, slow, or slow and fail ahead of a commit. */
+  /**
+   * Each letter is an envelope: with a write, with none, asynchronous, slow, large, or with a write
+   * that the store refuses in a shared commit. The trace has the calls, and a bar for each commit.
+   */
   @ParameterizedTest
   @CsvSource({
-    "sss, 1 | 2 | 3 |",
-    "sfff, 1 | 2 3 4 |",
-    "ffsff, 1 2 3 | 3 4 5 |",
-    "ffxf, 1 2 3 | 3 4 |",
-    "fsssssff, 1 2 | 2 3 | 3 4 | 4 | 5 | 6 | 7 8 |"
+    "false, wwaw, 1 | 2 | 3 | 4 |",
+    "false, nnwnn, 1 2 3 | 4 5 |",
+    "true, wawnw, 1 2 3 4 5 |",
+    "true, wswsss, 1 2 3 4 | 5 6 |",
+    "true, wlww, 1 2 | 3 4 |",
+    "true, wwrw, 1 2 3 4 | | | | |"
   })
-  void slowCallCountsOnlyAfterAllEarlierCommits(String speeds, String callsAndCommits) {
+  void handlerGetsEachEnvelopeOnceHoweverCommitsAreCut(
+      boolean isWriteOnly, String kinds, String callsAndCommits) {
     AtomicLong now = new AtomicLong();
     List<String> trace = new CopyOnWriteArrayList<>();
     StoreCommands commits =
         command -> {
           trace.add("|");
-          return store.call(command);
+          boolean isShared = Collections.frequency(command, Bytes.utf8("RPUSH")) > 1;
+          return isShared && command.contains(Bytes.utf8("r"))
+              ? store.call("SET", "too long".repeat(20_000), "x")
+              : store.call(command);
         };
     WritingHandler<List<Long>> handler =
         (group, writes) -> {
-          char speed = speeds.charAt(group.getFirst().intValue() - 1);
-          boolean fails = speed == 'x' && !trace.getLast().equals("|");
+          char kind = kinds.charAt(group.getFirst().intValue() - 1);
           trace.add(group.getFirst().toString());
-          now.addAndGet(speed == 'f' ? 9 : 10);
-          writes.add("RPUSH", sum, group);
-          return fails ? CompletableFuture.failedStage(new IllegalStateException("stale")) : DONE;
+          now.addAndGet(kind == 's' ? Duration.ofMillis(60).toNanos() : 0);
+          Supplier<Done> write =
+              () -> {
+                if (kind != 'n') {
+                  writes.add("RPUSH", sum, group);
+                  writes.add("ECHO", ("" + kind).repeat(kind == 'l' ? 256 << 10 : 1));
+                }
+                return Done.done();
+              };
+          return CompletableFuture.supplyAsync(
+              write, kind == 'a' ? Thread::startVirtualThread : Runnable::run);
         };
     Observer observer = new Observer();
     var attempt =
@@ -502,17 +625,18 @@ class ProjectionCommitTest {
             () -> false,
             new OffsetStore(commits, hash()),
             OffsetStore.State.at(Bytes.EMPTY));
-    List<Long> numbers = LongStream.rangeClosed(1, speeds.length()).boxed().toList();
+    List<Long> numbers = LongStream.rangeClosed(1, kinds.length()).boxed().toList();
     var groups =
         numbers.stream()
             .map(it -> new Step<>(it, new OffsetStore.Progress(Bytes.utf8("" + it), "" + it, "")))
             .map(List::of)
             .toList();
 
-    await(new ExactDelivery<>(attempt, handler, Duration.ofNanos(10), now::get).deliver(groups));
+    await(new ExactDelivery<>(attempt, handler, isWriteOnly, now::get).deliver(groups));
 
     assertThat(String.join(" ", trace)).isEqualTo(callsAndCommits);
-    assertThat(list(sum)).isEqualTo(numbers);
+    assertThat(list(sum))
+        .isEqualTo(numbers.stream().filter(it -> kinds.charAt(it.intValue() - 1) != 'n').toList());
     assertThat(observer.events).doesNotHaveDuplicates().hasSize(3 * numbers.size());
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.pekko.MemdiProjection.WritingHandler;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.LogLines;
 import java.time.Duration;
@@ -248,25 +249,34 @@ class ProjectionTest {
   }
 
   @Test
-  void operatorSeesTheLagAndARebuildAfterATrimWarns() {
+  void rebuildAfterATrimFailsUntilItsOffsetIsSet() {
     ProjectionId id = ProjectionId.of("rebuilt", "j");
     Bytes hash = store.keys.projection("rebuilt", "j");
-    var projection = MemdiProjection.exactlyOnce(id, events("j", 3), (_, _) -> DONE, system);
+    WritingHandler<EventEnvelope<String>> push =
+        (envelope, writes) -> {
+          writes.add("RPUSH", "j", envelope.event());
+          return DONE;
+        };
+    var projection = MemdiProjection.exactlyOnce(id, events("j", 3), push, system);
     ProjectionManagement management = ProjectionManagement.get(system);
-    try (LogLines log = new LogLines(EventCursor.class.getName())) {
-      actors.spawn(ProjectionBehavior.create(projection));
-      awaitOffset(id, 3);
-      assertThat(await(store.call("HGET", hash, "position"))).isEqualTo(ReplyValue.text("3"));
-      assertThat(log.lines()).noneMatch(line -> line.contains("tag:j"));
+    actors.spawn(ProjectionBehavior.create(projection));
+    awaitOffset(id, 3);
+    assertThat(await(store.call("HGET", hash, "position"))).isEqualTo(ReplyValue.text("3"));
+    await(store.call("XTRIM", store.keys.tag("j"), "MINID", "0-3"));
+    await(store.call("DEL", "j"));
 
-      await(store.call("XTRIM", store.keys.tag("j"), "MAXLEN", 0));
+    try (LogLines log = new LogLines("org.apache.pekko.stream")) {
       await(management.clearOffset(id));
-
       Await.that(
-          "the warning",
-          () -> log.lines().stream().anyMatch(line -> line.contains("event 3 of pekko:tag:j")));
-      assertThat(await(store.call("HGET", hash, "position"))).isEqualTo(ReplyValue.text(""));
+          "the failure",
+          () -> log.lines().stream().anyMatch(line -> line.contains("continue from offset 2")));
     }
+    assertThat(await(store.call("HGET", hash, "position"))).isEqualTo(ReplyValue.text(""));
+    assertThat(list("j")).isEmpty();
+
+    await(management.updateOffset(id, Offset.sequence(2)));
+    awaitOffset(id, 3);
+    assertThat(list("j")).containsExactly("j3");
   }
 
   /** Requests and replies get lost or come late. The planted bug drops the offset's condition. */
